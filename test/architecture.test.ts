@@ -93,6 +93,7 @@ test("the web console is a client of the HTTP API: of the rest it has only types
       "shared/duration-text.ts",
       "shared/order-need.ts",
       "shared/plan-options.ts",
+      "shared/estimate-text.ts",
       "shared/plan-text.ts",
       "shared/tasks.ts",
       "shared/text.ts",

@@ -53,6 +53,8 @@ export interface PlannedStep {
   readonly opens?: boolean;
   /** On the first step of a unit that waits for a window: how long earlier runs suggest that the unit takes. */
   readonly usualMs?: number;
+  /** How long it usually takes, if that was known when it was planned. Only for the time left; no plan id hashes it. */
+  readonly expectedMs?: number;
   /** A question to a host before anything of it is touched. Its questions form a unit of their own. */
   readonly asks?: boolean;
   /** Indexes of such questions: the step is not needed once all of them are answered with no. */

@@ -49,7 +49,8 @@ export interface KnownPower {
 /** `open`, `done` and `broken` follow from the step's work. */
 export type StepState = "ahead" | "open" | "done" | "broken" | "unneeded" | "given-up" | "skipped";
 
-interface AnyStep extends Pick<PlannedStep, "after" | "unit" | "opens" | "alone" | "usualMs" | "asks" | "neededIf"> {
+interface AnyStep
+  extends Pick<PlannedStep, "after" | "unit" | "opens" | "alone" | "usualMs" | "expectedMs" | "asks" | "neededIf"> {
   readonly index: number;
   readonly state: StepState;
   /** Why it was skipped, and why it was given up. */

@@ -5,7 +5,7 @@ import { memoizeLast } from "../../shared/memoize-last.ts";
 import { numberOf } from "../journal/chain.ts";
 import { median, RUNS_COUNTED } from "../run/earlier/typical-duration.ts";
 import type { HostCommand, Order, OrderStep, Unit } from "./order.ts";
-import { findCommand, pickSteps } from "./order.ts";
+import { findCommand, isRun, pickSteps } from "./order.ts";
 
 /** A longer time between two steps was a pause, not planning. */
 const LONGEST_GAP_MS = 60_000;
@@ -13,7 +13,7 @@ const LONGEST_GAP_MS = 60_000;
 /** Of one verb and set of clusters. Drains of ever other groups of hosts would otherwise add samples without end. */
 const MOST_SAMPLES = RUNS_COUNTED * LIMITS.hostsPerOrder;
 
-/** A unit that was finished without a person. `order`: its number. */
+/** A unit, or a step on a host, that was finished without a person. `order`: its number. */
 interface UnitSample {
   readonly order: number;
   readonly unit: string;
@@ -35,7 +35,7 @@ export const readOrderNumber = (id: string): number => numberOf(id).number ?? 0;
 
 /** Call it once, when the order has ended. */
 export function learnFromOrder({ samples, hosts }: PastOrders, order: Order): void {
-  for (const [group, added] of measureUnits(order)) {
+  for (const [group, added] of [...measureUnits(order), ...sampleSteps(order)]) {
     const counts = new Map<string, number>();
     const kept = sortSamples([...added, ...(samples.get(group) ?? [])]).filter(({ unit }) => {
       counts.set(unit, (counts.get(unit) ?? 0) + 1);
@@ -116,4 +116,60 @@ function measureSteps(steps: readonly OrderStep[]): number | null {
     atMs = Math.max(atMs, toMs);
   }
   return ms;
+}
+
+interface StepTime {
+  readonly step: OrderStep;
+  /** With `preparedMs`. */
+  readonly ms: number;
+  /** Since the last step has ended: planning, and waiting for a host that has just booted. */
+  readonly preparedMs: number;
+}
+
+/** Of the steps that are done without a pause. */
+export const measureStepTimes = memoizeLast((order: Order): readonly StepTime[] => {
+  const ends = order.steps.flatMap(({ work }) => (work?.life.is === "ended" ? work.life.atMs : []));
+  const newestFirst = [order.startedAtMs, ...ends].sort((a, b) => b - a);
+  const begun = order.steps.toSorted((a, b) => (a.work?.startedAtMs ?? 0) - (b.work?.startedAtMs ?? 0));
+  let freeAtMs = order.startedAtMs;
+  return begun.flatMap((step) => {
+    const ownMs = step.state === "done" ? measureSteps([step]) : null;
+    if (ownMs === null || !step.work) return [];
+    const { startedAtMs } = step.work;
+    while ((newestFirst.at(-1) ?? Number.POSITIVE_INFINITY) <= startedAtMs) freeAtMs = newestFirst.pop() ?? 0;
+    const gapMs = startedAtMs - freeAtMs;
+    const preparedMs = gapMs < 0 || gapMs > LONGEST_GAP_MS ? 0 : gapMs;
+    return { step, ms: preparedMs + ownMs, preparedMs };
+  });
+});
+
+/** Of a run only its preparation: the runs have a history of their own. */
+function sampleSteps(order: Order): Map<string, UnitSample[]> {
+  const groups = nameStepGroups(order.units);
+  const samples = measureStepTimes(order).map(({ step, ms, preparedMs }) => ({
+    group: groups(step),
+    sample: { order: readOrderNumber(order.id), unit: step.host ?? "", ms: isRun(step) ? preparedMs : ms },
+  }));
+  const byGroup = Map.groupBy(samples, ({ group }) => group);
+  return new Map([...byGroup].map(([group, own]) => [group, own.map(({ sample }) => sample)]));
+}
+
+/** The median of a step's command, or of the preparation of its run: on its own host, or else on those of the same clusters. */
+export function readStepHistory({ samples }: PastOrders, units: readonly Unit[]): (step: OrderStep) => number | null {
+  const groups = nameStepGroups(units);
+  const findMedian = (some: readonly UnitSample[]) => median(some.slice(0, RUNS_COUNTED).map(({ ms }) => ms));
+  return (step) => {
+    const all = samples.get(groups(step)) ?? [];
+    return findMedian(groupByUnit(all).get(step.host ?? "") ?? all);
+  };
+}
+
+const groupByUnit = memoizeLast((samples: readonly UnitSample[]) => Map.groupBy(samples, ({ unit }) => unit));
+
+function nameStepGroups(units: readonly Unit[]): (step: OrderStep) => string {
+  const clusters = new Map(units.flatMap((unit) => unit.steps.map((index) => [index, unit.clusters] as const)));
+  return (step) => {
+    if (isRun(step)) return `step ${step.verb} ${step.cluster}`;
+    return `step ${step.verb} ${(step.kind === "power" ? step.clusters : clusters.get(step.index))?.join()}`;
+  };
 }

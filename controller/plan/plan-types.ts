@@ -192,6 +192,8 @@ export interface PlannedPhase {
   readonly isCanary?: true;
   /** Of a soak: how long its nodes must stay healthy. */
   readonly soakMs?: number;
+  /** The least time that a node takes, by the definition. Only for estimates. Missing if there is none, and in older logs. */
+  readonly prescribedMs?: number;
   readonly action: string;
   readonly kind: PhaseKind;
   readonly on: SelectorDefinition;

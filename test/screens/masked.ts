@@ -26,6 +26,7 @@ const NUMBERS: Readonly<Record<string, (value: number) => number>> = {
   leftMs: where(240_000),
   runLeftMs: where(240_000),
   runPausedMs: where(180_000),
+  totalMs: where(420_000),
   lowMs: () => 360_000,
   highMs: () => 480_000,
   lastMs: () => 400_000,

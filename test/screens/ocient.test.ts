@@ -83,7 +83,7 @@ async function startNight() {
 
 async function planned({ fleet }: OcientScene, verb: string, options: Partial<PlanOptions> = {}): Promise<Plan> {
   const made = await fleet.plan(verb, options);
-  return planView(made, fleet.cluster, ocient, { madeMs: WALL_MS, usual: null }) as Plan;
+  return planView(made, fleet.cluster, ocient, { madeMs: WALL_MS, earlier: [] }) as Plan;
 }
 
 function running({ fleet }: OcientScene): Run {

@@ -55,7 +55,7 @@ test("the live start shows all the evidence that it waits for, whatever the word
     /leaf-4.*\? no SQL answer; process up, pid \d+: not recovered \(unknown for \d+ s\)/,
     /Master aggregator\s+agg-1 .*· waits for phases 2 and 4/,
     /The run usually takes /,
-    /"pending" is normal: nothing attaches partitions while the master is down/,
+    /"pending" is normal while the master is down/,
     /checked \d/,
   ])
     expect(tree).toMatch(evidence);
@@ -69,7 +69,7 @@ const ASKED: PlanOptions = { overrides: [], without: [], leader: null };
 async function slowNight() {
   const scene = singlestoreScene({ text: WH_PROD, attachDelaySeconds: 10, faults: ["leaf-2:autostart"] });
   const made = await scene.fleet.plan("stop");
-  const stop = planView(made, scene.fleet.cluster, singlestore, { madeMs: WALL_MS, usual: null }) as Plan;
+  const stop = planView(made, scene.fleet.cluster, singlestore, { madeMs: WALL_MS, earlier: [] }) as Plan;
   for (const verb of ["stop", "start", "stop"]) await done(scene, verb);
   for (const fault of ["leaf-2:slow-recovery=600", "leaf-3:slow-recovery=1800", "leaf-4:sql-silent"])
     scene.hosts.fault(fault);

@@ -20,8 +20,8 @@ import type { PlanOptions } from "../../plan/plan-types.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { NO_AGE } from "../messages/age.ts";
 import { addOrderAdvice } from "../messages/order-choices.ts";
-import { orderInfo, orderView } from "../messages/order-message.ts";
-import { planView } from "../messages/plan-message.ts";
+import { findTimeLeft, orderInfo, orderView } from "../messages/order-message.ts";
+import { estimateView, planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
 import { streamView } from "../stream-view.ts";
 import {
@@ -131,7 +131,7 @@ export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string
 
 function orderPlanView(
   context: ApiContext,
-  { id, verb, steps, plans, warnings, waitsForWindow = false, forecast }: PlannedOrder,
+  { id, verb, steps, plans, warnings, waitsForWindow = false, forecast, estimate }: PlannedOrder,
   options: PlanOptions,
   hasStarted = false,
 ): OrderPlanInput {
@@ -149,6 +149,7 @@ function orderPlanView(
       ...new Set(hasStarted ? [] : plans.flatMap(({ cluster }) => pointToResume(context, { cluster, verb }, options))),
     ],
     waitsForWindow,
+    estimate: estimateView(estimate, options.inWindow === true),
     ...(forecast && { deadline: { ...forecast, expectedMs: Math.round(forecast.expectedMs ?? NO_AGE) } }),
     steps: steps.map(({ cluster, verb, after, host = "", argv = [], asks = false }) => ({
       cluster,
@@ -162,7 +163,10 @@ function orderPlanView(
       const plan = hasStarted || forecast ? made : refusedWhileOccupied(orchestrator, made, options);
       const known = orchestrator.cluster(plan.cluster);
       return {
-        ...planView(plan, known.cluster, known.definition, aboutPlan(context, plan)),
+        ...planView(plan, known.cluster, known.definition, {
+          ...aboutPlan(context, plan),
+          ...(verb === "patch" && { earlier: null }),
+        }),
         next: adviseInstead(context, plan),
       };
     }),
@@ -191,5 +195,7 @@ function askOf({ what, who, reason, cluster }: AskOrder): OperatorOrderRequest {
   }
 }
 
-const view = ({ orchestrator, clock }: ApiContext, order: Order): OrderMessage =>
-  addOrderAdvice(orchestrator, order, orderView(orchestrator, order, clock.wall()), clock.wall());
+const view = ({ orchestrator, clock }: ApiContext, order: Order): OrderMessage => ({
+  ...addOrderAdvice(orchestrator, order, orderView(orchestrator, order, clock.wall()), clock.wall()),
+  leftMs: findTimeLeft(orchestrator, order, clock.wall()),
+});

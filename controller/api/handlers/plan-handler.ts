@@ -12,7 +12,6 @@ import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
 import { isAttended } from "../../plan/unfinished/unfinished.ts";
-import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { adviseOn, readFleetState } from "../messages/next-steps.ts";
@@ -129,7 +128,7 @@ export function aboutPlan({ orchestrator, clock }: ApiContext, plan: Plan): Abou
     madeMs: clock.wall(),
     speed: orchestrator.observations.speed,
     neighbours: plan.neighbours?.map((name) => orchestrator.cluster(name).cluster) ?? [],
-    usual: typicalDuration(plan, orchestrator.runs(plan.cluster)),
+    earlier: orchestrator.runs(plan.cluster),
   };
 }
 

@@ -8,8 +8,8 @@ import type { NodeStatusInput } from "../../../shared/wire/generated/muster/cont
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { readNotes } from "../../plan/checks/shown-notes.ts";
 import { findQuotedError } from "../../run/decide/step/last-error.ts";
+import { estimateTimeLeft, listUsualTimes } from "../../run/earlier/estimate-run.ts";
 import { outlineOf } from "../../run/earlier/run-outline.ts";
-import { leftMs } from "../../run/earlier/typical-duration.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { CurrentNode } from "../nodes/node-entry.ts";
@@ -125,6 +125,6 @@ function progressOf(orchestrator: OrchestratorApi, run: Run | null, wallMs: numb
     runPhases: phases,
     runError: findQuotedError(run),
     runPausedMs: run.life.is === "paused" ? wireAge(wallMs - run.life.atMs) : NO_AGE,
-    runLeftMs: wireAge(leftMs(run, orchestrator.runs(run.cluster.name), wallMs)),
+    runLeftMs: wireAge(estimateTimeLeft(run, listUsualTimes(run, orchestrator.runs(run.cluster.name)), wallMs)),
   };
 }

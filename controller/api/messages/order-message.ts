@@ -13,8 +13,10 @@ import type { HeldStep } from "../../orders/occupancy.ts";
 import type { OrderStep } from "../../orders/order.ts";
 import { findCommand, GOES_LAST, type HostCommand, type Order } from "../../orders/order.ts";
 import { NO_CLUSTER } from "../../orders/order-events.ts";
+import { estimateOrderLeft } from "../../orders/plans/estimate-order.ts";
 import { judgeOrderResult } from "../../orders/results.ts";
 import { describeWait, listHostPower } from "../../orders/steps.ts";
+import { estimateTimeLeft, listUsualTimes } from "../../run/earlier/estimate-run.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { pauseView } from "./order-choices.ts";
@@ -47,6 +49,15 @@ export function orderView(orchestrator: OrchestratorApi, order: Order, wallMs: n
     ...describeOrderPower(orchestrator, order),
     ...(life.is === "paused" ? { pause: pauseView(order, life) } : {}),
   };
+}
+
+/** Not part of `orderView`, which lists and the status use. */
+export function findTimeLeft(orchestrator: OrchestratorApi, order: Order, wallMs: number): number {
+  const leftMs = estimateOrderLeft(order, wallMs, ({ cluster }) => {
+    const run = orchestrator.openRuns(cluster)[0]?.run;
+    return run ? estimateTimeLeft(run, listUsualTimes(run, orchestrator.runs(cluster)), wallMs) : null;
+  });
+  return wireAge(leftMs);
 }
 
 /** As a row of a list. */

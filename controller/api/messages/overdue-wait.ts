@@ -6,8 +6,6 @@ import type { ObservationReader } from "../../observations/observation-reader.ts
 import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
 import { isRolling } from "../../plan/phases/turns.ts";
-import type { RunOutline } from "../../run/earlier/run-outline.ts";
-import { typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
 import { listShown } from "../../run/model/evolve-manual.ts";
 import { findSoak, isInCanary } from "../../run/model/evolve-rollout.ts";
 import { currentPhase } from "../../run/model/run.ts";
@@ -24,7 +22,7 @@ export function describeOverdueWait(
   record: RunRecord,
   readObservation: ObservationReader,
   { now, wallMs }: { readonly now: number; readonly wallMs: number },
-  earlier: readonly RunOutline[],
+  usual: readonly (number | null)[],
 ): string {
   const { run, movedAt, speed = 1 } = record;
   const current = currentPhase(run);
@@ -32,7 +30,7 @@ export function describeOverdueWait(
   // No probe shows the progress of a task, and it has its own deadline.
   if (current.phase.plan.task) return "";
   const elapsedMs = wallMs - (current.phase.beganAtMs ?? run.lastAtMs);
-  const usualMs = typicalPhaseMs(run, current.index, earlier);
+  const usualMs = usual[current.index] ?? null;
   if (elapsedMs < Math.max(WORTH_CHECKING_MS, usualMs ?? 0)) return "";
   const stillMs = Math.min(wallMs - run.lastAtMs, movedAt === undefined ? elapsedMs : (now - movedAt) / speed);
   const outage = stillMs < WORTH_CHECKING_MS ? "" : describeOutage(record, readObservation);

@@ -1,8 +1,10 @@
 /** A plan as a wire message, with literal flags and command lines. */
+
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import type { EstimateInput } from "../../../shared/wire/generated/muster/controller/v1/Estimate.ts";
 import type { GateInput } from "../../../shared/wire/generated/muster/controller/v1/Gate.ts";
 import type { PlanInput as PlanMessage } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedNodeInput as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
@@ -14,7 +16,10 @@ import { withFound } from "../../plan/found-options.ts";
 import { bindingOf } from "../../plan/phases/select.ts";
 import type { Plan, PlannedGate, PlannedNode, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
 import type { HandWork } from "../../plan/runbook/runbook-steps.ts";
-import type { TypicalDuration } from "../../run/earlier/typical-duration.ts";
+import type { Estimate } from "../../run/earlier/estimate-run.ts";
+import { estimateRun } from "../../run/earlier/estimate-run.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
+import { type TypicalDuration, typicalDuration } from "../../run/earlier/typical-duration.ts";
 import { wireAge } from "./age.ts";
 import { plannedBindings } from "./bindings-message.ts";
 import { invocations } from "./invocations.ts";
@@ -26,19 +31,20 @@ export interface AboutPlan {
   readonly madeMs: number;
   /** Of the clock that measured the ages. Default 1. */
   readonly speed?: number;
-  readonly usual: TypicalDuration | null;
+  /** The runs of the cluster, for its estimate. Null if the plan only stands for the runs of an order, which has its own. */
+  readonly earlier: readonly RunOutline[] | null;
   /** The clusters of `plan.neighbours`. */
   readonly neighbours?: readonly Cluster[];
 }
 
-const FROM_FILES: AboutPlan = { madeMs: 0, usual: null };
+const FROM_FILES: AboutPlan = { madeMs: 0, earlier: [] };
 
 /** `cluster` and `definition` must be those that the plan was made from. */
 export function planView(
   plan: Plan,
   cluster: Cluster,
   definition: Definition,
-  { madeMs, speed = 1, usual, byHand = () => [], neighbours = [] }: AboutPlan = FROM_FILES,
+  { madeMs, speed = 1, earlier, byHand = () => [], neighbours = [] }: AboutPlan = FROM_FILES,
 ): PlanMessage {
   const asFound = withFound(cluster, plan.found);
   const overridden = plan.overridden.map((what) => `Overridden by you: ${sanitize(what)}`);
@@ -60,7 +66,8 @@ export function planView(
     nodes: plan.nodes.map((node) => nodeView(node, plan, definition, speed)),
     title: definition.title,
     rollCall: [...(plan.rollCall ?? [])],
-    usual: usualView(usual),
+    usual: usualView(typicalDuration(plan, earlier ?? [])),
+    estimate: estimateView(earlier && estimateRun(plan, definition, earlier)),
     mode: plan.mode ?? "",
     madeMs,
     needsApproval:
@@ -124,4 +131,10 @@ export function usualView(usual: TypicalDuration | null): UsualMessage | null {
   if (!usual) return null;
   const { lowMs, highMs, lastMs, lastAtMs, runs } = usual;
   return { lowMs: wireAge(lowMs), highMs: wireAge(highMs), lastMs: wireAge(lastMs), lastAtMs, runs };
+}
+
+export function estimateView(estimate: Estimate | null | undefined, excludesWindows = false): EstimateInput | null {
+  if (!estimate) return null;
+  const outages = estimate.outages.map(({ cluster, ms }) => ({ cluster, ms: wireAge(ms) }));
+  return { totalMs: wireAge(estimate.ms), outages, unmeasured: [...estimate.unmeasured], excludesWindows };
 }

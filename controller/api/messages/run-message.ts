@@ -25,8 +25,9 @@ import { findQuotedError } from "../../run/decide/step/last-error.ts";
 import { quoteErrors } from "../../run/decide/step/logged-errors.ts";
 import { describeBlockedIo, describeHoldUp } from "../../run/decide/step/stalled-wait.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
+import { estimateTimeLeft, listUsualTimes } from "../../run/earlier/estimate-run.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
-import { leftMs, typicalDuration, typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
+import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import { listShown } from "../../run/model/evolve-manual.ts";
 import { findSoak } from "../../run/model/evolve-rollout.ts";
 import { findReversal } from "../../run/model/related-requests.ts";
@@ -65,9 +66,10 @@ export function runView(
   const { life } = run;
   const going = ongoingWorkNow({ run, definition, observations, speed }, { now, wallMs });
   const readObservation = latestObservations(observations, run.cluster.name, now, definition);
-  const overdue = describeOverdueWait(record, readObservation, { now, wallMs }, earlier);
+  const usual = listUsualTimes(run, earlier);
+  const overdue = describeOverdueWait(record, readObservation, { now, wallMs }, usual);
   const reversal = findReversal(run);
-  const remarks = `${overUsual(run, earlier, wallMs)}${overdue && ` ${overdue}`}${meanwhile(going)}`;
+  const remarks = `${overUsual(run, usual, wallMs)}${overdue && ` ${overdue}`}${meanwhile(going)}`;
   return {
     id: run.id,
     cluster: run.cluster.name,
@@ -80,7 +82,7 @@ export function runView(
     startedMs: run.startedAtMs,
     endedMs: endedAt(run) ?? 0,
     phases: run.phases
-      .flatMap((phase, index) => (phase.isRetired ? [] : phaseView(seeing, phase, index, wallMs, earlier)))
+      .flatMap((phase, index) => (phase.isRetired ? [] : phaseView(seeing, phase, index, wallMs, usual)))
       .map((phase, index) => ({ ...phase, index })),
     sentence: life.is === "ended" ? life.verdict : sanitize(`${sentence}${remarks}`),
     overdue: overdue !== "",
@@ -100,7 +102,7 @@ export function runView(
         earlier.filter(({ id }) => id !== run.id),
       ),
     ),
-    leftMs: wireAge(leftMs(run, earlier, wallMs)),
+    leftMs: wireAge(estimateTimeLeft(run, usual, wallMs)),
     mode: run.plan.mode ?? "",
     ...manualView(seeing, wallMs),
     hindrances: [],
@@ -110,10 +112,10 @@ export function runView(
   };
 }
 
-function overUsual(run: Run, earlier: readonly RunOutline[], wallMs: number): string {
+function overUsual(run: Run, usual: readonly (number | null)[], wallMs: number): string {
   const index = run.phases.findIndex((phase) => phase.state === "begun");
   const beganAtMs = run.phases[index]?.beganAtMs ?? null;
-  const usualMs = index < 0 ? null : typicalPhaseMs(run, index, earlier);
+  const usualMs = usual[index] ?? null;
   if (run.life.is !== "running" || beganAtMs === null || usualMs === null || usualMs <= 0) return "";
   if (wallMs - beganAtMs <= MUCH_LONGER * usualMs) return "";
   return ` This phase has taken more than twice as long as it usually does here (${formatDuration(Math.max(1_000, Math.round(usualMs / 1_000) * 1_000))}).`;
@@ -155,7 +157,7 @@ function phaseView(
   phase: RunPhase,
   index: number,
   wallMs: number,
-  earlier: readonly RunOutline[],
+  usual: readonly (number | null)[],
 ): PhaseMessage {
   const until = phase.endedAtMs ?? endedAt(seeing.run) ?? wallMs;
   // A wait for a person has no deadline.
@@ -173,7 +175,7 @@ function phaseView(
     within: awaitsPerson
       ? ""
       : withinView(phase.plan.withinMs && realDeadline(phase.plan.withinMs, seeing.observations.speed)),
-    usualMs: wireAge(typicalPhaseMs(seeing.run, index, earlier)),
+    usualMs: wireAge(usual[index] ?? null),
     endedMs: phase.endedAtMs ?? 0,
   };
 }

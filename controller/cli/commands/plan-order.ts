@@ -14,7 +14,7 @@ import type { FleetSession } from "../client/session.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import { renderPatchPlan, summarizePatchPlan } from "../output/patch/render-patch-plan.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
-import { summaryLines } from "../output/plan/plan-summary.ts";
+import { renderOrderEstimate, summaryLines } from "../output/plan/plan-summary.ts";
 import { clusters, renderOrderPlan } from "../output/run/render-order.ts";
 import { shownOrder } from "../output/run/shown-order.ts";
 import { wrap } from "../output/text/wrap.ts";
@@ -45,10 +45,18 @@ export const planOrderOf = async (
 export type ShownPlan = Pick<PlannedChange, "document" | "refusal" | "render">;
 
 export function showOrderPlan(plan: OrderPlan): ShownPlan {
-  const { id, verb, steps, warnings, plans, deadline } = plan;
+  const { id, verb, steps, warnings, plans, deadline, estimate } = plan;
   const refused = plans.filter((each) => each.refused.length > 0).map(({ cluster }) => cluster);
   return {
-    document: { id, verb, steps, warnings, plans: plans.map(planDocument), ...(deadline && { deadline }) },
+    document: {
+      id,
+      verb,
+      steps,
+      warnings,
+      plans: plans.map(planDocument),
+      ...(deadline && { deadline }),
+      ...(estimate && { estimate }),
+    },
     refusal: refused.length > 0 ? `${verb} of ${refused.join(", ")} is refused` : null,
     render: (ending, style) =>
       (verb === "patch" ? renderPatchPlan : renderOrderPlan)(plan, ["", `Order ${id}.${ending}`], style),
@@ -74,7 +82,8 @@ export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder"
       verb === "patch"
         ? summarizePatchPlan(plan, style)
         : [
-            ...plans.flatMap((each) => summaryLines(each, style)),
+            ...plans.flatMap((each) => summaryLines(each, style, false)),
+            ...renderOrderEstimate(plan, style),
             ...(deadline ? warnings.flatMap((text) => wrap(sanitize(text), style.width)) : []),
           ],
     start: async ({ withoutApproval, ...asked }) => {

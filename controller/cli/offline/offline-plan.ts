@@ -139,7 +139,7 @@ function planFile(request: OfflineRequest): { readonly made: Plan; readonly mess
   const replayed = capture ? replayDisagreements(capture, cluster, definition) : [];
   const made = { ...planned, warnings: [...replayed.map(({ sentence }) => sentence), ...planned.warnings] };
   const byHand = request.byHand ? { byHand: runbookWork(made, asked) } : {};
-  return { made, message: planView(made, cluster, definition, { madeMs: 0, usual: null, ...byHand }) };
+  return { made, message: planView(made, cluster, definition, { madeMs: 0, earlier: [], ...byHand }) };
 }
 
 /** Converts the plan to what a client receives, so that offline and live plans print the same. */

@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { isHostVerb } from "../../../shared/advice/format-request.ts";
-import { took } from "../../../shared/duration-text.ts";
+import { about, took } from "../../../shared/duration-text.ts";
 import { isStepFinished } from "../../../shared/order-progress.ts";
 import { nameResult, nameVerdictState } from "../../../shared/wire/shown-states.ts";
 import { announce } from "../app/announce.ts";
@@ -62,6 +62,7 @@ export function OrderPage({ id }: { readonly id: string }) {
       <p class="about">
         {id} · began {dateAndTime(startedMs)}
         {endedMs > 0 && ` · took ${took(endedMs - startedMs)}`}
+        {order.leftMs > 0 && state === "running" && ` · ~${about(order.leftMs)} left`}
         {deadlineMs > 0 && ` · deadline ${timeOfDay(deadlineMs)}`}
         {deadlineMs > 0 && endedMs === 0 && (leftMs > 0 ? `, ${took(leftMs)} left` : ", passed")}
       </p>

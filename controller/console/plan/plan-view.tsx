@@ -1,6 +1,8 @@
 /** The plan of a run, or of an order with its steps: the same for whoever starts it and whoever approves it. */
+
 import type { ComponentChildren } from "preact";
 import { between, took } from "../../../shared/duration-text.ts";
+import { describeEstimate } from "../../../shared/estimate-text.ts";
 import {
   describePlaces,
   explainArguments,
@@ -56,6 +58,7 @@ export function PlanView({ made, refusals }: PlanViewProps) {
   );
   return (
     <>
+      <TimeToBook made={made} />
       {made.warnings.map((text) => (
         <p
           key={text}
@@ -78,6 +81,10 @@ export function PlanView({ made, refusals }: PlanViewProps) {
       {made.verb !== "patch" && <PlannedSteps steps={made.steps} />}
     </>
   );
+}
+
+function TimeToBook({ made }: Pick<PlanViewProps, "made">) {
+  return made.estimate && !isRefused(made) ? <p>{describeEstimate(made.estimate)}</p> : null;
 }
 
 /** Folding the plans must not hide what users will lose. Those that concern the most clusters come first. */
@@ -125,15 +132,14 @@ function PlannedSteps({ steps }: Pick<OrderPlan, "steps">) {
 function PlanSummary({ plan }: { readonly plan: Plan }) {
   const { title, nodes, usual, warnings, rollCall, notes, bindings, madeMs } = plan;
   const hosts = new Set(nodes.map(({ host }) => host)).size;
-  const usually = usual
-    ? `usually ${between(usual.lowMs, usual.highMs)}, last time ${took(usual.lastMs)}`
-    : "no time estimate yet: no similar run has finished";
+  const usually = usual ? ` · earlier runs ${between(usual.lowMs, usual.highMs)}, last time ${took(usual.lastMs)}` : "";
   return (
     <>
       <p class="about">
-        {title} · {formatCount(nodes.length, "node")} on {formatCount(hosts, "host")} · checked at {timeOfDay(madeMs)} ·{" "}
+        {title} · {formatCount(nodes.length, "node")} on {formatCount(hosts, "host")} · checked at {timeOfDay(madeMs)}
         {usually}
       </p>
+      <TimeToBook made={plan} />
       {warnings.map((text) => (
         <p key={text} class="note warn">
           {text}

@@ -10,6 +10,7 @@ import { unknownNeeds } from "../../orders/needs.ts";
 import { findHolder, findRefusal, waitsForWindows } from "../../orders/occupancy.ts";
 import { listUnits, type Order, readSteps } from "../../orders/order.ts";
 import { CLUSTER_VERBS, isHostOrder, NO_CLUSTER } from "../../orders/order-events.ts";
+import { estimateOrder } from "../../orders/plans/estimate-order.ts";
 import { describeForecast, estimateStop, forecastStop, needsShortcuts } from "../../orders/plans/estimate-stop.ts";
 import { pinTasks } from "../../orders/plans/order-tasks.ts";
 import {
@@ -168,12 +169,14 @@ type PlanCluster = (cluster: string, verb: string, options: PlanOptions, handled
 
 /** Throws needs-cycle, bad-input, and planning errors. */
 export async function planOrder(context: OrderContext, scope: OrderScope): Promise<PlannedOrder> {
-  const { planner, orderRegistry, runs } = context;
+  const { planner, orderRegistry, runs, clusters } = context;
   if (hasDeadline(scope.options)) return await planWithin(context, scope);
   const planned = await planSteps(context, scope, (...asked) => planner.plan(...asked));
-  return reviewWindows(pinTasks(planned, scope.options), scope.options, orderRegistry.readSituation(), (cluster) =>
-    runs.all(cluster),
-  );
+  const situation = orderRegistry.readSituation();
+  const runsOf = (cluster: string) => runs.all(cluster);
+  const reviewed = reviewWindows(pinTasks(planned, scope.options), scope.options, situation, runsOf);
+  const definitionOf = (cluster: string) => clusters.get(cluster).definition;
+  return estimateOrder(reviewed, scope.options, { past: situation.past, runsOf, definitionOf });
 }
 
 async function planSteps(context: OrderContext, scope: OrderScope, planCluster: PlanCluster): Promise<PlannedOrder> {

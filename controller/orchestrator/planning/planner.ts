@@ -23,10 +23,9 @@ import { mustFitRun } from "../../orders/plans/scope.ts";
 import { foldUnknowns } from "../../plan/checks/fold-unknowns.ts";
 import { plan as createPlan } from "../../plan/create-plan.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../../plan/plan-types.ts";
-import { sumSoaks } from "../../plan/rollout/soak-phases.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { narrowToUndo } from "../../plan/tasks/wanted-tasks.ts";
-import { typicalDuration } from "../../run/earlier/typical-duration.ts";
+import { readHistory, sumTimings, timePhases } from "../../run/earlier/estimate-run.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import { applyWindowRule } from "../../windows/window-rule.ts";
@@ -149,7 +148,7 @@ export class Planner {
     );
     const isForPerson = !options.unattended && options.checks !== "skip";
     const folded = isForPerson ? foldUnknowns(checked, this.#describeCall) : checked;
-    const usualMs = typicalDuration(made, runs.all(name))?.medianMs ?? sumSoaks(made.phases);
+    const usualMs = sumTimings(timePhases(made, readHistory(runs.all(name)))).ms;
     // A freeze may have been applied while the nodes were probed.
     const plan = applyWindowRule(folded, clusters.get(name).cluster, options, usualMs, clock.wall());
     const untilMs = Math.min(clock.now() + STARTED_WITHIN_MS, beganMs + PLANNED_WITHIN_MS);

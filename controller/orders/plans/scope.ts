@@ -14,6 +14,7 @@ import { isHonoured } from "../../../shared/verbs.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { validateTaskOptions } from "../../plan/tasks/wanted-tasks.ts";
+import type { Estimate } from "../../run/earlier/estimate-run.ts";
 import type { Deadline, OrderVerb, PlannedStep } from "../order-events.ts";
 import { isHostOrder } from "../order-events.ts";
 import type { Forecast } from "./estimate-stop.ts";
@@ -34,6 +35,8 @@ export interface PlannedOrder {
   readonly warnings: readonly string[];
   /** A window is closed now, so some step would wait. */
   readonly waitsForWindow?: boolean;
+  /** Missing with a deadline, which has its forecast, and in a plan made from files. */
+  readonly estimate?: Estimate;
   /** With a deadline: what is shown of it, and what the order records. */
   readonly forecast?: Forecast;
   readonly deadline?: Omit<Deadline, "atMs">;

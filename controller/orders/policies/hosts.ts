@@ -57,12 +57,18 @@ function admitUnits(
   const isPaused = steps.some(({ state, work }) => state === "open" && work?.life.is === "paused");
   return due.filter(({ unit }) => {
     if (active.has(unit)) return true;
-    const most = [unit, ...active].some((one) => solitary.has(one)) ? 1 : (options.parallel ?? HOSTS_AT_ONCE);
-    if (isPaused || active.size >= most) return false;
+    if (isPaused || active.size >= countUnitsAtOnce(options, [unit, ...active], solitary)) return false;
     active.add(unit);
     return true;
   });
 }
+
+/** How many units may be under way, if these are among them. */
+export const countUnitsAtOnce = (
+  { parallel = HOSTS_AT_ONCE }: Order["options"],
+  units: readonly OrderStep["unit"][],
+  solitary: ReadonlySet<OrderStep["unit"]>,
+): number => (units.some((one) => solitary.has(one)) ? 1 : parallel);
 
 /** "2 of 3 hosts patched, 1 rebooted; skipped: db-3", without the full stop. */
 function summarizePatch(order: Order): string {

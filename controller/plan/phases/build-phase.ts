@@ -39,6 +39,7 @@ export function buildPhase(
     ...waivable(snapshot, [...new Set([...requires, ...phase.meanwhile, ...(phase.held ? phase.enough : [])])]),
     ...(phase.withinSeconds === undefined ? {} : { withinSeconds: phase.withinSeconds }),
     ...(phase.owing === undefined ? {} : { owing: phase.owing }),
+    ...readPrescribedWait(snapshot, phase, nodes, until),
     ...wasOn(snapshot, phase, nodes, until),
     ...repeatedFor(snapshot, phase, nodes),
     ...(phase.held && definition.options[phase.held.option] ? { held: phase.held } : {}),
@@ -51,6 +52,21 @@ const isTogether = (
   { mode, apart }: PhaseDefinition,
   options: ClusterSnapshot["cluster"]["options"],
 ): boolean => mode.startsWith("parallel") && (apart === undefined || !isEnabled(definition, apart, options));
+
+/** A wait that the product reports counts only if the first node tells it now. */
+function readPrescribedWait(
+  snapshot: ClusterSnapshot,
+  phase: PhaseDefinition,
+  [first]: readonly string[],
+  until: string | null,
+): Pick<PlannedPhase, "prescribedMs"> {
+  const { actions, conditions } = snapshot.definition;
+  const { for: steadyMs = 0, forSeconds } = conditions[until ?? ""]?.steady ?? {};
+  const reported = forSeconds === undefined || first === undefined ? null : readNow(snapshot, first, forSeconds);
+  const prescribedMs =
+    (actions[phase.do]?.takesAtLeast ?? 0) + (typeof reported === "number" ? reported * 1000 : steadyMs);
+  return prescribedMs > 0 ? { prescribedMs } : {};
+}
 
 /** If it is on now and off when the phase begins, this run switched it off, even if the journal has lost that event. */
 function wasOn(

@@ -7,11 +7,12 @@ import { numberOf } from "../../journal/chain.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
 import { rememberRollout } from "../model/evolve-rollout.ts";
-import { currentPhase, type Life, type Run, type RunPhase } from "../model/run.ts";
+import { currentPhase, type Life, type Run } from "../model/run.ts";
 import type { OfOrder } from "../model/run-events.ts";
 import { listUnreached, listUnverified } from "../model/run-summary.ts";
 import { type LeftOutNode, listSkippedAtTask, summarizeTasks } from "../model/run-tasks.ts";
 import { countShownBefore } from "../model/run-turns.ts";
+import { measureWorks, type WorkTimes } from "./phase-times.ts";
 import { describeWorkLeft, type WorkLeft } from "./work-left.ts";
 
 export interface RunOutline {
@@ -47,8 +48,8 @@ export interface RunOutline {
   readonly phases: number;
   /** Equal for plans whose durations can be compared. */
   readonly shape: string;
-  /** The duration of each phase, null if it has not ended. */
-  readonly phaseMs: readonly (number | null)[];
+  /** Only if it has ended done, and no person has held it up: what its phases took. */
+  readonly works?: readonly WorkTimes[];
   /** Of a step of an order, for its next run of the cluster. */
   readonly rollout?: RolloutMemory;
   /** Of a step of an order, for its verdict: which nodes have had its tasks. */
@@ -95,7 +96,7 @@ export function outlineOf(run: Run): RunOutline {
     phase: countShownBefore(run, currentPhase(run)?.index ?? last) + first,
     phases: Math.min(last, countShownBefore(run, last)) + first,
     shape: shapeOf(plan),
-    phaseMs: run.phases.map(spanOf),
+    ...(life.is === "ended" && life.how === "done" && pauses === 0 && !plan.mode && { works: measureWorks(run) }),
     ...(life.is === "ended" && life.how === "done" && plan.phases[0]?.part === "stop" && { stop: outlineStop(run) }),
     ...(order && plan.rollout && { rollout: rememberRollout(run) }),
     ...(order && run.plan.tasks && { tasks: summarizeTasks(run), leftOut: listSkippedAtTask(run) }),
@@ -153,7 +154,3 @@ function outlineStop(run: Run): StopOutline {
 /** The same phases with the same number of commands. */
 export const shapeOf = ({ verb, phases, mode }: Plan): string =>
   `${mode ? `${mode} ` : ""}${verb}: ${phases.map((phase) => `${phase.part}/${phase.name}/${phase.nodes.length}`).join(", ")}`;
-
-function spanOf({ beganAtMs, endedAtMs }: RunPhase): number | null {
-  return beganAtMs === null || endedAtMs === null ? null : endedAtMs - beganAtMs;
-}

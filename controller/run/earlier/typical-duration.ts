@@ -4,7 +4,6 @@
  */
 import type { Plan } from "../../plan/plan-types.ts";
 import { sumSoaks } from "../../plan/rollout/soak-phases.ts";
-import { currentPhase, type Run } from "../model/run.ts";
 import { type RunOutline, shapeOf } from "./run-outline.ts";
 
 export interface TypicalDuration {
@@ -41,31 +40,6 @@ export function typicalDuration(plan: Plan, earlier: readonly RunOutline[]): Typ
   };
 }
 
-/** The median duration of this phase in earlier runs. Null without comparable ones. */
-export function typicalPhaseMs(run: Run, index: number, earlier: readonly RunOutline[]): number | null {
-  const spans = comparable(run.plan, others(run, earlier)).flatMap(({ phaseMs }) => phaseMs[index] ?? []);
-  return median(spans);
-}
-
-/** Half of all phases take a little longer than the median. Beyond this, earlier runs do not tell when one ends. */
-const TOLERATED_OVERRUN_MS = 10_000;
-
-/** The estimated time left of an open run. Null if it has ended, is overdue, or there are no comparable runs. `wallMs`: now. */
-export function leftMs(run: Run, earlier: readonly RunOutline[], wallMs: number): number | null {
-  const current = currentPhase(run);
-  if (run.life.is === "ended" || run.life.is === "aborting" || !current) return null;
-  let left = 0;
-  for (const [index, phase] of run.phases.entries()) {
-    if (phase.state === "done") continue;
-    const usual = typicalPhaseMs(run, index, earlier);
-    if (usual === null) return null;
-    const spent = phase.beganAtMs === null ? 0 : wallMs - phase.beganAtMs;
-    if (spent > usual + TOLERATED_OVERRUN_MS) return null;
-    left += Math.max(0, usual - spent);
-  }
-  return left;
-}
-
 /** Newest first. */
 function comparable(plan: Plan, earlier: readonly RunOutline[]): RunOutline[] {
   if (plan.mode) return [];
@@ -77,7 +51,6 @@ function comparable(plan: Plan, earlier: readonly RunOutline[]): RunOutline[] {
     .slice(0, RUNS_COUNTED);
 }
 
-const others = (run: Run, earlier: readonly RunOutline[]) => earlier.filter((one) => one.id !== run.id);
 const spanOf = (run: RunOutline) => run.lastAtMs - run.startedAtMs;
 
 export function median(values: readonly number[]): number | null {

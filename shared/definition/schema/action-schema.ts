@@ -40,6 +40,8 @@ export const actionSchema = z
      * Left out: whether the action has `restart` in its name.
      */
     takesDown: z.boolean().optional(),
+    /** Its goal cannot hold sooner. Only for the estimate of a plan without a history. */
+    takesAtLeast: durationSchema.optional(),
     /** Names its phase where it runs as a `before` or an `after`. Default: its own name. */
     title: z.string().max(100).optional(),
     /** Never on two nodes at once: before a parallel phase, nodes that need it are handled one by one, each with the phase's own action. */

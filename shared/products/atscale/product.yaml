@@ -88,7 +88,13 @@ endpoints:
 actions:
   stop: { endpoint: scripts, run: ["{root}/bin/atscale_stop"], goal: stopped, underway: stopping, source: S3-S6 }
   start:
-    { endpoint: scripts, run: ["{root}/bin/atscale_start"], limits: true, goal: up, underway: coming-up, source: S7 }
+    endpoint: scripts
+    run: ["{root}/bin/atscale_start"]
+    limits: true
+    goal: up
+    underway: coming-up
+    takesAtLeast: 60s
+    source: S7
   # The site's own program is not part of AtScale: it runs as the agent's user and leaves nothing under the install root.
   drain:
     run: ["{balancerProgram}", drain, "{node}"]

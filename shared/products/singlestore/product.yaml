@@ -568,7 +568,7 @@ conditions:
 
   recovered: &recovered
     says: >-
-      every database recovered, checked on the leaf itself ("pending" is normal: nothing attaches partitions while the master is down)
+      every database recovered, checked on the leaf itself ("pending" is normal while the master is down)
     byHand:
       nodes: "its Process State is Running, and it is connectable. RECOVERY_FAILED: stop here, call SingleStore support"
       databases: >-

@@ -30,7 +30,7 @@ test("plan and runbook show each node's own unit, address and port", () => {
   const made = plan(request);
   const { phases = [] } = planView(made, cluster, definition, {
     madeMs: 0,
-    usual: null,
+    earlier: [],
     byHand: runbookWork(made, request),
   });
   expect(phases.flatMap(({ does = [] }) => does.map(({ argv }) => argv?.at(-1)))).toEqual(["dcs", "second"]);

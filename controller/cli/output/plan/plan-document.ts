@@ -46,6 +46,7 @@ export interface PlanDocument {
   readonly mode: string;
   /** Of a refused plan, if something else leads on. */
   readonly next: readonly NextStep[];
+  readonly estimate: PlanMessage["estimate"];
 }
 
 export function planDocument(plan: PlanMessage): PlanDocument {
@@ -85,5 +86,6 @@ export function planDocument(plan: PlanMessage): PlanDocument {
     needsApproval: plan.needsApproval,
     mode: plan.mode,
     next: plan.next ?? [],
+    estimate: plan.estimate ?? null,
   };
 }

@@ -3,9 +3,10 @@
  * away.
  */
 
-import { between } from "../../../../shared/duration-text.ts";
+import { describeEstimate } from "../../../../shared/estimate-text.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import { formatCount } from "../../../../shared/text.ts";
+import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
@@ -17,18 +18,25 @@ import { isCheck } from "./phase-table.ts";
 /** More nodes than this are counted instead of named. */
 const MOST_NAMED = 6;
 
-export function summaryLines(message: Plan, style: TextStyle): string[] {
+/** `isAlone`: false for a plan of an order, which has its own estimate. */
+export function summaryLines(message: Plan, style: TextStyle, isAlone = true): string[] {
   const plan = sanitizeMessage(message);
   const acting = plan.phases.filter((phase) => !isCheck(phase) && phase.nodes.length > 0);
   const nodes = [...new Set(listAffected(plan, acting))];
-  const usual = plan.usual ? `Usually ${between(plan.usual.lowMs, plan.usual.highMs)}.` : "No time estimate yet.";
+  const time = isAlone ? ` ${describeEstimate(plan.estimate)}` : "";
   const who = formatCount(nodes.length, "node");
-  const text = nodes.length === 0 ? "nothing to do." : `${who}: ${orderOf(acting, nodes)}. ${usual}`;
+  const text = nodes.length === 0 ? "nothing to do." : `${who}: ${orderOf(acting, nodes)}.${time}`;
   const warnings = new Set([plan.outageWarning, ...plan.warnings.slice(0, 1), ...plan.overridden].filter(Boolean));
   return [
     ...wrapInTone(style, "bold", "", `${plan.verb.toUpperCase()} ${plan.cluster}, ${text}`),
     ...[...warnings].flatMap((warning) => wrapInTone(style, "warn", "!  ", warning)),
   ];
+}
+
+/** Nothing for a refused order, whose steps may change. */
+export function renderOrderEstimate(message: OrderPlan, style: TextStyle): string[] {
+  if (!message.estimate || message.plans.some(({ refused }) => refused.length > 0)) return [];
+  return wrapInTone(style, "bold", "", describeEstimate(sanitizeMessage(message.estimate)));
 }
 
 /** A task that runs once says nothing about who goes down. If a plan has only tasks, they restart every node. */

@@ -2,6 +2,7 @@
 
 import { formatChange, formatPreview } from "../../../../shared/advice/format-request.ts";
 import { age, between, readDuration, spelled, took } from "../../../../shared/duration-text.ts";
+import { describeEstimate } from "../../../../shared/estimate-text.ts";
 import { describePlaces, explainArguments } from "../../../../shared/plan-text.ts";
 import { formatArgv, formatCount } from "../../../../shared/text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
@@ -31,7 +32,12 @@ export function renderPlan(message: Plan, footer: readonly string[], style: Text
   // What is known of the nodes is incomplete then, and the refusal says why.
   const isOfAgents = isRefused && !style.isWide && plan.refused.every(({ rule }) => rule.startsWith("agent-"));
   const warnings = plan.warnings.flatMap((text) => wrapInTone(style, "warn", "!  ", text));
-  const estimate = style.isWide ? `${describeUsual(plan)}${describeTimeouts(plan)}` : plan.usual && describeUsual(plan);
+  const hasEstimate = !isRefused && plan.estimate && plan.estimate.totalMs >= 1_000;
+  const estimate = [
+    ...(style.isWide || hasEstimate ? [describeEstimate(plan.estimate)] : []),
+    ...describeUsual(plan),
+    ...(style.isWide ? [describeTimeouts(plan).trim()] : []),
+  ].join(" ");
   const blocks = [
     [...header(plan, style), ...warnings, ...(estimate ? wrapUnder("   ", estimate, style.width) : [])],
     [
@@ -65,11 +71,11 @@ function header(plan: Plan, style: TextStyle): string[] {
   return wrapInTone(style, "bold", "", text);
 }
 
-/** "Usually 6-8 min (last: 6:40, 14 Oct)." */
-const describeUsual = ({ usual }: Plan): string =>
+/** "Earlier runs: 6-8 min (last: 6:40, 14 Oct)." */
+const describeUsual = ({ usual }: Plan): string[] =>
   usual
-    ? `Usually ${between(usual.lowMs, usual.highMs)} (last: ${took(usual.lastMs)}, ${day(usual.lastAtMs)}).`
-    : "No time estimate yet: no similar run has finished.";
+    ? [`Earlier runs: ${between(usual.lowMs, usual.highMs)} (last: ${took(usual.lastMs)}, ${day(usual.lastAtMs)}).`]
+    : [];
 
 /** How long the run waits before it asks a person. */
 function describeTimeouts({ phases }: Plan): string {

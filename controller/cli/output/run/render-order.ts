@@ -1,7 +1,7 @@
 /** An order of several clusters: one line per cluster, and during a pause every option with its command. */
 
 import { basename } from "node:path";
-import { age, took } from "../../../../shared/duration-text.ts";
+import { about, age, took } from "../../../../shared/duration-text.ts";
 import { formatCount, omitState } from "../../../../shared/text.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
@@ -10,6 +10,7 @@ import { nameResult } from "../../../../shared/wire/shown-states.ts";
 import { isPowerStep, nameStep } from "../../../orders/order-events.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { condensePatch, describeBegin } from "../patch/patch-steps.ts";
+import { renderOrderEstimate } from "../plan/plan-summary.ts";
 import { renderPlan } from "../plan/render-plan.ts";
 import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -31,6 +32,7 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
   }));
   return [
     paint(style, "bold", title),
+    ...renderOrderEstimate(message, style),
     ...warnings.flatMap((text) => wrapInTone(style, "warn", "!  ", text)),
     ...columns(["", "DOES", "BEGINS"], rows, style),
     ...message.plans.flatMap((plan) => ["", renderPlan(plan, [], style)]),
@@ -67,6 +69,7 @@ export function renderOrder(
     quotedReason(order.reason),
     order.ticket,
     ended ? `${order.state} after ${time}` : `${time} so far`,
+    order.leftMs > 0 && order.state === "running" ? `~${about(order.leftMs)} left` : "",
     order.deadlineMs > 0 && !ended
       ? `deadline ${timeOfDay(order.deadlineMs)}${wallMs > order.deadlineMs ? " PASSED" : ""}`
       : "",

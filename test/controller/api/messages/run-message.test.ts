@@ -308,7 +308,9 @@ test("a phase that takes more than twice its typical duration is mentioned in th
     ...base,
     id: "bi-prod.7",
     life: { is: "ended" as const, how: "done" as const, verdict: "", atMs: 0 },
-    phases: base.phases.map((phase) => ({ ...phase, beganAtMs: 0, endedAtMs: 60_000 })),
+    startedAtMs: 0,
+    lastAtMs: base.phases.length * 60_000,
+    phases: base.phases.map((phase, i) => ({ ...phase, beganAtMs: i * 60_000, endedAtMs: (i + 1) * 60_000 })),
   };
   const beganAtMs = now.phases[1]?.beganAtMs ?? 0;
   const saidAfter = (ms: number) =>

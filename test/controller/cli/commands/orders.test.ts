@@ -10,6 +10,7 @@ import { json, muster, musterInTerminal } from "../support/run-cli.ts";
 
 const orderPlan = (given: Partial<OrderPlan> = {}): OrderPlan => ({
   deadline: null,
+  estimate: null,
   ...{ id: "0a0b0c0d", verb: "stop", warnings: [], needsApproval: false, waitsForWindow: false },
   steps: [
     { cluster: "bi", verb: "stop", after: [], host: "", argv: [], asks: false },
@@ -36,6 +37,7 @@ const step = (cluster: string, state: string, given: Partial<OrderStep> = {}): O
 });
 const order = (state: string, steps: OrderStep[], given: Partial<Order> = {}): Order => ({
   deadlineMs: 0,
+  leftMs: -1,
   next: [],
   unverified: [],
   safeToPowerOff: false,

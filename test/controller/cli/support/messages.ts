@@ -13,6 +13,7 @@ export function planOf(given: Partial<Plan> = {}): Plan {
     id: "9f3a2c11",
     next: [],
     mode: "",
+    estimate: null,
     cluster: "bi-prod",
     product: "atscale",
     verb: "stop",

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
+import { estimateTimeLeft, listUsualTimes } from "../../../../controller/run/earlier/estimate-run.ts";
 import { outlineOf, type RunOutline } from "../../../../controller/run/earlier/run-outline.ts";
-import { leftMs, typicalDuration } from "../../../../controller/run/earlier/typical-duration.ts";
+import { typicalDuration } from "../../../../controller/run/earlier/typical-duration.ts";
+import type { Run } from "../../../../controller/run/model/run.ts";
 import type { RunEventBody } from "../../../../controller/run/model/run-events.ts";
 import { planned, runOf } from "../../api/fake-orchestrator.ts";
 
@@ -37,6 +39,9 @@ test("a run that paused, was aborted, or had another procedure does not count", 
   expect(typicalDuration(plan, [stopped(1, 60, [paused]), aborted])).toBeNull();
   expect(typicalDuration(planned("restart"), [stopped(1, 6)])).toBeNull();
 });
+
+const leftMs = (run: Run, earlier: RunOutline[], wallMs: number): number | null =>
+  estimateTimeLeft(run, listUsualTimes(run, earlier), wallMs);
 
 test("the remaining time of an open run is the typical duration of its remaining phases, less the time spent in the current one", () => {
   const open = runOf(plan, [{ type: "phase-began", phase: 0, nodes: ["bi-01"], bound: null }]);

@@ -1,0 +1,28 @@
+/** The estimate of a plan in words, for the command line and the console. */
+
+import { inTwoUnits } from "./duration-text.ts";
+import type { Estimate } from "./wire/generated/muster/controller/v1/Estimate.ts";
+
+const MOST_NAMED = 4;
+
+/** "Takes about 12 min; bi-prod is down for about 9 min." What was never measured makes it a minimum. */
+export function describeEstimate(estimate: Estimate | null | undefined): string {
+  if (!estimate || (estimate.unmeasured.length > 0 && estimate.totalMs < 1_000)) return "No time estimate yet.";
+  const { totalMs, outages, unmeasured, excludesWindows } = estimate;
+  const format = (ms: number): string =>
+    unmeasured.length > 0 ? `at least ${formatRounded(ms, Math.floor)}` : `about ${formatRounded(ms, Math.ceil)}`;
+  const longest = outages.filter(({ ms }) => ms >= 1_000).toSorted((a, b) => b.ms - a.ms);
+  const down = limitNames(longest.map(({ cluster, ms }) => `${cluster} is down for ${format(ms)}`));
+  const total = `Takes ${format(totalMs)}${excludesWindows ? ", and any wait for a window" : ""}`;
+  const unknown = unmeasured.length > 0 ? ` Not measured here yet: ${limitNames(unmeasured).join(", ")}.` : "";
+  return `${[total, ...down].join("; ")}.${unknown}`;
+}
+
+const limitNames = (names: readonly string[]): readonly string[] =>
+  names.length > MOST_NAMED ? [...names.slice(0, MOST_NAMED - 1), `and ${names.length - MOST_NAMED + 1} more`] : names;
+
+/** Within a tenth or so: precise enough to book a window by. */
+function formatRounded(ms: number, round: (count: number) => number): string {
+  const stepMs = ms >= 600_000 ? 60_000 : ms >= 100_000 ? 10_000 : 1_000;
+  return inTwoUnits(round(ms / stepMs) * stepMs);
+}
