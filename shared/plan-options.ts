@@ -111,9 +111,9 @@ export const PLAN_OPTIONS = {
   },
   parallel: {
     kind: "count",
-    says: "patch: hosts at once; 0: the default.",
+    says: "patch, and the tasks of a restart or of its resume: hosts at once; 0: the default.",
     flag: "--parallel <n>",
-    help: "patch: at most so many unrelated hosts at once; default: 10",
+    help: "so many hosts at once: in an outage or for the tasks of a restart (default: 1), or unrelated ones in a patch (10)",
     isExclusive: true,
     most: LIMITS.hostsPerOrder,
   },

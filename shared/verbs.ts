@@ -1,6 +1,7 @@
 /** What each verb does with each option. A new verb or option does not compile until every cell is answered. */
 import type { Procedure } from "./definition/procedures.ts";
 import { dropUnset, nameFlag, type OptionName, PLAN_OPTIONS } from "./plan-options.ts";
+import { TASK_OPTIONS } from "./tasks.ts";
 
 export type Verb = Procedure | "patch" | "drain" | "return";
 
@@ -44,7 +45,7 @@ const OPTIONS_BY_VERB: Readonly<Record<OptionName, Row>> = {
   hosts:         [ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   YES,     YES,     YES],
   reboot:        [ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   YES,     ERROR,   ERROR],
   outage:        [ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   YES,     ERROR,   ERROR],
-  parallel:      [ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   YES,     ERROR,   ERROR],
+  parallel:      [ERROR,   YES,     YES,     ERROR,   ERROR,   YES,     ERROR,   ERROR],
   withinSeconds: [YES,     ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR],
   inWindow:      [YES,     NONE,    YES,     YES,     ERROR,   YES,     YES,     NONE],
   nodes:         [ERROR,   ERROR,   ERROR,   YES,     YES,     ERROR,   ERROR,   ERROR],
@@ -77,7 +78,10 @@ export const isHonoured = (option: OptionName, verb: string): boolean => findEff
 
 export function warnOfIgnoredOptions(verb: string, options: Parameters<typeof dropUnset>[0]): string[] {
   const lacksPower = (name: OptionName): boolean => name === "wholeSite" && !options.powerOff && !options.powerOn;
+  const lacksTask =
+    options.parallel && (verb === "restart" || verb === "start") && !TASK_OPTIONS.some((name) => options[name]);
   return (Object.keys(dropUnset(options)) as OptionName[])
     .filter((name) => findEffect(name, verb) === NONE || lacksPower(name))
-    .map((name) => `--${nameFlag(PLAN_OPTIONS[name]) || name} has no effect on a ${verb}.`);
+    .map((name) => `--${nameFlag(PLAN_OPTIONS[name]) || name} has no effect on a ${verb}.`)
+    .concat(lacksTask ? `--parallel has no effect on a ${verb} without a task.` : []);
 }

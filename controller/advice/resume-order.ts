@@ -9,7 +9,7 @@ import type { PlanOptions } from "../plan/plan-types.ts";
 import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { keepRestrictions, listStarts } from "./bring-back.ts";
 import { type ClusterNow, type FleetState, findJob, isDone } from "./fleet-state.ts";
-import { addAfterwards, inheritOptions, listHalfDoneTasks, type Stage } from "./resume-run.ts";
+import { addAfterwards, inheritOptions, keepParallel, listHalfDoneTasks, type Stage } from "./resume-run.ts";
 
 /** Not for a roll, which continues cluster by cluster. Empty if nothing is left. */
 export function continueOrder(fleet: FleetState, order: Order): Stage[] {
@@ -92,6 +92,7 @@ const startAgain = (clusters: readonly ClusterNow[], options: PlanOptions): Stag
   options: {
     ...keepRestrictions(options),
     ...(dropUnset({ after: options.after, resumes: options.resumes }) as Partial<PlanOptions>),
+    ...keepParallel(options, { after: options.after ?? "" }),
   },
 });
 

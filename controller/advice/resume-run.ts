@@ -2,7 +2,7 @@
 
 import { listNames } from "../../shared/document/nearest.ts";
 import { dropUnset } from "../../shared/plan-options.ts";
-import type { TaskMoment } from "../../shared/tasks.ts";
+import { hasTasks, type TaskMoment } from "../../shared/tasks.ts";
 import { LEADERLESS } from "../autostart/leaderless-stop.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { goalOf } from "../plan/node-states.ts";
@@ -38,6 +38,13 @@ export function inheritOptions(options: PlanOptions, job: string): PlanOptions {
   }) as Partial<PlanOptions>;
   return { ...NO_OPTIONS, ...typed, set, ...(withinMs && { withinMs }), overrides: [], resumes: job };
 }
+
+/** For a start that catches up on these tasks. A start has no canary, so an untried task goes on node by node. */
+export const keepParallel = (
+  { parallel, canary }: PlanOptions,
+  tasks: Partial<PlanOptions>,
+  isTried = false,
+): Partial<PlanOptions> => (parallel && hasTasks(tasks) && (isTried || !canary) ? { parallel } : {});
 
 export const addAfterwards = (stages: readonly Stage[], afterwards: string): Stage[] =>
   stages.map((stage) => ({ afterwards, ...stage }));
@@ -147,11 +154,12 @@ function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
     taskNodes: nodes.filter((node) => lacksTask(now, work, "whileDown", node) || lacksTask(now, work, "after", node)),
   }) as Partial<PlanOptions>;
   if (wasStartedSince && Object.keys(tasks).length === 0) return [];
+  const isTried = tasks.taskNodes?.length !== nodes.length;
   // Another restart would stop what has just come back.
   const start: Stage = {
     verb: "start",
     clusters: [now.cluster.name],
-    options: { ...restrictions, ...tasks, leader: options.leader },
+    options: { ...restrictions, ...tasks, ...keepParallel(left.options, tasks, isTried), leader: options.leader },
   };
   return [start, ...listPartialStarts(now, start.options)];
 }

@@ -61,8 +61,25 @@ export interface PlannedStep {
   readonly neededIf?: readonly number[];
   /** No other unit may be under way beside the one that it opens. */
   readonly alone?: boolean;
+  /** Shared by the commands of a unit's hosts that may run side by side. */
+  readonly wave?: number;
+  /** Of a command in an outage with a canary: until one with its verb has succeeded, it runs alone. */
+  readonly triesOneFirst?: true;
+  /** Of a reboot: the least time since the one before. */
+  readonly staggerMs?: number;
+  /** Of a reboot: what the nodes of earlier hosts must have reached, if they start at boot. */
+  readonly gates?: readonly BootGate[];
+  /** Of a reboot that keeps no order because the units of its host were seen disabled. */
+  readonly needsDisabledUnits?: true;
   /** Indexes of earlier steps that must be done before this one starts. */
   readonly after: readonly number[];
+}
+
+/** `until`: a condition of the cluster's definition. */
+export interface BootGate {
+  readonly cluster: string;
+  readonly until: string;
+  readonly hosts: readonly string[];
 }
 
 /** How journals and messages write a step that is no run. */

@@ -77,7 +77,9 @@ export interface RunStep
   readonly without?: readonly string[];
 }
 
-export interface CommandStep extends AnyStep {
+export interface CommandStep
+  extends AnyStep,
+    Pick<PlannedStep, "wave" | "triesOneFirst" | "staggerMs" | "gates" | "needsDisabledUnits"> {
   readonly kind: "command";
   readonly verb: Exclude<HostAction, "power-off">;
   readonly host: string;

@@ -198,6 +198,8 @@ export interface PlannedPhase {
   readonly kind: PhaseKind;
   readonly on: SelectorDefinition;
   readonly mode: "serial" | "parallel";
+  /** Of a parallel task: at most so many nodes run it at once. */
+  readonly atOnce?: number;
   readonly staggerMs: number;
   /** In the order of execution. */
   readonly nodes: readonly string[];

@@ -14,7 +14,10 @@ export const selectRunFlags = (options: PlanOptions): RequestOptions =>
 export const repeatRunRequest = (verb: string, cluster: string, options: PlanOptions): ChangeRequest => ({
   verb,
   clusters: [cluster],
-  options: selectRunFlags(isHonoured("before", verb) ? options : omitTasks(options)),
+  options: {
+    ...selectRunFlags(isHonoured("before", verb) ? options : omitTasks(options)),
+    ...(verb === "restart" && options.parallel && { parallel: options.parallel }),
+  },
 });
 
 /** Of a drain or a return. */

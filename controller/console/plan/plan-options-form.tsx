@@ -49,6 +49,18 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
       <summary>Options</summary>
       <form onSubmit={plan} onInput={edited}>
         <div class="fields">
+          {(verb === "patch" || verb === "restart") && (
+            <label class="field">
+              Hosts at once, at most
+              <input
+                name="parallel"
+                type="number"
+                min={1}
+                placeholder={verb === "patch" ? "10; in an outage 1" : "1 for a task"}
+                defaultValue={String(options.parallel || "")}
+              />
+            </label>
+          )}
           {verb === "patch" && <PatchFields options={options} known={known} />}
           {verb === "stop" && (
             <label class="field">
@@ -162,10 +174,6 @@ function PatchFields({ options, known }: FieldsProps) {
           <option>always</option>
           <option>never</option>
         </select>
-      </label>
-      <label class="field">
-        Hosts at once, at most
-        <input name="parallel" type="number" min={1} placeholder="10" defaultValue={String(options.parallel || "")} />
       </label>
       <Picker name="hosts" label="Only these hosts" names={known.hosts} options={options} />
       <Picker name="outage" label="Accept an outage of these clusters" names={known.clusters} options={options} />

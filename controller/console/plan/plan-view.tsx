@@ -262,9 +262,10 @@ function Commands({ does }: Pick<PlannedPhase, "does">) {
 }
 
 function PlannedRow({ phase, number }: NumberedPhase) {
-  const { nodes, already, gate, does, mode } = phase;
+  const { nodes, already, gate, does, mode, atOnce } = phase;
   const named = nameNodes(nodes);
-  const how = nodes.length > 1 ? (mode === "parallel" ? " (all together)" : " (one at a time)") : "";
+  const together = atOnce && atOnce < nodes.length ? ` (${atOnce} at once)` : " (all together)";
+  const how = nodes.length > 1 ? (mode === "parallel" ? together : " (one at a time)") : "";
   return (
     <li value={number}>
       <p class="phase-name">

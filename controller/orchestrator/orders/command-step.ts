@@ -3,6 +3,7 @@
  * prove nothing: they are repeated where a node is seen running.
  */
 
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { isQuestion } from "../../../shared/config/patching.ts";
 import { awaitOutcome, awaitReboot } from "../../agents/await-reboot.ts";
 import type { CommandDelivery } from "../../agents/command-delivery.ts";
@@ -18,12 +19,14 @@ import { outcomeOf } from "../../run/log/command-entry.ts";
 import { refuseUnreadClusters } from "../planning/reboot-check.ts";
 import type { Attempt } from "./begin-step.ts";
 import { refuse } from "./begin-step.ts";
+import { checkBootOrder } from "./boot-order.ts";
 import type { OrderContext } from "./inspect-hosts.ts";
 import { inspectHost, refuseOwnMajority } from "./inspect-hosts.ts";
 
 /** Throws run-open, in-order, and planning errors. */
 export async function attemptCommand(context: OrderContext, order: Order, step: CommandStep): Promise<Attempt> {
   const { verb: action, host, index } = step;
+  await awaitStagger(context, order, step);
   // Before the probes: the agent refuses the command if it has rebooted since.
   const { agent, refused } = await inspectHost(context.agents, host, [action]);
   refused.push(...refuseUnreadClusters(context.clusters, order.options.overrides));
@@ -58,12 +61,22 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
       ? { refused: [], event }
       : { refused: [refuse("not-stopped", message, "it is seen stopped, and nothing starts it again")] };
   }
+  const ofBoot = await checkBootOrder(context, order, step);
+  if (ofBoot.length > 0) return { refused: ofBoot };
   const { id, attempt } = nameAttempt(order, step, action);
   const { argv, withinMs } = command;
   return {
     refused: [],
     event: { type: "host-command-issued", step: index, id, host, action, attempt, boot: agent.boot, argv, withinMs },
   };
+}
+
+async function awaitStagger({ clock, signal }: OrderContext, { steps }: Order, step: CommandStep): Promise<void> {
+  const { staggerMs, unit } = step;
+  if (!staggerMs) return;
+  const issued = steps.flatMap((one) => (one.unit === unit && one.verb === "reboot" && one.work?.startedAtMs) || []);
+  const leftMs = Math.max(...issued) + staggerMs - clock.wall();
+  if (leftMs > 0) await clock.sleep(Math.min(leftMs, staggerMs), signal).catch(() => undefined);
 }
 
 /**
@@ -79,8 +92,10 @@ async function findRunningNodes({ clusters, planner, orderRegistry }: OrderConte
     const isDrained = order.steps.some((one) => one.unit === step.unit && one.verb === "drain" && one.cluster === name);
     const isWhole = !isDrained && !(start && "adopts" in start && start.adopts);
     const without = [...selectRunOptions(order, cluster).without, ...listLeftOut(order, name).map(({ node }) => node)];
-    // The other hosts of a group may be rebooting.
-    const nodes = await planner.observeNodes(name, isDrained && order.options.byGroup ? [host] : undefined);
+    const nodes = await planner.observeNodes(
+      name,
+      isDrained && order.options.byGroup ? [host] : listObservedHosts(order, step, cluster, isWhole),
+    );
     orderRegistry.mustBeFree(name, { order: order.id });
     const isInOrder =
       isWhole &&
@@ -97,13 +112,33 @@ async function findRunningNodes({ clusters, planner, orderRegistry }: OrderConte
   return (await Promise.all(found)).flat();
 }
 
+/** Undefined for all. The other hosts of a wave may be rebooting, and each is checked before its own command. */
+function listObservedHosts(
+  order: Order,
+  step: CommandStep,
+  { nodes }: Cluster,
+  isWhole: boolean,
+): string[] | undefined {
+  if (step.wave === undefined) return undefined;
+  if (!isWhole) return [step.host];
+  const beside = order.steps.filter(
+    (one) => one.kind === "command" && one.unit === step.unit && one.wave === step.wave,
+  );
+  const others = new Set(beside.map(({ host }) => host));
+  return nodes.flatMap(({ host }) => (host === step.host || !others.has(host) ? host : []));
+}
+
 /** Whether exactly the hosts before this one run. An outage of one cluster takes them in the order of its start. */
 function hasStartedInOrder(order: Order, step: CommandStep, nodes: readonly PlannedNode[]): boolean {
   const steps = order.steps.filter(({ unit }) => unit === step.unit);
-  const hosts = steps.flatMap(({ verb, host }) => (verb === "patch" ? [host] : []));
-  const earlier = hosts.slice(0, hosts.indexOf(step.host));
-  if (steps.filter(({ verb }) => verb === "stop").length !== 1) return false;
-  return nodes.every(({ host, isNow }) => hosts.includes(host) && earlier.includes(host) === (isNow !== "stopped"));
+  const lastOf = new Map(steps.flatMap((one) => (one.kind === "command" ? [[one.host, one.index] as const] : [])));
+  if (steps.filter(({ verb }) => verb === "start").length !== 1) return false;
+  // A resume that stops nothing follows the hosts that are done.
+  const others = steps.some(({ verb }) => verb === "stop") ? undefined : -1;
+  return nodes.every(({ host, isNow }) => {
+    const last = lastOf.get(host) ?? others;
+    return last !== undefined && last < step.index === (isNow !== "stopped");
+  });
 }
 
 /** Only a new boot id proves a reboot. `maySend` false: the command is only settled, so that it never starts on old observations. Null if the signal aborts. */

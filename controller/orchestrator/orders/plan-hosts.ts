@@ -6,6 +6,8 @@ import { warnOfIgnoredOptions } from "../../../shared/verbs.ts";
 import { noObservations } from "../../observations/observation-reader.ts";
 import { unknownNeeds } from "../../orders/needs.ts";
 import type { HostOrderVerb, PlannedStep } from "../../orders/order-events.ts";
+import { describeOutages, REBOOT_ORDER } from "../../orders/plans/describe-outage.ts";
+import { listBootTiers } from "../../orders/plans/host-waves.ts";
 import { listFinishedCommands } from "../../orders/plans/patch-progress.ts";
 import {
   digestPlan,
@@ -25,7 +27,7 @@ import { isBootCheck } from "../../plan/checks/boot-checks.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
 import { canDrain } from "../../plan/drain/roll-halves.ts";
 import { clusterState } from "../../plan/node-states.ts";
-import type { Plan, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
+import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolveRollout } from "../../plan/rollout/rollout.ts";
 import { addSoaks } from "../../plan/rollout/soak-phases.ts";
 import { findMoment, listPhaseNodes } from "../../plan/tasks/task-phases.ts";
@@ -33,10 +35,10 @@ import { HOST_BUSY } from "../../plan/unfinished/judge-unfinished.ts";
 import { nameJob } from "../../run/model/evolve-changes.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import type { Planner } from "../planning/planner.ts";
 import { refuseStopped, refuseUnreadClusters } from "../planning/reboot-check.ts";
 import { needsAmong } from "../planning/related-clusters.ts";
 import { refuse } from "./begin-step.ts";
+import { areUnitsDisabled } from "./boot-order.ts";
 import { inspectHost, type OrderContext, refuseOwnMajority } from "./inspect-hosts.ts";
 
 /** `scope` is resolved. Throws needs-cycle, and planning errors. */
@@ -90,9 +92,9 @@ async function planDrain(
 }
 
 async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draft> {
-  const { clusters, planner, agents, name } = context;
+  const { clusters, agents, name } = context;
   const { reboot = "if-needed", parallel, undo } = scope.options;
-  const previews = await Promise.all(scope.clusters.map((one) => previewCluster(planner, clusters.get(one), scope)));
+  const previews = await Promise.all(scope.clusters.map((one) => previewCluster(context, clusters.get(one), scope)));
   const undone = previews.flatMap(({ cluster, plan }) => (plan.tasks?.length ? listHostsOf(cluster, plan.phases) : []));
   const hosts = (scope.options.hosts ?? []).filter((host) => !undo || undone.includes(host));
   const { groups, refused: ungrouped } = findGroups(previews);
@@ -110,7 +112,7 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
   const askedHosts = new Set(hosts.filter((host) => isAsked(host) && !begun.has(host)));
   const layout = {
     hosts,
-    clusters: previews,
+    clusters: previews.map((one) => ({ ...one, isHalfBooted: isHalfBooted(one.plan, hosts, finished) })),
     needs,
     reboot,
     controlHosts: new Set(control),
@@ -124,19 +126,19 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
     const argv = findArgv(step.host ?? "", step.verb);
     return argv ? { ...step, argv } : step;
   });
+  const outages = describeOutages(layout, steps, scope.options);
   const plans = previews.map((one) => ({
     ...one.plan,
+    notes: [...(outages.get(one.cluster.name)?.notes ?? []), ...one.plan.notes],
     phases:
       one.mode === "roll"
         ? moveSoaks(clusters.get(one.cluster.name), one.plan, sortPhases(one.plan, steps))
         : one.plan.phases,
     refused: [...ungrouped, ...one.plan.refused, ...one.hosts.flatMap((host) => byHost.get(host)?.refused ?? [])],
   }));
-  const warnings = previews.flatMap(({ mode, cluster }) => (mode === "roll" ? [] : WARNINGS[mode](cluster.name)));
-  for (const { mode, cluster } of previews) {
-    const { canary, soakMs } = resolveRollout(cluster, scope.options);
-    if (mode === "outage" && (canary || soakMs > 0)) warnings.push(WARNINGS.untried(cluster.name));
-  }
+  const warnings = previews.flatMap(({ mode, cluster: { name } }) =>
+    mode === "stopped" ? WARNINGS.stopped(name) : (outages.get(name)?.warnings ?? []),
+  );
   if (control.length > 0 && reboot !== "never") warnings.push(WARNINGS.control(listed(control)));
   return { steps, plans, warnings };
 }
@@ -154,6 +156,20 @@ function readProgress(
     finished: listFinishedCommands(orders, known),
     begun: new Set(steps.flatMap(({ host }) => host?.split(", ") ?? [])),
   };
+}
+
+/** Another stop would leave the next host to start its nodes alone. `hosts`: those that are left. */
+function isHalfBooted(
+  { nodes, without }: Plan,
+  hosts: readonly string[],
+  finished: ReturnType<typeof listFinishedCommands>,
+): boolean {
+  const { left = [], done = [] } = Object.groupBy(
+    nodes.filter(({ node }) => !without.includes(node)),
+    ({ host }) => (hosts.includes(host) ? "left" : "done"),
+  );
+  const hasBooted = done.every(({ host, isNow }) => finished.get(host)?.has("reboot") && isNow !== "stopped");
+  return done.length > 0 && hasBooted && left.every(({ isNow }) => isNow === "stopped");
 }
 
 const listHostsOf = (cluster: Cluster, phases: readonly PlannedPhase[]): string[] => [
@@ -190,10 +206,6 @@ function findGroups(previews: readonly (PatchedCluster & { readonly plan: Plan }
 }
 
 const WARNINGS = {
-  outage: (name: string) =>
-    `OUTAGE: this patch will stop ${name}. It will serve nothing until all its hosts are patched, one after the other.`,
-  untried: (name: string) =>
-    `NO CANARY and no soak for ${name}: in an outage, every host is patched before any start is tried.`,
   stopped: (name: string) => `${name} is stopped, and stays so.`,
   control: (hosts: string) =>
     `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the order continues if both start at boot.`,
@@ -201,7 +213,7 @@ const WARNINGS = {
 
 /** The plan that stands for all runs of a cluster: its roll or its restart. Each run is planned again in its turn. */
 async function previewCluster(
-  planner: Planner,
+  context: OrderContext,
   { cluster, definition }: KnownCluster,
   scope: OrderScope,
 ): Promise<PatchedCluster & { readonly plan: Plan }> {
@@ -210,7 +222,7 @@ async function previewCluster(
   const rolling = roll && "phases" in roll && canDrain(definition) && !outage.includes(cluster.name) ? roll : null;
   const options = selectRunOptions(scope, cluster, rolling ? listNodesOn(cluster, hosts) : []);
   const verb = rolling ? "roll" : restart && "parts" in restart ? "restart" : "stop";
-  const plan = await planner.plan(cluster.name, verb, options, new Set(outage));
+  const plan = await context.planner.plan(cluster.name, verb, options, new Set(outage));
   const nodes = plan.phases.flatMap(({ kind, part, nodes, task }) =>
     kind === "act" && !task && part !== "stop" ? nodes : [],
   );
@@ -258,7 +270,24 @@ async function previewCluster(
     override: null,
   };
   const refused = outage.includes(cluster.name) ? plan.refused : [refusal, ...plan.refused];
-  return { ...about, mode: "outage", plan: { ...plan, refused } };
+  return {
+    ...about,
+    mode: "outage",
+    plan: { ...plan, refused },
+    tiers: listBootTiers(plan),
+    hasCanary: resolveRollout(cluster, scope.options).canary,
+    unordered: await findWhyUnordered(context, { cluster, definition }, scope.options),
+  };
+}
+
+async function findWhyUnordered(
+  context: OrderContext,
+  known: Pick<KnownCluster, "cluster" | "definition">,
+  { parallel = 1, reboot, overrides, hosts = [] }: PlanOptions,
+): Promise<PatchedCluster["unordered"]> {
+  if (parallel < 2 || reboot === "never") return undefined;
+  if (overrides.includes(REBOOT_ORDER)) return "overridden";
+  return (await areUnitsDisabled(context, known, hosts)) ? "seen" : undefined;
 }
 
 const moveSoaks = (known: KnownCluster, { rollout, baseline }: Plan, phases: Plan["phases"]): Plan["phases"] =>

@@ -160,6 +160,8 @@ export async function liveNodes(
   definition: Definition,
   facts: Facts,
   hosts?: readonly string[],
+  /** A node counts as up if this condition holds. */
+  upWhen: string | null = null,
 ): Promise<PlannedNode[]> {
   const { nodes = [], others = [] } = Object.groupBy(cluster.nodes, ({ host }) =>
     !hosts || hosts.includes(host) ? "nodes" : "others",
@@ -168,9 +170,10 @@ export async function liveNodes(
   const readObservation = await probeForPlan(dependencies, cluster, definition, facts, { without, verb: "" });
   const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
   const states: PlannedNode[] = [];
-  await visitInSlices(dependencies.technical ?? systemClock, nodes, (node) =>
-    states.push(nodeStateNow(snapshot, node)),
-  );
+  await visitInSlices(dependencies.technical ?? systemClock, nodes, (node) => {
+    const state = nodeStateNow(snapshot, node);
+    states.push(evaluateState(snapshot, node, upWhen).verdict.holds === "yes" ? { ...state, isNow: "up" } : state);
+  });
   return states;
 }
 

@@ -188,7 +188,7 @@ export class Planner {
     });
 
   /** The state of each node, from new observations. */
-  async observeNodes(name: string, hosts?: readonly string[]): Promise<PlannedNode[]> {
+  async observeNodes(name: string, hosts?: readonly string[], upWhen?: string): Promise<PlannedNode[]> {
     const { clusters, clock, facts } = this.#dependencies;
     const { cluster, definition } = clusters.get(name);
     return await liveNodes(
@@ -197,6 +197,7 @@ export class Planner {
       definition,
       facts(name),
       hosts,
+      upWhen,
     );
   }
 

@@ -168,8 +168,10 @@ function mustFitVerb(verb: string, options: PlanOptions): void {
   const { hosts, reboot, outage, parallel } = options;
   validateTaskOptions(verb, options);
   if (options.keepOn?.length && verb !== "stop") throw new MusterError("bad-input", "--keep-on needs --power-off");
-  if (verb !== "patch" && (reboot || parallel || outage?.length || (hosts?.length && !isHostOrder(verb))))
-    throw new MusterError("bad-input", `the options hosts, reboot, outage and parallel are for patch, not for ${verb}`);
+  if (verb !== "patch" && (reboot || outage?.length || (hosts?.length && !isHostOrder(verb))))
+    throw new MusterError("bad-input", `the options hosts, reboot and outage are for patch, not for ${verb}`);
+  if (parallel && !isHonoured("parallel", verb) && !options.ofHost && !options.ofRestart)
+    throw new MusterError("bad-input", `--parallel is for patch and restart, not for ${verb}`);
 }
 
 /** The order's options as they apply to a run of one of its clusters. */
@@ -180,10 +182,12 @@ export function selectRunOptions(
 ): PlanOptions {
   if (!isHostOrder(verb))
     return { ...omitPower(options), ...(nodes && { nodes }), ...(verb === "restart" && { ofRestart: true }) };
-  const { hosts = [], reboot, outage: _outage, parallel: _parallel, taskClusters, ...shared } = options;
+  const { hosts = [], reboot, outage, parallel, taskClusters, ...shared } = options;
+  const own = taskClusters && !taskClusters.includes(cluster.name) ? omitTasks(shared) : shared;
   return {
-    ...(taskClusters && !taskClusters.includes(cluster.name) ? omitTasks(shared) : shared),
+    ...own,
     ofHost: true,
+    ...(parallel && hasTasks(own) && outage?.includes(cluster.name) && { parallel }),
     ...(verb === "patch" && { job: PATCH_JOB }),
     ...(verb === "patch" && reboot !== "never" && { rebooted: nodes?.length ? nodes : listNodesOn(cluster, hosts) }),
     ...(verb === "drain" && { warnsOfBoot: true }),

@@ -7,6 +7,14 @@ import type { Needs } from "../needs.ts";
 import { allNeedsOf } from "../needs.ts";
 import type { PlannedStep } from "../order-events.ts";
 import { NO_CLUSTER } from "../order-events.ts";
+import {
+  arrangeOutage,
+  type BootTier,
+  type ChainedStep,
+  linkWaves,
+  separateLoneHosts,
+  type Wave,
+} from "./host-waves.ts";
 import { listNodesOn } from "./scope.ts";
 import { sequenceClusters } from "./sequence-clusters.ts";
 
@@ -19,6 +27,13 @@ export interface PatchedCluster {
   readonly leaderHost: string | null;
   /** Its roll warns of an effect on clients, so a second change of leader costs more than elsewhere. */
   readonly isNoticed: boolean;
+  /** Of an outage: each host's place in the start. */
+  readonly tiers?: ReadonlyMap<string, BootTier>;
+  readonly hasCanary?: boolean;
+  /** Of a resumed outage: the hosts that are done have started their nodes at boot, and the others must follow them. */
+  readonly isHalfBooted?: boolean;
+  /** Of an outage: why its hosts may reboot in any order. */
+  readonly unordered?: "seen" | "overridden" | undefined;
 }
 
 export interface PatchLayout {
@@ -32,7 +47,7 @@ export interface PatchLayout {
   readonly askedHosts?: ReadonlySet<string>;
   /** By name: hosts that are drained and returned together. */
   readonly groups?: ReadonlyMap<string, readonly string[]>;
-  /** At most so many hosts of a group run their commands at once. */
+  /** At most so many hosts of a group or an outage run their commands at once. */
   readonly parallel?: number | undefined;
   /** The hosts are only drained and returned. */
   readonly isUndo?: boolean;
@@ -52,8 +67,6 @@ export const QUESTIONS_FOR: Readonly<Record<RebootPolicy, readonly HostAction[]>
   "if-needed": ["has-updates", "reboot-needed"],
   never: ["has-updates"],
 };
-
-type ChainedStep = Omit<PlannedStep, "after">;
 
 /** Dependents are drained first and returned last. Throws needs-cycle. */
 export function sequenceDrain(
@@ -84,42 +97,64 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
     const asked = new Map(hosts.map((host) => [host, addQuestions(steps, layout, host, after)]));
     const dependOn = (some: readonly string[]) =>
       some.every((host) => asked.get(host)?.length) && { neededIf: some.flatMap((host) => asked.get(host) ?? []) };
-    const isGroup = layout.groups?.has(unit);
-    const chain: ChainedStep[] = [
-      ...stopped.map((cluster): ChainedStep => ({ cluster, verb: "stop", ...dependOn(hosts) })),
-      ...(isGroup ? [hosts] : hosts.map((host) => [host])).flatMap((together) =>
-        listHostSteps(layout, together, onHost.get(together[0] ?? "") ?? []).map((step) => ({
-          ...step,
-          ...dependOn(step.cluster ? together : [step.host ?? ""]),
-        })),
-      ),
-      ...stopped.toReversed().map((cluster): ChainedStep => ({ cluster, verb: "start", ...dependOn(hosts) })),
+    const listSteps = (together: readonly string[]): ChainedStep[] =>
+      listHostSteps(layout, together, onHost.get(together[0] ?? "") ?? []).map((step) => ({
+        ...step,
+        ...dependOn(step.cluster ? together : [step.host ?? ""]),
+      }));
+    const isHalfBooted =
+      stopped.length === 1 && layout.clusters.some((one) => one.isHalfBooted && one.cluster.name === stopped[0]);
+    const waves: Wave[] = [
+      [(isHalfBooted ? [] : stopped).map((cluster) => ({ cluster, verb: "stop", ...dependOn(hosts) }))],
+      ...(layout.groups?.has(unit)
+        ? arrangeGroup(layout, listSteps(hosts))
+        : arrangeHosts(layout, stopped, new Map(hosts.map((host) => [host, listSteps([host])])))),
+      [stopped.toReversed().map((cluster) => ({ cluster, verb: "start", ...dependOn(hosts) }))],
     ];
     const alone = hosts.some((host) => layout.controlHosts.has(host));
     const first = { opens: true, ...(alone && { alone }), after: [...after, ...[...asked.values()].flat()] };
     const offset = steps.length;
-    for (const [i, step] of chain.entries()) {
-      const earlier = isGroup ? listAwaitedInGroup(layout, chain, i) : [i - 1];
+    for (const [i, { after: earlier, ...step }] of linkWaves(waves, layout.parallel ?? Infinity).entries())
       steps.push({ ...step, unit, ...(i === 0 ? first : { after: earlier.map((one) => one + offset) }) });
-    }
     for (const name of clusters) lastOf.set(name, steps.length - 1);
   }
   return steps;
 }
 
-/** `chain`: the drain, the commands of each host, and the return. Muster's own hosts wait for all before them. */
-function listAwaitedInGroup(
-  { parallel = Infinity, controlHosts }: PatchLayout,
-  chain: readonly ChainedStep[],
-  index: number,
-): number[] {
-  const { verb, host = "" } = chain[index] ?? {};
-  const endsHost = (at: number): boolean => chain[at]?.host !== chain[at + 1]?.host;
-  const opensHost = !chain[index]?.cluster && endsHost(index - 1);
-  if (verb === "return" || (opensHost && controlHosts.has(host))) return [...chain.keys()].slice(0, index);
-  if (!opensHost) return [index - 1];
-  const lastCommands = [...chain.keys()].filter((at) => at < index && !chain[at]?.cluster && endsHost(at));
-  return [lastCommands[lastCommands.length - parallel] ?? 0];
+/** `steps`: the drain, the commands of each host, and the return. */
+function arrangeGroup({ controlHosts }: PatchLayout, steps: readonly ChainedStep[]): Wave[] {
+  const {
+    drain = [],
+    return: returns = [],
+    commands = [],
+  } = Object.groupBy(steps, ({ cluster, verb }) => (cluster ? verb : "commands"));
+  const hosts = [...Map.groupBy(commands, ({ host = "" }) => host)];
+  const waves = separateLoneHosts(hosts.map(([host, chain]) => ({ chain, isAlone: controlHosts.has(host) })));
+  return [[drain], ...waves, [returns]];
+}
+
+/** One host after the other, unless it is an outage with `parallel`. `chains`: by host. */
+function arrangeHosts(
+  { clusters, controlHosts, parallel = 1 }: PatchLayout,
+  stopped: readonly string[],
+  chains: ReadonlyMap<string, readonly ChainedStep[]>,
+): Wave[] {
+  if (stopped.length === 0 || parallel < 2) return [[[...chains.values()].flat()]];
+  const own = clusters.filter(({ cluster }) => stopped.includes(cluster.name));
+  const restsOnUnits = own.every(({ unordered }) => unordered === "seen");
+  const hosts = [...chains].map(([host, chain]) => ({
+    chain: chain.map((step) =>
+      restsOnUnits && step.verb === "reboot" ? { ...step, needsDisabledUnits: true as const } : step,
+    ),
+    tiers: own.map(({ tiers }) => tiers?.get(host)),
+    isAlone: controlHosts.has(host) || chain.some(({ verb }) => verb === "drain"),
+  }));
+  const keepsOrder = own.some(({ unordered }) => !unordered);
+  return arrangeOutage(
+    hosts.filter(({ chain }) => chain.length > 0),
+    keepsOrder,
+    own.some(({ hasCanary }) => hasCanary),
+  );
 }
 
 /** Returns their indexes. They are asked in the host's turn, which may be days after the plan, and need no room in a window. */

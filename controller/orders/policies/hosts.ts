@@ -8,7 +8,7 @@ import { hasWork, isRun, listRuns } from "../order.ts";
 import type { OrderEventBody } from "../order-events.ts";
 import { nameStep } from "../order-events.ts";
 import { listLeftOut } from "../plans/order-tasks.ts";
-import { listInState, nameSubject } from "../steps.ts";
+import { listDue, listInState, nameSubject } from "../steps.ts";
 import { append, describeOpen, type OrderEffect, type Policy } from "./policy.ts";
 import { WINDOW_POLICY } from "./windows.ts";
 
@@ -35,7 +35,9 @@ export const DRAIN_POLICY: Partial<Policy> = {
 
 export const PATCH_POLICY: Partial<Policy> = {
   decisions: [skipLeftOutHosts, ...(WINDOW_POLICY.decisions ?? [])],
-  admit: admitUnits,
+  admit: (order, due, isBeginning) => admitUnits(order, admitCommands(order, due, isBeginning), isBeginning),
+  findHold: (order, step, situation) =>
+    findRepeatedStop(order, step) ?? WINDOW_POLICY.findHold?.(order, step, situation) ?? null,
   skip: skipHost,
   describeProgress: (order) => [summarizePatch(order)],
   describeAbort: (order) => `; ${summarizePatch(order)}${describeOpen(order)}`,
@@ -69,6 +71,35 @@ export const countUnitsAtOnce = (
   units: readonly OrderStep["unit"][],
   solitary: ReadonlySet<OrderStep["unit"]>,
 ): number => (units.some((one) => solitary.has(one)) ? 1 : parallel);
+
+/** Within a unit: a canary goes alone, staggered reboots are checked one by one, and no stop is repeated under a running command. */
+function admitCommands(
+  { steps }: Order,
+  due: readonly OrderStep[],
+  isBeginning: (step: number) => boolean,
+): OrderStep[] {
+  const nameKind = ({ unit, verb }: OrderStep): string => `${unit} ${verb}`;
+  const findKinds = (matches: (step: OrderStep) => boolean) => new Set(steps.filter(matches).map(nameKind));
+  const beginning = findKinds(({ index }) => isBeginning(index));
+  const open = findKinds(({ state }) => state === "open");
+  const tried = findKinds(({ state }) => state === "done");
+  return due.filter((step) => {
+    if (step.kind !== "command") return !open.has(`${step.unit} patch`) && !open.has(`${step.unit} reboot`);
+    const kind = nameKind(step);
+    if (isBeginning(step.index)) return true;
+    const isTrial = step.triesOneFirst && !tried.has(kind);
+    if ((isTrial && open.has(kind)) || ((isTrial || step.staggerMs) && beginning.has(kind))) return false;
+    beginning.add(kind);
+    return true;
+  });
+}
+
+/** Another host of its wave may have found a running node while this one was checked. */
+function findRepeatedStop(order: Order, index: number): string | null {
+  const step = order.steps[index];
+  if (step?.kind !== "command" || step.wave === undefined) return null;
+  return listDue(order).includes(step) ? null : "its nodes are stopped again first";
+}
 
 /** "2 of 3 hosts patched, 1 rebooted; skipped: db-3", without the full stop. */
 function summarizePatch(order: Order): string {

@@ -8,6 +8,7 @@ import { capitalize, formatArgv } from "../../../shared/text.ts";
 import { applyOverrides } from "../checks/overrides.ts";
 import type { Plan, Refusal } from "../plan-types.ts";
 import { findLastAttempts, hasHadTask, isApplied, listApplied, type TaskChanges } from "../unfinished/changes.ts";
+import { describeOverlap, overlapTasks } from "./parallel-tasks.ts";
 import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
 import type { AskHost, PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
 import { refuseUnfitUndo } from "./undo-refusals.ts";
@@ -69,8 +70,8 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
   return {
     ...plan,
     ...(ofTool && { outageWarning: ofTool, proxies: [], rollCall: [] }),
-    id: hash("sha256", JSON.stringify([plan.id, tasks])).slice(0, 8),
-    phases,
+    id: hash("sha256", JSON.stringify([plan.id, tasks, ...(options.parallel ? [options.parallel] : [])])).slice(0, 8),
+    phases: overlapTasks(request, phases),
     tasks,
     changes: selectChanges(request, tasks),
     overridden: [...plan.overridden, ...ofUndo.overridden],
@@ -87,7 +88,12 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
       ...ofHolds.warnings,
       ...warnOfCanary(plan, tasks),
     ],
-    notes: [...tasks.flatMap(describeCommands), ...ofHolds.notes, ...(tool ? [] : plan.notes)],
+    notes: [
+      ...tasks.flatMap(describeCommands),
+      ...describeOverlap(request, phases),
+      ...ofHolds.notes,
+      ...(tool ? [] : plan.notes),
+    ],
   };
 }
 

@@ -27,12 +27,14 @@ export function hasUnansweredTask(run: Run): boolean {
   );
 }
 
+/** Of a pause in the phase of a task. */
+export const isAboutRunningNode = (rule: string): boolean => rule === TASK_STARTED_NODE || rule === "changed";
+
 /** Whether `retry` stops the node again: the run has paused because it runs while a task needs it down. */
 export function mayStopAgain(run: Run, node: string): boolean {
   const { life } = run;
   const { task, turn } = currentPhase(run)?.phase.plan ?? {};
-  if (life.is !== "paused" || life.node !== node || (life.rule !== TASK_STARTED_NODE && life.rule !== "changed"))
-    return false;
+  if (life.is !== "paused" || life.node !== node || !isAboutRunningNode(life.rule)) return false;
   if (!task || findMoment(task) !== "whileDown" || run.open.size > 0 || hasUnansweredTask(run)) return false;
   if (turn === undefined) return run.achieved.get(node)?.part === "stop";
   return listRunTurns(run).some(({ name, nodes }) => name === turn && nodes.includes(node));

@@ -4,8 +4,8 @@ import { takesDown } from "../../plan/checks/stop-checks.ts";
 import type { PlannedPhase } from "../../plan/plan-types.ts";
 import { askFor, type Choice } from "../choice.ts";
 import type { Decision, DecisionInput } from "../decide/decision.ts";
-import type { Run } from "../model/run.ts";
-import { mayStopAgain } from "../model/run-tasks.ts";
+import type { Run, RunPhase } from "../model/run.ts";
+import { isAboutRunningNode, isTaskOver, mayStopAgain } from "../model/run-tasks.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 
 /** The other nodes are down, so the roles and requirements of the first stop no longer apply. */
@@ -35,4 +35,19 @@ export function offerStopAgain(run: Run, node: string | null): Choice[] {
         "a task that has succeeded is not repeated, so check first that the running server has not spoilt its work",
     },
   ];
+}
+
+/**
+ * Empty unless the decision pauses because a node runs. It can be stopped again only when no task runs or waits for an answer, so the
+ * nodes with such a task go first.
+ */
+export function listFirstAnswered(run: Run, { plan, steps }: RunPhase, { effects }: Decision): string[] {
+  const { task, atOnce } = plan;
+  const findsRunning = effects.some(
+    (one) => one.do === "append" && one.event.type === "paused" && isAboutRunningNode(one.event.rule),
+  );
+  if (!task || !atOnce || !findsRunning) return [];
+  return [...steps].flatMap(([node, { is }]) =>
+    is === "open" || (is === "ended" && !isTaskOver(run, task, node)) ? node : [],
+  );
 }

@@ -7,6 +7,7 @@ import {
   CALL_WITHIN_MS,
   type CommandUpdate,
   ENDS_WITHIN_MS,
+  type HostFacts,
   type WireCommand,
 } from "../../../controller/agents/agents.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -39,9 +40,17 @@ export function simAgents(ports: CallPorts): Agents {
   const call = <T>(host: string, method: Method, request: object): Promise<T> =>
     process.call(`agent.${method}`, () => reach<T>(ports, host, method, { fence: fence(), ...request }));
   return {
-    describe: (host, _routine, asked) => call(host, "Describe", { ...asked }),
+    describe: (host, _routine, asked) =>
+      call<DescribeResponse>(host, "Describe", { ...asked }).then((answer) => ({
+        ...answer,
+        controlUnits: ports.hosts.get(host)?.controlUnits ?? [],
+      })),
     findServers: (host) => call<DescribeResponse>(host, "Describe", { withServers: true }),
-    hostFacts: () => Promise.reject(new MusterError("internal", "the simulation asks for no facts")),
+    hostFacts: async (host) => {
+      const { bootUnits, alive } = ports.hosts.get(host) ?? {};
+      if (!bootUnits || !alive) throw new MusterError("internal", "this simulated host tells no facts");
+      return { bootUnits } as HostFacts;
+    },
     probe: (host, { looks, watch, ...order }) => {
       const floorMs = ports.hosts.get(host)?.watchFloorMs ?? null;
       return call(host, "Look", {

@@ -37,9 +37,13 @@ export async function playHistory(product: Product, seed: number): Promise<Playe
   const succeeded = recordSuccesses(site);
   const isExcused = excuseLeftOutNodes(site);
   try {
+    // Dice of its own, so that the seeds that have found a fault keep their histories.
+    const extra = createDice(seed + 1);
     const wishes = { isStopped: false, drained: new Set<string>() };
     for (let n = 0, count = dice.between(2, MOST_COMMANDS + 1); n < count; n += 1) {
-      const line = drawCommand(dice, product, site.nodes, n);
+      const drawn = drawCommand(dice, product, site.nodes, n);
+      const line =
+        /^(restart|patch) /.test(drawn) && extra.chance(0.5) ? `${drawn} --parallel ${extra.pick([2, 9])}` : drawn;
       const { exit } = await site.muster(`${line} --yes --detach`);
       story.push(`${Math.round(site.stage.clock.nowMs / 1_000)} s: muster ${line}: exit ${exit}`);
       if (exit !== 130) continue;

@@ -1,12 +1,14 @@
 /**
  * A simulated host: its disk, systemd and clock, and its agent, which systemd restarts when it ends.
  */
+
 import type { ServiceError } from "@grpc/grpc-js";
 import { slugId } from "../../../agent/commands/command-id.ts";
 import type { NodeRef } from "../../../agent/node-ref.ts";
 import { ROLL_CALL } from "../../../agent/probes/kinds/roll-call.ts";
 import { seen } from "../../../agent/probes/probe-answer.ts";
 import { Outbox } from "../../../agent/report/outbox.ts";
+import type { HostFacts } from "../../../controller/agents/agents.ts";
 import type { AgentConfig } from "../../../shared/config/agent.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -64,6 +66,9 @@ export class SimHost {
   /** Those of its agent.yaml, and what they do. */
   tasks: AgentConfig["tasks"] = {};
   runTask = async (_node: string, _action: string): Promise<number> => 0;
+  /** What its agent says of the units that may start nodes at boot, null if it cannot; and of Muster's own. */
+  bootUnits: HostFacts["bootUnits"] | null = null;
+  controlUnits: string[] = [];
   process: SimProcess;
   readonly disk: SimDisk;
   readonly units: SimUnits;

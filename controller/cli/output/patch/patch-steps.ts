@@ -37,6 +37,8 @@ export function condensePatch(order: Order, most: number): OrderStep[] {
     if (!patch)
       return steps[0]?.host.includes(", ") ? steps.filter((step) => reached.has(step) && !isOver(step)) : steps;
     const current = steps.find((step) => !isOver(step));
+    if (current && !reached.has(current) && patch.state === "done")
+      return [{ ...current, sentence: "Patched; waiting for its turn." }];
     if (current) return [reached.has(current) ? current : { ...patch, sentence: "" }];
     const elapsedMs = steps.reduce((sum, step) => sum + Math.max(0, step.elapsedMs), 0);
     const skipped = steps.find(({ state }) => state === "skipped");

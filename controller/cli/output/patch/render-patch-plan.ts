@@ -24,7 +24,7 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
   const rows = groups.map((group, row) => {
     const [{ host = "", after = [] } = {}] = group;
     const does = group.flatMap(({ verb, cluster }) => (verb === "reboot-needed" ? [] : `${verb} ${cluster}`.trim()));
-    const earlier = after.flatMap((i) => (steps[i] && rowOf.get(steps[i])) ?? []);
+    const earlier = [...new Set(after.flatMap((i) => (steps[i] && rowOf.get(steps[i])) ?? []))];
     const begins = earlier.length === 0 ? describeBegin(message) : `after ${earlier.join(" and ")}`;
     return {
       cells: [

@@ -143,6 +143,7 @@ export function rememberedAt(plan: Plan, phase: Phase): string {
 
 function together(phase: Phase): string {
   if (phase.mode !== "parallel") return "one at a time";
+  if (phase.atOnce > 0 && phase.atOnce < phase.nodes.length) return `${phase.atOnce} at once`;
   return phase.staggerSeconds > 0 ? `together, ${phase.staggerSeconds} s apart` : "all together";
 }
 

@@ -68,6 +68,7 @@ export function planDocument(plan: PlanMessage): PlanDocument {
       part: phase.part,
       action: phase.action,
       mode: phase.mode,
+      ...(phase.atOnce > 0 && { atOnce: phase.atOnce }),
       staggerSeconds: phase.staggerSeconds,
       nodes: phase.nodes,
       already: phase.already,

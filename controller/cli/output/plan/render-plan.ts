@@ -153,7 +153,7 @@ function unclearNodes(plan: Plan, style: TextStyle): string[] {
 /** `options`: repeated in the commands. Returns lines, the first one empty. */
 export function nextSteps(plan: Plan, options: PlanOptions): string[] {
   const request = repeatRunRequest(plan.verb, plan.cluster, options);
-  const preview = formatPreview({ ...request, options: selectRunFlags(options) });
+  const preview = formatPreview({ ...request, options: { ...request.options, ...selectRunFlags(options) } });
   const byHand = plan.phases.some(({ nodes }) => nodes.length > 0);
   return [
     "",

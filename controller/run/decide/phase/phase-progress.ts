@@ -11,6 +11,7 @@ import { stopHolds } from "../../preconditions/holds.ts";
 import { checkPreconditions, listPreconditions } from "../../preconditions/preconditions.ts";
 import { missingMeanwhile } from "../../preconditions/requirements-precondition.ts";
 import { decideSoak } from "../../rollout/decide-soak.ts";
+import { listFirstAnswered } from "../../tasks/stop-again.ts";
 import { scaledDeadline } from "../deadlines.ts";
 import type { Decision, DecisionInput, Effect, StepDecision } from "../decision.ts";
 import { pause } from "../pause-run.ts";
@@ -30,7 +31,8 @@ const MEANWHILE_AFTER_MS = 1_000;
 const CALLED_AT_ONCE = 256;
 
 /** How many of a phase's unfinished steps are in progress. Checks change nothing, so their nodes are checked in parallel. */
-export function countActive({ mode, kind, action }: RunPhase["plan"]): number {
+export function countActive({ mode, kind, action, atOnce }: RunPhase["plan"]): number {
+  if (atOnce) return atOnce;
   if (mode === "serial" && kind === "act") return 1;
   return action === ROLL_CALL_ACTION ? CALLED_AT_ONCE : Number.POSITIVE_INFINITY;
 }
@@ -73,6 +75,8 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
     index,
     active.map(([node]) => node),
   );
+  const first = listFirstAnswered(run, phase, decided);
+  if (first.length > 0) return together(run, at, phase, index, first);
   if (!enough) return withFollowUp(run, at, index, decided, together);
   const sentence = decided.effects.some(isPause) ? decided.sentence : `${decided.sentence} Needed: ${enough.missing}.`;
   return { ...decided, sentence, effects: [...decided.effects, ...enough.probeRequests] };

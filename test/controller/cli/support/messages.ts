@@ -50,6 +50,7 @@ export function phaseOf(given: Partial<PlannedPhase> = {}): PlannedPhase {
     part: "stop",
     action: "stop",
     mode: "serial",
+    atOnce: 0,
     staggerSeconds: 0,
     nodes: [],
     already: [],

@@ -1,0 +1,110 @@
+/** Arranges the hosts that are down together in waves, and keeps the order of their cluster's start for their reboots. Pure. */
+
+import type { Plan, PlannedPhase } from "../../plan/plan-types.ts";
+import type { BootGate, PlannedStep } from "../order-events.ts";
+
+export type ChainedStep = Omit<PlannedStep, "after">;
+/** The steps of one host, in sequence. */
+export type Chain = readonly ChainedStep[];
+/** Its chains run side by side, after the wave before has ended. */
+export type Wave = readonly Chain[];
+
+/** A host's place in the start of one cluster. Hosts of the same rank start together. */
+export interface BootTier {
+  readonly rank: number;
+  readonly staggerMs: number;
+  readonly gates: readonly BootGate[];
+}
+
+export interface OutageHost {
+  readonly chain: Chain;
+  /** One for each cluster of the outage. Undefined where it starts no node. */
+  readonly tiers: readonly (BootTier | undefined)[];
+  /** Muster runs there, or a node of a cluster that keeps serving. */
+  readonly isAlone: boolean;
+}
+
+/** By host. */
+export function listBootTiers({ cluster, phases, nodes }: Plan): Map<string, BootTier> {
+  const hostOf = new Map(nodes.map(({ node, host }) => [node, host]));
+  const listHosts = ({ nodes, already }: PlannedPhase): string[] =>
+    [...already, ...nodes].flatMap((node) => hostOf.get(node) ?? []);
+  const tiers = new Map<string, BootTier>();
+  const gates = new Map<string, BootGate>();
+  let rank = 0;
+  for (const phase of phases.filter(({ part, hook, owing }) => part === "start" && !hook && !owing)) {
+    const { kind, until, staggerMs, mode } = phase;
+    if (kind === "check" && until) gates.set(until, { cluster, until, hosts: [...new Set(listHosts(phase))] });
+    for (const host of kind === "act" ? listHosts(phase) : []) {
+      if (!tiers.has(host)) tiers.set(host, { rank, staggerMs, gates: [...gates.values()] });
+      if (mode === "serial") rank += 1;
+    }
+    rank += 1;
+  }
+  return tiers;
+}
+
+/** `hosts`: in the order of their start. */
+export function arrangeOutage(hosts: readonly OutageHost[], keepsOrder: boolean, hasCanary: boolean): Wave[] {
+  const marked = hosts.map((host, i) => ({
+    ...host,
+    chain: host.chain.map((step) => markCommand(step, keepsOrder ? host.tiers : [], hasCanary)),
+    isAlone: host.isAlone || (hasCanary && i === 0),
+  }));
+  const [canary, rest] = hasCanary ? [marked.slice(0, 1), marked.slice(1)] : [[], marked];
+  const patches = rest.flatMap(({ chain, isAlone }) => (isAlone ? [] : [chain.filter(({ verb }) => verb === "patch")]));
+  const left = rest.map((host) =>
+    host.isAlone ? host : { ...host, chain: host.chain.filter(({ verb }) => verb !== "patch") },
+  );
+  const tiers = keepsOrder ? splitByTier(left) : [left];
+  return [...separateLoneHosts(canary), patches, ...tiers.flatMap(separateLoneHosts)];
+}
+
+function markCommand(step: ChainedStep, tiers: OutageHost["tiers"], hasCanary: boolean): ChainedStep {
+  if (step.verb !== "patch" && step.verb !== "reboot") return step;
+  const own = step.verb === "reboot" ? tiers.flatMap((tier) => tier ?? []) : [];
+  const staggerMs = Math.max(0, ...own.map((tier) => tier.staggerMs));
+  const gates = own.flatMap((tier) => tier.gates);
+  return {
+    ...step,
+    ...(hasCanary && { triesOneFirst: true }),
+    ...(staggerMs > 0 && { staggerMs }),
+    ...(gates.length > 0 && { gates }),
+  };
+}
+
+/** Only neighbours share a tier, so the hosts keep the sequence that they have one at a time. */
+function splitByTier(hosts: readonly OutageHost[]): OutageHost[][] {
+  const tiers: OutageHost[][] = [];
+  for (const host of hosts) {
+    const last = tiers.at(-1);
+    const isAlike = last?.[0]?.tiers.every((tier, i) => tier?.rank === host.tiers[i]?.rank);
+    if (isAlike && host.tiers.some(Boolean)) last?.push(host);
+    else tiers.push([host]);
+  }
+  return tiers;
+}
+
+/** One wave for those that may go together, and then one for each of the others. */
+export function separateLoneHosts(hosts: readonly Pick<OutageHost, "chain" | "isAlone">[]): Wave[] {
+  const { together = [], alone = [] } = Object.groupBy(hosts, ({ isAlone }) => (isAlone ? "alone" : "together"));
+  return [together.map(({ chain }) => chain), ...alone.map(({ chain }) => [chain])];
+}
+
+/** `after` counts from the first of the steps. At most `lanes` chains of a wave run at once. */
+export function linkWaves(waves: readonly Wave[], lanes: number): PlannedStep[] {
+  const steps: PlannedStep[] = [];
+  let before: number[] = [];
+  for (const [wave, all] of waves.entries()) {
+    const chains = all.filter((chain) => chain.length > 0);
+    const ends: number[] = [];
+    for (const chain of chains) {
+      const opening = ends.length < lanes ? before : ends.slice(-lanes).slice(0, 1);
+      for (const [i, step] of chain.entries())
+        steps.push({ ...step, ...(chains.length > 1 && { wave }), after: i === 0 ? opening : [steps.length - 1] });
+      ends.push(steps.length - 1);
+    }
+    if (ends.length > 0) before = ends.slice(-lanes);
+  }
+  return steps;
+}

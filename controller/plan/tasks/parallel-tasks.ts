@@ -1,0 +1,56 @@
+/** Lets the tasks of a restart run on several hosts at once, if that was asked for. Pure. */
+
+import { nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { nameTask } from "../../../shared/tasks.ts";
+import type { PlannedPhase } from "../plan-types.ts";
+import { resolveRollout } from "../rollout/rollout.ts";
+import { findMoment } from "./task-phases.ts";
+import { narrowTask, type TaskRequest } from "./wanted-tasks.ts";
+
+/** In a turn, the other nodes serve. */
+const mayOverlap = ({ task, part, nodes }: PlannedPhase): boolean =>
+  task !== undefined && part !== "roll" && nodes.length > 1;
+
+export function overlapTasks(request: TaskRequest, phases: readonly PlannedPhase[]): PlannedPhase[] {
+  const { parallel = 1 } = request.options;
+  return phases.flatMap((phase) => {
+    const { task } = phase;
+    if (parallel < 2 || !task || !mayOverlap(phase)) return phase;
+    return listRounds(request, phase, phases).map((nodes, i) => ({
+      ...phase,
+      ...(nodes.length > 1 && { mode: "parallel" as const, atOnce: Math.min(parallel, nodes.length) }),
+      nodes,
+      already: i === 0 ? phase.already : [],
+      task: narrowTask(task, (node) => nodes.includes(node) || (i === 0 && phase.already.includes(node))),
+    }));
+  });
+}
+
+/** A host runs one task at a time: two would wait for the same package lock, or write the same file. */
+function listRounds(
+  { cluster, options }: TaskRequest,
+  { nodes }: PlannedPhase,
+  phases: readonly PlannedPhase[],
+): string[][] {
+  const triesOneFirst = resolveRollout(cluster, options).canary && !phases.some(({ isCanary }) => isCanary);
+  const [first, rest] = triesOneFirst ? [[nodes.slice(0, 1)], nodes.slice(1)] : [[], nodes];
+  const rounds: string[][] = [];
+  for (const own of Map.groupBy(rest, (node) => nodeNamed(cluster, node).host).values())
+    for (const [i, node] of own.entries()) rounds[i] = [...(rounds[i] ?? []), node];
+  return [...first, ...rounds];
+}
+
+/** What the flag does, or would save. A patch says the latter of its hosts. */
+export function describeOverlap(request: TaskRequest, phases: readonly PlannedPhase[]): string[] {
+  const { parallel, ofHost } = request.options;
+  return phases.filter(mayOverlap).flatMap((phase) => {
+    const { task, nodes } = phase;
+    const rounds = listRounds(request, phase, phases);
+    if (!task || rounds.length === nodes.length || parallel === 1) return [];
+    const most = Math.max(...rounds.map(({ length }) => length));
+    if (parallel) return `The ${nameTask(task)} runs on up to ${Math.min(parallel, most)} hosts at once.`;
+    if (findMoment(task) !== "whileDown" || request.verb !== "restart" || ofHost) return [];
+    const times = rounds.length === 1 ? "one run" : `${rounds.length} runs`;
+    return `With --parallel ${most} the outage would last ${times} of the ${nameTask(task)} instead of ${nodes.length}.`;
+  });
+}

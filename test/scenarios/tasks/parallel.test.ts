@@ -1,0 +1,255 @@
+/** `--parallel` in an outage, judged by what the simulated hosts did and by their record of harm. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { singlestoreScene } from "../../simulation/cases/scenes.ts";
+import { followAdvice, readAdvice } from "../../simulation/histories/follow-advice.ts";
+import { countAtOnce, judgeOutage } from "../../simulation/outages/judge-outage.ts";
+import {
+  BOOT_MS,
+  type OutageSetup,
+  type OutageSite,
+  openOutageSite,
+  PATCH_MS,
+  type Span,
+} from "../../simulation/outages/outage-site.ts";
+import { attachSite, openSharedSite } from "../unfinished/site.ts";
+
+/** The simulated controller has the name of SingleStore's master, m1, so that host goes alone. */
+const PATCH = "patch db --outage db --reboot always";
+
+async function openSite(setup: OutageSetup): Promise<OutageSite> {
+  const site = await openOutageSite(setup);
+  onTestFinished(() => expect([...site.stage.world.harms, ...site.stage.witness.faults]).toEqual([]));
+  return site;
+}
+
+const listSpans = ({ spans }: OutageSite, action: string) => spans.filter((one) => one.action === action);
+const listHosts = (site: OutageSite, action: string): string[] => listSpans(site, action).map(({ host }) => host);
+
+async function expectFinished(site: OutageSite): Promise<void> {
+  await site.pass(BOOT_MS);
+  await site.exits(0, "status db --check");
+  expect(site.listRunning()).toEqual(site.nodes);
+}
+
+test("without the flag hosts and tasks go one by one, and the plan says what it would save", async () => {
+  const site = await openSite({ product: "atscale" });
+  expect(await site.exits(0, `plan ${PATCH}`)).toContain(
+    "With --parallel 4 the outage would last one patch instead of 4",
+  );
+  expect(await site.exits(0, "plan restart db --while-down change")).toContain(
+    "With --parallel 4 the outage would last one run of the task change instead of 4",
+  );
+  await site.carryOut(`${PATCH} --while-down change`);
+  expect([site.spans.length, countAtOnce(site.spans)]).toEqual([12, 1]);
+});
+
+test("three patches of 20 s keep etcd down for under 30 s", async () => {
+  const site = await openSharedSite();
+  const atMs: number[] = [];
+  site.world.onCommand = () => atMs.push(site.stage.clock.nowMs);
+  await site.carryOut("patch keys --outage keys,db --reboot never --parallel 3");
+  expect(site.world.patched.toSorted()).toEqual(["a", "b", "c"]);
+  const lastStop = site.commands().findLastIndex((one) => one.endsWith(" stop"));
+  expect((atMs[lastStop + 4] ?? Infinity) - (atMs[lastStop] ?? 0)).toBeLessThan(30_000);
+});
+
+test.for(["atscale", "ocient", "singlestore"] as const)(
+  "%s is patched at once, and reboots in order if its nodes start at boot",
+  async (product) => {
+    const outage = { product, startsAtBoot: true, parallel: 10 };
+    const site = await openSite(outage);
+    await site.carryOut(`${PATCH} --parallel 10`);
+    expect(countAtOnce(listSpans(site, "patch"))).toBe({ atscale: 4, ocient: 8, singlestore: 3 }[product]);
+    expect(countAtOnce(listSpans(site, "reboot"))).toBe({ atscale: 1, ocient: 5, singlestore: 2 }[product]);
+    expect(judgeOutage(site.spans, outage)).toEqual([]);
+    await expectFinished(site);
+  },
+);
+
+test.for([
+  { product: "singlestore", flags: "", together: 3 },
+  { product: "atscale", flags: "", together: 1 },
+  { product: "atscale", flags: " --override reboot-order", together: 4 },
+] as const)("only a disabled unit or a person's word lets all reboot together: $product $flags", async (row) => {
+  const site = await openSite({ product: row.product });
+  await site.carryOut(`${PATCH} --parallel 4${row.flags}`);
+  expect(countAtOnce(listSpans(site, "reboot"))).toBe(row.together);
+  await expectFinished(site);
+});
+
+test("units that cannot be read keep the order", async () => {
+  const site = await openSite({ product: "singlestore" });
+  Object.assign(site.stage.hosts.get("m1") ?? {}, { bootUnits: null });
+  expect(await site.exits(0, `plan ${PATCH} --parallel 4`)).toContain("l1 and l2; then c1; then m1");
+});
+
+test("a host whose unit the patch has enabled does not reboot out of order", async () => {
+  const site = await openSite({ product: "singlestore" });
+  await site.begin(`${PATCH} --parallel 4`);
+  await site.until(() => site.spans.length > 0);
+  Object.assign(site.stage.hosts.get("m1")?.bootUnits?.[0] ?? {}, { state: "enabled" });
+  await site.settle();
+  expect(await site.exits(5, "watch order.1")).toContain("the units of db on m1 are no longer seen disabled");
+  expect(listHosts(site, "reboot")).not.toContain("m1");
+  await site.exits(0, "abort order.1");
+  await site.carryOut("resume db");
+  expect(listHosts(site, "reboot").at(-1)).toBe("m1");
+  await expectFinished(site);
+});
+
+test("a canary goes first with its reboot, Muster's own host alone, and no more than asked at once", async () => {
+  const outage = { product: "ocient", startsAtBoot: true, ownHost: "a3", parallel: 3, hasCanary: true } as const;
+  const site = await openSite(outage);
+  await site.carryOut(`${PATCH} --parallel 3 --canary`);
+  expect(site.spans.slice(0, 2).map(({ host, action }) => `${action} ${host}`)).toEqual(["patch a1", "reboot a1"]);
+  expect([countAtOnce(site.spans), ...judgeOutage(site.spans, outage)]).toEqual([3]);
+  await expectFinished(site);
+});
+
+test("if the canary is skipped, the next host goes alone", async () => {
+  const site = await openSite({ product: "singlestore" });
+  const { perform } = site.work;
+  site.work.perform = async (host) => (await perform(host)) + Number(host === "l1");
+  await site.carryOut(`${PATCH} --parallel 4 --canary`);
+  expect(listHosts(site, "patch")).toEqual(["l1"]);
+  await site.exits(0, "skip order.1 l1 --reason broken");
+  await site.settle();
+  expect(judgeOutage(site.spans, { product: "singlestore", parallel: 4, hasCanary: true })).toEqual([]);
+  expect(listHosts(site, "reboot").toSorted()).toEqual(["c1", "l2", "m1"]);
+});
+
+test("a failed patch lets the running ones end, begins no other and reboots no host; a resume repeats only that one", async () => {
+  const site = await openSite({ product: "ocient" });
+  const { perform } = site.work;
+  site.work.perform = async (host) => (site.spans.length <= 3 && host === "a2" ? 1 : await perform(host));
+  await site.carryOut(`${PATCH} --parallel 3`);
+  await site.pass(2 * PATCH_MS);
+  expect(site.spans.map(({ host, hasSucceeded }) => `${host} ${hasSucceeded}`).toSorted()).toEqual([
+    "a1 true",
+    "a2 false",
+    "a3 true",
+  ]);
+  expect((await followAdvice(site)).findings).toEqual([]);
+  expect(listHosts(site, "patch").toSorted()).toEqual([...site.nodes, "a2"].toSorted());
+  await expectFinished(site);
+});
+
+test.for(["", " --parallel 4"])(
+  "a resume between two reboots stops no node that the next host must follow:%s",
+  async (flag) => {
+    const site = await openSite({ product: "atscale", startsAtBoot: true });
+    await site.begin(`${PATCH}${flag}`);
+    await site.until(() => listHosts(site, "reboot").includes("e1"));
+    await site.exits(0, "abort db");
+    await site.pass(3 * BOOT_MS);
+    expect(await site.exits(0, "resume db --yes")).toContain("this patch continues that of db");
+    expect(site.commands().filter((one) => !one.startsWith("host"))).toEqual([
+      "q1 stop",
+      "e2 stop",
+      "e1 stop",
+      "c1 stop",
+    ]);
+    expect(listHosts(site, "reboot")).toEqual(["c1", "e1", "e2", "q1"]);
+    await expectFinished(site);
+  },
+);
+
+test("nodes that the packages have started are stopped again once, before any reboot", async () => {
+  const site = await openSharedSite();
+  for (const host of ["a", "b", "c"]) site.world.startsAtPatch.add(host);
+  await site.carryOut("patch keys --outage keys,db --reboot always --parallel 3");
+  expect(await site.exits(0, "watch order.1")).toContain("3 of 3 hosts patched, 3 rebooted");
+  expect(site.ran.filter((one) => one === "stop keys-a")).toHaveLength(2);
+  expect(site.stage.witness.faults).toEqual([]);
+});
+
+test("hosts that also carry a cluster that keeps serving go one by one", async () => {
+  const site = await openSharedSite();
+  await site.carryOut("patch db --outage db --reboot always --parallel 3");
+  expect(await site.exits(0, "watch order.1")).toContain("3 of 3 hosts patched, 3 rebooted");
+  expect(site.ran.filter((one) => /^st\w+ keys-/.test(one)).join()).toMatch(/^(stop keys-(.),start keys-\2,?){3}$/);
+});
+
+test("a stop with a deadline pauses the patch, and no host reboots afterwards", async () => {
+  const site = await openSite({ product: "atscale" });
+  await site.begin(`${PATCH} --parallel 2`);
+  await site.until(() => site.spans.length === 2);
+  expect(await site.exits(0, "stop db --within 30s --yes")).toContain("order.1 is still at work on c1, e1");
+  await site.pass(3 * (PATCH_MS + BOOT_MS));
+  expect(site.spans.map(({ action, hasSucceeded }) => `${action} ${hasSucceeded}`)).toEqual([
+    "patch true",
+    "patch true",
+  ]);
+  expect(site.listRunning()).toEqual([]);
+});
+
+test("the tasks of a restart run on so many hosts at once, also after an abort", async () => {
+  const site = await openSite({ product: "ocient" });
+  const line = "restart db --while-down change --parallel 3";
+  const { phases } = JSON.parse(await site.exits(0, `plan ${line} -o json`));
+  expect(phases).toContainEqual(expect.objectContaining({ action: "task.change", mode: "parallel", atOnce: 3 }));
+  expect(await site.exits(0, `plan ${line}`)).toMatch(
+    /on up to 3 hosts at once.*run +muster restart [^\n]*--parallel 3/s,
+  );
+  await site.begin(line);
+  await site.until(() => site.spans.length === 3);
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.carryOut("resume db");
+  expect([site.spans.slice(0, 3), site.spans.slice(3)].map(countAtOnce)).toEqual([3, 3]);
+  expect(site.tasks.begun.toSorted()).toEqual(site.nodes.map((node) => `${node} task.change down`).toSorted());
+  await expectFinished(site);
+});
+
+test("where no canary can restart, its task still goes first", async () => {
+  const site = await openSite({ product: "atscale" });
+  await site.carryOut("restart db --while-down change --parallel 4 --canary");
+  expect([site.spans.slice(0, 2), site.spans].map(countAtOnce)).toEqual([1, 3]);
+});
+
+test("nodes that their tasks have started are stopped again when the other tasks have ended", async () => {
+  const site = await openSite({ product: "singlestore" });
+  const { perform } = site.work;
+  const { phases } = await site.session.call("MakePlan", { cluster: "db", verb: "restart" });
+  const starts = phases.find(({ action }) => action === "start-node")?.does ?? [];
+  site.work.perform = (node) => {
+    const start = starts.find((one) => one.node === node);
+    return start ? site.world.run(node, "start-node", start.argv) : perform(node);
+  };
+  await site.carryOut("restart db --while-down change --parallel 4");
+  expect(site.spans.map(({ hasSucceeded }) => hasSucceeded)).toEqual([true, true, true, true]);
+  for (const leaf of ["l1", "l2"]) {
+    expect(readAdvice((await site.muster("why db")).out)).toBe(`retry db.1 ${leaf}`);
+    await site.exits(0, `retry db.1 ${leaf}`);
+    await site.settle();
+  }
+  expect(site.spans).toHaveLength(4);
+  await expectFinished(site);
+});
+
+test("the flag is refused or reported where it has no effect", async () => {
+  const site = await openSite({ product: "singlestore" });
+  expect(await site.exits(0, "plan restart db --parallel 2")).toContain("no effect on a restart without a task");
+  expect(await site.exits(2, "plan roll db --parallel 2")).toContain("--parallel is for patch and restart");
+});
+
+test("two nodes of one host do not run their tasks at once", async () => {
+  const text = `cluster: db
+product: singlestore
+nodes:
+  m: { roles: [master-aggregator] }
+  l1: { roles: [leaf], host: h, id: "${"A1".repeat(20)}", port: 3307 }
+  l2: { roles: [leaf], host: h, id: "${"A2".repeat(20)}", port: 3308 }
+`;
+  const site = await attachSite(singlestoreScene({ text }).fleet, { change: {} });
+  const spans: Span[] = [];
+  site.tasks.perform = async (host) => {
+    const fromMs = site.stage.clock.nowMs;
+    spans.push({ host, action: "task", fromMs, toMs: fromMs + PATCH_MS, hasSucceeded: true });
+    await site.stage.clock.sleep(PATCH_MS);
+  };
+  await site.carryOut("restart db --while-down change --parallel 3");
+  expect([spans.length, countAtOnce(spans), countAtOnce(spans.filter(({ host }) => host !== "m"))]).toEqual([3, 2, 1]);
+  expect(site.listRunning()).toHaveLength(3);
+});
