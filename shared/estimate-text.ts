@@ -22,7 +22,7 @@ const limitNames = (names: readonly string[]): readonly string[] =>
   names.length > MOST_NAMED ? [...names.slice(0, MOST_NAMED - 1), `and ${names.length - MOST_NAMED + 1} more`] : names;
 
 /** Within a tenth or so: precise enough to book a window by. */
-function formatRounded(ms: number, round: (count: number) => number): string {
+export function formatRounded(ms: number, round: (count: number) => number): string {
   const stepMs = ms >= 600_000 ? 60_000 : ms >= 100_000 ? 10_000 : 1_000;
   return inTwoUnits(round(ms / stepMs) * stepMs);
 }

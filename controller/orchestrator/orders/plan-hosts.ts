@@ -126,7 +126,7 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
     const argv = findArgv(step.host ?? "", step.verb);
     return argv ? { ...step, argv } : step;
   });
-  const outages = describeOutages(layout, steps, scope.options);
+  const outages = describeOutages(layout, steps, scope.options, context.orderRegistry.readSituation().past);
   const plans = previews.map((one) => ({
     ...one.plan,
     notes: [...(outages.get(one.cluster.name)?.notes ?? []), ...one.plan.notes],

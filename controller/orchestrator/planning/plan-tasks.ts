@@ -7,8 +7,16 @@ import type { Plan } from "../../plan/plan-types.ts";
 import { addTasks, listCandidates } from "../../plan/tasks/add-tasks.ts";
 import type { TaskAnswer } from "../../plan/tasks/task-types.ts";
 import { listWantedTasks, type TaskRequest } from "../../plan/tasks/wanted-tasks.ts";
+import { readHistory } from "../../run/earlier/estimate-run.ts";
+import { nameWorks } from "../../run/earlier/phase-times.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
 
-export async function planTasks(agents: Pick<Agents, "describe">, request: TaskRequest, plan: Plan): Promise<Plan> {
+export async function planTasks(
+  agents: Pick<Agents, "describe">,
+  request: TaskRequest,
+  plan: Plan,
+  earlier: readonly RunOutline[],
+): Promise<Plan> {
   if (!hasTasks(request.options)) return plan;
   const wanted = listWantedTasks(request);
   // The record keeps the digest of each undo. Agents of version 0.4 answer for only four actions in one call.
@@ -28,5 +36,6 @@ export async function planTasks(agents: Pick<Agents, "describe">, request: TaskR
     plan,
     (host, action) =>
       answers.get(host)?.find((one) => one.action === action) ?? { problem: "its agent must be upgraded" },
+    (phase) => nameWorks(plan, [phase]).map(readHistory(earlier))[0] ?? null,
   );
 }

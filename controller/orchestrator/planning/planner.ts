@@ -140,7 +140,7 @@ export class Planner {
       options: narrowToUndo(request),
       handled,
     });
-    const made = await planTasks(this.#dependencies.agents, request, bare);
+    const made = await planTasks(this.#dependencies.agents, request, bare, runs.all(name));
     const checked = await addRebootChecks(
       { ...this.#dependencies, observeNodes: this.observeNodes.bind(this) },
       made.rollout ? await addSiteAnswers(made, this.#dependencies.askSite ?? connectSiteChecks({})) : made,

@@ -1,9 +1,12 @@
 /** Says how the hosts of an outage take their turns. Pure. */
 
+import { describeSaving } from "../../plan/describe-saving.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { resolveRollout } from "../../plan/rollout/rollout.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
+import { listUnits, readSteps } from "../order.ts";
 import type { PlannedStep } from "../order-events.ts";
+import { type PastOrders, readStepHistory } from "../past-orders.ts";
 import { type PatchedCluster, type PatchLayout, sequencePatch } from "./sequence-hosts.ts";
 
 /** The override by which a person says that no node of an outage starts at boot. */
@@ -19,13 +22,22 @@ export function describeOutages(
   layout: PatchLayout,
   steps: readonly PlannedStep[],
   options: PlanOptions,
+  past: PastOrders,
 ): Map<string, OutageLines> {
   const outages = layout.clusters.filter(({ mode }) => mode === "outage");
   const widest = options.parallel || outages.length === 0 ? [] : sequencePatch({ ...layout, parallel: Infinity });
+  const read = readSteps(steps);
+  const findUsualMs = readStepHistory(past, listUnits(read));
   return new Map(
     outages.map((outage) => {
       const own = listCommands(outage, steps);
-      const notes = [...describeSaving(listCommands(outage, widest)), ...describeReboots(outage, own, options)];
+      const patch = read.find(({ verb, unit }) => verb === "patch" && unit === own[0]?.unit);
+      const saving = describeSaving(
+        "patch",
+        groupByWave(listCommands(outage, widest), "patch"),
+        patch ? findUsualMs(patch) : null,
+      );
+      const notes = [...saving, ...describeReboots(outage, own, options)];
       return [outage.cluster.name, { warnings: warnOfOutage(outage, own, options), notes }];
     }),
   );
@@ -49,15 +61,6 @@ function warnOfOutage(
   if (first) return [outage, `${first} goes first, alone. That tries only its commands: ${untried}`];
   const { canary, soakMs } = resolveRollout(cluster, options);
   return canary || soakMs > 0 ? [outage, `NO CANARY and no soak for ${cluster.name}: ${untried}`] : [outage];
-}
-
-/** `steps`: as they would be with every host at once. */
-function describeSaving(steps: readonly PlannedStep[]): string[] {
-  const rounds = groupByWave(steps, "patch");
-  const hosts = rounds.flat().length;
-  if (rounds.length === hosts) return [];
-  const times = rounds.length === 1 ? "one patch" : `${rounds.length} patches`;
-  return [`With --parallel ${countWidest(rounds)} the outage would last ${times} instead of ${hosts}.`];
 }
 
 function describeReboots(

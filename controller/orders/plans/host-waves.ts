@@ -5,7 +5,7 @@ import type { BootGate, PlannedStep } from "../order-events.ts";
 
 export type ChainedStep = Omit<PlannedStep, "after">;
 /** The steps of one host, in sequence. */
-export type Chain = readonly ChainedStep[];
+type Chain = readonly ChainedStep[];
 /** Its chains run side by side, after the wave before has ended. */
 export type Wave = readonly Chain[];
 

@@ -112,10 +112,12 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
       [stopped.toReversed().map((cluster) => ({ cluster, verb: "start", ...dependOn(hosts) }))],
     ];
     const alone = hosts.some((host) => layout.controlHosts.has(host));
-    const first = { opens: true, ...(alone && { alone }), after: [...after, ...[...asked.values()].flat()] };
+    const opening = [...after, ...[...asked.values()].flat()];
     const offset = steps.length;
-    for (const [i, { after: earlier, ...step }] of linkWaves(waves, layout.parallel ?? Infinity).entries())
-      steps.push({ ...step, unit, ...(i === 0 ? first : { after: earlier.map((one) => one + offset) }) });
+    for (const [i, { after: earlier, ...step }] of linkWaves(waves, layout.parallel ?? Infinity).entries()) {
+      const awaited = earlier.length === 0 ? opening : earlier.map((one) => one + offset);
+      steps.push({ ...step, unit, ...(i === 0 && { opens: true, ...(alone && { alone }) }), after: awaited });
+    }
     for (const name of clusters) lastOf.set(name, steps.length - 1);
   }
   return steps;

@@ -6,7 +6,7 @@ import { listNames } from "../../../shared/document/nearest.ts";
 import { formatTaskAction, nameTask } from "../../../shared/tasks.ts";
 import { capitalize, formatArgv } from "../../../shared/text.ts";
 import { applyOverrides } from "../checks/overrides.ts";
-import type { Plan, Refusal } from "../plan-types.ts";
+import type { Plan, PlannedPhase, Refusal } from "../plan-types.ts";
 import { findLastAttempts, hasHadTask, isApplied, listApplied, type TaskChanges } from "../unfinished/changes.ts";
 import { describeOverlap, overlapTasks } from "./parallel-tasks.ts";
 import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
@@ -41,7 +41,12 @@ export function listCandidates({ cluster, options, facts }: TaskRequest, task: W
     .filter(({ name }) => !hasHadTask(facts.changes, job, task, name));
 }
 
-export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
+export function addTasks(
+  request: TaskRequest,
+  plan: Plan,
+  ask: AskHost,
+  findUsualMs: (phase: PlannedPhase) => number | null = () => null,
+): Plan {
   const { definition, verb, options } = request;
   const resolved = listWantedTasks(request).map((wanted) => resolveTask(request, plan, wanted, ask));
   const tasks = resolved.flatMap(({ task }) => task ?? []);
@@ -90,7 +95,7 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
     ],
     notes: [
       ...tasks.flatMap(describeCommands),
-      ...describeOverlap(request, phases),
+      ...describeOverlap(request, phases, findUsualMs),
       ...ofHolds.notes,
       ...(tool ? [] : plan.notes),
     ],

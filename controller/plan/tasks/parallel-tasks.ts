@@ -2,6 +2,7 @@
 
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { nameTask } from "../../../shared/tasks.ts";
+import { describeSaving } from "../describe-saving.ts";
 import type { PlannedPhase } from "../plan-types.ts";
 import { resolveRollout } from "../rollout/rollout.ts";
 import { findMoment } from "./task-phases.ts";
@@ -40,8 +41,12 @@ function listRounds(
   return [...first, ...rounds];
 }
 
-/** What the flag does, or would save. A patch says the latter of its hosts. */
-export function describeOverlap(request: TaskRequest, phases: readonly PlannedPhase[]): string[] {
+/** What the flag does, or would save. A patch says the latter of its hosts. `findUsualMs`: from earlier runs. */
+export function describeOverlap(
+  request: TaskRequest,
+  phases: readonly PlannedPhase[],
+  findUsualMs: (phase: PlannedPhase) => number | null,
+): string[] {
   const { parallel, ofHost } = request.options;
   return phases.filter(mayOverlap).flatMap((phase) => {
     const { task, nodes } = phase;
@@ -50,7 +55,6 @@ export function describeOverlap(request: TaskRequest, phases: readonly PlannedPh
     const most = Math.max(...rounds.map(({ length }) => length));
     if (parallel) return `The ${nameTask(task)} runs on up to ${Math.min(parallel, most)} hosts at once.`;
     if (findMoment(task) !== "whileDown" || request.verb !== "restart" || ofHost) return [];
-    const times = rounds.length === 1 ? "one run" : `${rounds.length} runs`;
-    return `With --parallel ${most} the outage would last ${times} of the ${nameTask(task)} instead of ${nodes.length}.`;
+    return describeSaving(nameTask(task), rounds, findUsualMs(phase));
   });
 }

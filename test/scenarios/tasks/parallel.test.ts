@@ -34,14 +34,15 @@ async function expectFinished(site: OutageSite): Promise<void> {
 
 test("without the flag hosts and tasks go one by one, and the plan says what it would save", async () => {
   const site = await openSite({ product: "atscale" });
-  expect(await site.exits(0, `plan ${PATCH}`)).toContain(
-    "With --parallel 4 the outage would last one patch instead of 4",
+  const line = `${PATCH} --while-down change`;
+  expect(await site.exits(0, `plan ${line}`)).toContain(
+    "With --parallel 4 the outage would wait for the patch once instead of 4 times.",
   );
-  expect(await site.exits(0, "plan restart db --while-down change")).toContain(
-    "With --parallel 4 the outage would last one run of the task change instead of 4",
-  );
-  await site.carryOut(`${PATCH} --while-down change`);
+  await site.carryOut(line);
   expect([site.spans.length, countAtOnce(site.spans)]).toEqual([12, 1]);
+  await expectFinished(site);
+  for (const again of [PATCH, "restart db --while-down change"])
+    expect(await site.exits(0, `plan ${again}`)).toMatch(/once instead of 4 times, and be about 3 min[^,.]* shorter/);
 });
 
 test("three patches of 20 s keep etcd down for under 30 s", async () => {
@@ -201,6 +202,19 @@ test("the tasks of a restart run on so many hosts at once, also after an abort",
   expect(site.tasks.begun.toSorted()).toEqual(site.nodes.map((node) => `${node} task.change down`).toSorted());
   await expectFinished(site);
 });
+
+test.for([PATCH, "restart db --while-down change"])(
+  "the second plan knows the time of: %s --parallel 3",
+  async (line) => {
+    const site = await openSite({ product: "ocient", startsAtBoot: true });
+    await site.carryOut(`${line} --parallel 3`);
+    await site.pass(BOOT_MS);
+    const { estimate } = JSON.parse(await site.exits(0, `plan ${line} --parallel 3 -o json`));
+    const beganMs = site.stage.clock.nowMs;
+    await site.carryOut(`${line} --parallel 3`);
+    expect(Math.abs(estimate.totalMs / (site.stage.clock.nowMs - beganMs) - 1)).toBeLessThan(0.2);
+  },
+);
 
 test("where no canary can restart, its task still goes first", async () => {
   const site = await openSite({ product: "atscale" });
