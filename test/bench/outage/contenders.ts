@@ -11,10 +11,16 @@ const UNPACKED = join(REPOSITORY, ".tools/ssh-and-ansible/tree");
 const ANSIBLE = ["env", `ANSIBLE_CONFIG=${HERE}/ansible.cfg`];
 const LONG = { deadlineMs: 180_000 };
 
+export const formatPlaybook = (product: string): string[] => [
+  ...ANSIBLE,
+  "ansible-playbook",
+  `${HERE}/${product}/playbook.yaml`,
+];
+
 export const CONTENDERS: Readonly<Record<string, (database: Database, verb: string) => string[]>> = {
   muster: ({ cluster }, verb) => ["muster", verb, cluster, "--yes"],
   script: ({ product, unit, nodes }, verb) => ["bash", `${HERE}/script.sh`, product, unit, verb, ...nodes],
-  playbook: ({ product }, verb) => [...ANSIBLE, "ansible-playbook", `${HERE}/${product}/playbook.yaml`, "--tags", verb],
+  playbook: ({ product }, verb) => [...formatPlaybook(product), "--tags", verb],
 };
 
 const SSH_CONFIG = `IdentityFile /root/bench-key
@@ -31,12 +37,18 @@ AuthorizedKeysFile /root/bench-authorized
 AuthenticationMethods publickey
 SetEnv HOME=/tmp
 `;
+/** A unit, so that it is back after a reboot. */
+const SSHD_UNIT = `[Service]
+ExecStart=/usr/sbin/sshd -D -f /root/bench-sshd
+RuntimeDirectory=sshd
+[Install]
+WantedBy=multi-user.target
+`;
 const START_SSHD = `id sshd || useradd --system sshd
-mkdir -p /run/sshd
-systemctl is-active bench-sshd || systemd-run --unit=bench-sshd /usr/sbin/sshd -D -f /root/bench-sshd`;
+systemctl enable --now bench-sshd`;
 
 /** Gives each node an sshd, opens a connection to it, and warms up Ansible. */
-export async function installContenders(hosts: Hosts, { nodes }: Database): Promise<void> {
+export async function installContenders(hosts: Hosts, { nodes }: Pick<Database, "nodes">): Promise<void> {
   const runShell = (host: string, script: string, ...args: string[]) =>
     hosts.run(host, ["sh", "-ec", script, "sh", ...args], LONG);
   for (const host of [ADMIN, ...nodes]) {
@@ -49,6 +61,7 @@ export async function installContenders(hosts: Hosts, { nodes }: Database): Prom
   for (const host of nodes) {
     await hosts.write(host, "/root/bench-authorized", await hosts.run(ADMIN, ["cat", "/root/bench-key.pub"]));
     await hosts.write(host, "/root/bench-sshd", SSHD_CONFIG);
+    await hosts.write(host, "/etc/systemd/system/bench-sshd.service", SSHD_UNIT);
     await runShell(host, START_SSHD);
     await until(
       `ssh reaches ${host}`,

@@ -1,6 +1,6 @@
 /**
  * npm run bench -- outage: Muster, a script and a playbook take turns to restart and roll the lab's databases under constant writes.
- * With --blackout, Muster alone brings them back after a loss of all power.
+ * AtScale has a patch night instead. With --blackout, Muster alone brings them back after a loss of all power.
  * Exits with 1 if a write was lost, or if a contender did not finish on a healthy cluster. Asserts nothing about times.
  */
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
@@ -29,6 +29,7 @@ import { formatRest, measureRest, RESTING_LABS, type RestSample } from "./at-res
 import { takeBlackoutSample } from "./blackout.ts";
 import { CONTENDERS, installContenders } from "./contenders.ts";
 import { formatOwnTimes, measureOwnTime, type OwnTime } from "./own-time.ts";
+import { formatPatchNights, measurePatchNight, type PatchNight, preparePatchNights } from "./patch-night.ts";
 import { dirtyBuffers, enlargeBuffers } from "./patroni/dirty-buffers.ts";
 import { formatSamples, type Sample } from "./samples.ts";
 import { takeSample } from "./take-sample.ts";
@@ -100,11 +101,7 @@ else
     const lab = labPossible();
     if (!lab.possible) command.error(`This machine cannot boot hosts: ${lab.why}`);
     const products = options.proxy ? PROXIED : PRODUCTS;
-    const known = options.ownTime
-      ? SIMULATED
-      : options.dirty > 0
-        ? ["patroni"]
-        : Object.keys(options.rest ? RESTING_LABS : options.blackout ? SITES : products);
+    const known = listMeasurable();
     const other = command.args.find((name) => !known.includes(name));
     if (other) command.error(`With these flags ${other} is not measured. One of: ${known.join(", ")}`);
     const file = join(REPOSITORY, ".tools/outage", `${new Date().toISOString()}.jsonl`);
@@ -117,9 +114,17 @@ else
       else if (options.rest) await measureAtRest(name, file, bench);
       else if (options.blackout && site) await measureBlackouts(name, site, file, bench);
       else if (product) await measureProduct(product, file, bench);
+      else await measurePatchNights(file, bench);
     }
     printReport([file]);
   });
+
+function listMeasurable(): string[] {
+  if (options.ownTime) return SIMULATED;
+  if (options.dirty > 0) return ["patroni"];
+  if (options.rest || options.blackout) return Object.keys(options.rest ? RESTING_LABS : SITES);
+  return options.proxy ? Object.keys(PROXIED) : [...Object.keys(PRODUCTS), "atscale"];
+}
 
 async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say, signal }: Bench): Promise<void> {
   const database = of(DEFAULT_VARIANT);
@@ -145,6 +150,20 @@ async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say,
       }
     }
   }
+}
+
+async function measurePatchNights(file: string, { say, signal }: Bench): Promise<void> {
+  await using hosts = await openLab("atscale");
+  await preparePatchNights(hosts);
+  for (let round = 1; round <= options.rounds; round += 1)
+    for (const contender of options.by.filter((name) => name !== "script")) {
+      const night = await measurePatchNight(hosts, contender);
+      signal.throwIfAborted();
+      appendFileSync(file, `${JSON.stringify(night)}\n`);
+      say(
+        `round ${round}, patch by ${contender}: an outage of ${Math.round(night.outageMs)} ms in ${night.totalMs} ms`,
+      );
+    }
 }
 
 async function measureBlackouts(product: string, site: Site, file: string, { say, signal }: Bench): Promise<void> {
@@ -193,10 +212,16 @@ async function openLab(name: string) {
 
 function printReport(files: readonly string[]): void {
   const lines = files.flatMap((file) => readFileSync(file, "utf8").split("\n").filter(Boolean));
-  const all = lines.map((line): Sample | OwnTime | RestSample => JSON.parse(line));
+  const all = lines.map((line): Sample | OwnTime | RestSample | PatchNight => JSON.parse(line));
   const [samples, own] = [all.filter((one) => "verb" in one), all.filter((one) => "steps" in one)];
   const rest = all.filter((one) => "resting" in one);
-  const tables = [formatSamples(samples), own.length > 0 && formatOwnTimes(own), rest.length > 0 && formatRest(rest)];
+  const nights = all.filter((one) => "patchedBy" in one);
+  const tables = [
+    formatSamples(samples),
+    nights.length > 0 && formatPatchNights(nights),
+    own.length > 0 && formatOwnTimes(own),
+    rest.length > 0 && formatRest(rest),
+  ];
   console.log(tables.filter(Boolean).join("\n\n"));
   if (samples.some(({ lost, down, outcome }) => lost > 0 || (!down && outcome !== "done"))) process.exitCode = 1;
 }
