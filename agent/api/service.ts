@@ -128,6 +128,13 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       if (!request.run) throw new MusterError("bad-parameter", "the request has no run");
       return { forgotten: await commands.close(request.run) };
     }, onError),
+    HoldUnits: unary(async (request) => {
+      await pass(request.fence);
+      if (commands.patching?.observeOnly) throw new MusterError("observe-only", ONLY_OBSERVES);
+      if (!holds) throw new MusterError("bad-parameter", "only an agent with the runner systemd can hold units");
+      await holds.hold(request.id, decodeNode(request.node));
+      return {};
+    }, onError),
     LiftHolds: unary(async (request) => {
       await pass(request.fence);
       atMost(request.ids.length, LIMITS.commandIds, "ids");

@@ -4,7 +4,7 @@
  */
 
 import { type Rehearsal, selectSysroot } from "../../shared/config/parts.ts";
-import { listBootUnits } from "../../shared/definition/boot-setup.ts";
+import { listHeldUnits } from "../../shared/definition/boot-setup.ts";
 import { type CommandEnvironment, expandEnvironment } from "../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../shared/definition/schema.ts";
 import {
@@ -79,7 +79,7 @@ export function resolveCommand(request: CommandRequest, ofHost: HostRules): Reso
 }
 
 /** The id is derived from the request: a mismatch would protect the wrong command from running twice. */
-function checkNames(request: CommandRequest): void {
+export function checkNames(request: Omit<CommandRequest, "parameters">): void {
   checkCommandId(request.id);
   const [, , node, action] = request.id.split("/");
   if (node !== request.node.node || action !== request.action)
@@ -115,5 +115,5 @@ export function isOfStop({ node, action }: CommandRequest, rules: HostRules): bo
 /** The units that run the node on this host. Throws MusterError("bad-parameter"). */
 export function listNodeUnits(node: NodeRef, definition: Definition, rules: HostOptions): string[] {
   const context = templateContext(definition, optionsHere(node, definition, rules), { node: node.node, ...node.keys });
-  return listBootUnits(definition, node.roles).map((unit) => resolveTemplate(unit, context));
+  return listHeldUnits(definition, node.roles).map((unit) => resolveTemplate(unit, context));
 }

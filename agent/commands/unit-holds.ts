@@ -2,14 +2,23 @@
  * Keeps everything else from starting a node's units during a task that needs the node down. A hold ends with Muster's own start of
  * the node, or when a controller lifts it. The agent never lifts one by its own decision.
  */
+import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { readNodeCommand } from "../../shared/node-command.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
 import { describeError } from "../../shared/text.ts";
+import type { NodeRef } from "../node-ref.ts";
 import { HOLD_FOLDER, type HoldFiles } from "../systemd/hold-files.ts";
 import type { UnitManager } from "../systemd/manager.ts";
 import { KeyedLock } from "./node-guard.ts";
-import { type CommandRequest, definitionOf, type HostRules, isOfStop, listNodeUnits } from "./resolve-command.ts";
+import {
+  type CommandRequest,
+  checkNames,
+  definitionOf,
+  type HostRules,
+  isOfStop,
+  listNodeUnits,
+} from "./resolve-command.ts";
 
 interface UnitHoldsDependencies {
   readonly files: HoldFiles;
@@ -55,6 +64,18 @@ export class UnitHolds {
     }
   }
 
+  /** For a task on another node. Heartbeats are its only proof, so a hold that has not worked is removed. Throws bad-parameter. */
+  async hold(id: string, node: NodeRef): Promise<void> {
+    checkNames({ id, node, action: readNodeCommand(id).action });
+    const obstacle = await this.#change(async () => {
+      const why = await this.#hold({ id, node }).catch(describeError);
+      if (why !== null) await this.#dependencies.files.remove(id);
+      return why;
+    });
+    if (obstacle !== null)
+      throw new MusterError("bad-parameter", `the units of ${node.node} cannot be held: ${obstacle}`);
+  }
+
   /** Ignores commands that hold nothing. */
   lift(commands: readonly string[]): Promise<void> {
     const { files, manager, log } = this.#dependencies;
@@ -68,7 +89,7 @@ export class UnitHolds {
     });
   }
 
-  async #hold({ id, node }: CommandRequest): Promise<string | null> {
+  async #hold({ id, node }: Pick<CommandRequest, "id" | "node">): Promise<string | null> {
     const { files, manager, rules, log } = this.#dependencies;
     const units = listNodeUnits(node, definitionOf(node, rules), rules).map((unit) =>
       /\.(service|target)$/.test(unit) ? unit : `${unit}.service`,

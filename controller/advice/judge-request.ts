@@ -10,6 +10,7 @@ import { plan } from "../plan/create-plan.ts";
 import { canDrain } from "../plan/drain/roll-halves.ts";
 import type { PlanOptions, Refusal } from "../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../plan/run-options.ts";
+import { refuseUnfitUndo } from "../plan/tasks/undo-refusals.ts";
 import { narrowToUndo } from "../plan/tasks/wanted-tasks.ts";
 import { applyWindowRule } from "../windows/window-rule.ts";
 import { type ClusterNow, type FleetState, readState } from "./fleet-state.ts";
@@ -46,7 +47,9 @@ function judgeRun(now: ClusterNow, verb: string, typed: PlanOptions, wallMs: num
   const readObservation = forgetOldResults(now);
   const made = plan({ ...request, options, readObservation, probing: "capture", wallMs });
   const undecided = listRulesOfUnaskedCopies(now, readObservation);
-  return applyWindowRule(made, cluster, options, null, wallMs).refused.filter(({ rule }) => !undecided.includes(rule));
+  const ofUndo = applyOverrides(refuseUnfitUndo({ ...request, options }, null, made), options.overrides);
+  const { refused } = applyWindowRule(made, cluster, options, null, wallMs);
+  return [...ofUndo.refused, ...refused.filter(({ rule }) => !undecided.includes(rule))];
 }
 
 /** Only a plan asks a stopped node for its copy of the data. Until then it is open whether that can be read. */

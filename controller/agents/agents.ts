@@ -75,6 +75,7 @@ export interface Agents {
   watch(host: string, id: string, offset: number, signal: AbortSignal): AsyncIterable<CommandUpdate>;
   settle(host: string, ids: readonly string[]): Promise<readonly WireCommand[]>;
   closeRun(host: string, run: string): Promise<void>;
+  holdUnits(host: string, id: string, node: NodeInput): Promise<void>;
   liftHolds(host: string, ids: readonly string[]): Promise<void>;
   /** Closes all channels. */
   end(): void;
@@ -166,6 +167,9 @@ export function connectAgents({
     },
     closeRun: async (host, run) => {
       await call(host, (c, deadline, done) => c.closeRun({ fence: fence(), run }, { deadline }, done), true);
+    },
+    holdUnits: async (host, id, node) => {
+      await call(host, (c, deadline, done) => c.holdUnits({ fence: fence(), id, node }, { deadline }, done));
     },
     liftHolds: async (host, ids) => {
       await call(host, (c, deadline, done) => c.liftHolds({ fence: fence(), ids: [...ids] }, { deadline }, done));

@@ -1,12 +1,14 @@
-/** Writes what becomes of a change after its run or order: the late result of a command, a task that the journal has lost, a person's acceptance. Lifts the holds that it has left on units. */
+/** Writes what becomes of a change after its run or order: the late result of a command, a task that the journal has lost, a person's acceptance. Places the holds that no command brings, and lifts those that are left. */
 
 import type { Clock } from "../../shared/clock.ts";
+import { nodeNamed } from "../../shared/cluster/cluster.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { readNodeCommand } from "../../shared/node-command.ts";
 import type { Agents } from "../agents/agents.ts";
 import { endedOf } from "../agents/command-delivery.ts";
+import { nodeMessage } from "../agents/node-message.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { listOpenCommands } from "../orders/order.ts";
@@ -16,6 +18,7 @@ import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import { isHoldNeeded } from "../plan/unfinished/needed-holds.ts";
 import { isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "../plan/unfinished/unfinished.ts";
 import type { FactEvent } from "../run/model/facts.ts";
+import { listMissingHolds } from "../run/tasks/shared-holds.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import { factsLog } from "../store/projection.ts";
@@ -65,6 +68,23 @@ export class ChangeKeeper {
     if (!ended || ended.outcome === "unknown" || !mayIssue()) return;
     await this.#write(cluster, { type: "command-settled", atMs: clock.wall(), ignorable: true, id, ended });
     if (!store.state.orders.open.has(job)) await agents.closeRun(host, job);
+  }
+
+  /** Asks for the holds that running runs wait for. Returns at once. */
+  placeHolds(): void {
+    const { store, clusters, observations, agents, log } = this.#dependencies;
+    for (const run of store.state.runs.values()) {
+      const definition = clusters.known.get(run.cluster.name)?.definition;
+      if (run.life.is !== "running" || !definition) continue;
+      for (const { id, node, host } of listMissingHolds(run, observations)) {
+        if (this.#asking.has(id)) continue;
+        this.#asking.add(id);
+        agents
+          .holdUnits(host, id, nodeMessage(run.cluster, definition, nodeNamed(run.cluster, node), run.digest))
+          .catch((err: unknown) => log.warn({ host, id, err }, "cannot hold a unit; trying again"))
+          .finally(() => this.#asking.delete(id));
+      }
+    }
   }
 
   /** Lifts each hold that these hosts report, and that nothing needs any more. Never rejects. */

@@ -39,6 +39,8 @@ export interface RunRecord {
   readonly speed?: number;
   /** When a node that the run waits for last showed progress, by the clock of the observations. Missing if none tells. */
   readonly movedAt?: number | undefined;
+  /** Of its cluster. They decide whether an undo is offered. */
+  readonly versionChanges?: Facts["versionChanges"];
 }
 
 export interface StartRunRequest {

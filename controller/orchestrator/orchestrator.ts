@@ -117,6 +117,7 @@ export class Orchestrator implements OrchestratorApi {
       try {
         if (leadership.mayIssue()) await store.secure();
         if (leadership.mayIssue()) this.#parts.changes.settleCommands();
+        if (leadership.mayIssue()) this.#parts.changes.placeHolds();
         if (leadership.mayIssue()) void this.#parts.changes.liftHolds();
         if (leadership.mayIssue()) await bindings.record();
         if (leadership.mayIssue()) await recordSightings(this.#parts);

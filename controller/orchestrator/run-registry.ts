@@ -171,7 +171,8 @@ export class RunRegistry {
     const definition = executor?.definition ?? held.find(product, run.digest) ?? definitions.get(product);
     if (!definition) throw new MusterError("unknown-product", `${product} of run ${run.id} is not installed here`);
     const sentence = executor?.sentence ?? (run.life.is === "ended" ? run.life.verdict : this.#drivenElsewhere(run));
-    return { run: executor?.run ?? run, sentence, definition, speed, movedAt: executor?.movedAt };
+    const { versionChanges } = this.#dependencies.store.state.facts.get(run.cluster.name) ?? {};
+    return { run: executor?.run ?? run, sentence, definition, speed, movedAt: executor?.movedAt, versionChanges };
   }
 
   #drivenElsewhere({ id }: Run): string {

@@ -246,6 +246,8 @@ export interface PlannedPhase {
   readonly proxies?: ProxyDuty;
   /** With the commands of this phase's nodes only. */
   readonly task?: PlannedTask;
+  /** Of a task that runs once while all are down: the other nodes whose units are held. */
+  readonly holds?: readonly string[];
 }
 
 /** The parameters of one command. */

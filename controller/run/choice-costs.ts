@@ -22,6 +22,7 @@ import {
 import { VERSION_RULE } from "./rollout/compare-releases.ts";
 import { findFirstPhase } from "./skippable.ts";
 import { LEFT_BEHIND } from "./tasks/follow-tool.ts";
+import { NOT_HELD } from "./tasks/shared-holds.ts";
 
 export type Paused = Extract<Run["life"], { is: "paused" }>;
 
@@ -94,7 +95,7 @@ export function listAcceptCosts(run: Run, definition: Definition, pause: Paused)
   const { rule, node, refusal } = pause;
   if (rule === OUT_OF_TURN) return [{ says: refusal?.risk ?? "", codes: ["failover", "quorum-lost"] }];
   if (rule === VERSION_RULE || rule === NODES_SKIPPED) return [{ says: refusal?.risk ?? "", codes: ["outage"] }];
-  if (rule === LEFT_BEHIND || rule === TASK_STARTED_NODE) return [{ says: refusal?.risk ?? "", codes: [] }];
+  if ([LEFT_BEHIND, TASK_STARTED_NODE, NOT_HELD].includes(rule)) return [{ says: refusal?.risk ?? "", codes: [] }];
   // Muster's own rules bring their risk with them. They are about a proxy, or about the copy that starts first.
   if (refusal?.risk) return [{ says: refusal.risk, codes: rule === PROXY_RULE ? ["clients-fail"] : OLDER_COPY_LEADS }];
   const part = currentPhase(run)?.phase.plan.part;
@@ -103,7 +104,11 @@ export function listAcceptCosts(run: Run, definition: Definition, pause: Paused)
     .map((risk) => toCost(risk, node ?? "the node"));
   const ofSkip = node !== null && skippedIn(run).includes(node) ? listRisksAhead(run, definition, node) : [];
   const written = [...new Map([...ofRule, ...ofSkip].map((cost) => [cost.says, cost])).values()];
-  return written.length > 0 ? written : [deriveCost(definition, pause)];
+  if (written.length > 0) return written;
+  // After a vendor's tool, the checks come last.
+  if (part === undefined && definition.checks?.[rule])
+    return [{ says: `the run counts as done, although ${node} may not start again after its next stop`, codes: [] }];
+  return [deriveCost(definition, pause)];
 }
 
 /** For a rule without a risk in the definition. */

@@ -4,6 +4,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
 import { isRolling, isStartAction } from "../plan/phases/turns.ts";
+import type { Facts } from "../plan/plan-types.ts";
 import { offerOverruling } from "./attended/person-word.ts";
 import type { Choice } from "./choice.ts";
 import { askFor } from "./choice.ts";
@@ -30,7 +31,7 @@ import { offerUndo } from "./tasks/undo.ts";
 import { readNodeState } from "./turns/replan-turns.ts";
 
 /** The current observations, and the monotonic time of the fleet's clock. */
-type Sight = Pick<DecisionInput, "observations" | "now">;
+type Sight = Pick<DecisionInput, "observations" | "now"> & Pick<Facts, "versionChanges">;
 const NOTHING_SEEN: Sight = { observations: emptyObservations(), now: 0 };
 
 /** Empty unless the run is paused. If waiting cannot help, the contact that the definition names comes first. */
@@ -43,11 +44,13 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   const again = offerStopAgain(run, run.life.node);
   const own =
     again.length > 0 ? [...again, ...usual.filter(({ asks }) => asks !== "retry")] : putWorkingFirst(run, input, usual);
-  return [...own, ...offerUndo(run), ...(isAsked ? [] : offerRestartOfAll(run))].map((choice) => {
-    if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
-    const own = { says: choice.follows, codes: choice.risks ?? [] };
-    return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
-  });
+  return [...own, ...offerUndo(run, input, sight.versionChanges), ...(isAsked ? [] : offerRestartOfAll(run))].map(
+    (choice) => {
+      if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
+      const own = { says: choice.follows, codes: choice.risks ?? [] };
+      return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
+    },
+  );
 }
 
 /** Checking again neither starts a node that has gone down since, nor stops one that is back. Unless a retry does, only a new plan can. */

@@ -36,10 +36,16 @@ export function adviseBootSetup({ boot, bindings }: Definition, units: readonly 
 }
 
 /** The templates of the units that may start a node with these roles at boot. */
-export function listBootUnits(definition: Definition, roles: readonly string[]): string[] {
-  const units = listDeclaredUnits(definition);
-  return [...new Set(units.flatMap(({ unit, on }) => (!on || on.some((role) => roles.includes(role)) ? unit : [])))];
-}
+export const listBootUnits = (definition: Definition, roles: readonly string[]): string[] =>
+  selectUnits(listDeclaredUnits(definition), roles);
+
+/** The templates of the units that must not start while a task needs the node down. */
+export const listHeldUnits = (definition: Definition, roles: readonly string[]): string[] =>
+  selectUnits([...listDeclaredUnits(definition), ...(definition.boot?.alsoHeld ?? [])], roles);
+
+const selectUnits = (units: ReturnType<typeof listDeclaredUnits>, roles: readonly string[]): string[] => [
+  ...new Set(units.flatMap(({ unit, on }) => (!on || on.some((role) => roles.includes(role)) ? unit : []))),
+];
 
 export const listDeclaredUnits = ({
   boot,

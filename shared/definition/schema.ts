@@ -73,10 +73,14 @@ const runningSchema = z.strictObject({
   programs: expression,
 });
 
+const unitsSchema = z.array(z.strictObject({ unit: template, on: z.array(name).min(1).optional() }));
+
 /** What happens if the product's units start at boot, without Muster. */
 const bootSchema = z.strictObject({
   /** Left out: those of its `unit` probes. */
-  units: z.array(z.strictObject({ unit: template, on: z.array(name).min(1).optional() })).optional(),
+  units: unitsSchema.optional(),
+  /** Further units that a task under --while-down holds. A stopped node must run none of them. */
+  alsoHeld: unitsSchema.optional(),
   /** What can go wrong. Left out: they may be enabled. */
   risk: z.string().min(1).optional(),
   /** False: enabled units do not bring the cluster back after all its nodes were down. */

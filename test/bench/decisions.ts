@@ -194,6 +194,7 @@ const unused = {
   hostFacts: () => Promise.reject(new Error("not used")),
   settle: () => Promise.reject(new Error("not used")),
   closeRun: () => Promise.resolve(),
+  holdUnits: () => Promise.resolve(),
   liftHolds: () => Promise.resolve(),
   findServers: async () => ({ servers: null, open: [] }),
   end: () => undefined,

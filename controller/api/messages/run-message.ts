@@ -86,7 +86,7 @@ export function runView(
       .map((phase, index) => ({ ...phase, index })),
     sentence: life.is === "ended" ? life.verdict : sanitize(`${sentence}${remarks}`),
     overdue: overdue !== "",
-    ...(life.is === "paused" ? { pause: pauseView(seeing, life, going) } : {}),
+    ...(life.is === "paused" ? { pause: pauseView(seeing, life, going, record) } : {}),
     verdict: life.is === "ended" ? life.verdict : "",
     verdictRows: [...(run.verdictRows ?? [])],
     ...judgeRunResult({ verb: run.plan.verb, life, order: run.order, unverified: listUnreached(run) }),
@@ -187,12 +187,13 @@ function pauseView(
   { run, definition, observations, now }: StepViewInput,
   life: Run["life"] & { is: "paused" },
   going: readonly OngoingWork[],
+  { versionChanges = [] }: RunRecord,
 ): PauseInput {
   return {
     rule: life.rule,
     reason: sanitize(life.reason),
     sinceMs: life.atMs,
-    choices: choicesOf(run, definition, { observations, now }),
+    choices: choicesOf(run, definition, { observations, now, versionChanges }),
     node: life.node ?? "",
     ...outputOf(run, life.node),
     error: findQuotedError(run),

@@ -22,7 +22,13 @@ export async function planTasks(
   // The record keeps the digest of each undo. Agents of version 0.4 answer for only four actions in one call.
   const undos = wanted.map(({ name }) => formatTaskAction({ name, isUndo: true }));
   const calls = request.options.undo ? [undos] : [wanted.map(formatTaskAction), undos];
-  const hosts = new Set(wanted.flatMap((task) => listCandidates(request, task)).map(({ host }) => host));
+  const { cluster, options } = request;
+  // A task that runs once holds the units of all nodes.
+  const mayBeOnce = options.undo || options.taskJob?.approved.some(({ isOnce }) => isOnce);
+  const holding = mayBeOnce ? cluster.nodes.filter(({ name }) => !options.without.includes(name)) : [];
+  const hosts = new Set(
+    [...wanted.flatMap((task) => listCandidates(request, task)), ...holding].map(({ host }) => host),
+  );
   const describe = (host: string, tasks: string[]): Promise<readonly TaskAnswer[]> =>
     agents.describe(host, false, { tasks, cluster: plan.cluster }).then(
       (agent) => agent.tasks,

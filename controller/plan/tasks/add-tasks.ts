@@ -12,7 +12,7 @@ import { describeOverlap, overlapTasks } from "./parallel-tasks.ts";
 import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
 import type { AskHost, PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
 import { refuseUnfitUndo } from "./undo-refusals.ts";
-import { describeHolds } from "./unit-holds.ts";
+import { describeHolds, markHeldNodes } from "./unit-holds.ts";
 import {
   findRequestedJob,
   findTaskCommand,
@@ -54,12 +54,13 @@ export function addTasks(
   const isDue = (task: PlannedTask): boolean =>
     isOfVerb(task, verb, Boolean(options.resumes)) &&
     (!task.isOnce || findMoment(task) !== "after" || (options.taskJob?.isLast ?? true));
-  const phases = insertTasks(
+  const inserted = insertTasks(
     definition,
     verb,
     tool ? replaceByTask(definition, plan.phases, tool) : plan.phases,
     tasks.filter(isDue),
   );
+  const phases = markHeldNodes(request, inserted, ask);
   const ofTool =
     tool &&
     `The order is that of the ${nameTask(tool)}: Muster sends no stop and no start, and cannot hold it once it runs. Expect an outage unless the tool avoids one.`;
@@ -147,7 +148,7 @@ function resolveTask(
       refuse(
         isForOthers ? FOR_OTHER_CLUSTERS : "task-unusable",
         `the ${nameTask(wanted)} cannot run on ${listNames([...new Set(same.map(({ node }) => node.host))])}: ${problem}`,
-        "that is corrected; an agent reads agent.yaml when it starts (muster docs tasks)",
+        `${having.length === 0 && isOnce ? "the host of one of its nodes has the task" : "that is corrected"}; an agent reads agent.yaml when it starts (muster docs tasks)`,
       ),
     );
   if (refused.length > 0) return { refused };

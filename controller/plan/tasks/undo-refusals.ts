@@ -8,12 +8,14 @@ import { listSeriesChanges } from "../unfinished/version-changes.ts";
 import type { PlannedTask } from "./task-types.ts";
 import { findTaskCommand, type TaskRequest } from "./wanted-tasks.ts";
 
+/** `tasks`: null if no host was asked. Each then counts as having the undo that it had. */
 export function refuseUnfitUndo(
   { options, facts: { changes = [], versionChanges } }: TaskRequest,
-  tasks: readonly PlannedTask[],
+  tasks: readonly PlannedTask[] | null,
   { rollout }: Plan,
 ): Refusal[] {
   const planned = listUndoable(changes, options.undo).flatMap((one) => {
+    if (!tasks) return options.without.includes(one.node) ? [] : { ...one, digest: one.attempt.undoDigest };
     const command = findTaskCommand(
       tasks.find(({ name }) => name === one.change.task),
       one.node,

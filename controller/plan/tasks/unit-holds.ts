@@ -1,10 +1,11 @@
 /** When a node's units are kept from starting because of a task, and what a plan says about that. Pure. */
 
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
-import { listBootUnits } from "../../../shared/definition/boot-setup.ts";
+import { listHeldUnits } from "../../../shared/definition/boot-setup.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { formatTaskAction, nameTask } from "../../../shared/tasks.ts";
 import { type Override, parseOverride } from "../checks/overrides.ts";
+import type { PlannedPhase } from "../plan-types.ts";
 import { findMoment } from "./task-phases.ts";
 import type { AskHost, PlannedTask } from "./task-types.ts";
 import { findTaskCommand, listTaskNodes, type TaskRequest } from "./wanted-tasks.ts";
@@ -14,8 +15,18 @@ export const TASK_STARTED_NODE = "task-started-node";
 
 /** Whether agent.yaml or a person has allowed the task to start this node's server. */
 export const mayStartServer = (task: PlannedTask, node: string, overrides: readonly Override[]): boolean =>
-  findTaskCommand(task, node)?.startsServer === true ||
+  (task.isOnce ? task.commands[0] : findTaskCommand(task, node))?.startsServer === true ||
   overrides.some((one) => one.rule === TASK_STARTED_NODE && (one.node ?? node) === node);
+
+/** Names, in the phase of a task that runs once, the other nodes whose units can be held. */
+export function markHeldNodes(request: TaskRequest, phases: readonly PlannedPhase[], ask: AskHost): PlannedPhase[] {
+  return phases.map((phase) => {
+    const { task, nodes } = phase;
+    if (!task?.isOnce || findMoment(task) !== "whileDown") return phase;
+    const others = request.cluster.nodes.flatMap(({ name }) => (nodes.includes(name) ? [] : name));
+    return { ...phase, holds: others.filter((name) => whyNotHeld(request, task, name, ask) === null) };
+  });
+}
 
 export function describeHolds(
   request: TaskRequest,
@@ -47,7 +58,7 @@ function whyNotHeld(
   const overrides = options.overrides.map((text) => parseOverride(text, false));
   if (mayStartServer(task, name, overrides)) return "it is allowed to start the server";
   if (options.manual) return "a manual run holds no unit";
-  if (listBootUnits(definition, roles).length === 0) return `Muster knows no unit that starts ${definition.title}`;
-  if (!findTaskCommand(task, name)) return "only the node on which it runs is held";
+  if (listHeldUnits(definition, roles).length === 0) return `Muster knows no unit that starts ${definition.title}`;
+  if (options.without.includes(name)) return "it is left out";
   return ask(host, formatTaskAction(task)).canHold ? null : "that needs an upgraded agent with the runner systemd";
 }

@@ -12,6 +12,7 @@ import { listLimitProbes } from "../../plan/server-limits.ts";
 import { describeGroups } from "../model/describe-groups.ts";
 import { listReturnedNodes } from "../model/returned-nodes.ts";
 import type { Run } from "../model/run.ts";
+import { checkAfterTool } from "../preconditions/checks-precondition.ts";
 import { findToolNode, judgeTool, readServers } from "../tasks/follow-tool.ts";
 import { currentObservations } from "./current-observations.ts";
 import { scaledDeadline } from "./deadlines.ts";
@@ -45,13 +46,15 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
   const sentence = versions ? "Checking what still needs a restart." : "Checking the resource limits of the servers.";
   if (effects.length > 0 && input.now - timers.sinceMs < scaledDeadline(OUTCOME_WITHIN_MS, input.speed))
     return { sentence, timers, effects };
-  if (!versions) return judgeTool(run, input, []);
   const found = nodes.map((node) => ({
     name: node.name,
     ...findPendingRestart(snapshot, node, isStopped(run, input, node.name) ? "stopped" : "up"),
   }));
-  const ofTool = judgeTool(run, input, found);
+  const ofTool = judgeTool(run, input, versions ? found : []);
   if (!Array.isArray(ofTool)) return ofTool;
+  const names = nodes.map(({ name }) => name);
+  const unfit = isByTask ? checkAfterTool(run, { ...input, timers }, names) : null;
+  if (unfit || !versions) return unfit ?? ofTool;
   const changes = found.flatMap(({ name, version }) =>
     version && versions[name] && version !== versions[name] ? [[name, `${versions[name]} to ${version}`] as const] : [],
   );

@@ -63,6 +63,18 @@ export function checkBeforeStop(
   }
 }
 
+/** A vendor's tool may leave nodes that run, and would not start again. Null if every check has passed, or cannot tell. */
+export function checkAfterTool(run: Run, input: DecisionInput, nodes: readonly string[]): Decision | null {
+  const { cluster, plan, options, phases } = run;
+  const checks = listChecks({ cluster, definition: input.definition, verb: plan.verb, options });
+  const last = phases.at(-1);
+  const ofStart = checks.filter(({ effect }) => effect === "refuses");
+  const decision = last && checkNodes(run, input, last, ofStart, nodes);
+  if (!decision || decision.effects.length === 0) return null;
+  const isAsking = decision.effects.every((effect) => effect.do === "probe");
+  return isAsking ? { ...decision, sentence: "Checking whether the nodes would start again." } : decision;
+}
+
 function checkNodes(
   run: Run,
   input: DecisionInput,

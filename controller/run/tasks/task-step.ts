@@ -8,11 +8,12 @@ import { findMoment } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
 import { mayStartServer, TASK_STARTED_NODE } from "../../plan/tasks/unit-holds.ts";
 import { findTaskCommand } from "../../plan/tasks/wanted-tasks.ts";
+import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Effect, StepDecision, UnstampedEvent } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
 import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import type { Context } from "../decide/step/failed-node.ts";
-import { overdue, waited } from "../decide/step/step-deadline.ts";
+import { overdue, waited, waitedOf } from "../decide/step/step-deadline.ts";
 import { outcomeOf } from "../log/command-entry.ts";
 import { commandId, type Run, type Step } from "../model/run.ts";
 import { isTaskOver, NODES_SKIPPED } from "../model/run-tasks.ts";
@@ -20,6 +21,9 @@ import { skippedIn } from "../model/skipped-nodes.ts";
 import { truncateEvidence } from "../model/truncate-evidence.ts";
 import { isOverridden } from "../preconditions/requirements-precondition.ts";
 import { describeToolProgress, readServers } from "./follow-tool.ts";
+import { listMissingHolds, NOT_HELD } from "./shared-holds.ts";
+
+const HELD_WITHIN_MS = 30_000;
 
 export function decideTaskStep(context: Context, task: PlannedTask): StepDecision {
   const step = context.phase.steps.get(context.node);
@@ -42,7 +46,7 @@ function beginTask(context: Context, task: PlannedTask, attempt: number): StepDe
     const evidence = `no command needed: the ${nameTask(task)} has already run`;
     return append(context, `${node}: ${evidence}.`, { type: "step-already", phase: index, node, evidence });
   }
-  const held = askIfSkipped(context, task) ?? checkStopped(context, task, false);
+  const held = askIfSkipped(context, task) ?? checkStopped(context, task, false) ?? awaitHolds(context, task);
   if (held) return held;
   const servers = task.moment === "byTask" ? readServers(run, view) : null;
   if (servers?.awaited.length) return waitUntilSeen(context, "which server runs on each node", servers.awaited);
@@ -63,6 +67,23 @@ function beginTask(context: Context, task: PlannedTask, attempt: number): StepDe
     ...(servers && attempt === 1 && { marks: { servers: servers.instances } }),
   };
   return { ...append(context, `Running the ${nameTask(task)} on ${node}.`, event), issues: true };
+}
+
+/** The controller asks for the holds by itself, within seconds. */
+function awaitHolds(context: Context, task: PlannedTask): StepDecision | null {
+  const { run, view } = context;
+  const missing = listNames(listMissingHolds(run, view.observations).map(({ node }) => node));
+  if (missing === "") return null;
+  if (waitedOf(context) <= scaledDeadline(HELD_WITHIN_MS, view.speed))
+    return wait(context, `Holding the units of ${missing}.`);
+  const refusal = {
+    passesWhen: `${missing} is stopped, and its agent answers and can reload systemd (journalctl -u muster-agent says why not)`,
+    override: NOT_HELD,
+    risk: `a package or a boot may start ${missing} while the task changes the cluster`,
+  };
+  return toStep(
+    pause(view, NOT_HELD, `the unit of ${missing} is not held for the ${nameTask(task)}`, null, null, refusal),
+  );
 }
 
 /** A task that starts the server must not find the hold of an earlier one. */

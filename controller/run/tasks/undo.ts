@@ -1,23 +1,26 @@
 /** The undo as a choice of a paused run. Pure. */
 
+import { latestObservations } from "../../observations/observation-store.ts";
+import { readRelease } from "../../plan/pending-restart.ts";
 import { isUnresolved, listApplied } from "../../plan/unfinished/changes.ts";
+import { listSeriesChanges, type VersionChange } from "../../plan/unfinished/version-changes.ts";
 import type { Choice } from "../choice.ts";
 import { askFor } from "../choice.ts";
+import type { DecisionInput } from "../decide/decision.ts";
 import { nameJob } from "../model/evolve-changes.ts";
 import type { Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { VERSION_RULE } from "../rollout/compare-releases.ts";
 
-export function offerUndo(run: Run): Choice[] {
+/** `versionChanges`: of its cluster. */
+export function offerUndo(run: Run, input: DecisionInput, versionChanges?: readonly VersionChange[]): Choice[] {
   const applied = listApplied(run.changes, nameJob(run));
   const { undoable = [], lasting = [] } = Object.groupBy(applied, ({ attempt }) =>
     attempt.hasUndo ? "undoable" : "lasting",
   );
   // No undo would bring back a node that a task without one has left half changed.
   const isHeld = lasting.some(({ attempt }) => attempt.wasDown && isUnresolved(attempt));
-  // Its plan would be refused.
-  const hasNewSeries = run.life.is === "paused" && run.life.rule === VERSION_RULE;
-  if (undoable.length === 0 || isHeld || hasNewSeries || run.options?.undo) return [];
+  if (undoable.length === 0 || isHeld || run.options?.undo || hasNewSeries(run, input, versionChanges)) return [];
   const tasks = shortList([...new Set(undoable.map(({ change }) => change.task))]);
   const nodes = shortList([...new Set(undoable.map(({ node }) => node))]);
   return [
@@ -29,4 +32,17 @@ export function offerUndo(run: Run): Choice[] {
       risks: ["downgrade"],
     },
   ];
+}
+
+/** The plan of the undo would be refused then. The record learns of a node's release some seconds after its probes. */
+function hasNewSeries(run: Run, input: DecisionInput, versionChanges?: readonly VersionChange[]): boolean {
+  if (run.life.is === "paused" && run.life.rule === VERSION_RULE) return true;
+  const { cluster, plan } = run;
+  const readObservation = latestObservations(input.observations, cluster.name, input.now, input.definition);
+  const snapshot = { cluster, definition: input.definition, readObservation, baseline: plan.baseline };
+  const present = cluster.nodes.flatMap((node) => {
+    const release = versionChanges?.some((change) => change.node === node.name) && readRelease(snapshot, node);
+    return release ? [[node.name, release] as const] : [];
+  });
+  return listSeriesChanges(versionChanges, nameJob(run), Object.fromEntries(present)).length > 0;
 }

@@ -112,7 +112,8 @@ function ofConditions(d: DefinitionFile, need: Need): void {
       need(["conditions", name, "byHand", key], "probe", key.split(".")[0], d.probes);
   }
   for (const [key, name] of Object.entries(d.standing ?? {})) need(["standing", key], "condition", name, d.conditions);
-  for (const [i, { on }] of (d.boot?.units ?? []).entries()) rolesIn(d, need, ["boot", "units", i, "on"], on);
+  for (const key of ["units", "alsoHeld"] as const)
+    for (const [i, { on }] of (d.boot?.[key] ?? []).entries()) rolesIn(d, need, ["boot", key, i, "on"], on);
   for (const [name, requirement] of Object.entries(d.requirements)) {
     const at = ["requirements", name];
     selector(d, need, [...at, "of"], requirement.of);

@@ -55,7 +55,8 @@ function* ofActions({ actions }: DefinitionFile): Generator<Written> {
 }
 
 function* ofBoot({ boot }: DefinitionFile): Generator<Written> {
-  for (const [i, { unit }] of (boot?.units ?? []).entries()) yield* texts(["boot", "units", i], { unit }, []);
+  for (const key of ["units", "alsoHeld"] as const)
+    for (const [i, { unit }] of (boot?.[key] ?? []).entries()) yield* texts(["boot", key, i], { unit }, []);
 }
 
 function* ofProbes({ probes }: DefinitionFile): Generator<Written> {

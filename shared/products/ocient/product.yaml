@@ -1080,7 +1080,7 @@ shortcuts:
     set: { pipelines: false }
     cost: "data pipelines are not stopped first, so any that fail must be started by hand"
 
-boot: { units: [{ unit: "{rolehostdUnit}" }] }
+boot: { units: [{ unit: "{rolehostdUnit}" }], alsoHeld: [{ unit: "{latUnit}", on: [loader] }] }
 
 procedures:
   start:

@@ -45,7 +45,7 @@ options:
     type: path
     default: ""
     perNode: true
-    why: "the engine variable datadir, if changed; empty: data, beside memsql.cnf"
+    why: "empty: the engine variable datadir, as describe-node prints it"
   logFolder:
     type: path
     default: ""
@@ -157,7 +157,15 @@ values:
   found: 'size(@local) > 0 || size(nodes.nodes) == 0 ? @local : unknown("the toolbox lists no host of this name")'
   reachable: "@local.filter(n, n.connectable == true)"
   aggregators: '@reachable.filter(n, n.role == "master") + @reachable.filter(n, n.role == "aggregator")'
-  dataFolder: 'option.dataFolder != "" ? option.dataFolder : config.folder + "/data"'
+  # A relative datadir begins in the folder of memsql.cnf [inferred].
+  dataFolder:
+    let:
+      told: datadir.text.trim()
+    cases:
+      - { when: option.dataFolder != "", then: option.dataFolder }
+      - { when: '@told == "" || @told.contains("\n")', then: unknown("describe-node prints no Datadir") }
+      - { when: '@told.startsWith("/")', then: "@told" }
+    otherwise: config.folder + "/" + @told
   logFolder: 'option.logFolder != "" ? option.logFolder : config.folder + "/tracelogs"'
   running: '@me.process == "running" ? true : @me.process == "stopped" ? false : unknown("whether it runs is not known")'
   connectable: '@me.connectable == null ? unknown("unknown whether it accepts connections") : @me.connectable'
@@ -397,6 +405,14 @@ probes:
     user: "{user}"
     format: path
     within: 15s
+  datadir:
+    given: { memsqlId: { probe: nodes, is: "@me.id" } }
+    run: ["{nodeTool}", describe-node, *config, --memsql-id, "{memsqlId}", --property, Datadir]
+    user: "{user}"
+    format: text
+    within: 15s
+    beats: false
+    verbs: [start, stop, restart, roll, drain, return]
   processes:
     processes:
       under: "{installRoot}"
@@ -1166,7 +1182,7 @@ checks:
       @programs.all(p, p.name != "memsqld" ||
       (p.shown.contains("-server-") ? @versionFolder in p.shown.split("/") : unknown("the path " + p.shown + " names no version")))
     says: '"runs " + @programs.filter(p, p.name == "memsqld")[0].shown + ", and would be started by the tool of another version, " + option.nodeTool'
-    passesWhen: nodeTool and queryTool name the memsqlctl beside that memsqld, in agent.yaml or wherever they are set
+    passesWhen: nodeTool and queryTool name the memsqlctl beside that memsqld, in agent.yaml, or in the cluster file of a new run
   backup-ends: &cluster-work
     on: { roles: [master-aggregator] }
     about: every

@@ -34,6 +34,7 @@ const ROWS: Record<string, () => Promise<unknown>> = {
   // A void command is one of which the ledger had no record.
   Settle: () => expect(caller.settle([ID])).resolves.toMatchObject([{ outcome: "VOID" }]),
   CloseRun: () => expect(call("CloseRun", { run: "c.1" })).resolves.toBeDefined(),
+  HoldUnits: () => expectRefused(call("HoldUnits", { id: ID, node: caller.request(ID).node })),
   LiftHolds: () => expectRefused(call("LiftHolds", { ids: [ID] })),
   Describe: () =>
     expect(call("Describe")).resolves.toMatchObject({

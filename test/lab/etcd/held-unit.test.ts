@@ -1,5 +1,8 @@
 /** What a task does to etcd's unit, and what becomes of a hold. */
+
 import { expect, onTestFinished, test } from "vitest";
+import { REPOSITORY } from "../hosts.ts";
+import { packageFiles, packagesOf } from "../muster-packages.ts";
 import { expectNoLoss } from "../three-nodes/changes.ts";
 import { listHolds, runOnAll } from "../three-nodes/package-upgrade.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
@@ -11,6 +14,7 @@ import { etcd } from "./database.ts";
 
 const database = etcd(readVariant());
 const hosts = sharedCluster(database);
+const LONG = { deadlineMs: 120_000 };
 const DROP_INS = "/etc/systemd/system/etcd.service.d";
 const setVariable = (value: string): string =>
   `mkdir -p ${DROP_INS}; printf '[Service]\\nEnvironment=LAB_MARK=${value}\\n' >${DROP_INS}/mark.conf`;
@@ -45,6 +49,17 @@ test("a task that lifts its hold and starts etcd pauses the run, and a retry res
   await expectNoLoss(hosts, database);
 });
 
+test("a task that runs once holds every member, also beyond an abort, until its undo", LIMIT, async () => {
+  await installTask(hosts, database, "false", "", "once: true");
+  await expectExit(hosts, 5, "restart keys --while-down change --no-canary --yes");
+  await expectExit(hosts, 0, "abort keys");
+  const tryStart = "sleep 6; systemctl start --no-block etcd; sleep 1; systemctl show etcd -P ActiveState";
+  expect(await runOnAll(hosts, database, tryStart)).toEqual(["inactive", "inactive", "inactive"]);
+  await expectExit(hosts, 0, "abort keys --undo --yes");
+  expect(await listHolds(hosts, database)).toEqual([]);
+  await expectNoLoss(hosts, database);
+});
+
 test("a tool that restarts nothing pauses the run", LIMIT, async () => {
   await installTask(hosts, database, "true");
   expect(await expectExit(hosts, 5, "restart keys --by-task change --no-canary --yes")).toContain("LEFT BEHIND");
@@ -58,9 +73,11 @@ test("removing the agent's package lifts the hold of a failed task", LIMIT, asyn
   await expectExit(hosts, 5, "roll keys --nodes etcd-3 --while-down change --yes");
   const start = "systemctl start etcd; systemctl show etcd -P ActiveState";
   expect(await hosts.run("etcd-3", ["sh", "-ec", start])).toBe("inactive");
-  // Only its scripts, so that the following tests still have an agent.
-  const remove = "cd /var/lib/dpkg/info; ./muster-agent.prerm remove; ./muster-agent.postrm remove";
-  expect(await hosts.run("etcd-3", ["sh", "-ec", `${remove}; ${start}`])).toMatch(/Removed .*\nactive$/s);
+  const removed = await hosts.run("etcd-3", ["sh", "-ec", `dpkg --remove muster-agent; ${start}`], LONG);
+  expect(removed).toMatch(/Removed .*held-by-muster.*\nactive$/s);
+  expect(await listHolds(hosts, database)).toEqual([]);
+  const files = packageFiles(await packagesOf(REPOSITORY), ["muster-agent"]);
+  await hosts.run("etcd-3", ["dpkg", "--install", ...files], LONG);
   await hosts.run("etcd-3", ["systemctl", "enable", "--now", "muster-agent"]);
   await expectExit(hosts, 0, "abort keys --undo");
   await expectExit(hosts, 0, "status --check");

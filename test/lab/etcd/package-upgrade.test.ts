@@ -1,5 +1,7 @@
-import { testPackageUpgrade } from "../three-nodes/package-upgrade.ts";
+import { testPackageUpgrade, testUpgradeRecipe } from "../three-nodes/package-upgrade.ts";
 import { readVariant } from "../variant.ts";
 import { etcd } from "./database.ts";
 
-testPackageUpgrade(etcd(readVariant()), "etcd-server");
+const database = etcd(readVariant());
+testPackageUpgrade(database, "etcd-server");
+testUpgradeRecipe(database, "etcd-server");

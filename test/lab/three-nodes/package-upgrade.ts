@@ -1,4 +1,5 @@
 /** The server's real package is installed again by a task, with its unit enabled and under writes. */
+import { readFileSync } from "node:fs";
 import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,9 +11,11 @@ import type { Database } from "./database.ts";
 import { LIMIT } from "./patching.ts";
 import { expectExit } from "./proxied.ts";
 import { sharedCluster, untilItRests } from "./shared-cluster.ts";
-import { installTask } from "./tasks.ts";
+import { configureTasks, installTask } from "./tasks.ts";
 
 const PACKAGE_FILE = "/root/server.deb";
+const INSTALLED = "/run/installed";
+const NEWER_SOURCE = "/etc/apt/sources.list.d/newer.list";
 const STARTS = "/root/starts";
 const LONG = { deadlineMs: 120_000 };
 const SLOW = { timeout: 180_000, interval: 500 };
@@ -64,15 +67,18 @@ export function testPackageUpgrade(database: Database, name: string): void {
   });
 
   test(
-    "a host that loses power during its task keeps its server down, and a retry finishes the job",
+    "a host that loses power during that task keeps its server down, and a retry finishes the job",
     LIMIT,
     async () => {
-      const readRecord = await installTask(hosts, database, "while [ -e /run/hang ]; do sleep 1; done");
+      await copyPackage(hosts, database, name);
+      const hang = `touch ${INSTALLED}; while [ -e /run/hang ]; do sleep 1; done`;
+      const readRecord = await installTask(hosts, database, `${INSTALL}; sync; ${hang}`);
       const countStarts = await enableUnit(hosts, database);
-      await runOnAll(hosts, database, "touch /run/hang");
+      await runOnAll(hosts, database, `rm -f ${INSTALLED}; touch /run/hang`);
       await expectExit(hosts, 130, `roll ${cluster} --while-down change --yes --detach`);
       await expect.poll(readRecord, SLOW).toHaveLength(1);
       const node = (await readRecord())[0]?.split(" ")[1] ?? "";
+      await expect.poll(async () => (await hosts.exec(node, ["test", "-e", INSTALLED])).exitCode, SLOW).toBe(0);
       await hosts.crash(node);
       await hosts.start(node);
       await runOnAll(hosts, database, "rm -f /run/hang");
@@ -89,4 +95,37 @@ export function testPackageUpgrade(database: Database, name: string): void {
       await expectNoLoss(hosts, database);
     },
   );
+}
+
+/** Offers the package in a higher version, beside the image's own sources. Returns that version. */
+async function publishNewerPackage(hosts: Hosts, database: Database): Promise<string> {
+  const script = `rm -rf /srv/newer; mkdir -p /srv/newer; cd /srv/newer; dpkg-deb -R ${PACKAGE_FILE} tree
+sed -i '/^Version:/s/$/+lab1/' tree/DEBIAN/control; dpkg-deb -Znone --build tree newer.deb >&2
+{ cat tree/DEBIAN/control; printf 'Filename: ./newer.deb\\nSize: %s\\nSHA256: %.64s\\n' $(stat -c %s newer.deb) "$(sha256sum newer.deb)"; } >Packages
+echo 'deb [trusted=yes] file:/srv/newer ./' >${NEWER_SOURCE}
+apt-get update -o Dir::Etc::sourcelist=${NEWER_SOURCE} -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0 >&2
+dpkg-deb --field newer.deb Version`;
+  return (await runOnAll(hosts, database, script))[0] ?? "";
+}
+
+export function testUpgradeRecipe(database: Database, name: string): void {
+  const hosts = sharedCluster(database);
+
+  test("the manual's recipe upgrades the package as it is printed", LIMIT, async () => {
+    const manual = readFileSync(new URL("../../../docs/tasks.md", import.meta.url), "utf8");
+    const [, task = "", line = ""] =
+      /## Upgrade a package.*?tasks:\n +(.*?)\n.*? {4}muster (.*?)\n/s.exec(manual) ?? [];
+    await copyPackage(hosts, database, name);
+    const version = await publishNewerPackage(hosts, database);
+    await configureTasks(hosts, database, task);
+    const countStarts = await enableUnit(hosts, database);
+    await expectExit(hosts, 0, `${line} --yes`);
+    const installed = await runOnAll(hosts, database, `dpkg-query --show --showformat='\${Version}' ${name}`);
+    expect(installed).toEqual(database.nodes.map(() => version));
+    expect(await countStarts()).toEqual([1, 1, 1]);
+    await expectNoLoss(hosts, database);
+
+    await installTask(hosts, database, `rm ${NEWER_SOURCE}; ${INSTALL}`);
+    await expectExit(hosts, 0, `roll ${database.cluster} --while-down change --yes`);
+  });
 }

@@ -9,10 +9,15 @@ import { restore, sharedCluster, untilItRests } from "./shared-cluster.ts";
 
 const RECORD = "/root/tasks-ran";
 
+/** Replaces the tasks of every host by this line of YAML. */
+export async function configureTasks(hosts: Hosts, database: Database, tasks: string): Promise<void> {
+  const script = `sed -i /^tasks:/d /etc/muster/agent.yaml; echo "$0" >>/etc/muster/agent.yaml; systemctl restart muster-agent`;
+  for (const host of database.nodes) await hosts.run(host, ["sh", "-ec", script, `tasks: {${tasks}}`]);
+  await restore(hosts, database);
+}
+
 /** Makes these scripts the task `change` of every host. Returns a reader of what has run since. */
 export async function installTask(hosts: Hosts, database: Database, run: string, undo = "", keys = "") {
-  const config = `tasks: {change: {run: [/root/task-run], undo: [/root/task-undo], ${keys}}}`;
-  const restart = `sed -i /^tasks:/d /etc/muster/agent.yaml; echo '${config}' >>/etc/muster/agent.yaml; systemctl restart muster-agent`;
   for (const host of database.nodes) {
     for (const [name, script] of Object.entries({ run, undo }))
       await hosts.write(
@@ -21,9 +26,9 @@ export async function installTask(hosts: Hosts, database: Database, run: string,
         `#!/bin/sh -e\necho "${name} $MUSTER_NODE" >>${RECORD}\n${script}\n`,
         "700",
       );
-    await hosts.run(host, ["sh", "-ec", `: >${RECORD}; ${restart}`]);
+    await hosts.run(host, ["sh", "-ec", `: >${RECORD}`]);
   }
-  await restore(hosts, database);
+  await configureTasks(hosts, database, `change: {run: [/root/task-run], undo: [/root/task-undo], ${keys}}`);
   return async () => {
     const records = await Promise.all(database.nodes.map((host) => hosts.run(host, ["cat", RECORD])));
     return records.flatMap((text) => text.split("\n").filter(Boolean));

@@ -64,12 +64,62 @@ test("a task that may start its server lifts the hold of its failed attempt", as
   expect(held).toEqual([]);
 });
 
+test("a task that only a host without a node has is refused, with the reason", async () => {
+  const { exits } = await openSite({ product: "singlestore" });
+  expect(await exits(3, "plan restart db --by-task upgrade")).toContain("the host of one of its nodes has the task");
+});
+
 test("a plan names the nodes whose start it cannot prevent", async () => {
   const atscale = await openSite({ product: "atscale" });
   expect(await atscale.exits(0, "plan restart db --while-down change")).toMatch(/cannot prevent.*knows\s+no\s+unit/s);
   const { exits } = await openSite({ tasks: { change: {}, shared: { once: true } } });
   expect(await exits(0, "plan roll db --while-down change")).not.toContain("cannot prevent");
-  expect(await exits(0, "plan restart db --while-down shared")).toContain("cannot prevent a start of b, c");
+  expect(await exits(0, "plan restart db --while-down shared")).not.toContain("cannot prevent");
+});
+
+test.for([
+  ["restart db", {}, ["a", "b", "c"]],
+  ["patch db --outage db --reboot never", {}, ["a", "b", "c"]],
+  ["restart db --override task-started-node:c", {}, ["a", "b"]],
+  ["restart db", { startsServer: true }, []],
+] as const)("%s with a task that runs once and has %j holds %j, and leaves no hold", async ([line, more, nodes]) => {
+  const site = await openSite({ tasks: { shared: { once: true, ...more } } });
+  const held: string[][] = [];
+  site.tasks.perform = () => void held.push(listHeld(site));
+  site.stage.world.runOnHost = async () => {
+    await site.stage.clock.sleep(10_000);
+    expect(listHeld(site)).toEqual(nodes);
+    return 0;
+  };
+  await site.carryOut(`${line} --while-down shared`);
+  expect(held).toEqual([nodes]);
+  expect(listHeld(site)).toEqual([]);
+  await site.exits(0, "status --check");
+});
+
+test("a task that runs once and fails holds every node beyond an abort and a power cut, and its undo does too", async () => {
+  const site = await openSite({ tasks: { shared: { once: true } } });
+  site.failTask(1);
+  await site.carryOut("restart db --while-down shared");
+  await site.exits(0, "abort db");
+  await site.cutPower();
+  expect(listHeld(site)).toEqual(["a", "b", "c"]);
+  expect(await site.exits(0, "abort db.1 --undo --yes")).not.toContain("cannot prevent");
+  await site.settle();
+  expect(listHeld(site)).toEqual([]);
+  await site.exits(0, "status --check");
+});
+
+test("a task that runs once does not begin while another node cannot be held, unless a person accepts that", async () => {
+  const site = await openSite({ tasks: { shared: { once: true } } });
+  const holds = site.stage.hosts.get("c")?.units.holds;
+  if (holds) holds.write = () => Promise.reject(new Error("read-only file system"));
+  await site.carryOut("restart db --while-down shared");
+  const pause = await site.exits(5, "watch db");
+  expect(pause).toContain("the unit of c is not held");
+  expect(site.tasks.begun).toEqual([]);
+  await site.exits(0, /muster (resume \S+ --override not-held)/.exec(pause)?.[1] ?? "no such choice");
+  await site.exits(0, "watch db");
 });
 
 test.for(["roll db", "patch db --reboot never", "restart db"])(

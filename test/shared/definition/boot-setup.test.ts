@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
-import { adviseBootSetup, listBootUnits } from "../../../shared/definition/boot-setup.ts";
+import { adviseBootSetup, listBootUnits, listHeldUnits } from "../../../shared/definition/boot-setup.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 
 const load = (product: string) => loadDefinition(`${BUNDLED_PRODUCTS}/${product}/product.yaml`);
@@ -32,4 +32,10 @@ test("a node has the units of its roles", () => {
   expect(listBootUnits(load("redis"), ["sentinel"])).toEqual(["{sentinelUnit}"]);
   expect(listBootUnits(load("redis"), ["server", "sentinel"])).toEqual(["{unit}", "{sentinelUnit}"]);
   expect(listBootUnits(load("singlestore"), ["leaf"])).toEqual(["{autostartUnit}"]);
+});
+
+test("a hold covers every unit that a stopped node must not run", () => {
+  expect(listHeldUnits(load("ocient"), ["loader"])).toEqual(["{rolehostdUnit}", "{latUnit}"]);
+  expect(listHeldUnits(load("ocient"), ["sql"])).toEqual(["{rolehostdUnit}"]);
+  expect(listHeldUnits(load("singlestore"), ["leaf"])).toEqual(["{autostartUnit}"]);
 });

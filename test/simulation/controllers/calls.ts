@@ -33,7 +33,7 @@ export interface CallPorts {
   readonly onAnswered: (host: SimHost, fence: FenceInput) => void;
 }
 
-type Method = "Describe" | "Execute" | "Settle" | "Look" | "CloseRun" | "LiftHolds";
+type Method = "Describe" | "Execute" | "Settle" | "Look" | "CloseRun" | "HoldUnits" | "LiftHolds";
 
 export function simAgents(ports: CallPorts): Agents {
   const { process, fence } = ports;
@@ -70,6 +70,9 @@ export function simAgents(ports: CallPorts): Agents {
       (await call<{ commands: WireCommand[] }>(host, "Settle", { ids: [...ids] })).commands.map(whole),
     closeRun: async (host, run) => {
       await call(host, "CloseRun", { run });
+    },
+    holdUnits: async (host, id, node) => {
+      await call(host, "HoldUnits", { id, node: onWire(node) });
     },
     liftHolds: async (host, ids) => {
       await call(host, "LiftHolds", { ids: [...ids] });

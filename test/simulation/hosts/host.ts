@@ -181,7 +181,7 @@ export class SimHost {
 
   /** A request reaches this host. Rejects like gRPC if no agent listens. */
   async handle(
-    method: "Describe" | "Execute" | "Settle" | "Look" | "CloseRun" | "LiftHolds",
+    method: "Describe" | "Execute" | "Settle" | "Look" | "CloseRun" | "HoldUnits" | "LiftHolds",
     request: unknown,
   ): Promise<unknown> {
     const { process } = this;

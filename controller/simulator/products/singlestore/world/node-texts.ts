@@ -108,12 +108,14 @@ function centre(text: string, width: number): string {
 export function describe(world: World, name: string, asked: ToolCall): string {
   const one = listed(world, name);
   const { pid, safePid, supervised } = nodeOf(world, name);
+  const setup = world.setup.nodes[name];
   const values: Readonly<Record<string, string>> = {
     MemsqlId: one.memsqlId,
     Role: one.role,
     Port: String(one.port),
     BindAddress: one.bindAddress,
-    MemsqlConfig: world.setup.nodes[name]?.config ?? "",
+    MemsqlConfig: setup?.config ?? "",
+    Datadir: setup?.data ?? `${setup?.config.replace(/\/[^/]*$/, "")}/data`,
     ProcessState: one.processState,
     IsConnectable: String(one.isConnectable),
     Version: one.version,

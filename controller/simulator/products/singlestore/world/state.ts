@@ -39,6 +39,8 @@ export interface NodeSetup {
   readonly id: string;
   /** Path of its memsql.cnf. The folder has its own name, not the MemSQL id. */
   readonly config: string;
+  /** Its datadir, if that is not `data` beside memsql.cnf. */
+  readonly data?: string;
   /** The host's first declared node: its file tree has that name. */
   readonly host: string;
   /** The name under which the toolbox knows the host; its address if left out. */
