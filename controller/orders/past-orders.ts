@@ -122,7 +122,7 @@ interface StepTime {
   readonly step: OrderStep;
   /** With `preparedMs`. */
   readonly ms: number;
-  /** Since the last step has ended: planning, and waiting for a host that has just booted. */
+  /** Since the last step has ended: planning, and waiting for the nodes of hosts that have just booted. */
   readonly preparedMs: number;
 }
 
@@ -131,6 +131,8 @@ export const measureStepTimes = memoizeLast((order: Order): readonly StepTime[] 
   const ends = order.steps.flatMap(({ work }) => (work?.life.is === "ended" ? work.life.atMs : []));
   const newestFirst = [order.startedAtMs, ...ends].sort((a, b) => b - a);
   const begun = order.steps.toSorted((a, b) => (a.work?.startedAtMs ?? 0) - (b.work?.startedAtMs ?? 0));
+  const mayHaveRested =
+    order.resumedAtMs > 0 || order.options.inWindow || order.steps.some(({ state }) => state === "skipped");
   let freeAtMs = order.startedAtMs;
   return begun.flatMap((step) => {
     const ownMs = step.state === "done" ? measureSteps([step]) : null;
@@ -138,7 +140,9 @@ export const measureStepTimes = memoizeLast((order: Order): readonly StepTime[] 
     const { startedAtMs } = step.work;
     while ((newestFirst.at(-1) ?? Number.POSITIVE_INFINITY) <= startedAtMs) freeAtMs = newestFirst.pop() ?? 0;
     const gapMs = startedAtMs - freeAtMs;
-    const preparedMs = gapMs < 0 || gapMs > LONGEST_GAP_MS ? 0 : gapMs;
+    // A stagger is added when the steps are scheduled.
+    const isStaggered = step.kind === "command" && step.staggerMs !== undefined;
+    const preparedMs = gapMs < 0 || isStaggered || (mayHaveRested && gapMs > LONGEST_GAP_MS) ? 0 : gapMs;
     return { step, ms: preparedMs + ownMs, preparedMs };
   });
 });

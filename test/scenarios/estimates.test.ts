@@ -1,9 +1,11 @@
 /** The time that a plan gives, against the virtual clock and the processes of the simulated hosts. */
+
 import { describe, expect, test } from "vitest";
 import type { Estimate } from "../../shared/wire/generated/muster/controller/v1/Estimate.ts";
-import { openSharedSite, openSite, type SiteSetup } from "./unfinished/site.ts";
+import { openOutageSite } from "../simulation/outages/outage-site.ts";
+import { type attachSite, openSharedSite, openSite, type SiteSetup } from "./unfinished/site.ts";
 
-type Site = Awaited<ReturnType<typeof openSharedSite | typeof openSite>>;
+type Site = Awaited<ReturnType<typeof attachSite>>;
 
 /** A patch takes a minute, and a task half of that. */
 async function openSlowSite(setup: SiteSetup): Promise<Site> {
@@ -84,6 +86,31 @@ test.each([
   await measure(site, line);
   await expectPredicted(site, line);
 });
+
+test.each([
+  ["atscale", false, "patch db --outage db --reboot always --parallel 5 --no-canary"],
+  ["ocient", true, "patch db --outage db --reboot always --parallel 8 --no-canary"],
+  ["ocient", false, "patch db --outage db --reboot always --parallel 3 --canary"],
+  ["singlestore", true, "patch db --outage db --reboot always --parallel 6 --no-canary"],
+] as const)(
+  "%s, starting at boot %s: the first `%s` predicts the second",
+  { tags: ["long"] },
+  async (product, startsAtBoot, line) => {
+    const site = await openOutageSite({ product, startsAtBoot });
+    await measure(site, line);
+    await expectPredicted(site, line);
+  },
+);
+
+test.each(["patch db --outage db --reboot never", "restart db --while-down change"])(
+  "`%s` predicts what it takes with --parallel",
+  async (line) => {
+    const site = await openSlowSite({});
+    await measure(site, line);
+    await expectPredicted(site, `${line} --parallel 2`);
+    await expectPredicted(site, `${line} --parallel 3`);
+  },
+);
 
 test("the turn of one node predicts the roll of all, with a soak that has never run", async () => {
   const site = await openSlowSite({});

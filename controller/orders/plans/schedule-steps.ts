@@ -20,11 +20,19 @@ export function scheduleSteps(
   const beginsMs = steps.map(() => 0);
   const findEnd = ({ index }: OrderStep): number => (beginsMs[index] ?? 0) + (durations[index] ?? 0);
   const running: OrderStep[] = [];
+  /** By unit: when its last staggered reboot began. */
+  const staggeredMs = new Map<OrderStep["unit"], number>();
   let due = steps.filter(({ after }) => after.length === 0);
   let nowMs = 0;
   for (;;) {
     const { begun = [], held = [] } = Object.groupBy(due, (step) => (units.admit(step) ? "begun" : "held"));
-    for (const { index } of begun) beginsMs[index] = nowMs;
+    for (const step of begun) {
+      const { index, unit } = step;
+      const staggerMs = step.kind === "command" && step.state === "ahead" ? step.staggerMs : 0;
+      const beginMs = staggerMs ? Math.max(nowMs, (staggeredMs.get(unit) ?? -staggerMs) + staggerMs) : nowMs;
+      beginsMs[index] = beginMs;
+      if (staggerMs) staggeredMs.set(unit, beginMs);
+    }
     running.push(...begun);
     const ended = running.sort((a, b) => findEnd(b) - findEnd(a)).pop();
     if (!ended) return { beginsMs, totalMs: nowMs };

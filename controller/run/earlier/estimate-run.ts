@@ -1,6 +1,7 @@
 /** How long a plan takes, and how long an open run still does: the sum of its phases, each by its own history. Pure. */
 
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { nameTask } from "../../../shared/tasks.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { goalOf } from "../../plan/node-states.ts";
@@ -101,14 +102,22 @@ export function estimateRun(plan: Plan, definition: Definition, earlier: readonl
 }
 
 /** For each phase of the run, how long it usually takes. Null where that is unknown. */
-export function listUsualTimes(run: Run, earlier: readonly RunOutline[]): (number | null)[] {
+export function listUsualTimes(run: Run, earlier: readonly RunOutline[]): readonly (number | null)[] {
   const others = earlier.filter(({ id, works }) => works && id !== run.id);
   if (run.plan.mode || others.length === 0) return [];
-  const phases = run.phases.map(({ plan }) => plan);
-  return timePhases(run.plan, readHistory(others), phases).map(({ ms, unmeasured }) =>
-    unmeasured.length > 0 ? null : ms,
-  );
+  const kept = findKept(run.plan, run.phases.length, others[0]);
+  kept.times ??= timePhases(
+    run.plan,
+    readHistory(others),
+    run.phases.map(({ plan }) => plan),
+  ).map(({ ms, unmeasured }) => (unmeasured.length > 0 ? null : ms));
+  return kept.times;
 }
+
+/** Every status asks, and the answer changes only with a new plan for the run's turns, which adds phases. */
+const findKept = memoizeLast(
+  (_plan: Plan, _phases: number, _newest: RunOutline | undefined): { times?: readonly (number | null)[] } => ({}),
+);
 
 /** Half of all phases take a little longer than the median. Beyond this, earlier runs do not tell when one ends. */
 const TOLERATED_OVERRUN_MS = 10_000;
