@@ -53,4 +53,7 @@ trap 'kill "$starter"' EXIT
 
 const TOOLS = `ln -s "$1/usr/bin/sdb-admin" "$1/usr/bin/memsql-admin" /usr/bin/
 chown -R memsql "$1/var/lib/memsql"
+# The unit ignores SIGTERM, which would make every shutdown take 90 s.
+mkdir /etc/systemd/system/host.service.d
+printf '[Service]\\nKillSignal=SIGKILL\\n' >/etc/systemd/system/host.service.d/stop.conf
 systemctl enable --quiet --now host`;

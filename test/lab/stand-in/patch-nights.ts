@@ -7,7 +7,7 @@ import { ADMIN } from "../three-nodes/database.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { recordedHarm } from "./harm.ts";
 
-const PATCH_SECONDS = 30;
+const PATCH_SECONDS = 15;
 const ESTIMATE_WITHIN = 0.2;
 
 /** `tiers`: the hosts in the vendor's order of a start. */
