@@ -49,6 +49,7 @@ function handWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
 
 /** Also true if something must be done node by node before a command that could itself run on all. */
 function inTurn({ definition }: RunbookInput, phase: PlannedPhase): boolean {
+  if ((phase.atOnce ?? Infinity) < phase.nodes.length) return true;
   return (
     phase.mode === "serial" || (phase.ifNeeded !== undefined && definition.actions[phase.ifNeeded]?.alone === true)
   );

@@ -32,7 +32,7 @@
     - name: Every service has been running for a minute
       ansible.builtin.command: /opt/atscale/bin/atscale_service_control status
       register: status
-      until: status.rc == 0 and 'uptime 0:00:' not in status.stdout
+      until: status.rc == 0 and 'STARTING' not in status.stdout and 'uptime 0:00:' not in status.stdout
       retries: 600
       delay: 1
     - ansible.builtin.uri: { url: "http://127.0.0.1:10502/ping" }
