@@ -156,11 +156,21 @@ function endTask(context: Context, task: PlannedTask, step: Step & { is: "ended"
     const rule =
       outcome === "unknown" ? "command-unknown" : outcome === "refused" ? "command-refused" : "command-failed";
     const result = outcome === "unknown" ? "may still run" : "failed";
-    return toStep(pause(view, rule, `the ${nameTask(task)} ${result} on ${node}: ${outcomeOf(step)}`, node));
+    const reason = `the ${nameTask(task)} ${result} on ${node}: ${outcomeOf(step)}${nameOtherFailures(context, task)}`;
+    return toStep(pause(view, rule, reason, node));
   }
   const evidence = `the ${nameTask(task)} ended without an error`;
   const held = findMoment(task) === "whileDown" ? checkStopped(context, task, true) : null;
   return held ?? append(context, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence });
+}
+
+/** With `--parallel`, a retry leads to the next pause until each is answered. */
+function nameOtherFailures({ run, phase, node }: Context, task: PlannedTask): string {
+  const others = [...phase.steps].flatMap(([name, { is }]) =>
+    name !== node && is === "ended" && !isTaskOver(run, task, name) ? name : [],
+  );
+  if (others.length === 0) return "";
+  return `. Nor has it succeeded on ${listNames(others)}: retry or skip each, and only then does the run continue`;
 }
 
 /** Every task needs its node seen. Null unless that is awaited, or the node runs although it must be down. */

@@ -216,6 +216,21 @@ test.for([PATCH, "restart db --while-down change"])(
   },
 );
 
+test("after a blackout the pause names every interrupted task, and their retries run at once", async () => {
+  const site = await openSite({ product: "atscale" });
+  await site.begin("restart db --while-down change --parallel 4");
+  await site.until(() => site.spans.length === 4);
+  await site.cutPower(site.nodes, 2 * PATCH_MS);
+  await site.exits(0, "retry db c1");
+  await site.settle();
+  expect((await site.muster("why db")).out).toMatch(
+    /failed on e1: .*Nor has it succeeded on e2, q1: retry or skip each/,
+  );
+  for (const node of ["e1", "e2", "q1"]) await site.exits(0, `retry db ${node}`).then(site.settle);
+  expect([site.spans.length, countAtOnce(site.spans.slice(4))]).toEqual([8, 4]);
+  await expectFinished(site);
+});
+
 test("where no canary can restart, its task still goes first", async () => {
   const site = await openSite({ product: "atscale" });
   await site.carryOut("restart db --while-down change --parallel 4 --canary");

@@ -8,7 +8,7 @@ import { loadBundled, type Site, writeCluster } from "../products/model.ts";
 import { OcientHosts, ocient } from "../products/ocient.ts";
 import { SingleStoreHosts, singlestore } from "../products/singlestore.ts";
 
-const SPEED = 25;
+export const SPEED = 25;
 const declareRoles = (roles: Record<string, string[]>) =>
   Object.fromEntries(Object.entries(roles).flatMap(([role, nodes]) => nodes.map((node) => [node, [role]])));
 

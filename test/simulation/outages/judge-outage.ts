@@ -1,7 +1,7 @@
 /** Judges what the hosts of an outage did side by side. It knows the vendors' orders from their pages, not from a plan. */
 
 import type { Product } from "../histories/history-site.ts";
-import type { OutageSetup, Span } from "./outage-site.ts";
+import { type OutageSetup, RECOVERY_MS, type Span } from "./outage-site.ts";
 
 export interface JudgedOutage extends OutageSetup {
   readonly parallel: number;
@@ -54,7 +54,10 @@ function judgeReboots(spans: readonly Span[], product: Product): string[] {
   return reboots.flatMap((span, i) => {
     const late = reboots.filter((one) => rank(one) < rank(span) && one.toMs > span.fromMs).map(({ host }) => host);
     const gapMs = span.fromMs - (reboots[i - 1]?.fromMs ?? -Infinity);
+    const slowLeaf = product === "singlestore" && rank(span) > 0 && reboots.find(({ host }) => host === "l1");
+    const isEarly = slowLeaf && span.fromMs < slowLeaf.toMs + RECOVERY_MS;
     return [
+      ...(isEarly ? [`order: ${span.host} rebooted before l1 had recovered`] : []),
       ...(late.length > 0 ? [`order: ${span.host} rebooted before ${late} had booted`] : []),
       ...(product === "ocient" && gapMs < LEAST_STAGGER_MS ? [`stagger: ${span.host} after ${gapMs} ms`] : []),
     ];

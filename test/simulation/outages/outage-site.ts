@@ -1,6 +1,6 @@
 /** AtScale, Ocient or SingleStore on its own simulator, with a record of when each host was patched, rebooted or ran a task. */
 
-import { openHistorySite, type Product } from "../histories/history-site.ts";
+import { openHistorySite, type Product, SPEED } from "../histories/history-site.ts";
 import type { ModelHosts } from "../products/model-hosts.ts";
 
 export interface OutageSetup {
@@ -22,8 +22,8 @@ export interface Span {
 export const PATCH_MS = 60_000;
 export const BOOT_MS = 20_000;
 const SHUTDOWN_MS = 500;
-/** In the model's seconds: a leaf recovers for longer than two hosts reboot. */
-const SLOW_RECOVERY = "slow-recovery=1500";
+/** Of SingleStore's l1 after a start at boot: longer than two hosts reboot. */
+export const RECOVERY_MS = 60_000;
 
 export async function openOutageSite({ product, startsAtBoot = false, ownHost }: OutageSetup) {
   const site = await openHistorySite({ product, startsAtBoot });
@@ -60,7 +60,7 @@ export async function openOutageSite({ product, startsAtBoot = false, ownHost }:
   };
   site.tasks.perform = (node) => record(node, "task", () => work.perform(node));
   if (product === "singlestore" && startsAtBoot)
-    for (const fault of ["*:autostart", `l1:${SLOW_RECOVERY}`]) world.fault(fault);
+    for (const fault of ["*:autostart", `l1:slow-recovery=${(RECOVERY_MS / 1_000) * SPEED}`]) world.fault(fault);
   for (const [node, host] of hosts) {
     const state = startsAtBoot ? "enabled" : "disabled";
     host.bootUnits = product === "atscale" ? [] : [{ cluster: "db", node, unit: product, state }];

@@ -1,6 +1,6 @@
 /** One outage with `--parallel`, which a failure, a crash or a person disturbs. Then another person follows the advice. */
 
-import { followAdvice } from "../histories/follow-advice.ts";
+import { followAdvice, readAdvice } from "../histories/follow-advice.ts";
 import { PRODUCTS, type Product } from "../histories/history-site.ts";
 import { dice as createDice, type Dice } from "../kernel/dice.ts";
 import { judgeOutage } from "./judge-outage.ts";
@@ -44,6 +44,7 @@ export async function playOutage(product: Product, seed: number): Promise<{ stor
   // Advice counts as futile if another failure follows it.
   if (failing) await site.pass(PATCH_MS);
   failing?.clear();
+  await retryEach(site);
   const { typed, findings } = await followAdvice(site);
   const undone = site.nodes.flatMap((node) =>
     actions.flatMap((action) =>
@@ -77,4 +78,16 @@ async function strike(site: OutageSite, blow: (typeof BLOWS)[number], dice: Dice
     await site.until(() => controllers[0]?.leads === true);
   }
   await site.settle();
+}
+
+/** Each failed task has a pause of its own, which would count as futile advice. One answer for each node must be enough. */
+async function retryEach(site: OutageSite): Promise<void> {
+  if (site.spans.filter(({ action, hasSucceeded }) => action === "task" && !hasSucceeded).length < 2) return;
+  for (const _ of site.nodes) {
+    const advice = readAdvice((await site.muster("why db")).out);
+    const failed = site.spans.filter(({ action, hasSucceeded }) => action === "task" && !hasSucceeded);
+    if (!failed.some(({ host }) => advice === `retry db.1 ${host}`)) return;
+    await site.exits(0, advice ?? "");
+    await site.settle();
+  }
 }
