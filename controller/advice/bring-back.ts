@@ -8,7 +8,6 @@ import { readIntent } from "../autostart/wanted-record.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { select } from "../plan/phases/select.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
-import { ROLL_CALL_ACTION } from "../plan/roll-call.ts";
 import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
 import { listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { type ClusterNow, readState } from "./fleet-state.ts";
@@ -41,14 +40,6 @@ function hasRisk(now: ClusterNow, missing: readonly string[]): boolean {
   });
 }
 
-/** A stopped cluster cannot start without all the nodes of its first phase, such as its only coordinator. */
-function lacksFirstNodes({ cluster, definition, nodes }: ClusterNow, missing: readonly string[]): boolean {
-  const { start } = definition.procedures;
-  const phase = (start && "phases" in start ? start.phases : []).find((one) => one.do !== ROLL_CALL_ACTION);
-  const first = phase && nodes.every(({ isNow }) => isNow !== "up") ? select(cluster, phase.on, {}) : [];
-  return first.length > 0 && first.every(({ name }) => missing.includes(name));
-}
-
 /** First of every node, then without those that a drain or an unfinished change holds. Empty if a start would do nothing. */
 export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): OrderScope[] {
   if (!now.definition.procedures.start) return [];
@@ -57,7 +48,7 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
     .filter(({ kind, job }) => kind === "drain" || (kind !== "mixed-outage" && job !== options.resumes))
     .flatMap(({ nodes }) => nodes)
     .filter((node) => !leftOut.includes(node) && !isBack(now, node));
-  const maySpare = held.length > 0 && !hasRisk(now, held) && !lacksFirstNodes(now, held);
+  const maySpare = held.length > 0 && !hasRisk(now, held);
   const choices = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
   const hasEffect = (without: readonly string[]): boolean => {
     const included = now.nodes.flatMap(({ node }) => (without.includes(node) ? [] : node));

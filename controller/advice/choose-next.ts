@@ -109,16 +109,26 @@ export function warnOfRepeat(fleet: FleetState, cluster: string, verb: string): 
 /** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
 export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {
   const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
-  const rule = order.life.is === "paused" ? order.life.rule : "";
-  const foreignDrains = (rule === "drained-by-other" ? clusters : [])
-    .flatMap((now) => listHostDrains(now))
-    .filter(({ by, host }) => by !== order.id && order.steps.some((step) => "host" in step && step.host === host));
+  const { rule = "", step: index = null } = order.life.is === "paused" ? order.life : {};
+  const paused = order.steps[index ?? -1];
+  const judgeHosts = (verb: string, hosts: readonly string[]): readonly Refusal[] =>
+    hosts.length > 0
+      ? judge({ verb, clusters: [], options: { ...NO_OPTIONS, hosts, job: order.options.job ?? "" } })
+      : [];
+  const drains = clusters.flatMap((now) => listHostDrains(now));
+  const ownHosts = drains.flatMap(({ by, host }) => (by === order.id ? host : []));
+  const isDrainRefused = paused?.verb === "drain" && judgeHosts("drain", paused.host?.split(", ") ?? []).length > 0;
+  const isInTheWay = (host: string): boolean =>
+    order.steps.some((step) => step.host === host) ? rule === "drained-by-other" : isDrainRefused;
+  const foreignDrains = drains.filter(({ by, host }) => by !== order.id && isInTheWay(host));
+  const needsEveryNode =
+    rule === CANNOT_FINISH || judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
   const fallen = clusters.filter(
     (now) =>
       isOfHosts &&
       !order.options.outage?.includes(now.cluster.name) &&
       now.runs.every(({ life }) => life.is === "ended") &&
-      listMissing(now).some(({ node }) => rule === CANNOT_FINISH || !isWantedDown(now, node)),
+      listMissing(now).some(({ node }) => needsEveryNode || !isWantedDown(now, node)),
   );
   const step = chooseFirst([...foreignDrains.map(offerReturn), ...fallen.map((now) => offerStart(now, order))], judge);
   return step?.needs === "repair" ? undefined : step;

@@ -11,6 +11,7 @@ import { createOutageFilter } from "./model/expected-outage.ts";
 import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
 import { findTurn } from "./model/run-turns.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
+import { mustLast } from "./preconditions/achieved-precondition.ts";
 import { readNodeState } from "./turns/replan-turns.ts";
 
 export interface StrayNodes {
@@ -26,13 +27,14 @@ export function findStrayNodes(run: Run, input: DecisionInput): StrayNodes {
   return { nodes: listFallenNodes(run, input, current), need: "start" };
 }
 
-/** Those that run again although the current phase needs them down: after their stop was verified, or their host has rebooted during it. */
+/** Those that run again although the run needs them down: after their stop was verified, or their host has rebooted during it. */
 function listRisenNodes(run: Run, input: DecisionInput, current: RunPhase): string[] {
   const { definition } = input;
   const { plan, steps } = current;
   const stopped = goalOf(definition, "stop");
   const isStopping = plan.part === "stop" || takesDown(definition, plan);
-  if (stopped === null || !isStopping) return [];
+  if (stopped === null) return [];
+  if (!isStopping) return listEarlyNodes(run, input, stopped);
   const stops = run.phases.filter((one) => one.plan.part === "stop" && one.plan.kind === "act" && !one.plan.hook);
   const lastStops = new Map(
     stops.flatMap((one) => [...one.plan.nodes, ...one.plan.already].map((node) => [node, one])),
@@ -42,6 +44,14 @@ function listRisenNodes(run: Run, input: DecisionInput, current: RunPhase): stri
     const wasInterrupted = steps.get(node)?.is === "ended" && hasRebooted(run, input, node);
     if ((!wasStopped && !wasInterrupted) || skippedIn(run).includes(node)) return [];
     return isSeenFalse(evaluateNode(run, input, node, stopped, 0)) ? node : [];
+  });
+}
+
+/** Those that have started before the run's own start of them, for example with their host. */
+function listEarlyNodes(run: Run, input: DecisionInput, stopped: string): string[] {
+  return [...run.achieved].flatMap(([node, achieved]) => {
+    const mustStayDown = achieved.condition === stopped && mustLast(run, input.definition, achieved);
+    return mustStayDown && isSeenFalse(evaluateNode(run, input, node, stopped, 0)) ? node : [];
   });
 }
 

@@ -10,6 +10,7 @@ import { applyShortcuts, isTimeShort } from "../../orders/policies/deadline.ts";
 import { repeatStops } from "../../orders/policies/hosts.ts";
 import { listSilentNodes } from "../../orders/policies/unattended.ts";
 import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
 import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import type { RunStarter } from "../execution/run-starter.ts";
 import type { Attempt } from "./begin-step.ts";
@@ -50,13 +51,22 @@ function selectStepOptions(clusters: OrderContext["clusters"], order: Order, ste
   return addTaskJob(selectRunOptions(order, cluster, step.nodes), order, step, cluster);
 }
 
-function chooseOptions({ clusters, clock, orderRegistry }: OrderContext, order: Order, step: RunStep): PlanOptions {
+/** What the order's last run of the cluster has passed on. A run of somebody else may have restarted the servers since. */
+function recallTurns({ runs }: OrderContext, order: Order, cluster: string): RolloutMemory | undefined {
+  const [last] = listRuns(order)
+    .filter((run) => run.cluster === cluster && run.rollout)
+    .sort(compareNewestFirst);
+  if (!last?.rollout) return undefined;
+  const [newest] = runs.all(cluster);
+  return newest?.order?.id === order.id ? last.rollout : { ...last.rollout, instances: {} };
+}
+
+function chooseOptions(context: OrderContext, order: Order, step: RunStep): PlanOptions {
+  const { clusters, clock, orderRegistry } = context;
   const { deadline } = order;
   const { cluster, verb, waiting, overrides = [] } = step;
   let options = selectStepOptions(clusters, order, step);
-  const earlierTurns = listRuns(order)
-    .filter((run) => run.cluster === cluster && run.rollout)
-    .sort(compareNewestFirst)[0]?.rollout;
+  const earlierTurns = recallTurns(context, order, cluster);
   if (earlierTurns && order.verb !== "restart") options = { ...options, earlierTurns };
   // A stop that a patch repeats comes in the middle of the outage.
   if (verb === "stop" && order.verb !== "stop") {

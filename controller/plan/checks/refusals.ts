@@ -22,7 +22,11 @@ import { requirementRefusals } from "./requirement-refusals.ts";
 import { isInCapture } from "./rule-scope.ts";
 import { refuseEarlyStarts } from "./start-order.ts";
 import { takesDown } from "./stop-checks.ts";
-import { refuseStartWithoutManager, refuseUnreachableGates } from "./unreachable-gates.ts";
+import {
+  refuseStartWithoutFirstNodes,
+  refuseStartWithoutManager,
+  refuseUnreachableGates,
+} from "./unreachable-gates.ts";
 
 export function refusals(
   request: PlanRequest,
@@ -51,6 +55,8 @@ export function refusals(
   const early = refuseEarlyStarts(request, nodes, own);
   // Every other refusal would only follow from that.
   if (early.some(({ override }) => override === null)) return early;
+  const waived = request.options.overrides.map((override) => override.split(":")[0] ?? "");
+  const judged = [...always.map(({ rule }) => rule), ...waived];
   const found = [
     ...early,
     // Covers all parts: a restart whose start is not possible is refused before its stop.
@@ -58,9 +64,8 @@ export function refusals(
     // A node that is starting may not answer yet. A return waits for it, and gives no command before it is seen.
     ...(request.verb === "return" ? [] : unseen(snapshot, own)),
     ...blockedNodes(snapshot, own),
-    ...refuseStartWithoutManager(request, nodes),
-    // Any other verb checks these requirements before its first stop.
-    ...(request.verb === "return" ? refuseUnreachableGates(request, nodes, phases) : []),
+    ...[...refuseStartWithoutManager(request, nodes), ...refuseStartWithoutFirstNodes(request, nodes)].slice(0, 1),
+    ...refuseUnreachableGates(request, nodes, phases, judged),
     ...(isRollHalf(request.verb)
       ? wrongWay(snapshot, own, request.verb === "drain" ? "stop" : "start", true)
       : wrongWay(snapshot, own, first, adopts(request, first))),

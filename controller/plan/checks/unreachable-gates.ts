@@ -1,10 +1,14 @@
 /** Refuses a plan whose gates cannot open, instead of letting it wait for their deadline. Pure. */
 
+import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
+import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import { select } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import { ROLL_CALL_ACTION } from "../roll-call.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
+import { neverHolds } from "./requirement.ts";
 
 export const CANNOT_FINISH = "cannot-finish";
 
@@ -36,26 +40,69 @@ export function refuseStartWithoutManager(request: PlanRequest, nodes: readonly 
     }));
 }
 
-/** For gates that need nodes running which are stopped, and which the plan does not start. */
+/** A stopped cluster cannot start without all the nodes of its first phase, such as its only coordinator. */
+export function refuseStartWithoutFirstNodes(request: PlanRequest, nodes: readonly PlannedNode[]): Refusal[] {
+  const { cluster, definition, verb, options } = request;
+  const { start } = definition.procedures;
+  if (verb !== "start" || !start || !("phases" in start) || nodes.some(({ isNow }) => isNow === "up")) return [];
+  const phase = start.phases.find((one) => one.do !== ROLL_CALL_ACTION);
+  const first = phase ? select(cluster, phase.on, {}).map(({ name }) => name) : [];
+  if (first.length === 0 || !first.every((name) => options.without.includes(name))) return [];
+  return [
+    {
+      rule: CANNOT_FINISH,
+      message: `the start begins with ${listNames(first)}, which ${first.length === 1 ? "is" : "are"} left out`,
+      passesWhen: `${listNames(first)} ${first.length === 1 ? "is" : "are"} started too`,
+      override: CANNOT_FINISH,
+      risk: "starts the other servers against the vendor's order, unless those nodes run",
+    },
+  ];
+}
+
+/**
+ * For the gates and floors of a roll or a return that need nodes which stay down. `judged`: the requirements that the plan has already
+ * refused or waived.
+ */
 export function refuseUnreachableGates(
-  { cluster, definition }: PlanRequest,
+  request: PlanRequest,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
+  judged: readonly string[],
 ): Refusal[] {
-  const gates = new Set(phases.flatMap(({ enough = [] }) => enough));
+  if (request.verb !== "return" && request.verb !== "roll") return [];
   const acted = listPhaseNodes(phases);
-  const staying = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "stopped" && !acted.has(node) ? node : [])));
-  return [...gates].flatMap((gate) => {
-    const { needsRunning, says } = definition.requirements[gate] ?? {};
-    const missing = needsRunning ? select(cluster, needsRunning, {}).filter(({ name }) => staying.has(name)) : [];
+  const stopped = nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
+  const staying = [...new Set([...stopped, ...listDrainedNodes(request)])].filter((node) => !acted.has(node));
+  if (staying.length === 0) return [];
+  const names = new Set(phases.flatMap(({ enough = [], requires = [] }) => [...enough, ...requires]));
+  return [...names].flatMap((name) => {
+    const requirement = request.definition.requirements[name];
+    if (!requirement || judged.includes(name)) return [];
+    const waiting = phases.filter(({ enough = [], requires = [] }) => [...enough, ...requires].includes(name));
+    const missing = listMissingNodes(request, requirement, waiting, staying);
     if (missing.length === 0) return [];
-    const names = listNames(missing.map(({ name }) => name));
     return {
       rule: CANNOT_FINISH,
-      message: `it would wait for ${says}, which cannot hold without ${names}`,
-      passesWhen: `${names} ${missing.length === 1 ? "has" : "have"} been started`,
+      message: `it would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
+      passesWhen: `${listNames(missing)} ${missing.length === 1 ? "has" : "have"} been started`,
       override: CANNOT_FINISH,
       risk: "does the earlier phases, and then pauses there",
     };
   });
+}
+
+/** Those of the nodes that stay down without which the requirement cannot hold in these phases. */
+function listMissingNodes(
+  { cluster, definition }: PlanRequest,
+  requirement: RequirementDefinition,
+  phases: readonly PlannedPhase[],
+  staying: readonly string[],
+): string[] {
+  const selectStaying = (selector: RequirementDefinition["of"]): string[] =>
+    select(cluster, selector, {}).flatMap(({ name }) => (staying.includes(name) ? name : []));
+  if (requirement.needsRunning) return selectStaying(requirement.needsRunning);
+  if (requirement.self !== "down") return [];
+  const question = { cluster, definition, boundNodes: {}, without: staying, relaxed: false };
+  const isTooFew = (self: string): boolean => neverHolds({ ...question, self }, requirement) !== null;
+  return phases.some(({ nodes }) => nodes.some(isTooFew)) ? selectStaying(requirement.of) : [];
 }

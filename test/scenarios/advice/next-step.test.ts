@@ -95,6 +95,32 @@ test("a start that leaves out SingleStore's master is refused at once", async ()
   expect(await site.exits(3, "start db --without m1 --yes")).toContain("cannot-finish");
 });
 
+test("a start that leaves out AtScale's only coordinator is refused at once", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.carryOut("stop db");
+  expect(await site.exits(3, "start db --without c1 --yes")).toContain("the start begins with c1, which is left out");
+});
+
+test("a resume is refused at once if a later turn needs a node that stays drained", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.begin("roll db --nodes f1,a1");
+  await site.until(() => site.commands().length > 0);
+  await site.exits(0, "abort db");
+  await site.pass(60_000);
+  await site.carryOut("start db");
+  await site.carryOut("host drain a2");
+  expect(await site.exits(3, "resume db.1 --yes")).toMatch(/^Next +muster host return a2$/m);
+});
+
+test("a roll of stopped nodes is refused at once if its last check needs others that stay stopped", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.begin("stop db");
+  await site.until(() => site.commands().includes("s2 kill-rolehostd"));
+  await site.exits(0, "abort db");
+  await site.settle();
+  expect(await site.exits(3, "patch db --hosts s1 --reboot never --yes")).toContain("cannot hold without f1, f2");
+});
+
 test("a paused drain whose host has returned is an alarm, and ending it is recommended", async () => {
   const site = await openSite();
   await site.begin("host drain b");
