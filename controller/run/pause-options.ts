@@ -53,7 +53,7 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   );
 }
 
-/** Checking again neither starts a node that has gone down since, nor stops one that is back. Unless a retry does, only a new plan can. */
+/** Checking again neither starts a node that has gone down since, nor stops one that is back. Unless one retry does, a new plan is the way on. */
 function putWorkingFirst(run: Run, input: DecisionInput, choices: readonly Choice[]): readonly Choice[] {
   const { nodes, need } = findStrayNodes(run, input);
   const end = choices.find(({ asks }) => asks === "abort");
@@ -62,7 +62,7 @@ function putWorkingFirst(run: Run, input: DecisionInput, choices: readonly Choic
   const retry = choices.find(
     ({ asks, node }) => asks === "retry" && need === "start" && nodes.every((one) => one === node),
   );
-  const does = `end the run, because it cannot ${need} ${listed(nodes)} again; a resume then can`;
+  const does = `end the run; one resume then ${need}s ${listed(nodes)} again`;
   return [retry ?? { ...end, does }, ...choices.filter((choice) => choice !== (retry ?? end))];
 }
 

@@ -68,11 +68,15 @@ function listFallenNodes(run: Run, input: DecisionInput, current: RunPhase): str
         plan.nodes.includes(node) &&
         isStartAction(definition, plan.action, plan.until),
     ) ?? false;
-  const awaitsOwnStart = (node: string): boolean => turn?.nodes.includes(node) === true && !wasStartedInTurn(node);
+  const isStarting = !current.plan.hook && isStartAction(definition, current.plan.action, current.plan.until);
+  const hasLostStart = (node: string): boolean =>
+    isStarting && current.steps.get(node)?.is === "ended" && hasRebooted(run, input, node);
+  const awaitsOwnStart = (node: string): boolean =>
+    turn?.nodes.includes(node) === true && !wasStartedInTurn(node) && !hasLostStart(node);
   return run.plan.nodes.flatMap((planned) => {
     const { node, isNow: was } = planned;
     if (leftOut.has(node) || awaitsOwnStart(node) || readNodeState(run, input, node, 0) !== "stopped") return [];
-    if (wasStartedInTurn(node)) return node;
+    if (wasStartedInTurn(node) || hasLostStart(node)) return node;
     // A roll or a drain that was planned without it can do without it.
     const wasDownBefore = current.plan.part === "roll" && was !== "up" && !run.issued.has(node);
     return wasDownBefore || isExpected({ ...planned, isNow: "stopped" }) ? [] : node;

@@ -80,14 +80,14 @@ function recordSuccesses({ tasks, stage }: HistorySite) {
 
 /**
  * The excuse `order-without-node` of the storms: the model wants every leaf recovered before an aggregator starts, even one that is detached and
- * left out. Such a leaf holds no master partition. The same goes for the master and a child that is left out. A failover is never excused.
+ * left out. Such a leaf holds no master partition. The same goes for the master and a child that is left out or drained. A failover is never excused.
  */
 function excuseLeftOutNodes({ stage }: HistorySite): (harm: Harm) => boolean {
   const runs: { atMs: number; spared: string[]; without: readonly string[] }[] = [];
   stage.witness.onEvent.add((_log, _n, event) => {
     if (event.type !== "run-created") return;
     const spared = event.plan.without.filter((node) => stage.world.switchedOff?.().includes(node));
-    runs.push({ atMs: stage.clock.nowMs, spared, without: event.plan.without });
+    runs.push({ atMs: stage.clock.nowMs, spared, without: [...event.plan.without, ...(event.plan.drained ?? [])] });
   });
   return ({ harm, message, atMs }) => {
     const late = harm.endsWith("-before-leaves-recovered") ? /before (.+) had recovered/.exec(message)?.[1] : undefined;
