@@ -10,10 +10,7 @@ import { listNames } from "../../shared/document/nearest.ts";
 import { capitalize } from "../../shared/text.ts";
 import { describeVerb } from "../../shared/verbs.ts";
 import { isResting } from "../orders/occupancy.ts";
-import type { Order } from "../orders/order.ts";
-import { isHostOrder } from "../orders/order-events.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
-import { CANNOT_FINISH } from "../plan/checks/unreachable-gates.ts";
 import { PATCH_JOB } from "../plan/drain/drained-nodes.ts";
 import { partsOf } from "../plan/phases/phases.ts";
 import type { DrainedHost, PlannedNode, PlanOptions, Refusal } from "../plan/plan-types.ts";
@@ -106,34 +103,6 @@ export function warnOfRepeat(fleet: FleetState, cluster: string, verb: string): 
   return [`${job} is unfinished, and this ${verb} begins again. To do only what is left: ${resume}`];
 }
 
-/** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
-export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {
-  const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
-  const { rule = "", step: index = null } = order.life.is === "paused" ? order.life : {};
-  const paused = order.steps[index ?? -1];
-  const judgeHosts = (verb: string, hosts: readonly string[]): readonly Refusal[] =>
-    hosts.length > 0
-      ? judge({ verb, clusters: [], options: { ...NO_OPTIONS, hosts, job: order.options.job ?? "" } })
-      : [];
-  const drains = clusters.flatMap((now) => listHostDrains(now));
-  const ownHosts = drains.flatMap(({ by, host }) => (by === order.id ? host : []));
-  const isDrainRefused = paused?.verb === "drain" && judgeHosts("drain", paused.host?.split(", ") ?? []).length > 0;
-  const isInTheWay = (host: string): boolean =>
-    order.steps.some((step) => step.host === host) ? rule === "drained-by-other" : isDrainRefused;
-  const foreignDrains = drains.filter(({ by, host }) => by !== order.id && isInTheWay(host));
-  const needsEveryNode =
-    rule === CANNOT_FINISH || judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
-  const fallen = clusters.filter(
-    (now) =>
-      isOfHosts &&
-      !order.options.outage?.includes(now.cluster.name) &&
-      now.runs.every(({ life }) => life.is === "ended") &&
-      listMissing(now).some(({ node }) => needsEveryNode || !isWantedDown(now, node)),
-  );
-  const step = chooseFirst([...foreignDrains.map(offerReturn), ...fallen.map((now) => offerStart(now, order))], judge);
-  return step?.needs === "repair" ? undefined : step;
-}
-
 /** A host's patch is on record under its order, which may have resumed another. */
 function findJobOf({ orders }: FleetState, id: string): string {
   const order = orders.find((one) => one.id === id);
@@ -151,7 +120,7 @@ function findWait({ orders }: FleetState, now: ClusterNow): NextStep | undefined
   return running && { command: `muster tasks ${name}`, says: `Wait: ${describeUnfinished(running)}`, needs: "wait" };
 }
 
-function chooseFirst(candidates: readonly Candidate[], judge: Judge): NextStep | undefined {
+export function chooseFirst(candidates: readonly Candidate[], judge: Judge): NextStep | undefined {
   for (const find of [findAccepted, findOverridable, explainRefusal])
     for (const candidate of candidates) {
       const step = find(candidate, judge);
@@ -265,10 +234,10 @@ function offerNewTrial(now: ClusterNow, opening: string): Candidate {
 const readOptions = (work: Work | undefined): PlanOptions =>
   (work && (isOrder(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;
 
-const listMissing = (now: ClusterNow): PlannedNode[] =>
+export const listMissing = (now: ClusterNow): PlannedNode[] =>
   now.nodes.filter(({ node, host }) => !isBack(now, node) && !findHostDrain(now, host));
 
-function offerStart(now: ClusterNow, latest: Work | undefined): Candidate {
+export function offerStart(now: ClusterNow, latest: Work | undefined): Candidate {
   const missing = listMissing(now);
   const isStopped = now.nodes.every(({ node, isNow }) => isNow === "stopped" && isWantedDown(now, node));
   // An unfinished change on a stopped cluster still needs a way on.
@@ -290,7 +259,7 @@ function offerStart(now: ClusterNow, latest: Work | undefined): Candidate {
   };
 }
 
-const offerReturn = ({ host, job }: Pick<DrainedHost, "host" | "job">): Candidate => ({
+export const offerReturn = ({ host, job }: Pick<DrainedHost, "host" | "job">): Candidate => ({
   requests: [
     {
       verb: "return",

@@ -5,6 +5,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ChoiceInput } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
+import { findBlockingJob } from "../../advice/paused-order.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { OrderLife, OrderStep, RunStep } from "../../orders/order.ts";
 import { findCommand, isPower, listRuns, type Order } from "../../orders/order.ts";
@@ -12,7 +13,7 @@ import { isHostOrder } from "../../orders/order-events.ts";
 import { mayCutPower } from "../../orders/steps.ts";
 import { selectRunFlags } from "../../plan/repeat-request.ts";
 import { askFor } from "../../run/choice.ts";
-import { adviseOn, adviseOnOrder } from "./next-steps.ts";
+import { adviseOn, adviseOnOrder, readFleetState } from "./next-steps.ts";
 
 type Pause = Extract<OrderLife, { is: "paused" }>;
 
@@ -139,6 +140,16 @@ export function addOrderAdvice(
       ...askFor({ do: "abort", target: order.id }),
     };
     return { ...shown, pause: { ...shown.pause, choices: [{ ...end, follows: "no node is touched" }] } };
+  }
+  const blocking = shown.pause && findBlockingJob(readFleetState(orchestrator), order);
+  if (blocking && shown.pause) {
+    const { choices = [] } = shown.pause;
+    const end = {
+      does: `end the order, because the unfinished ${blocking} holds its start`,
+      ...askFor({ do: "abort", target: order.id }),
+      follows: "no node is touched; its verdict names the next step, and it can be resumed later",
+    };
+    return { ...shown, pause: { ...shown.pause, choices: [end, ...choices.filter(({ asks }) => asks !== "abort")] } };
   }
   const first = life.is === "paused" && life.rule !== "asked" ? adviseOnOrder(orchestrator, order, wallMs) : undefined;
   if (!first || !shown.pause) return shown;

@@ -1,0 +1,51 @@
+/** What stands in the way of a paused order, so that resuming it would only lead to the next pause. Pure. */
+
+import type { Order } from "../orders/order.ts";
+import { isHostOrder } from "../orders/order-events.ts";
+import { isSettled } from "../orders/steps.ts";
+import { CANNOT_FINISH } from "../plan/checks/unreachable-gates.ts";
+import type { Refusal } from "../plan/plan-types.ts";
+import { listHostDrains, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { isWantedDown, NO_OPTIONS } from "./bring-back.ts";
+import { chooseFirst, type Judge, listMissing, type NextStep, offerReturn, offerStart } from "./choose-next.ts";
+import { type ClusterNow, type FleetState, findJob } from "./fleet-state.ts";
+
+/** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
+export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {
+  const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
+  const { rule = "", step: index = null } = order.life.is === "paused" ? order.life : {};
+  const paused = order.steps[index ?? -1];
+  const judgeHosts = (verb: string, hosts: readonly string[]): readonly Refusal[] =>
+    hosts.length > 0
+      ? judge({ verb, clusters: [], options: { ...NO_OPTIONS, hosts, job: order.options.job ?? "" } })
+      : [];
+  const drains = clusters.flatMap((now) => listHostDrains(now));
+  const ownHosts = drains.flatMap(({ by, host }) => (by === order.id ? host : []));
+  const isDrainRefused = paused?.verb === "drain" && judgeHosts("drain", paused.host?.split(", ") ?? []).length > 0;
+  const isInTheWay = (host: string): boolean =>
+    order.steps.some((step) => step.host === host) ? rule === "drained-by-other" : isDrainRefused;
+  const foreignDrains = drains.filter(({ by, host }) => by !== order.id && isInTheWay(host));
+  const needsEveryNode =
+    rule === CANNOT_FINISH || judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
+  const fallen = clusters.filter(
+    (now) =>
+      isOfHosts &&
+      !order.options.outage?.includes(now.cluster.name) &&
+      now.runs.every(({ life }) => life.is === "ended") &&
+      listMissing(now).some(({ node }) => needsEveryNode || !isWantedDown(now, node)),
+  );
+  const step = chooseFirst([...foreignDrains.map(offerReturn), ...fallen.map((now) => offerStart(now, order))], judge);
+  return step?.needs === "repair" ? undefined : step;
+}
+
+/** Another job whose half-done task holds a node that the order still has to start. */
+export function findBlockingJob(fleet: FleetState, order: Order): string | undefined {
+  const own = [order.id, findJob(order)];
+  const held = order.steps.flatMap((step) => {
+    if (step.kind !== "run" || isSettled(step) || !["start", "return"].includes(step.verb)) return [];
+    const now = fleet.readCluster(step.cluster);
+    const unfinished = now ? listUnfinished(now, { kind: "half-changed" }) : [];
+    return unfinished.filter(({ nodes }) => nodes.some((node) => step.nodes?.includes(node) ?? true));
+  });
+  return held.find(({ job }) => !own.includes(job))?.job;
+}
