@@ -10,6 +10,7 @@ import { listNames } from "../../shared/document/nearest.ts";
 import { capitalize } from "../../shared/text.ts";
 import { describeVerb } from "../../shared/verbs.ts";
 import { isResting } from "../orders/occupancy.ts";
+import { listRuns } from "../orders/order.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { PATCH_JOB } from "../plan/drain/drained-nodes.ts";
 import { partsOf } from "../plan/phases/phases.ts";
@@ -54,7 +55,7 @@ interface Candidate {
 }
 
 /** Waiving these is a matter of timing. Any other override may cost data, so it is named with its risk, and never made the command. */
-const ADVISABLE_OVERRIDES: readonly string[] = ["host-drained", WINDOW_RULE];
+const ADVISABLE_OVERRIDES: readonly string[] = ["host-drained", "drained-by-other", WINDOW_RULE];
 
 /** The way on first, then the ways back. Empty if there is nothing to do. Without a judge, only a plan is advised. */
 export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge | null): NextStep[] {
@@ -109,12 +110,19 @@ function findJobOf({ orders }: FleetState, id: string): string {
   return order ? findJob(order) : id;
 }
 
-function findWait({ orders }: FleetState, now: ClusterNow): NextStep | undefined {
+function findWait(fleet: FleetState, now: ClusterNow): NextStep | undefined {
   const { name } = now.cluster;
-  const run = now.runs.find(({ life }) => life.is !== "ended");
+  const [latest] = listWork(fleet, now);
+  // The runs of an aborted order go on, and a resume needs all its clusters.
+  const ofLatest = latest && isOrder(latest) ? listRuns(latest) : [];
+  const isOpen = ({ life }: Work): boolean => life.is !== "ended";
   const open =
-    run ?? orders.find((one) => one.life.is !== "ended" && one.clusters.includes(name) && !isResting(one, name));
-  if (open?.life.is === "paused") return { command: `muster why ${open.id}`, says: `${open.id} is paused`, needs: "" };
+    now.runs.find(isOpen) ??
+    fleet.orders.find((one) => isOpen(one) && one.clusters.includes(name) && !isResting(one, name)) ??
+    ofLatest.find(isOpen);
+  // An order waits for its paused run, which may be that of another cluster.
+  const paused = [open, ...(open && isOrder(open) ? listRuns(open) : [])].find((one) => one?.life.is === "paused");
+  if (paused) return { command: `muster why ${paused.id}`, says: `${paused.id} is paused`, needs: "" };
   if (open) return { command: `muster watch ${open.id}`, says: `Wait for the end of ${open.id}`, needs: "wait" };
   const running = listUnfinished(now, { kind: "command" }).find(({ command }) => command.boot === undefined);
   return running && { command: `muster tasks ${name}`, says: `Wait: ${describeUnfinished(running)}`, needs: "wait" };

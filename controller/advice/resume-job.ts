@@ -2,6 +2,7 @@
 
 import { listNames } from "../../shared/document/nearest.ts";
 import { isRun, type Order } from "../orders/order.ts";
+import { selectRunOptions } from "../orders/plans/scope.ts";
 import { isSettled } from "../orders/steps.ts";
 import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
 import { listUndoable } from "../plan/unfinished/changes.ts";
@@ -23,8 +24,11 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string
   const last = findLastWork(fleet, now, job);
   if (last && isUndo(last)) return continueUndo(now, last);
   const order = fleet.orders.findLast((one) => findJob(one) === job);
-  const stages = order?.verb === "roll" ? continueRolls(fleet, order) : continueWork(fleet, now, last);
-  if (stages.length > 0) return addLeaderlessWays(now, stages);
+  const stages =
+    order && isClusterByCluster(order)
+      ? continueEachCluster(fleet, order)
+      : addLeaderlessWays(now, continueWork(fleet, now, last));
+  if (stages.length > 0) return stages;
   // A node that was skipped at its task is all that a finished job has left.
   const tasks = listHalfDoneTasks(now, job);
   return tasks.whileDown ? listStarts(now, { ...NO_OPTIONS, ...tasks, resumes: job }) : [];
@@ -52,17 +56,41 @@ function continueUndo(now: ClusterNow, work: Work): Stage[] {
   return [...undos, ...addAfterwards(starts, "the undo")];
 }
 
+/** A roll, and a restart of clusters that do not need each other, have a run of their own verb for each cluster. */
+const isClusterByCluster = ({ verb, steps }: Order): boolean =>
+  verb === "roll" || (verb === "restart" && steps.some((step) => step.verb === verb));
+
 /** `first`: the order that began the job. Each of its clusters continues alone, in the same sequence. */
-function continueRolls(fleet: FleetState, first: Order): Stage[] {
+function continueEachCluster(fleet: FleetState, first: Order): Stage[] {
+  const continueSteps = (now: ClusterNow, order: Order): Stage[] =>
+    first.verb === "roll" ? continueRollSteps(now, order) : continueRestartStep(fleet, now, order);
   const [next, ...later] = listOwnClusters(first).flatMap((name) => {
     const now = fleet.readCluster(name);
     const last = now && findLastWork(fleet, now, first.id);
     if (!now || !last) return [];
-    const stages = isOrder(last) ? continueRollSteps(now, last) : continueWork(fleet, now, last);
-    return stages.length > 0 ? { name, stages } : [];
+    const stages = isOrder(last) ? continueSteps(now, last) : continueWork(fleet, now, last);
+    return stages.length > 0 ? { name, stages: addLeaderlessWays(now, stages) } : [];
   });
   if (!next || later.length === 0) return next?.stages ?? [];
-  return addAfterwards(next.stages, `the roll of ${listNames(later.map(({ name }) => name))}`);
+  return addAfterwards(next.stages, `the ${first.verb} of ${listNames(later.map(({ name }) => name))}`);
+}
+
+/** Clusters that need each other have a stop and a start instead, and continue together. */
+function continueRestartStep(fleet: FleetState, now: ClusterNow, order: Order): Stage[] {
+  const job = findJob(order);
+  const step = order.steps.filter(isRun).find(({ cluster }) => cluster === now.cluster.name);
+  if (step?.verb !== "restart") return continueWork(fleet, now, order);
+  if (order.life.is !== "ended" || isSettled(step)) return [];
+  const run = step.runs.at(-1);
+  if (run?.left)
+    return continueRun(now, { job, verb: "restart", left: run.left, wasStartedSince: wasStartedSince(now, run) });
+  return [
+    {
+      verb: "restart",
+      clusters: [now.cluster.name],
+      options: inheritOptions(selectRunOptions(order, now.cluster), job),
+    },
+  ];
 }
 
 /** An order that waits for windows has a run for each turn; any other has one for the cluster. */

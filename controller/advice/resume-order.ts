@@ -7,9 +7,10 @@ import { listNodesOn } from "../orders/plans/scope.ts";
 import { isSettled } from "../orders/steps.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { keepRestrictions, listStarts } from "./bring-back.ts";
-import { type ClusterNow, type FleetState, findJob, isDone } from "./fleet-state.ts";
 import { addAfterwards, inheritOptions, keepParallel, listHalfDoneTasks, type Stage } from "./resume-run.ts";
+import { type ClusterNow, type FleetState, findJob, isDone, isOrder, type Work } from "./fleet-state.ts";
 
 /** Not for a roll, which continues cluster by cluster. Empty if nothing is left. */
 export function continueOrder(fleet: FleetState, order: Order): Stage[] {
@@ -44,13 +45,15 @@ export function listOwnClusters({ steps }: Order): string[] {
   return [...new Set(runs.map(({ cluster }) => cluster))];
 }
 
-/** Whether a start of every node has finished after this run or order began. */
-export function wasStartedSince({ runs }: ClusterNow, work: Pick<Order, "id" | "startedAtMs">): boolean {
+/** Whether a start of every node of this run or order has finished after it began. */
+export function wasStartedSince({ runs }: ClusterNow, work: Work): boolean {
   const index = runs.findIndex(
     ({ id, order, startedAtMs }) => id === work.id || order?.id === work.id || startedAtMs < work.startedAtMs,
   );
   const later = index < 0 ? runs : runs.slice(0, index);
-  return later.some((run) => (run.verb === "start" || run.verb === "restart") && isDone(run) && !run.unverified);
+  const leftOut = (isOrder(work) ? work.options : work.left?.options)?.without ?? [];
+  const isWhole = ({ unverified = [] }: RunOutline): boolean => unverified.every((node) => leftOut.includes(node));
+  return later.some((run) => (run.verb === "start" || run.verb === "restart") && isDone(run) && isWhole(run));
 }
 
 /** Nodes that are down elsewhere come back before the work on a host goes on. `hasFallen`: that work cannot go first. */

@@ -13,6 +13,7 @@ import { parseTaskAction } from "../../shared/tasks.ts";
 import { numberNext, numberOf } from "../journal/chain.ts";
 import type { Journal } from "../journal/journal.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
+import { select } from "../plan/phases/select.ts";
 import type { Facts } from "../plan/plan-types.ts";
 import { addLostTask, type LostTask } from "../plan/unfinished/update-changes.ts";
 import type { RunSearch } from "../run/earlier/run-outline.ts";
@@ -219,8 +220,11 @@ export function addLostRuns(
       const task = isLost && node === name && parseTaskAction(action);
       if (task) lostTasks.push({ ...task, run: `${cluster.name}.${run}`, node, host, atMs });
       const owes = isLost && node === name && definition.actions[action]?.owes;
-      if (!owes || debts.some((debt) => debt.node === node && debt.what === owes.what)) continue;
-      debts.push({ node, what: owes.what, was: "", paidBy: owes.paidBy, run: `${cluster.name}.${run}`, atMs });
+      if (!owes) continue;
+      const isNew = (owed: string): boolean => !debts.some((debt) => debt.node === owed && debt.what === owes.what);
+      const debt = { what: owes.what, was: "", paidBy: owes.paidBy, run: `${cluster.name}.${run}`, atMs };
+      const subjects = new Set(listSubjects({ cluster, definition }, node, action).filter(isNew));
+      debts.push(...[...subjects].map((owed) => ({ node: owed, ...debt })));
     }
   }
   const known =
@@ -232,4 +236,18 @@ export function addLostRuns(
     (fact) => [fact.binding, { ...fact, standing: "seen" }] as const,
   );
   return { ...known, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
+}
+
+/** An agent reports only the node that ran a command. If it did so for another node, that may be any to which the action applies. */
+function listSubjects(
+  { cluster, definition }: Pick<KnownCluster, "cluster" | "definition">,
+  node: string,
+  action: string,
+): string[] {
+  if (!definition.actions[action]?.via) return [node];
+  const phases = Object.keys(definition.procedures).flatMap((verb) => {
+    const procedure = definition.procedures[verb];
+    return procedure && "phases" in procedure ? procedure.phases : [];
+  });
+  return phases.flatMap((phase) => (phase.do === action ? select(cluster, phase.on, {}).map(({ name }) => name) : []));
 }

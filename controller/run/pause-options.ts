@@ -3,6 +3,7 @@
 import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
+import { isSeenFalse } from "../plan/node-states.ts";
 import { isRolling, isStartAction } from "../plan/phases/turns.ts";
 import type { Facts } from "../plan/plan-types.ts";
 import { offerOverruling } from "./attended/person-word.ts";
@@ -11,6 +12,7 @@ import { askFor } from "./choice.ts";
 import { joinCosts, listAcceptCosts, listOngoingCosts, listSkipCosts, type Paused } from "./choice-costs.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { differs } from "./decide/phase/phase-start.ts";
+import { evaluateNode } from "./decide/step/evaluate-node.ts";
 import { listRemediesLeft } from "./decide/step/holders.ts";
 import { freshTimers } from "./decide/timers.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
@@ -125,12 +127,16 @@ function offerWaysOn(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   ];
 }
 
-/** Checking again cannot help if only the exit code counts, or if the node is down after its start. */
+/** Checking again cannot help if only the exit code counts, if the node is down after its start, or if a failed command has left it at rest. */
 function needsCommand(run: Run, input: DecisionInput, node: string): boolean {
   const { until = null, action = "" } = currentPhase(run)?.phase.plan ?? {};
   if (until === null) return true;
-  if (!isStartAction(input.definition, action, until)) return false;
-  return readNodeState(run, input, node, 0) === "stopped" || run.trials[node]?.is === "failed";
+  const state = readNodeState(run, input, node, 0);
+  if (isStartAction(input.definition, action, until)) return state === "stopped" || run.trials[node]?.is === "failed";
+  const step = findStep(run, node);
+  const hasFailed = step?.is === "ended" && !(step.ended.outcome === "exited" && step.ended.code === 0);
+  const isAtRest = state === "up" || state === "stopped";
+  return hasFailed && isAtRest && isSeenFalse(evaluateNode(run, input, node, until, 0));
 }
 
 /** At every pause, the holders that were listed can be ended. A check whose time has run out can also be given up. */

@@ -71,12 +71,20 @@ function listFallenNodes(run: Run, input: DecisionInput, current: RunPhase): str
   const isStarting = !current.plan.hook && isStartAction(definition, current.plan.action, current.plan.until);
   const hasLostStart = (node: string): boolean =>
     isStarting && current.steps.get(node)?.is === "ended" && hasRebooted(run, input, node);
+  // The last checks of a restart start nothing, also where a task was to do that.
+  const awaitsUp = (node: string): boolean =>
+    run.plan.verb === "restart" &&
+    !turn &&
+    current.plan.kind === "check" &&
+    current.plan.until === goalOf(definition, "start") &&
+    current.plan.nodes.includes(node);
   const awaitsOwnStart = (node: string): boolean =>
     turn?.nodes.includes(node) === true && !wasStartedInTurn(node) && !hasLostStart(node);
   return run.plan.nodes.flatMap((planned) => {
     const { node, isNow: was } = planned;
     if (leftOut.has(node) || awaitsOwnStart(node) || readNodeState(run, input, node, 0) !== "stopped") return [];
     if (wasStartedInTurn(node) || hasLostStart(node)) return node;
+    if (awaitsUp(node)) return node;
     // A roll or a drain that was planned without it can do without it.
     const wasDownBefore = current.plan.part === "roll" && was !== "up" && !run.issued.has(node);
     return wasDownBefore || isExpected({ ...planned, isNow: "stopped" }) ? [] : node;

@@ -149,9 +149,10 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
   if (power.silentMs >= DEAD_AFTER_MS) alarms.push(raise("ups-unreachable", describePower(site)));
   const hindrances = [...site.hindrances];
   if (power.isCurrent && power.problem) hindrances.push(`not logged in, so NUT will not wait: ${power.problem}`);
-  if (arming?.type === "ups-disarmed" && arming.byRestore)
-    hindrances.push("disarmed by the restore from a backup: run muster ups arm, or disarm to confirm it");
-  if (hindrances.length > 0) alarms.push(raise("ups-hindered", hindrances.join("; ")));
+  const isRestored = arming?.type === "ups-disarmed" && arming.byRestore;
+  if (isRestored) hindrances.push("disarmed by the restore from a backup: run muster ups arm, or disarm to confirm it");
+  if (hindrances.length > 0)
+    alarms.push(raise("ups-hindered", hindrances.join("; "), isRestored ? "muster ups arm" : undefined));
   const stop = outage?.phase === "stopped" && isPowerCut(power.reading?.source) ? outage.stop : null;
   if (stop && (stop.running.length + stop.unknown.length > 0 || stop.powerObstacles))
     alarms.push(raise("ups-not-stopped", stop.verdict));

@@ -76,7 +76,7 @@ export function adviseOn(orchestrator: OrchestratorApi, name: string, wallMs: nu
   if (!known) return [];
   const current = currentCluster(orchestrator, known);
   const steps = chooseSteps(orchestrator, current, wallMs).map(nextStepView);
-  kept.set(known, { key: describeSituation(orchestrator, current), atMs: orchestrator.now(), steps });
+  kept.set(known, { key: describeSituation(orchestrator, current, steps), atMs: orchestrator.now(), steps });
   return steps;
 }
 
@@ -110,18 +110,24 @@ export function findAdvice(
   const { name } = current.known.cluster;
   const known = kept.get(current.known);
   const isValid = known && orchestrator.now() - known.atMs < KEPT_MS;
-  if (isValid && known.key === describeSituation(orchestrator, current)) return known.steps[0];
+  if (isValid && known.key === describeSituation(orchestrator, current, known.steps)) return known.steps[0];
   if (getNodeTable(orchestrator).isUpdatedInBackground) return { command: `muster why ${name}` };
   return adviseOn(orchestrator, name, wallMs)[0];
 }
 
-function describeSituation(orchestrator: OrchestratorApi, { known, nodes, autostart, open }: CurrentCluster): string {
+/** `steps` may concern other clusters of the same job. */
+function describeSituation(
+  orchestrator: OrchestratorApi,
+  { known, nodes, autostart, open }: CurrentCluster,
+  steps: readonly NextStepInput[],
+): string {
   const { cluster } = known;
   const unfinished = listUnfinished({ cluster, facts: orchestrator.facts(cluster.name) });
   return JSON.stringify([
     nodes.map(({ isNow }) => isNow),
     unfinished.map((one) => [one.kind, one.job, one.nodes.length, one.kind === "open-work" && one.work.isIdle]),
     [autostart?.state, open?.run.life.is, orchestrator.results(cluster.name)],
+    steps[0]?.clusters?.map((name) => orchestrator.results(name)),
   ]);
 }
 

@@ -58,7 +58,10 @@ export function drainRefusals(
   phases: readonly PlannedPhase[],
 ): Refusal[] {
   const acted = new Set(phases.flatMap(({ kind, part, nodes }) => (kind === "act" && part !== "stop" ? nodes : [])));
-  if (!isRollHalf(request.verb)) return request.verb === "quiesce" ? [] : refuseStarts(request, acted);
+  if (request.verb === "quiesce") return [];
+  // The roll of a patch stands for its drains.
+  const ofPatch = request.verb === "roll" && request.options.job === PATCH_JOB ? refuseOtherJobs(request) : [];
+  if (!isRollHalf(request.verb)) return [...refuseStarts(request, acted), ...ofPatch];
   const starts = request.verb === "return" && request.probing !== "none" && acted.size > 0;
   return [...refuseOtherJobs(request), ...(starts ? refuseLoneStart(request, nodes) : [])];
 }
