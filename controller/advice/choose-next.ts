@@ -88,7 +88,7 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
     ...jobs.slice(0, 1).map((job) => offerUndo(now, job, changes.length > 0)),
     offerReversal(now, latest),
   ];
-  const first = chooseFirst(forward, judge) ?? offerAcceptance(now);
+  const first = chooseFirst([...forward, ...offerNeeded(fleet, now, forward, judge)], judge) ?? offerAcceptance(now);
   const others = first ? backward.flatMap((candidate) => findAccepted(candidate, judge) ?? []) : [];
   return first ? [first, ...others.filter(({ command }) => command !== first.command)] : [];
 }
@@ -265,6 +265,18 @@ export function offerStart(now: ClusterNow, latest: Work | undefined): Candidate
       return `${first} back ${listNames(nodes.map(({ node }) => node))}`;
     },
   };
+}
+
+/** The start of a cluster without which the way on is refused. */
+function offerNeeded(fleet: FleetState, now: ClusterNow, ways: readonly Candidate[], judge: Judge): Candidate[] {
+  const { name, needs = [] } = now.cluster;
+  const down = needs.flatMap((one) => fleet.readCluster(one) ?? []).filter((one) => listMissing(one).length > 0);
+  const isHeldUp = (request: Stage): boolean => judge(request).some(({ rule }) => rule === "needs-down");
+  if (down.length === 0 || !ways.some(({ requests }) => requests.some(isHeldUp))) return [];
+  return down.map((needed) => ({
+    requests: listStarts(needed),
+    describe: () => `First starts ${needed.cluster.name}, which ${name} needs`,
+  }));
 }
 
 export const offerReturn = ({ host, job }: Pick<DrainedHost, "host" | "job">): Candidate => ({

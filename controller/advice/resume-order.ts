@@ -9,8 +9,8 @@ import type { PlanOptions } from "../plan/plan-types.ts";
 import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { keepRestrictions, listStarts } from "./bring-back.ts";
-import { addAfterwards, inheritOptions, keepParallel, listHalfDoneTasks, type Stage } from "./resume-run.ts";
 import { type ClusterNow, type FleetState, findJob, isDone, isOrder, type Work } from "./fleet-state.ts";
+import { addAfterwards, inheritOptions, keepParallel, listHalfDoneTasks, type Stage } from "./resume-run.ts";
 
 /** Not for a roll, which continues cluster by cluster. Empty if nothing is left. */
 export function continueOrder(fleet: FleetState, order: Order): Stage[] {

@@ -79,7 +79,9 @@ function findCause(
   // Work that is still running gives way only to the loss of the whole cluster, unless a person has begun or resumed it after that.
   const isDown = (one: NodeView): boolean => one.isNow !== "up" && (one.isNow !== "unknown" || hasRebooted(one));
   const workingMs = wallMs - (order ? Math.max(order.startedAtMs, order.resumedAtMs) : (run?.startedAtMs ?? 0));
-  const isNews = due.some(({ host, sinceMs }) => (workingMs < 0 || sinceMs < workingMs) && !hasRebootedHost(order, host));
+  const isNews = due.some(
+    ({ host, sinceMs }) => (workingMs < 0 || sinceMs < workingMs) && !hasRebootedHost(order, host),
+  );
   const isLost = nodes.every(
     (one) => isDown(one) || (one.boot === null && !Object.hasOwn(view.record.nodes, one.node)),
   );

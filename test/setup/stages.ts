@@ -39,6 +39,7 @@ export const DEFERRED = [
   "test/scenarios/safeguards/options-by-verb.test.ts",
   "test/scenarios/advice/",
   "test/simulation/histories/",
+  "test/simulation/storm/",
   "test/scenarios/tasks/",
   "test/scenarios/unfinished/",
   "test/simulation/drift/",

@@ -1,5 +1,6 @@
 /**
  * npm run -s simulate -- [--nights | --power | --product P | --definition FILE] [--reboots | --proxies | --rollouts | --tasks] [--cluster FILE]
+ *   [--mixed [--with FEATURE,... | --only FEATURE,...]]
  *   --seeds A..B [--upgrades] [--manual | --step] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --excuses | --pace
  */
 
@@ -28,6 +29,8 @@ import { simulateReboots } from "./reboots/simulate-reboots.ts";
 import { simulateRollouts } from "./rollouts/simulate-rollouts.ts";
 import { simulateTasks } from "./rollouts/simulate-tasks.ts";
 import { type Simulated, type SimulateOptions, simulate } from "./simulate.ts";
+import { FEATURES, type FeatureName } from "./storm/features.ts";
+import { searchStorms } from "./storm/search.ts";
 
 const BAD_USAGE = 2;
 const PACE_RUNS = 200;
@@ -40,6 +43,9 @@ const { values } = parseArgs({
     product: { type: "string" },
     definition: { type: "string" },
     cluster: { type: "string" },
+    mixed: { type: "boolean", default: false },
+    with: { type: "string" },
+    only: { type: "string" },
     manual: { type: "boolean", default: false },
     step: { type: "boolean", default: false },
     bug: { type: "string" },
@@ -92,7 +98,34 @@ async function main(): Promise<number> {
     return BAD_USAGE;
   }
   if (values.pace) return await pace(named);
-  return await runStorms(named, range, flaws);
+  return await (values.mixed ? runMixedStorms : runStorms)(named, range, flaws);
+}
+
+async function runMixedStorms(
+  models: readonly ProductModel[],
+  seeds: readonly [number, number],
+  flaws: Flaws | undefined,
+): Promise<number> {
+  const beganMs = performance.now();
+  const on = (values.only ?? values.with ?? "").split(",").filter(Boolean) as FeatureName[];
+  const canMeet = models.some((model) =>
+    on.every((name) => name in FEATURES && (FEATURES[name].fits?.(model) ?? true)),
+  );
+  if (!canMeet) {
+    console.error(`No product has these features together. Features: ${Object.keys(FEATURES).join(", ")}.`);
+    return BAD_USAGE;
+  }
+  const given = (["product", "with", "only", "bug"] as const).flatMap((name) =>
+    values[name] === undefined ? [] : `--${name} ${values[name]}`,
+  );
+  const { violations, runs } = await searchStorms({
+    ...{ seeds, models, print, preset: { on, isExclusive: values.only !== undefined }, flags: ["--mixed", ...given] },
+    ...(flaws && { flaws }),
+    ...(values.trace && { tell: print }),
+  });
+  const seconds = ((performance.now() - beganMs) / 1000).toFixed(1);
+  console.log(`${seeds[1] - seeds[0] + 1} seeds, ${violations} violations, ${runs} runs, ${seconds} s`);
+  return violations > 0 ? 1 : 0;
 }
 
 async function runStorms(

@@ -71,6 +71,7 @@ export class Stage {
         new SimHost({
           ...{ ...common, name, nodesHere, world: this.world, definition: model.definition, dice: dice.fork() },
           ...{ disk: blankHostDisk.copy(), flaws: flaws.agent, looksOnBeat: options.looksOnBeat ?? false },
+          definitionOf: scene.definitionOf,
           honestDisk: flaws.honestDisks,
           lookBegan: this.#lookBegan,
           onStart: (host, id) => this.witness.started(host.name, id),

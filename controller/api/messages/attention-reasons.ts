@@ -1,6 +1,6 @@
 /** The reason codes of alarms. Alerts and scripts depend on them, so they never change. */
 
-const ATTENTION_REASONS = [
+export const ATTENTION_REASONS = [
   "run-paused",
   "order-paused",
   "approval-waiting",

@@ -27,7 +27,7 @@ interface PauseReason {
 }
 
 // biome-ignore format: a table
-const PAUSE_REASONS = {
+export const PAUSE_REASONS = {
   asked:                { cause: "person",     awaitsHost: false, resets: "nothing", choices: ["resume", "remedies"] },
   "go-ahead":           { cause: "step",       awaitsHost: false, resets: "nothing", choices: ["go-ahead"] },
   "resume-gap":         { cause: "controller", awaitsHost: false, resets: "nothing", choices: ["check-again", "remedies"] },

@@ -4,8 +4,9 @@ import { expect, test } from "vitest";
 import { NO_OPTIONS } from "../../../controller/advice/bring-back.ts";
 import { judgeRequest } from "../../../controller/advice/judge-request.ts";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
-import { followAdvice, readAdvice } from "../../simulation/histories/follow-advice.ts";
+import { followAdvice } from "../../simulation/histories/follow-advice.ts";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { openSharedSite, openSite } from "../unfinished/site.ts";
 
 /** Returns the commands that changed something. */

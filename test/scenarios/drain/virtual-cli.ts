@@ -27,7 +27,10 @@ export function modelFleet(written: Definition, text: string): Fleet {
   return fleet;
 }
 
-type CliFleet = Pick<Fleet, "controller" | "clock" | "stage" | "hosts" | "until">;
+type CliFleet = Pick<Fleet, "controller" | "clock" | "stage" | "hosts" | "until"> & {
+  /** Where controllers die or freeze, a call needs the deadline that a real one has. */
+  readonly callWithinMs?: number;
+};
 
 /** For a stage that was built without a `Fleet`, such as one with several clusters. */
 export function wrapStage(stage: Stage): CliFleet {
@@ -38,31 +41,43 @@ export function wrapStage(stage: Stage): CliFleet {
 }
 
 export async function openCli<F extends CliFleet = Fleet>(fleet: F) {
-  const { controller, clock } = fleet;
+  const { clock, callWithinMs } = fleet;
   const wait = runClockWhileWaiting(fleet);
   const office = () => {
-    if (!controller.office) throw new MusterError("controller-away", "no controller answers");
-    return controller.office;
+    if (!fleet.controller.office) throw new MusterError("controller-away", "no controller answers");
+    return fleet.controller.office;
   };
   const api = () => {
-    const handlers = fleetHandlers(office(), silentLogger(), new AbortController().signal, controller.process.clock);
+    const handlers = fleetHandlers(
+      office(),
+      silentLogger(),
+      new AbortController().signal,
+      fleet.controller.process.clock,
+    );
     return localCalls(
       () => {},
       (method) => handlers[method],
     );
   };
+  const limit = <T>(call: Promise<T>): Promise<T> =>
+    new Promise((resolve, reject) => {
+      const fail = () => reject(new MusterError("controller-away", "no controller answers"));
+      const cancel = callWithinMs ? clock.after(callWithinMs, fail) : undefined;
+      call.then(resolve, reject).finally(cancel);
+    });
   // Time passes only during calls and sleeps, never while the CLI loads a module.
   const session: FleetSession = {
     address: "virtual",
     close: () => {},
-    call: (method, request) => wait(api().call(method, request, LOCAL)),
+    call: (method, request) => wait(limit(api().call(method, request, LOCAL))),
     async *watch(method, request, signal) {
       const left = new AbortController();
       const views = api()
         .watch(method, request, LOCAL, AbortSignal.any([signal, left.signal]))
         [Symbol.asyncIterator]();
       try {
-        for (let next = await wait(views.next()); !next.done; next = await wait(views.next())) yield next.value;
+        for (let next = await wait(limit(views.next())); !next.done; next = await wait(limit(views.next())))
+          yield next.value;
       } finally {
         left.abort();
       }
@@ -74,7 +89,7 @@ export async function openCli<F extends CliFleet = Fleet>(fleet: F) {
     const terminal: Terminal = {
       ...{ ...REAL, redraws: false, interactive: false, env: { USER: user }, onInterrupt: () => () => {} },
       ...(answer && { interactive: true, ask: async () => answer }),
-      clock: { now: () => clock.nowMs, wall: () => controller.process.clock.wall(), sleep: pass },
+      clock: { now: () => clock.nowMs, wall: () => fleet.controller.process.clock.wall(), sleep: pass },
       style: () => ({ ...REAL.style(), width: 300 }),
       show: (text, to) => terminal[to](text),
       out: (text) => {
@@ -91,7 +106,7 @@ export async function openCli<F extends CliFleet = Fleet>(fleet: F) {
     return { exit, ...said };
   };
   const apply = (text: string) => session.call("Apply", { file: "cluster.yaml", text, who: "ann" });
-  await fleet.until(() => controller.leads, "the controller leads");
+  await fleet.until(() => fleet.controller.leads, "the controller leads");
   await apply(fleet.stage.scene.text);
   await fleet.until(() => office().observations.agents.size === fleet.stage.hosts.size, "every agent has reported");
   return {

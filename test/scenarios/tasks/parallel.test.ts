@@ -2,7 +2,7 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { singlestoreScene } from "../../simulation/cases/scenes.ts";
-import { followAdvice, readAdvice } from "../../simulation/histories/follow-advice.ts";
+import { followAdvice } from "../../simulation/histories/follow-advice.ts";
 import { countAtOnce, judgeOutage } from "../../simulation/outages/judge-outage.ts";
 import {
   BOOT_MS,
@@ -12,6 +12,7 @@ import {
   PATCH_MS,
   type Span,
 } from "../../simulation/outages/outage-site.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { attachSite, openSharedSite } from "../unfinished/site.ts";
 
 /** The simulated controller has the name of SingleStore's master, m1, so that host goes alone. */

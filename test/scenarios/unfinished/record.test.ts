@@ -80,11 +80,10 @@ test("a task that is open at a restore counts as unfinished, and can be undone",
   await site.until(() => site.tasks.begun.length === 1);
   const { controller } = site.fleet;
   controller.stop();
+  site.stage.witness.noteRestore();
   controller.restore = { id: "r1", who: "ann", takenMs: 0, epoch: 1 };
   controller.start();
   await site.stage.pass(40_000);
-  // The judge knows no restore, which ends every open run.
-  expect(site.stage.witness.faults.splice(0)).toEqual([expect.stringContaining("settle: db.1 went on (run-ended)")]);
   expect(await site.exits(3, "start db --yes")).toContain("task-unfinished");
   site.tasks.perform = () => 0;
   task.resolve(1);

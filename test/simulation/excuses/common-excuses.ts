@@ -39,6 +39,11 @@ export const COMMON_EXCUSES = {
     reason: "That node's agent died between its record and the start, so nobody can tell whether the command ran.",
     ceiling: 0.2,
   },
+  "shortcut-taken": { reason: "A stop with a deadline took a shortcut, whose cost its plan names.", ceiling: 0.1 },
+  "file-was-stale": {
+    reason: "A person's cluster file lacked that node, and no safeguard may delay a stop with a deadline.",
+    ceiling: 0.03,
+  },
   "crash-loop": { reason: "SingleStore: that node crashes again and again.", ceiling: 0.02 },
   "started-by-unit": { reason: "SingleStore: an enabled unit started that node at boot.", ceiling: 0.1 },
   "pipelines-unlisted": { reason: "Ocient: no SQL node could list the pipelines in that run.", ceiling: 0.01 },

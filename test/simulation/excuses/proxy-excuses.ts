@@ -31,4 +31,8 @@ export const PROXY_EXCUSES = {
     reason: "The start that would put the server back is refused. The debt stays listed.",
     ceiling: 0.01,
   },
+  "proxies-not-used": {
+    reason: "A manual run and a stop with a deadline use no proxy, as the manual says.",
+    ceiling: 0.4,
+  },
 } satisfies Catalogue;

@@ -2,6 +2,7 @@
 
 import { describeError } from "../../../shared/text.ts";
 import { SingleStoreHosts } from "../products/singlestore.ts";
+import { ONLY_SHOWS, readAdvice } from "../storm/follow-advice.ts";
 import type { HistorySite } from "./history-site.ts";
 
 export interface Followed {
@@ -17,21 +18,6 @@ const MOST_SCREENS = 60;
 const WAIT_MS = 30_000;
 /** Autostart, and a database that heals itself, need a few of these. */
 const MOST_WAITS = 20;
-const ONLY_SHOWS = /^(why|watch|status|tasks db$|runs|plan|doctor|hosts|log|capture)|--dry-run/;
-
-/** Of a pause the first choice that changes something; otherwise the line `Next`, or the command under the first alarm. */
-export function readAdvice(screen: string): string | undefined {
-  const choices = [...(screen.split(/^Choose.*$/m)[1] ?? "").matchAll(/(?: {3})muster (.+)$/gm)].map(
-    ([, line = ""]) => line,
-  );
-  const alarms = screen.split("Needs a person")[1] ?? "";
-  return (
-    choices.find((line) => !ONLY_SHOWS.test(line)) ??
-    /^Next +muster (.+)$/m.exec(screen)?.[1] ??
-    /^ {2}run +muster (.+?) --plan /m.exec(screen)?.[1] ??
-    / {2}muster (.+)$/m.exec(alarms)?.[1]
-  );
-}
 
 class Finding extends Error {}
 

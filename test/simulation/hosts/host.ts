@@ -20,7 +20,7 @@ import type { Dice } from "../kernel/dice.ts";
 import type { SimNats } from "../kernel/nats.ts";
 import type { SimNetwork } from "../kernel/network.ts";
 import { type PortWatch, SimProcess } from "../kernel/process.ts";
-import type { ProductWorld } from "../products/model.ts";
+import type { ProductScene, ProductWorld } from "../products/model.ts";
 import { ADDED_PROBE, type OnDisk } from "../upgrades.ts";
 import { type AgentLife, beginAgent } from "./agent.ts";
 import type { SimDisk } from "./disk.ts";
@@ -46,6 +46,7 @@ export interface HostPorts {
   /** False: the disk loses data that it reported as saved. */
   readonly honestDisk: boolean;
   /** The product's nodes on this host. */
+  readonly definitionOf: ProductScene["definitionOf"];
   readonly nodesHere: readonly string[];
 }
 
@@ -98,9 +99,10 @@ export class SimHost {
         if (parseTaskAction(action)) return this.runTask(node, action);
         // As systemd skips the start of a held unit without an error.
         if (/^(start|bootstrap)/.test(action) && this.units.holds.blocks(node)) return Promise.resolve(0);
+        const { run = [], ends } = (ports.definitionOf?.[node] ?? ports.definition).actions[action] ?? {};
         // Without the login shell and the variables that the agent puts before it.
-        const ran = ports.world.run(node, action, argv.slice(-(ports.definition.actions[action]?.run.length ?? 0)));
-        if (ports.definition.actions[action]?.ends === "reboot")
+        const ran = ports.world.run(node, action, argv.slice(-run.length));
+        if (ends === "reboot")
           void ran.then((exit) => exit === 0 && ports.clock.after(RESTART_MS, () => this.followReboot()));
         return ran;
       },

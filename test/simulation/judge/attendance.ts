@@ -29,11 +29,16 @@ function listUncleared(events: readonly RunEvent[]): (RunEvent & IssuedCommand)[
   const uncleared: (RunEvent & IssuedCommand)[] = [];
   const cleared = new Set<number>();
   let phase = 0;
+  let isHolding = false;
   let asked: number[] = [];
   for (const event of events) {
     if (event.type === "phase-began") phase = event.phase;
     if (event.type === "paused") asked = event.rule === "go-ahead" ? [phase, ...(event.covers ?? [])] : [];
     if (event.type === "resumed") for (const one of asked) cleared.add(one);
+    // As the question says, nobody is asked while a pooler holds its clients.
+    if (event.type === "proxy-command-issued" && /^(pause|resume)$/.test(event.action))
+      isHolding = event.action === "pause";
+    if (event.type === "command-issued" && isHolding) cleared.add(event.phase);
     if (event.type === "command-issued" && !cleared.has(event.phase)) uncleared.push(event);
   }
   return uncleared;

@@ -18,11 +18,18 @@ export class ProxyJudge {
   #pausedMs = Number.NEGATIVE_INFINITY;
   #hinderedMs = Number.NEGATIVE_INFINITY;
 
+  /** The latest run is manual, or has a deadline. */
+  #isUnused = false;
+
   constructor(stage: Stage, proxies: ProxyWorld) {
     const { witness } = stage;
     this.#stage = stage;
     this.#proxies = proxies;
     witness.onEvent.add((log, _n, event) => {
+      if (event.type === "run-created" && event.cluster.name === stage.scene.cluster) {
+        const { manual, withinMs, checks } = event.options ?? {};
+        this.#isUnused = Boolean(manual || withinMs !== undefined || checks === "skip");
+      }
       if (event.type === "resumed") for (const rule of event.accept) this.#accepted.add(`${log} ${rule}`);
     });
     proxies.onPause = () => {
@@ -42,6 +49,7 @@ export class ProxyJudge {
   #explain({ kind }: Mishap, command: string): ExcuseName | null {
     const { clock, witness } = this.#stage;
     const undisturbedMs = clock.nowMs - this.#hinderedMs;
+    if (this.#isUnused && kind !== "timer") return "proxies-not-used";
     switch (kind) {
       case "timer":
         return undisturbedMs < ENOUGH_MS ? "pause-ran-out" : null;

@@ -47,11 +47,12 @@ const EVIDENCE: Readonly<Record<string, Readonly<Record<string, readonly string[
 };
 
 export function listEvidence(
-  { definition }: ProductModel,
-  { declared: { nodes } }: ProductScene,
+  model: ProductModel,
+  { declared: { nodes }, definitionOf }: ProductScene,
   node: string,
   condition: string,
 ): readonly string[] {
+  const definition = definitionOf?.[node] ?? model.definition;
   const probes = Object.keys(definition.probes);
   // A single probe shows everything.
   if (probes.length === 1) return condition === "" ? [] : probes;

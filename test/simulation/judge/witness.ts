@@ -66,6 +66,7 @@ export class Witness {
   /** Every text that was stored in the log of an order, and the commands that they issued. */
   readonly #ofOrders = new Set<string>();
   readonly #hostCommands = new Set<string>();
+  readonly #cutOff = new Set<string>();
   readonly #ports: WitnessPorts;
   readonly #heardMs = new Map<string, number>();
   readonly #probes = new ProbeHistory();
@@ -102,6 +103,11 @@ export class Witness {
     if (this.excuses.some((one) => one.name === name && one.node === node && one.run === run)) return;
     this.excuses.push({ name, node, run, cause });
     this.#ports.tell(`EXCUSED ${name} for ${node}${run === null ? "" : ` in ${run}`}: ${cause}`);
+  }
+
+  /** A restore ends every open run, whatever its commands do. */
+  noteRestore(): void {
+    for (const log of this.logs.all()) if (log.isOpen) this.#cutOff.add(log.name);
   }
 
   /** A controller believes that it leads. */
@@ -344,6 +350,7 @@ export class Witness {
 
   /** The following phase may have started before this one ends; all earlier ones are over. */
   #judgeSettled(log: Log, event: Extract<RunEvent, { type: "phase-ended" | "run-ended" }>): void {
+    if (this.#cutOff.has(log.name)) return;
     // A stop with a deadline takes the cluster from a run whose commands go on.
     if (event.type === "run-ended" && log.events().some((one) => "leavesCommands" in one)) return;
     const last = event.type === "phase-ended" ? event.phase : Number.POSITIVE_INFINITY;

@@ -66,6 +66,10 @@ export class Rack {
     return this.#isDark;
   }
 
+  get isFull(): boolean {
+    return this.#seconds === this.#setup.seconds;
+  }
+
   /** No cut is coming. */
   get isSafe(): boolean {
     return this.hasMains && !this.#isDark && this.#forcedMs === null;

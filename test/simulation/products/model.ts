@@ -31,6 +31,8 @@ export interface ProductScene {
 
   /** Node to host. */
   readonly hosts: Readonly<Record<string, string>>;
+  /** By node, where the clusters have different products. */
+  readonly definitionOf?: Readonly<Record<string, Definition>>;
   /** Hosts with an agent and no node. */
   readonly otherHosts?: readonly string[];
   readonly verb: string;

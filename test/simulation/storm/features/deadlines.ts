@@ -1,0 +1,53 @@
+/** Stops with a deadline, which come in the middle of other work, and hosts that are switched off and on. */
+
+import { SimPowerDevices } from "../../hosts/power-devices.ts";
+import { type Feature, withoutSetup } from "../feature.ts";
+import { watchDeadline } from "../judges/deadline.ts";
+import { judgeHostCommands } from "../judges/hosts.ts";
+
+const WITHIN_MS = 180_000;
+const BOOT_MS = 8_000;
+
+export const deadlines: Feature = {
+  chance: 0.35,
+  disturbs: true,
+  setUp: withoutSetup((site, noteActive) => {
+    const { stage, world } = site;
+    const devices = new SimPowerDevices(stage);
+    devices.onSwitch = (host, action) => {
+      if (action === "off") site.fault(`shutdown: the power of ${host} was cut without a person`);
+    };
+    judgeHostCommands(site);
+    const everything = world.clusters.map(({ name }) => name).join(" ");
+    const listOff = () => [...stage.hosts.values()].filter(({ isOff }) => isOff);
+    return {
+      jobs: { "power on": () => (listOff().length > 0 ? `start ${everything} --power-on` : undefined) },
+      disturbances: {
+        async "a stop with a deadline"(dice) {
+          const flags = [
+            `--within ${WITHIN_MS / 1_000}s`,
+            dice.chance(0.3) &&
+              `--power-off${dice.chance(0.3) ? ` --keep-on ${world.findHost(dice.pick(site.main.nodes))}` : ""}`,
+            "--override window --reason emergency",
+          ];
+          const judgeSent = watchDeadline(site, "its deadline");
+          const { exit, screen } = await site.type(
+            `stop ${everything} ${flags.filter(Boolean).join(" ")} --yes --detach`,
+          );
+          if (exit !== 130 || /approv/.test(screen)) return;
+          noteActive();
+          await site.passUntil(() => !site.isMoving(), WITHIN_MS);
+          judgeSent();
+          if (listOff().length === 0) return;
+          await site.pass(10_000);
+          if (dice.chance(0.6)) await site.type(`start ${everything} --power-on --yes --detach`);
+        },
+      },
+      // Somebody presses the buttons.
+      calm() {
+        if (site.office?.orders.all().every(({ life }) => life.is !== "running"))
+          for (const host of listOff()) host.switchOn(BOOT_MS);
+      },
+    };
+  }),
+};

@@ -1,0 +1,92 @@
+/** What every storm has: the verbs of a cluster, a person who steers at any moment, and the judge of harm. */
+
+import type { Dice } from "../../kernel/dice.ts";
+import { SingleStoreHosts } from "../../products/singlestore.ts";
+import { type Feature, withoutSetup } from "../feature.ts";
+import { readAdvice } from "../follow-advice.ts";
+import { HarmJudge } from "../judges/harm.ts";
+import type { StormSite } from "../storm-site.ts";
+
+export const listNodes = ({ world }: StormSite, cluster: string): readonly string[] =>
+  world.clusters.find(({ name }) => name === cluster)?.nodes ?? [];
+
+/** One or two, separated by commas. */
+export const drawSome = (dice: Dice, names: readonly string[]): string =>
+  [...new Set([dice.pick(names), dice.pick(names)])].join();
+
+export const jobs: Feature = {
+  chance: 1,
+  setUp: withoutSetup((site) => {
+    const judge = new HarmJudge(site);
+    const has = (cluster: string, verb: string): boolean => {
+      const procedure = site.world.clusters.find(({ name }) => name === cluster)?.definition.procedures[verb];
+      return procedure !== undefined && !("refused" in procedure);
+    };
+    const isDown = (cluster: string): boolean => !listNodes(site, cluster).some(site.world.isRunning);
+    const drawRoll = (dice: Dice, cluster: string): string | undefined => {
+      const flags = [
+        dice.chance(0.3) && `--nodes ${drawSome(dice, listNodes(site, cluster))}`,
+        dice.chance(0.05) && "--if-needed",
+        site.main.definition.product === "singlestore" && dice.chance(0.2) && "--by-group",
+      ];
+      return has(cluster, "roll") ? [`roll ${cluster}`, ...flags.filter(Boolean)].join(" ") : undefined;
+    };
+    return {
+      jobs: {
+        stop: (_dice, cluster) => `stop ${cluster}`,
+        start: (dice, cluster) => (isDown(cluster) || dice.chance(0.3) ? `start ${cluster}` : undefined),
+        restart: (_dice, cluster) => `restart ${cluster}`,
+        roll: drawRoll,
+        "another roll": drawRoll,
+        quiesce: (dice, cluster) =>
+          has(cluster, "quiesce") && dice.chance(0.3)
+            ? `quiesce ${cluster} ${dice.pick(listNodes(site, cluster))}`
+            : undefined,
+      },
+      addFlags({ verb, cluster, words }, dice) {
+        const down = listNodes(site, cluster).filter((node) => !site.world.isRunning(node));
+        if (verb !== "start" && down.length === 1 && words[0] !== "host" && dice.chance(0.4))
+          words.push("--without", ...down);
+      },
+      workByHand: (screen) => rebalance(site, screen),
+      judgeRest: () => judge.judgeHarms(),
+      judgeEnd: () => judge.judgeEnd(),
+    };
+  }),
+};
+
+/** Muster does not undo a failover of SingleStore. Its refusal gives the statement. */
+async function rebalance({ main: { world }, pass }: StormSite, screen: string): Promise<string | undefined> {
+  if (!(world instanceof SingleStoreHosts) || !screen.includes("REBALANCE PARTITIONS")) return undefined;
+  if (!Object.values(world.world.nodes).every(({ online }) => online)) return undefined;
+  const query = ["memsqlctl", "query", "--memsql-id", world.world.setup.nodes.m1?.id ?? "", "-e"];
+  for (const database of ["sales", "hr"]) void world.call("m1", ...query, `REBALANCE PARTITIONS ON ${database}`);
+  await pass(30_000);
+  return "by hand: REBALANCE PARTITIONS";
+}
+
+export const steering: Feature = {
+  chance: 1,
+  disturbs: true,
+  setUp: withoutSetup((site) => {
+    const drawTarget = (dice: Dice): string => {
+      const order = site.office?.orders.all().find(({ life }) => life.is !== "ended");
+      return order && dice.chance(0.4) ? order.id : site.main.name;
+    };
+    const pause = (dice: Dice) => site.type(`pause ${drawTarget(dice)}`);
+    const abort = (dice: Dice) => site.type(`abort ${drawTarget(dice)}`);
+    return {
+      disturbances: {
+        pause,
+        abort,
+        "abort again": abort,
+        resume: (dice) => site.type(`resume ${drawTarget(dice)} --yes --detach`),
+        retry: (dice) => site.type(`retry ${drawTarget(dice)} ${dice.pick(site.main.nodes)}`),
+        async "first choice"() {
+          const advice = readAdvice((await site.read(`why ${site.main.name}`)).screen);
+          if (/^(retry|abort|resume) \S+\.\d+( \w+)?$/.test(advice ?? "")) await site.type(`${advice}`);
+        },
+      },
+    };
+  }),
+};

@@ -1,0 +1,66 @@
+/** Records that no longer fit the site: a cluster file that lacks a node, and a journal from a backup. */
+
+import { type Feature, withoutSetup } from "../feature.ts";
+
+/** By product: a node that a valid file may lack. These products list their members. */
+const SPARE: Readonly<Record<string, RegExp>> = {
+  atscale: /^ {2}q\d:.*\n/m,
+  ocient: /^ {2}f2:.*\n/m,
+  singlestore: /^ {2}c1:.*\n/m,
+};
+
+export const staleFile: Feature = {
+  chance: 0.4,
+  disturbs: true,
+  fits: ({ name }) => name in SPARE,
+  setUp: withoutSetup((site, noteActive) => {
+    let isStale = false;
+    return {
+      disturbances: {
+        async "an old file is applied"() {
+          const { text } = site.layout.clusters[0].scene;
+          const old = text.replace(SPARE[site.main.definition.product] ?? "", "");
+          if (old === text || (await site.operator.apply(old)).is === "refused") return;
+          site.say("somebody applies an old cluster file, which lacks a node");
+          noteActive();
+          isStale = true;
+        },
+      },
+      async calm() {
+        if (!isStale) return;
+        await site.stage.someoneLeads();
+        isStale = (await site.operator.apply(site.layout.clusters[0].scene.text)).is !== "done";
+        if (!isStale) site.say("the right cluster file is applied");
+      },
+    };
+  }),
+};
+
+export const restore: Feature = {
+  chance: 0.3,
+  disturbs: true,
+  setUp: withoutSetup((site, noteActive) => {
+    const { stage } = site;
+    let restores = 0;
+    return {
+      disturbances: {
+        async "the controller is restored"() {
+          const { leader, controllers, witness } = stage;
+          if (!leader) return;
+          site.say("the controller is restored from a backup");
+          noteActive();
+          restores += 1;
+          const epoch = leader.lease?.epoch ?? 0;
+          for (const one of controllers) one.stop();
+          witness.noteRestore();
+          leader.restore = { id: `r${restores}`, who: "ann", takenMs: stage.clock.nowMs + leader.wallOffsetMs, epoch };
+          site.calmSinceMs = Number.POSITIVE_INFINITY;
+          leader.start();
+          await stage.someoneLeads();
+          leader.restore = null;
+          for (const one of controllers) if (!one.process.alive) one.start();
+        },
+      },
+    };
+  }),
+};

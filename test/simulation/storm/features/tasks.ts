@@ -1,0 +1,83 @@
+/** Tasks at every moment of a change. They fail, hang or take an hour, and are undone. */
+
+import { agentConfigSchema } from "../../../../shared/config/agent.ts";
+import type { Dice } from "../../kernel/dice.ts";
+import { type Feature, withoutSetup } from "../feature.ts";
+import { TaskJudge } from "../judges/tasks.ts";
+
+const TASK_MS = 2_000;
+const HANG_MS = 3_600_000;
+/** Each job has tasks of its own, so that a second run of one is a repeat. */
+const KINDS = { change: {}, check: {}, backup: { once: true }, upgrade: { once: true } };
+const WRITTEN = agentConfigSchema.shape.tasks.parse(
+  Object.fromEntries(
+    [1, 2, 3, 4].flatMap((job) =>
+      Object.entries(KINDS).map(([kind, more]) => [
+        `${kind}-${job}`,
+        { run: [`/opt/${kind}`], undo: [`/opt/undo-${kind}`], within: "2h", ...more },
+      ]),
+    ),
+  ),
+);
+
+export const tasks: Feature = {
+  chance: 0.55,
+  disturbs: true,
+  setUp: withoutSetup((site, noteActive) => {
+    const { stage, world } = site;
+    const judge = new TaskJudge(site);
+    /** What happens to the next tasks, in their order. */
+    let fates: ("succeeds" | "fails" | "hangs")[] = [];
+    let hanging = new AbortController();
+    const perform = async (node: string, action: string): Promise<number> => {
+      const fate = fates.shift() ?? "succeeds";
+      if (fate !== "succeeds") site.say(`${action} ${fate} on ${node}`);
+      await stage.clock.sleep(TASK_MS);
+      if (fate === "hangs") await stage.clock.sleep(HANG_MS, hanging.signal).catch(() => undefined);
+      return Number(fate === "fails");
+    };
+    for (const host of stage.hosts.values()) {
+      host.tasks = WRITTEN;
+      host.runTask = async (node, action) => {
+        noteActive();
+        const noteEnd = judge.noteBegin(node, action);
+        const exit = await world.keepBusy(host.name, () => perform(node, action));
+        noteEnd(exit);
+        return exit;
+      };
+    }
+    const doom = (dice: Dice): void => {
+      fates = [...Array(dice.below(3)).fill("succeeds"), dice.pick(["fails", "fails", "hangs"])];
+    };
+    return {
+      addFlags(job, dice) {
+        const { verb, number, words } = job;
+        if (!["restart", "roll", "patch"].includes(verb) || words.includes("--undo")) return;
+        if (dice.chance(0.3)) words.push("--before", `backup-${number}`);
+        if (verb === "restart" && dice.chance(0.15))
+          words.push("--by-task", `upgrade-${number}`, "--override", "left-behind");
+        else if (dice.chance(0.7)) words.push("--while-down", `change-${number}`);
+        if (dice.chance(0.25)) words.push("--after", `check-${number}`);
+        if (dice.chance(0.4)) doom(dice);
+      },
+      jobs: {
+        undo(dice, cluster) {
+          const earlier = judge.listJobs(cluster);
+          return earlier.length > 0
+            ? `${dice.pick(["roll", "restart"])} ${cluster} --undo ${dice.pick(earlier)}`
+            : undefined;
+        },
+      },
+      disturbances: {
+        "a task goes wrong": doom,
+        "somebody asks whether a host can be switched off": (dice) => judge.askAboutPower(dice),
+      },
+      calm() {
+        fates = [];
+        hanging.abort();
+        hanging = new AbortController();
+      },
+      judgeEnd: () => judge.judgeEnd(),
+    };
+  }),
+};

@@ -1,0 +1,54 @@
+/** An armed UPS, whose mains fail at any moment. Nobody answers until the outage is over. */
+
+import { Rack } from "../../power/rack.ts";
+import { type Feature, withoutSetup } from "../feature.ts";
+import { watchDeadline } from "../judges/deadline.ts";
+import { judgeHostCommands } from "../judges/hosts.ts";
+
+/** With so much battery, the stop must be sent. */
+const ENOUGH_SECONDS = 180;
+
+export const ups: Feature = {
+  chance: 0.35,
+  disturbs: true,
+  setUp: withoutSetup((site, noteActive, dice) => {
+    const { stage } = site;
+    const seconds = dice.pick([8, 40, ENOUGH_SECONDS, ENOUGH_SECONDS]);
+    const setup = { seconds, optimism: 1, powerOff: dice.chance(0.5), booting: [...stage.hosts.keys()] };
+    const rack = new Rack(stage, setup, true);
+    stage.witness.onUpsEvent.add(({ type }) => type === "ups-stop-decided" && noteActive());
+    judgeHostCommands(site);
+    let waitingSinceMs = 0;
+    return {
+      prepare: () => site.type("ups arm --reason storm"),
+      disturbances: {
+        async "the mains fail"(draw) {
+          const forMs = draw.pick([draw.between(1_000, 12_000), 90_000, 200_000]);
+          const judgeSent = watchDeadline(site, "the battery ran out");
+          const wasFull = rack.isFull;
+          site.say(`the mains fail for ${Math.round(forMs / 1_000)} s, with a battery for ${seconds} s`);
+          rack.hasMains = false;
+          rack.onCut = () => seconds >= ENOUGH_SECONDS && wasFull && judgeSent();
+          await site.pass(forMs);
+          site.say("the mains are back");
+          rack.hasMains = true;
+          await site.passUntil(() => rack.isSafe, 900_000);
+          rack.onCut = () => undefined;
+        },
+      },
+      tick() {
+        const phase = site.office?.ups.describe().phase ?? "idle";
+        const isWaiting =
+          phase === "starting" && !site.office?.openRuns(null).some(({ run }) => run.life.is === "running");
+        if (!isWaiting) waitingSinceMs = stage.clock.nowMs;
+        // A start that waits for what does not come is given up after an hour.
+        if (stage.clock.nowMs - waitingSinceMs > 120_000)
+          for (const one of stage.controllers) one.wallOffsetMs += 120_000;
+        return !rack.isSafe || phase !== "idle";
+      },
+      calm() {
+        for (const host of rack.isSafe ? stage.hosts.values() : []) host.switchOn(8_000);
+      },
+    };
+  }),
+};

@@ -1,0 +1,82 @@
+/** Daily maintenance windows around a clock change. */
+
+import { drawNight } from "../../nights/draw-night.ts";
+import { addToClusterFile, type Feature } from "../feature.ts";
+
+const BOUND_VERBS = ["stop", "restart", "roll", "quiesce", "drain", "patch"];
+/** Controllers' clocks differ, and a plan takes a moment. */
+const SLACK_MS = 60_000;
+
+export const windows: Feature = {
+  chance: 0.35,
+  disturbs: true,
+  setUp({ clusters: [main] }, dice) {
+    const { clusters, beginsMs } = drawNight(dice, dice.pick([120_000, 1_800_000]));
+    const { windows: written, spans = [] } = clusters[0] ?? {};
+    addToClusterFile(main, `windows: ${JSON.stringify(written)}`);
+    return (site, noteActive) => {
+      const { stage } = site;
+      const readWall = (): number => stage.clock.nowMs + ((stage.leader ?? stage.controllers[0])?.wallOffsetMs ?? 0);
+      const setWall = (wallMs: number): void => {
+        for (const one of [...stage.controllers, ...stage.hosts.values()])
+          one.wallOffsetMs = wallMs - stage.clock.nowMs;
+      };
+      const isOpen = (wallMs: number, slackMs = 0): boolean =>
+        spans.some(({ opensMs, closesMs }) => opensMs - slackMs <= wallMs && wallMs < closesMs + slackMs);
+      const skipToWindow = (): void => {
+        site.say("the next window opens");
+        setWall(spans.find(({ opensMs }) => opensMs > readWall())?.opensMs ?? readWall());
+      };
+      setWall(beginsMs);
+      const begun = new Set<string>();
+      stage.witness.onEvent.add((log, _n, event) => {
+        if (event.type !== "run-created" || event.cluster.name !== site.main.name || event.approval?.is === "armed")
+          return;
+        const { verb, overrides = [] } = event.plan;
+        if (!BOUND_VERBS.includes(verb) || event.approval?.is === "autostart") return;
+        noteActive();
+        // A piece that has begun is finished.
+        const piece = `${event.order?.id ?? log} ${verb === "drain" ? event.options?.nodes : ""}`;
+        if (!begun.has(piece) && !overrides.includes("window") && !isOpen(event.atMs, SLACK_MS))
+          site.fault(`window: ${log} began at ${new Date(event.atMs).toISOString()}, outside the windows`);
+        begun.add(piece);
+      });
+      return {
+        addFlags({ verb, words }, draw) {
+          if (!BOUND_VERBS.includes(verb) || isOpen(readWall())) return;
+          const way = draw.pick(["wait", "wait", "in-window", "override"]);
+          if (way === "override") words.push("--override", "window", "--reason", "emergency");
+          else if (way === "in-window" && verb !== "quiesce" && !words.some((word) => /--(manual|step)$/.test(word)))
+            words.push("--in-window");
+          else if (!site.isMoving()) skipToWindow();
+        },
+        disturbances: {
+          "the window closes"() {
+            site.say("the window closes");
+            setWall(Math.max(readWall(), spans.find(({ closesMs }) => closesMs > readWall())?.closesMs ?? 0));
+          },
+        },
+        workByHand(screen) {
+          if (!screen.includes("Resume when the next window opens") || isOpen(readWall())) return undefined;
+          skipToWindow();
+          return "waiting for the window";
+        },
+        tick() {
+          const waits = site.office?.orders
+            .all()
+            .flatMap(({ life, steps }) =>
+              life.is === "running" ? steps.flatMap(({ waiting }) => waiting?.reason ?? []) : [],
+            );
+          const isIdle = site.office?.openRuns(null).length === 0 && ![...stage.hosts.keys()].some(site.world.isBusy);
+          if (
+            isIdle &&
+            waits?.some((reason) => reason.startsWith("Waiting for the window")) &&
+            stage.clock.nowMs % 20_000 < 1_000
+          )
+            skipToWindow();
+          return false;
+        },
+      };
+    };
+  },
+};

@@ -1,0 +1,124 @@
+/** A person who reads only what the command line prints, and types the first advice until the status is green. Judges promise 14. */
+
+import type { StormSite, Typed } from "./storm-site.ts";
+
+const MOST_SCREENS = 90;
+const WAIT_MS = 30_000;
+/** Autostart, and a database that heals itself, need a few of these. */
+const MOST_WAITS = 20;
+export const ONLY_SHOWS =
+  /^(why|watch|status|tasks \S+$|runs|plan|doctor|hosts|log|capture|approvals|ups$|nodes)|--dry-run/;
+const ASKS_TO_WAIT = /^(watch|runs|tasks \S+$|doctor|hosts|ups$|nodes)/;
+/** No command makes a battery larger. */
+const SMALL_BATTERY = /\n +The battery does not cover.*(\n +(muster ups|\().*)*/;
+const PLANS = /^(start|stop|restart|roll|patch|resume|host (drain|return))/;
+
+/** Of a pause the first choice that changes something; otherwise the line `Next`, or the command under the first alarm. */
+export function readAdvice(screen: string): string | undefined {
+  const choices = [...(screen.split(/^Choose.*$/m)[1] ?? "").matchAll(/(?: {3})muster (.+)$/gm)].map(
+    ([, line = ""]) => line,
+  );
+  const alarms = screen.split("Needs a person")[1] ?? "";
+  return (
+    choices.find((line) => !ONLY_SHOWS.test(line)) ??
+    /^Next +muster (.+)$/m.exec(screen)?.[1] ??
+    /^ {2}run +muster (.+?) --plan /m.exec(screen)?.[1] ??
+    / {2}muster (.+)$/m.exec(alarms)?.[1]
+  );
+}
+
+/** Returns the rules that had to be overridden, and the work that had to be done by hand. */
+export async function followAdvice(site: StormSite): Promise<string[]> {
+  const person = new Person(site);
+  // Agents reconnect, and report what has changed.
+  await site.pass(Math.max(0, site.calmSinceMs + WAIT_MS - site.stage.clock.nowMs));
+  let screen: string | null = "";
+  for (let screens = 0; screen !== null && !site.hasFailed; screens += 1) {
+    if (screens > MOST_SCREENS) site.fault(`endless advice: ${screen}`);
+    screen = await person.answer(screen);
+  }
+  return person.helps;
+}
+
+class Person {
+  readonly helps: string[] = [];
+  readonly #site: StormSite;
+  readonly #tried = new Set<string>();
+  #waits = 0;
+
+  constructor(site: StormSite) {
+    this.#site = site;
+  }
+
+  /** Returns the next screen. Null once the status is green. */
+  async answer(screen: string): Promise<string | null> {
+    const site = this.#site;
+    const advice = readAdvice(screen);
+    if (advice === undefined) {
+      await site.settle();
+      const status = await site.read("status --check");
+      const shown = status.screen.replace(SMALL_BATTERY, "");
+      if (status.exit === 0 || /Needs a person(?!\n +\S)/.test(shown)) return null;
+      return readAdvice(shown) ? shown : await this.#wait(shown);
+    }
+    if (ASKS_TO_WAIT.test(advice)) return await this.#wait(screen);
+    for (const feature of site.features) {
+      const help = await feature.workByHand?.(screen);
+      if (!help) continue;
+      site.say(help);
+      this.helps.push(help);
+      return "";
+    }
+    if (!ONLY_SHOWS.test(advice)) return await this.#act(advice, screen);
+    const shown = await site.read(advice);
+    // Such a screen says what it waits for.
+    const next = readAdvice(shown.screen);
+    return next === undefined || next === advice ? await this.#wait(screen + shown.screen) : shown.screen;
+  }
+
+  async #act(advice: string, screen: string): Promise<string> {
+    const site = this.#site;
+    const situation = `${advice} ${describeWorld(site)} ${/^PAUSED.*\n(.*\n.*)/m.exec(screen)?.[1]}`;
+    if (this.#tried.has(situation)) site.fault(`futile advice: muster ${advice} is advised again\n${screen}`);
+    this.#tried.add(situation);
+    this.helps.push(...[...advice.matchAll(/--override ([\w-]+)/g)].map(([, rule]) => `override ${rule}`));
+    const before = listWork(site);
+    const result = await this.#type(advice);
+    if (result.exit !== 0 && result.exit !== 130)
+      site.fault(`refused advice: muster ${advice}\n${screen}\n${result.screen}`);
+    const begun = listWork(site).filter((id) => !before.includes(id));
+    await site.settle();
+    // Nothing disturbs the site any more, so a new plan may pause only to ask for an override.
+    for (const id of begun) {
+      const after = (await site.read(`why ${id}`)).screen;
+      if (/^PAUSED/m.test(after) && !readAdvice(after)?.includes("--override"))
+        site.fault(`futile advice: muster ${advice} paused\n${screen}\n${after}`);
+    }
+    return "";
+  }
+
+  #type(advice: string): Promise<Typed> {
+    const line = advice.replace('"..."', "advised");
+    if (line.startsWith("approve")) return this.#site.type(`${line} --yes`, "bob");
+    return this.#site.type(PLANS.test(line) ? `${line} --yes --detach` : line);
+  }
+
+  async #wait(screen: string): Promise<string> {
+    this.#waits += 1;
+    if (this.#waits > MOST_WAITS) this.#site.fault(`endless wait: ${screen}`);
+    await this.#site.pass(WAIT_MS);
+    return "";
+  }
+}
+
+/** People's orders, and their runs that belong to none. */
+const listWork = ({ office }: StormSite): string[] => [
+  ...(office?.orders.all() ?? []).flatMap(({ id, options }) => (options.unattended ? [] : id)),
+  ...(office?.runs(null) ?? []).flatMap(({ id, order }) => (order ? [] : id)),
+];
+
+/** Advice that is repeated while this is the same has done nothing. */
+function describeWorld({ world, stage: { witness } }: StormSite): string {
+  const running = world.listNodes().filter(world.isRunning);
+  return JSON.stringify([running, world.switchedOff(), witness.starts.length, witness.findOpenRun()?.name]);
+}

@@ -1,0 +1,104 @@
+/** Judges the harm that the products' models record, and the state in which a green status leaves the site. */
+
+import type { OrderEvent } from "../../../../controller/orders/order-events.ts";
+import type { ExcuseName } from "../../excuses/catalogue.ts";
+import { isAbout, namesNode } from "../../judge/waivers.ts";
+import type { Harm } from "../../products/model.ts";
+import { SingleStoreHosts } from "../../products/singlestore.ts";
+import type { StormSite } from "../storm-site.ts";
+
+interface SeenRun {
+  readonly log: string;
+  readonly cluster: string;
+  readonly atMs: number;
+  /** The nodes that a person has left out or drained. */
+  readonly away: readonly string[];
+  /** The leaves that were detached. */
+  readonly detached: readonly string[];
+  /** Of a stop with a deadline: the shortcuts that its plan has named. */
+  readonly shortcuts: readonly string[] | undefined;
+  /** The nodes that its cluster file lacks. */
+  readonly undeclared: readonly string[];
+}
+
+export class HarmJudge {
+  readonly #site: StormSite;
+  readonly #runs: SeenRun[] = [];
+  readonly #judged = new Set<Harm>();
+  /** Nodes that a person has asked to be down, and not asked back since. */
+  readonly #wantedDown = new Set<string>();
+
+  constructor(site: StormSite) {
+    const { stage, world } = site;
+    this.#site = site;
+    for (const node of world.listNodes()) if (!world.isRunning(node)) this.#wantedDown.add(node);
+    const deadlines = new Map<string, Extract<OrderEvent, { steps: unknown }>["deadline"]>();
+    stage.witness.onOrderEvent.add((event, log) => "steps" in event && deadlines.set(log, event.deadline));
+    stage.witness.onEvent.add((log, _n, event) => {
+      if (event.type === "skipped") this.#wantedDown.add(event.node);
+      if (event.type !== "run-created") return;
+      const { verb, without, drained = [], nodes } = event.plan;
+      const away = [...without, ...drained];
+      const model = site.main.world;
+      const leaves = model instanceof SingleStoreHosts ? Object.entries(model.world.metadata.leaves) : [];
+      const detached = leaves.flatMap(([node, { state }]) => (state === "detached" ? node : []));
+      const { name: cluster } = event.cluster;
+      const shortcuts = deadlines.get(event.order?.id ?? "")?.clusters[cluster]?.shortcuts.map(({ name }) => name);
+      const real = world.clusters.find(({ name }) => name === cluster)?.nodes ?? [];
+      const undeclared = real.filter((name) => !nodes.some(({ node }) => node === name));
+      this.#runs.push({ log, cluster, atMs: stage.clock.nowMs, away, detached, shortcuts, undeclared });
+      const isOfPerson = !["armed", "autostart"].includes(event.approval?.is ?? "") && event.options?.job !== "patch";
+      const named = event.options?.nodes?.length ? event.options.nodes : nodes.map(({ node }) => node);
+      // The plan of such a patch says that the cluster stays stopped.
+      if (verb === "drain" && nodes.every(({ isNow }) => isNow === "stopped") && !event.options?.resumes)
+        for (const node of real) this.#wantedDown.add(node);
+      if (isOfPerson && ["stop", "drain", "quiesce"].includes(verb))
+        for (const node of named) this.#wantedDown.add(node);
+    });
+  }
+
+  judgeHarms(): void {
+    const { stage, world } = this.#site;
+    for (const harm of world.harms.filter((one) => !this.#judged.has(one))) {
+      this.#judged.add(harm);
+      if (stage.witness.waivers.excuse(stage.witness, harm)) continue;
+      const { name, nodes } = world.findCluster(harm.node);
+      const run = this.#runs.findLast(({ cluster, atMs }) => cluster === name && atMs <= harm.atMs);
+      const excuse = run && findExcuse(harm, run, nodes);
+      if (excuse) stage.witness.excuse(excuse, { node: harm.node, run: run.log, cause: harm.message });
+      else this.#site.fault(`harm ${harm.harm}: ${harm.message} (after ${Math.round(harm.atMs / 1_000)} s)`);
+    }
+  }
+
+  /** The status is green. Nodes may be down only because a person wants that. */
+  async judgeEnd(): Promise<void> {
+    const { world, fault } = this.#site;
+    this.judgeHarms();
+    const off = [...world.listNodes().filter((node) => !world.isRunning(node)), ...world.switchedOff()];
+    const unexplained = off.filter((node) => !this.#wantedDown.has(node));
+    for (const node of this.#wantedDown) if (!off.includes(node)) this.#wantedDown.delete(node);
+    if (unexplained.length === 0) return;
+    // An agent reports a crash with its next heartbeat.
+    await this.#site.pass(40_000);
+    const status = await this.#site.read("status --check");
+    if (status.exit === 0 && unexplained.some((node) => !world.isRunning(node)))
+      fault(`forgotten: the status is green, and ${unexplained} are down or switched off\n${status.screen}`);
+  }
+}
+
+/** By shortcut: the harm that its cost names. */
+const COSTS: Readonly<Record<string, readonly string[]>> = {
+  "leave-pipelines": ["pipeline-still-running"],
+  "cut-quiesce": ["query-cut", "out-of-order"],
+  kill: ["query-cut", "beyond-parity"],
+};
+
+function findExcuse(harm: Harm, run: SeenRun, nodes: readonly string[]): ExcuseName | null {
+  if (run.shortcuts?.some((name) => COSTS[name]?.includes(harm.harm))) return "shortcut-taken";
+  if (run.undeclared.some((node) => isAbout(harm, node)) && run.shortcuts) return "file-was-stale";
+  // A model wants every earlier node up, even one that is left out, or a detached leaf, which holds no partition that could fail over.
+  const awaited = nodes.filter((other) => other !== harm.node && namesNode(harm.message, other));
+  const spared = harm.harm.includes("-leaves-") ? run.detached : run.away;
+  const isOfSpared = awaited.length > 0 && awaited.every((other) => spared.includes(other));
+  return harm.harm.includes("-before-") && isOfSpared ? "order-without-node" : null;
+}

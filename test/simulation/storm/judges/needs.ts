@@ -1,0 +1,24 @@
+/** A cluster that another needs is stopped after it, and started before it. */
+
+import type { StormSite } from "../storm-site.ts";
+
+/** Only a person's whole stops and starts on a calm site are judged. A stop with a deadline gives up a cluster that holds it up. */
+export function judgeNeeds(site: StormSite, needed: string): void {
+  const { stage, world, main } = site;
+  const own = world.clusters.find(({ name }) => name === needed)?.nodes ?? [];
+  const whole = new Map<string, number>();
+  const hurried = new Set<string>();
+  stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.deadline && hurried.add(log));
+  stage.witness.onEvent.add((log, _n, event) => {
+    if (event.type !== "run-created" || hurried.has(event.order?.id ?? "")) return;
+    if (["stop", "start"].includes(event.plan.verb)) whole.set(log, stage.clock.nowMs);
+  });
+  world.onCommand.add(({ node, kind, log }) => {
+    if (!node || site.calmSinceMs > (whole.get(log ?? "") ?? -1)) return;
+    const serving = main.nodes.filter(world.isRunning);
+    if (kind === "stop" && own.includes(node) && serving.length > 0)
+      site.fault(`needs: ${node} was stopped under ${serving}`);
+    if (kind === "start" && main.nodes.includes(node) && !own.some(world.isRunning))
+      site.fault(`needs: ${node} was started without ${needed}`);
+  });
+}

@@ -1,0 +1,101 @@
+/** Judges promise 13 by what the hosts ran: nothing unfinished is forgotten, and no server starts on half-changed data. */
+
+import { parseTaskAction } from "../../../../shared/tasks.ts";
+import type { Dice } from "../../kernel/dice.ts";
+import type { StormSite } from "../storm-site.ts";
+
+export class TaskJudge {
+  readonly #site: StormSite;
+  /** By node: the task or undo that has begun on its data, and has not succeeded. */
+  readonly #halfChanged = new Map<string, string>();
+  /** By node: the changes that it has, oldest first. */
+  readonly #changes = new Map<string, string[]>();
+  /** "ACTION NODE" of each success that Muster has seen. One whose host lost power first may rightly run again. */
+  readonly #succeeded = new Set<string>();
+  /** By cluster: the runs and orders that have run a task. */
+  readonly #jobs = new Map<string, Set<string>>();
+  /** Runs in which a person has overridden a rule about tasks. */
+  readonly #waived = new Set<string>();
+
+  constructor(site: StormSite) {
+    const { stage, world } = site;
+    this.#site = site;
+    stage.witness.onEvent.add((log, _n, event) => {
+      const overrides = event.type === "run-created" ? event.plan.overrides : "accept" in event ? event.accept : [];
+      if (overrides?.some((rule) => /^(task|undo|change)/.test(rule))) this.#waived.add(log);
+      if (event.type === "run-created" && event.plan.tasks?.length && !event.options?.undo && !event.options?.resumes) {
+        const { name } = event.cluster;
+        this.#jobs.set(name, (this.#jobs.get(name) ?? new Set<string>()).add(event.order?.id ?? log));
+      }
+      if (event.type === "command-ended" && event.ended.outcome === "exited" && event.ended.code === 0)
+        this.#noteSuccess(event.id);
+      const isSafe = event.type === "run-ended" && event.verdict.includes("SAFE TO POWER OFF");
+      if (isSafe) this.#judgePowerOff(log, world.clusters.find(({ name }) => log.startsWith(`${name}.`))?.nodes ?? []);
+    });
+    world.onCommand.add(({ node, kind, log }) => {
+      const task = this.#halfChanged.get(node ?? "");
+      if (kind === "start" && task && !this.#waived.has(log ?? ""))
+        site.fault(`half-changed: ${log} started ${node}, on which ${task} has not succeeded`);
+    });
+  }
+
+  listJobs = (cluster: string): string[] => [...(this.#jobs.get(cluster) ?? [])];
+
+  /** Returns the function that takes the exit code. */
+  noteBegin(node: string, action: string): (exit: number) => void {
+    const { world, fault } = this.#site;
+    const { name = "", isUndo = false } = parseTaskAction(action) ?? {};
+    const log = world.findCommandId(action)?.split("/")[0] ?? "";
+    const isChange = name.startsWith("change");
+    const affected = name.startsWith("upgrade") ? world.findCluster(node).nodes : isChange ? [node] : [];
+    if (this.#succeeded.has(nameSuccess(action, node, this.#site))) fault(`once: ${action} runs again on ${node}`);
+    if (isChange && world.isRunning(node) && this.#site.calmSinceMs === 0)
+      fault(`order: ${action} began while ${node} ran`);
+    const own = this.#changes.get(node) ?? [];
+    if (isChange && isUndo && own.includes(name) && own.at(-1) !== name && !this.#waived.has(log))
+      fault(`undo: ${name} is undone on ${node}, under the later ${own.at(-1)}`);
+    if (isChange && !isUndo) this.#changes.set(node, [...own.filter((one) => one !== name), name]);
+    for (const one of affected) this.#halfChanged.set(one, action);
+    return (exit) => {
+      if (exit !== 0) return;
+      for (const one of affected) if (this.#halfChanged.get(one) === action) this.#halfChanged.delete(one);
+      if (isUndo) this.#changes.set(node, this.#changes.get(node)?.filter((one) => one !== name) ?? []);
+    };
+  }
+
+  async askAboutPower(dice: Dice): Promise<void> {
+    const { world, stage } = this.#site;
+    const hosts = [...stage.hosts.keys()];
+    const host = hosts.find(world.isBusy) ?? dice.pick(hosts);
+    const wasBusy = world.isBusy(host);
+    const { exit } = await this.#site.type(`ok-to-stop ${host} --power-off`);
+    if (exit === 0 && wasBusy && world.isBusy(host))
+      this.#site.fault(`power-off: ${host} may go, while a command runs`);
+  }
+
+  /** The status is green. */
+  judgeEnd(): void {
+    const wasClosed = this.#site.story.some((line) => / --accept /.test(line));
+    for (const [node, action] of wasClosed ? [] : this.#halfChanged)
+      this.#site.fault(`forgotten: the status is green, and ${action} has not succeeded on ${node}`);
+    this.#halfChanged.clear();
+  }
+
+  #noteSuccess(id: string): void {
+    const [, , node = "", action = ""] = id.split("/");
+    const task = parseTaskAction(action);
+    if (!task) return;
+    this.#succeeded.add(nameSuccess(action, node, this.#site));
+    this.#succeeded.delete(nameSuccess(`${task.isUndo ? "task" : "undo"}.${task.name}`, node, this.#site));
+  }
+
+  #judgePowerOff(log: string, nodes: readonly string[]): void {
+    const { world, fault } = this.#site;
+    const busy = nodes.map(world.findHost).filter(world.isBusy);
+    if (busy.length > 0) fault(`power-off: ${log} says SAFE TO POWER OFF while a command runs on ${busy}`);
+  }
+}
+
+/** A task with `once` counts for its whole cluster. */
+const nameSuccess = (action: string, node: string, { world }: StormSite): string =>
+  `${action} ${/backup|upgrade/.test(action) ? world.findCluster(node).name : node}`;

@@ -1,0 +1,72 @@
+/** What a seed decides before a storm is played: the product, the features, and a list of steps. Each step draws its details from its own seed. */
+
+import { type Dice, dice } from "../kernel/dice.ts";
+import type { ProductModel } from "../products/model.ts";
+import { ALWAYS_ON, FEATURES, type FeatureName } from "./features.ts";
+
+export type Step =
+  /** A person begins a change. */
+  | { readonly kind: "job"; readonly seed: number }
+  /** In the middle of the work, a fault strikes or a person types something else. */
+  | { readonly kind: "disturbance"; readonly seed: number; readonly feature: FeatureName }
+  /** `settle`: the work pauses or ends. `give-up`: it is aborted. `recover`: a person follows the advice. */
+  | { readonly kind: "settle" | "give-up" | "recover"; readonly seed: number };
+
+export interface Script {
+  readonly seed: number;
+  readonly model: ProductModel;
+  readonly features: readonly FeatureName[];
+  readonly steps: readonly Step[];
+}
+
+/** What a flag of the command line fixes. The seed decides the rest. */
+export interface Preset {
+  readonly on?: readonly FeatureName[];
+  /** Features that are not named stay off. */
+  readonly isExclusive?: boolean;
+}
+
+const FIRST_PRODUCTS = ["atscale", "ocient", "singlestore"];
+const MOST_JOBS = 4;
+
+export function drawScript(seed: number, models: readonly ProductModel[], preset: Preset = {}): Script {
+  const draw = dice(seed);
+  const { on = [], isExclusive = false } = preset;
+  const fits = (model: ProductModel, name: FeatureName): boolean => FEATURES[name].fits?.(model) ?? true;
+  const model = drawModel(
+    draw.fork(),
+    models.filter((one) => on.every((name) => fits(one, name))),
+  );
+  const drawn = (Object.keys(FEATURES) as FeatureName[]).filter(
+    (name) => draw.chance(FEATURES[name].chance) && !isExclusive && fits(model, name),
+  );
+  const features = [...new Set([...ALWAYS_ON, ...on, ...drawn])];
+  return { seed, model, features, steps: drawSteps(draw.fork(), features) };
+}
+
+/** More than half are the three products that have simulators of their own. Those with proxies come next. */
+function drawModel(draw: Dice, models: readonly ProductModel[]): ProductModel {
+  const first = models.filter(({ name }) => FIRST_PRODUCTS.includes(name));
+  const proxied = models.filter((model) => FEATURES.proxies.fits?.(model));
+  if (first.length > 0 && draw.chance(0.55)) return draw.pick(first);
+  return draw.pick(proxied.length > 0 && draw.chance(0.55) ? proxied : models);
+}
+
+function drawSteps(draw: Dice, features: readonly FeatureName[]): Step[] {
+  const steps: Step[] = [];
+  const drawSeed = (): number => draw.below(1e9);
+  const disturbing = features.filter((name) => FEATURES[name].disturbs);
+  for (let jobs = draw.between(1, MOST_JOBS + 1); jobs > 0; jobs -= 1) {
+    steps.push({ kind: "job", seed: drawSeed() });
+    for (let left = draw.below(5); left > 0; left -= 1)
+      steps.push({ kind: "disturbance", seed: drawSeed(), feature: draw.pick(disturbing) });
+    if (draw.chance(0.85)) steps.push({ kind: "settle", seed: drawSeed() });
+    const ending = draw.pick(["give-up", "give-up", "recover", null] as const);
+    if (ending && jobs > 1) steps.push({ kind: ending, seed: drawSeed() });
+  }
+  return steps;
+}
+
+/** Numbers for one part of a step or a site, which stay the same when another part is switched off. */
+export const forkDice = (seed: number, name: string): Dice =>
+  dice([...name].reduce((hash, letter) => Math.imul(hash, 31) + letter.charCodeAt(0), seed) >>> 0).fork();

@@ -1,0 +1,48 @@
+/** Plays a range of seeds, shrinks the first failures, and says what the search has covered. */
+
+import { ExcuseTally } from "../excuses/tally.ts";
+import type { ProductModel } from "../products/model.ts";
+import { Coverage } from "./coverage.ts";
+import { ALWAYS_ON } from "./features.ts";
+import { playStorm } from "./play-storm.ts";
+import { drawScript, type Preset, type Script } from "./script.ts";
+import { shrinkStorm } from "./shrink.ts";
+import type { SiteOptions } from "./storm-site.ts";
+
+export interface Search extends SiteOptions {
+  readonly seeds: readonly [first: number, last: number];
+  readonly models: readonly ProductModel[];
+  readonly preset: Preset;
+  /** The flags that repeat a seed of this search. */
+  readonly flags: readonly string[];
+  readonly print: (line: string) => void;
+}
+
+/** Shrinking plays a storm some dozens of times. */
+const MOST_SHRUNK = 2;
+
+/** Returns the number of violations, and of runs. With a deliberate bug it ends at the first violation. */
+export async function searchStorms(search: Search): Promise<{ violations: number; runs: number }> {
+  const { seeds, models, preset, print, flaws, tell } = search;
+  const [tally, coverage] = [new ExcuseTally(), new Coverage(models)];
+  const total = { violations: 0, runs: 0 };
+  for (let seed = seeds[0]; seed <= seeds[1] && !(flaws && total.violations > 0); seed += 1) {
+    const script = drawScript(seed, models, preset);
+    const played = await playStorm(script, { ...(flaws && { flaws }), ...(tell && { tell }) });
+    tally.addStorm(played);
+    coverage.add(played.reached);
+    total.runs += played.runs;
+    if (played.faults.length === 0) continue;
+    total.violations += 1;
+    const play = (one: Script) => playStorm(one, flaws && { flaws });
+    const isShrunk = !tell && total.violations <= MOST_SHRUNK;
+    const [smallest, { story, faults }] = isShrunk ? await shrinkStorm(script, played, play) : [script, played];
+    const features = smallest.features.filter((name) => !ALWAYS_ON.includes(name));
+    print(`seed ${seed} (${played.product}), with ${features.join(", ") || "no feature"}:`);
+    for (const line of [...story, faults[0] ?? ""]) print(line);
+    print(`  to see it again: npm run -s simulate -- --seed ${seed} ${search.flags.join(" ")} --trace`);
+  }
+  const excesses = tally.describeExcesses();
+  for (const line of [...coverage.describe(), ...tally.describeUses(), ...excesses]) print(line);
+  return { ...total, violations: total.violations + excesses.length };
+}

@@ -1,0 +1,175 @@
+/** The site of one storm, with the real command line in front of it. */
+
+import { GO_AHEAD } from "../../../controller/run/model/run.ts";
+import { openCli } from "../../scenarios/drain/virtual-cli.ts";
+import type { Storm } from "../blows.ts";
+import type { Flaws } from "../bugs/flaws.ts";
+import type { SimController } from "../controllers/controller.ts";
+import type { Dice } from "../kernel/dice.ts";
+import { Operator } from "../operator.ts";
+import type { ProductModel, ProductScene } from "../products/model.ts";
+import { Stage } from "../stage.ts";
+import type { Tracker } from "./coverage.ts";
+import type { ActiveFeature, Layout } from "./feature.ts";
+import { type SiteCluster, SiteWorld } from "./site-world.ts";
+
+export interface SiteOptions {
+  readonly flaws?: Flaws;
+  readonly tell?: (line: string) => void;
+}
+
+export interface Typed {
+  readonly exit: number;
+  readonly screen: string;
+}
+
+const TICK_MS = 1_000;
+/** Longer than any automatic wait. */
+const SETTLES_WITHIN_MS = 4 * 3_600_000;
+const CALL_WITHIN_MS = 120_000;
+
+export class StormSite implements Storm {
+  readonly stage: Stage;
+  readonly world: SiteWorld;
+  readonly layout: Layout;
+  readonly dice: Dice;
+  readonly operator: Operator;
+  readonly tracker: Tracker;
+  readonly features: ActiveFeature[] = [];
+  /** What people have typed and what has happened, in words that a person can read. */
+  readonly story: string[] = [];
+  /** A fault has struck that may need a person. */
+  rough = false;
+  /** Since then, no fault of the machinery or the product has been in effect. Infinite while one may be. */
+  calmSinceMs = 0;
+  #cli!: Awaited<ReturnType<typeof openCli>>;
+
+  constructor(model: ProductModel, layout: Layout, dice: Dice, tracker: Tracker, options: SiteOptions) {
+    const { clusters, controllers } = layout;
+    const definitions = new Set([...clusters.map((one) => one.model.definition), ...layout.otherProducts]);
+    const otherProducts = [...definitions].filter(({ product }) => product !== model.definition.product);
+    const scene = joinScenes(layout);
+    this.stage = new Stage({
+      ...{ ...options, model, scene, otherProducts, controllers, dice: dice.fork(), looksOnBeat: true },
+      snapshotEvery: options.flaws?.hasSnapshots === false ? Number.POSITIVE_INFINITY : 40,
+    });
+    this.world = this.stage.world as SiteWorld;
+    this.world.join(this.stage);
+    [this.layout, this.dice, this.tracker] = [layout, dice, tracker];
+    this.operator = new Operator(this.stage, dice.fork());
+  }
+
+  get main(): SiteCluster {
+    return this.world.clusters[0] as SiteCluster;
+  }
+
+  get office() {
+    return this.stage.leader?.office ?? null;
+  }
+
+  get hasFailed(): boolean {
+    return this.stage.witness.faults.length > 0;
+  }
+
+  async open(): Promise<void> {
+    const { stage } = this;
+    const fleet = {
+      ...{ stage, clock: stage.clock, hosts: stage.world, callWithinMs: CALL_WITHIN_MS },
+      get controller() {
+        return stage.leader ?? (stage.controllers[0] as SimController);
+      },
+      async until(condition: () => boolean, what: string) {
+        if (!(await stage.clock.until(condition, SETTLES_WITHIN_MS))) throw new Error(`never came: ${what}`);
+      },
+    };
+    this.#cli = await openCli(fleet);
+    await this.applyFiles();
+  }
+
+  async applyFiles(): Promise<void> {
+    for (const { scene } of this.layout.clusters) await this.operator.apply(scene.text);
+  }
+
+  fault = (text: string): void => this.stage.witness.fault(text);
+
+  say(line: string): void {
+    this.story.push(`${String(Math.round(this.stage.clock.nowMs / 1_000)).padStart(5)} s  ${line}`);
+    this.stage.say(line);
+  }
+
+  /** Types a command that changes nothing. */
+  async read(line: string, user = "ann"): Promise<Typed> {
+    const { exit, out, err } = await this.#cli.muster(line, { user });
+    const screen = out + err;
+    if (/\binternal\b|TypeError|RangeError|\bundefined\b|\[object Object\]/.test(screen))
+      this.fault(`screen: muster ${line}\n${screen}`);
+    return { exit, screen };
+  }
+
+  async type(line: string, user = "ann"): Promise<Typed> {
+    const at = this.story.length;
+    this.say(`muster ${line.replace(/ --yes( --detach)?$/, "")}`);
+    const typed = await this.read(line, user);
+    this.story[at] += [0, 130].includes(typed.exit) ? "" : `    # exit ${typed.exit}`;
+    this.stage.say(`exit ${typed.exit}\n${typed.screen}`);
+    this.tracker.noteScreen(line, typed.screen);
+    for (const feature of this.features) await feature.afterTyping?.(typed.screen);
+    return typed;
+  }
+
+  /** Lets time pass until the condition holds, which is checked every second. False if it never does. */
+  async passUntil(condition: () => boolean, withinMs: number): Promise<boolean> {
+    const { clock } = this.stage;
+    for (const endMs = clock.nowMs + withinMs; !this.hasFailed; await this.stage.pass(TICK_MS)) {
+      if (condition()) return true;
+      if (clock.nowMs >= endMs) return false;
+    }
+    return true;
+  }
+
+  pass = (ms: number): Promise<boolean> => this.stage.pass(ms);
+
+  /** Whether anything goes on without a person. */
+  isMoving(): boolean {
+    const { office } = this;
+    const isFeatureBusy = this.features.map((feature) => feature.tick?.()).includes(true);
+    if (!office || isFeatureBusy || [...this.stage.hosts.values()].some(({ powered, isOff }) => !powered && !isOff))
+      return true;
+    const runs = office.openRuns(null).map(({ run }) => run);
+    if (runs.some(({ life }) => life.is !== "paused" || life.rule === GO_AHEAD)) return true;
+    const isHeldUp = (clusters: readonly string[]): boolean => runs.some((run) => clusters.includes(run.cluster.name));
+    return office.orders
+      .all()
+      .some(
+        ({ life, clusters, options, deadline }) =>
+          life.is === "running" && (options.unattended || deadline || !isHeldUp(clusters)),
+      );
+  }
+
+  /** Until all work has paused or ended. */
+  async settle(): Promise<void> {
+    if (!(await this.passUntil(() => !this.isMoving(), SETTLES_WITHIN_MS)))
+      this.fault(`liveness: the work neither pauses nor ends\n${(await this.read("status")).screen}`);
+  }
+}
+
+function joinScenes({ clusters }: Layout): ProductScene {
+  const [{ scene: first }] = clusters;
+  const definitionOf = clusters.flatMap(({ model, scene }) =>
+    Object.keys(scene.hosts).map((node) => [node, model.definition]),
+  );
+  return {
+    ...first,
+    hosts: Object.assign({}, ...clusters.map(({ scene }) => scene.hosts)),
+    definitionOf: Object.fromEntries(definitionOf),
+    world: (clock, dice) =>
+      new SiteWorld(
+        clusters.map(({ model: { definition }, scene }) => ({
+          name: scene.cluster,
+          definition,
+          nodes: Object.keys(scene.hosts),
+          world: scene.world(clock, dice.fork()),
+        })),
+      ),
+  };
+}
