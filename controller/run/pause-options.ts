@@ -3,6 +3,7 @@
 import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
+import { takesDown } from "../plan/checks/stop-checks.ts";
 import { isSeenFalse } from "../plan/node-states.ts";
 import { isRolling, isStartAction } from "../plan/phases/turns.ts";
 import type { Facts } from "../plan/plan-types.ts";
@@ -59,7 +60,7 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
 function putWorkingFirst(run: Run, input: DecisionInput, choices: readonly Choice[]): readonly Choice[] {
   const { nodes, need } = findStrayNodes(run, input);
   const end = choices.find(({ asks }) => asks === "abort");
-  if (nodes.length === 0 || !end) return choices;
+  if (nodes.length === 0 || !end) return putEndFirstIfManyFailed(run, choices);
   // A stop may have several steps on the node, and a retry repeats only the last.
   const retry = choices.find(
     ({ asks, node }) => asks === "retry" && need === "start" && nodes.every((one) => one === node),
@@ -67,6 +68,19 @@ function putWorkingFirst(run: Run, input: DecisionInput, choices: readonly Choic
   const does = `end the run; one resume then ${need}s ${listed(nodes)} again`;
   return [retry ?? { ...end, does }, ...choices.filter((choice) => choice !== (retry ?? end))];
 }
+
+/** Commands that ran side by side may have failed together, and each retry would only lead to the next pause. */
+function putEndFirstIfManyFailed(run: Run, choices: readonly Choice[]): readonly Choice[] {
+  const steps = [...(currentPhase(run)?.phase.steps ?? [])];
+  const failed = steps.flatMap(([node, step]) => (hasFailed(step) ? node : []));
+  const end = choices.find(({ asks }) => asks === "abort");
+  if (failed.length < 2 || !end || choices[0]?.asks !== "retry") return choices;
+  const does = `end the run; one resume then repeats the command on ${listed(failed)}`;
+  return [{ ...end, does }, ...choices.filter((choice) => choice !== end)];
+}
+
+const hasFailed = (step: Step | undefined): boolean =>
+  step?.is === "ended" && !(step.ended.outcome === "exited" && step.ended.code === 0);
 
 function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   const { rule, node, refusal } = pause;
@@ -127,16 +141,20 @@ function offerWaysOn(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   ];
 }
 
-/** Checking again cannot help if only the exit code counts, if the node is down after its start, or if a failed command has left it at rest. */
+/**
+ * Checking again cannot help if only the exit code counts, if the node is down after its start or healthy after its stop, or if a failed
+ * command has left it at rest.
+ */
 function needsCommand(run: Run, input: DecisionInput, node: string): boolean {
-  const { until = null, action = "" } = currentPhase(run)?.phase.plan ?? {};
-  if (until === null) return true;
+  const plan = currentPhase(run)?.phase.plan;
+  if (!plan || plan.until === null) return true;
   const state = readNodeState(run, input, node, 0);
-  if (isStartAction(input.definition, action, until)) return state === "stopped" || run.trials[node]?.is === "failed";
-  const step = findStep(run, node);
-  const hasFailed = step?.is === "ended" && !(step.ended.outcome === "exited" && step.ended.code === 0);
-  const isAtRest = state === "up" || state === "stopped";
-  return hasFailed && isAtRest && isSeenFalse(evaluateNode(run, input, node, until, 0));
+  if (isStartAction(input.definition, plan.action, plan.until))
+    return state === "stopped" || run.trials[node]?.is === "failed";
+  const hasHadNoEffect = hasFailed(findStep(run, node))
+    ? state === "up" || state === "stopped"
+    : state === "up" && takesDown(input.definition, plan);
+  return hasHadNoEffect && isSeenFalse(evaluateNode(run, input, node, plan.until, 0));
 }
 
 /** At every pause, the holders that were listed can be ended. A check whose time has run out can also be given up. */

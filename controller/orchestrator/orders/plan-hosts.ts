@@ -121,6 +121,7 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
     parallel,
     isUndo: Boolean(undo),
     finished,
+    begunHosts: begun,
   };
   const steps = sequencePatch(layout).map((step) => {
     const argv = findArgv(step.host ?? "", step.verb);

@@ -51,6 +51,8 @@ export interface PatchLayout {
   readonly parallel?: number | undefined;
   /** The hosts are only drained and returned. */
   readonly isUndo?: boolean;
+  /** Those that an earlier order of the same job has begun. They may be down, so they go first. */
+  readonly begunHosts?: ReadonlySet<string>;
   /** By host: the commands that an earlier order of the same job has finished. */
   readonly finished?: ReadonlyMap<string, ReadonlySet<string>>;
 }
@@ -226,15 +228,20 @@ function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: 
 }
 
 /** Leaders go last, and very last that of the cluster closest to the clients: it changes its leader only once. */
-function sortHosts({ hosts, clusters, needs }: PatchLayout, onHost: ClustersByHost): string[] {
+function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: ClustersByHost): string[] {
   const byNotice = clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)).map(({ cluster }) => cluster);
   const weights = new Map(sortDependentsFirst(byNotice, needs).map((cluster, i) => [cluster, clusters.length - i]));
   const ranked = hosts.map((host) => {
     const here = onHost.get(host) ?? [];
     const leads = Math.max(0, ...here.map((one) => (one.leaderHost === host ? (weights.get(one.cluster) ?? 0) : 0)));
-    return { host, leads, place: Math.max(...here.map((one) => one.hosts.indexOf(host))) };
+    return {
+      host,
+      leads,
+      isBegun: Number(begunHosts?.has(host) ?? false),
+      place: Math.max(...here.map((one) => one.hosts.indexOf(host))),
+    };
   });
-  return ranked.sort((a, b) => a.leads - b.leads || a.place - b.place).map(({ host }) => host);
+  return ranked.sort((a, b) => b.isBegun - a.isBegun || a.leads - b.leads || a.place - b.place).map(({ host }) => host);
 }
 
 function sortDependentsFirst(clusters: readonly Cluster[], needs: Needs): Cluster[] {
