@@ -89,7 +89,7 @@ class Person {
     const begun = listWork(site).filter((id) => !before.includes(id));
     await site.settle();
     // Nothing disturbs the site any more, so a new plan may pause only to ask for an override.
-    for (const id of begun) {
+    for (const id of begun.filter((one) => isPaused(site, one))) {
       const after = (await site.read(`why ${id}`)).screen;
       if (/^PAUSED/m.test(after) && !readAdvice(after)?.includes("--override"))
         site.fault(`futile advice: muster ${advice} paused\n${screen}\n${after}`);
@@ -116,6 +116,11 @@ const listWork = ({ office }: StormSite): string[] => [
   ...(office?.orders.all() ?? []).flatMap(({ id, options }) => (options.unattended ? [] : id)),
   ...(office?.runs(null) ?? []).flatMap(({ id, order }) => (order ? [] : id)),
 ];
+
+const isPaused = ({ office }: StormSite, work: string): boolean =>
+  office?.orders.find(work)?.life.is === "paused" ||
+  office?.runs(null).some(({ id, order, life }) => (id === work || order?.id === work) && life.is === "paused") ===
+    true;
 
 /** Advice that is repeated while this is the same has done nothing. */
 function describeWorld({ world, stage: { witness } }: StormSite): string {
