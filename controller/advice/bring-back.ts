@@ -50,9 +50,12 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
     .filter((node) => !leftOut.includes(node) && !isBack(now, node));
   const maySpare = held.length > 0 && !hasRisk(now, held);
   const choices = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
+  // Beside nodes that are seen, one that is unknown for a moment is no reason for a start.
+  const seen = now.nodes.filter(({ isNow }) => isNow !== "unknown");
+  const missing = (seen.length > 0 ? seen : now.nodes).flatMap(({ node }) => (isBack(now, node) ? [] : node));
   const hasEffect = (without: readonly string[]): boolean => {
     const included = now.nodes.flatMap(({ node }) => (without.includes(node) ? [] : node));
-    return included.some((node) => !isBack(now, node) || (hasTasks(options) && isTaskNode(options, node)));
+    return included.some((node) => missing.includes(node) || (hasTasks(options) && isTaskNode(options, node)));
   };
   return choices
     .filter(hasEffect)

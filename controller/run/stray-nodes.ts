@@ -7,6 +7,7 @@ import { isStartAction } from "../plan/phases/turns.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { hasRebooted } from "./decide/phase/rebooted-hosts.ts";
 import { evaluateNode } from "./decide/step/evaluate-node.ts";
+import { hasBegunOutage } from "./model/evolve-trials.ts";
 import { createOutageFilter } from "./model/expected-outage.ts";
 import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
 import { findTurn } from "./model/run-turns.ts";
@@ -23,7 +24,8 @@ export function findStrayNodes(run: Run, input: DecisionInput): StrayNodes {
   const current = currentPhase(run)?.phase;
   if (!current) return { nodes: [], need: "start" };
   const risen = listRisenNodes(run, input, current);
-  if (risen.length > 0 || current.plan.part === "stop") return { nodes: risen, need: "stop" };
+  if (risen.length > 0) return { nodes: risen, need: "stop" };
+  if (current.plan.part === "stop") return { nodes: listMissedNodes(run, input), need: "start" };
   return { nodes: listFallenNodes(run, input, current), need: "start" };
 }
 
@@ -45,6 +47,14 @@ function listRisenNodes(run: Run, input: DecisionInput, current: RunPhase): stri
     if ((!wasStopped && !wasInterrupted) || skippedIn(run).includes(node)) return [];
     return isSeenFalse(evaluateNode(run, input, node, stopped, 0)) ? node : [];
   });
+}
+
+/** A stop does not mind a node that has gone down by itself, unless one of its rules refuses to go on. */
+function listMissedNodes(run: Run, input: DecisionInput): string[] {
+  if (run.life.is !== "paused" || !run.life.refusal || hasBegunOutage(run)) return [];
+  return run.plan.nodes.flatMap(({ node, isNow: was }) =>
+    was === "up" && readNodeState(run, input, node, 0) === "stopped" ? node : [],
+  );
 }
 
 /** Those that have started before the run's own start of them, for example with their host. */

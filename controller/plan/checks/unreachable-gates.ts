@@ -17,13 +17,14 @@ export function refuseStartWithoutManager(request: PlanRequest, nodes: readonly 
   const { cluster, definition, verb, options } = request;
   // Any other roll needs a healthy cluster.
   const isResumedRoll = verb === "roll" && Boolean(options.resumes && options.nodes?.length);
-  if (verb !== "start" && !isResumedRoll) return [];
+  const isOfSome = isResumedRoll || verb === "return";
+  if (verb !== "start" && !isOfSome) return [];
   const isLeftOut = (name: string): boolean =>
-    options.without.includes(name) || (isResumedRoll && !options.nodes?.includes(name));
+    options.without.includes(name) || (isOfSome && !options.nodes?.includes(name));
   // A node that is left out is not probed. While another is up, it may well run.
   const isDown = (name: string, host: string): boolean =>
     nodes.some(({ node, isNow }) => node === name && isNow === "stopped") ||
-    nodes.every(({ isNow }) => isNow !== "up") ||
+    (verb !== "return" && nodes.every(({ isNow }) => isNow !== "up")) ||
     findHostDrain(request, host)?.clusters[cluster.name]?.down === true;
   const managing = Object.values(definition.actions).flatMap(({ via }) =>
     via && definition.roles[via]?.max === 1 ? via : [],
