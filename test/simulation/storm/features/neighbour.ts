@@ -5,7 +5,7 @@ import { loadBundled, writeCluster } from "../../products/model.ts";
 import { addToClusterFile, type Feature } from "../feature.ts";
 import { judgeNeeds } from "../judges/needs.ts";
 
-export const NEIGHBOUR = "store";
+const NEIGHBOUR = "store";
 const SPEED = 6;
 const etcd = modelDefinition(loadBundled("etcd"));
 
