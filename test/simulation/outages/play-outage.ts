@@ -1,8 +1,9 @@
 /** One outage with `--parallel`, which a failure, a crash or a person disturbs. Then another person follows the advice. */
 
-import { followAdvice, readAdvice } from "../histories/follow-advice.ts";
+import { followAdvice } from "../histories/follow-advice.ts";
 import { PRODUCTS, type Product } from "../histories/history-site.ts";
 import { dice as createDice, type Dice } from "../kernel/dice.ts";
+import { readAdvice } from "../storm/follow-advice.ts";
 import { judgeOutage } from "./judge-outage.ts";
 import { type OutageSite, openOutageSite, PATCH_MS } from "./outage-site.ts";
 
