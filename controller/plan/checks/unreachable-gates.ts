@@ -13,11 +13,17 @@ import { neverHolds } from "./requirement.ts";
 export const CANNOT_FINISH = "cannot-finish";
 
 /** No node comes up without the one node that manages the others. */
-export function refuseStartWithoutManager(request: PlanRequest, nodes: readonly PlannedNode[]): Refusal[] {
+export function refuseStartWithoutManager(
+  request: PlanRequest,
+  nodes: readonly PlannedNode[],
+  phases: readonly PlannedPhase[],
+): Refusal[] {
   const { cluster, definition, verb, options } = request;
   // Any other roll needs a healthy cluster.
   const isResumedRoll = verb === "roll" && Boolean(options.resumes && options.nodes?.length);
-  const isOfSome = isResumedRoll || verb === "return";
+  // The return of a stopped cluster starts nothing.
+  const isStartingReturn = verb === "return" && phases.some(({ kind, nodes }) => kind === "act" && nodes.length > 0);
+  const isOfSome = isResumedRoll || isStartingReturn;
   if (verb !== "start" && !isOfSome) return [];
   const isLeftOut = (name: string): boolean =>
     options.without.includes(name) || (isOfSome && !options.nodes?.includes(name));
