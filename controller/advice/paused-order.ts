@@ -38,8 +38,25 @@ export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], 
   return step?.needs === "repair" ? undefined : step;
 }
 
+/** Why the order cannot go on as it was planned, because of what other jobs have done since. */
+export function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
+  const blocking = findBlockingJob(fleet, order);
+  if (blocking) return `the unfinished ${blocking} holds its start`;
+  const isRolling = (cluster: string): boolean =>
+    order.steps.some(
+      (step) => step.kind === "run" && step.cluster === cluster && step.verb === "return" && !isSettled(step),
+    );
+  for (const name of order.verb === "patch" ? order.clusters.filter(isRolling) : []) {
+    const [last] = fleet.readCluster(name)?.runs ?? [];
+    const isOfOthers =
+      last && last.order?.id !== order.id && !last.isUnattended && last.startedAtMs > order.startedAtMs;
+    if (isOfOthers && last.verb === "stop") return `${last.id} has stopped ${name} since`;
+  }
+  return undefined;
+}
+
 /** Another job whose half-done task holds a node that the order still has to start. */
-export function findBlockingJob(fleet: FleetState, order: Order): string | undefined {
+function findBlockingJob(fleet: FleetState, order: Order): string | undefined {
   const own = [order.id, findJob(order)];
   const held = order.steps.flatMap((step) => {
     if (step.kind !== "run" || isSettled(step) || !["start", "return"].includes(step.verb)) return [];

@@ -5,7 +5,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ChoiceInput } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import { findBlockingJob } from "../../advice/paused-order.ts";
+import { explainOvertaken } from "../../advice/paused-order.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { OrderLife, OrderStep, RunStep } from "../../orders/order.ts";
 import { findCommand, isPower, listRuns, type Order } from "../../orders/order.ts";
@@ -141,11 +141,11 @@ export function addOrderAdvice(
     };
     return { ...shown, pause: { ...shown.pause, choices: [{ ...end, follows: "no node is touched" }] } };
   }
-  const blocking = shown.pause && findBlockingJob(readFleetState(orchestrator), order);
-  if (blocking && shown.pause) {
+  const overtaken = shown.pause && explainOvertaken(readFleetState(orchestrator), order);
+  if (overtaken && shown.pause) {
     const { choices = [] } = shown.pause;
     const end = {
-      does: `end the order, because the unfinished ${blocking} holds its start`,
+      does: `end the order, because ${overtaken}`,
       ...askFor({ do: "abort", target: order.id }),
       follows: "no node is touched; its verdict names the next step, and it can be resumed later",
     };

@@ -18,7 +18,7 @@ async function readUnitStates({ agents }: OrderContext, cluster: string, host: s
   return facts?.bootUnits.flatMap((unit) => (unit.cluster === cluster ? unit.state : [])) ?? [];
 }
 
-/** Without a known unit, as with AtScale, anything may start the nodes. */
+/** Without a known unit, anything may start the nodes. */
 export async function areUnitsDisabled(
   context: OrderContext,
   { cluster, definition }: { readonly cluster: Cluster; readonly definition: Definition },

@@ -210,8 +210,8 @@ describe("a paused run", () => {
     });
     expect(pause?.sinceMs).toBe(WALL - 60_000 + failed.length * 1000);
     expect(pause?.choices?.map((choice) => choice.command)).toEqual([
-      "muster resume bi-prod.42",
       "muster retry bi-prod.42 bi-04",
+      "muster resume bi-prod.42",
       'muster skip bi-prod.42 bi-04 --reason "..."',
       "muster abort bi-prod.42",
     ]);

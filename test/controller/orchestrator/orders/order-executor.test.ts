@@ -16,6 +16,7 @@ import type { RunEvent } from "../../../../controller/run/model/run-events.ts";
 import { EventStore } from "../../../../controller/store/event-store.ts";
 import { outlineIn } from "../../../../controller/store/projection.ts";
 import { silentLogger } from "../../../../shared/log.ts";
+import { loadBundled } from "../../../simulation/products/model.ts";
 import { clusterOf } from "../../../support/atscale-sight.ts";
 import { planned } from "../../api/fake-orchestrator.ts";
 
@@ -59,6 +60,8 @@ class World {
     });
 }
 
+const definition = loadBundled("etcd");
+
 class Life {
   readonly store: EventStore;
   readonly orders: Orders;
@@ -87,7 +90,7 @@ class Life {
     const log = silentLogger();
     this.store = new EventStore({ journal, log, onLost: () => undefined });
     const clock = { wall: () => world.wallMs, now: () => 0, sleep: world.sleep };
-    const get = (name: string) => ({ cluster: { name, nodes: [], needs: NEEDS.get(name) } });
+    const get = (name: string) => ({ cluster: { name, nodes: [], needs: NEEDS.get(name) }, definition });
     const known = new Map([...NEEDS.keys()].map((name) => [name, get(name)]));
     const parts = { store: this.store, log, clock, clusters: { known, get, all: () => [...known.values()] } as never };
     const orderRegistry = new OrderRegistry({
@@ -105,7 +108,7 @@ class Life {
     const planner = { plan: async (cluster: string, verb: string) => this.#plan(cluster, verb) };
     this.orders = new Orders({
       ...{ ...parts, orderRegistry, executor: this.executor, mustLead: () => undefined, mustBeApproved: () => null },
-      plan: (scope) => planOrder({ ...parts, orderRegistry, planner } as never, scope),
+      plan: (scope) => planOrder({ ...parts, orderRegistry, planner, runs: { all: () => [] } } as never, scope),
     });
   }
 
