@@ -1,0 +1,70 @@
+/** The advice where several clusters, jobs or faults meet. */
+
+import { expect, test } from "vitest";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
+import { openSharedSite, openSite } from "../unfinished/site.ts";
+
+test("an aborted restart of two clusters that do not need each other is resumed", async () => {
+  const site = await openSharedSite();
+  await site.begin("restart db keys");
+  await site.until(() => site.ran.some((line) => line.startsWith("stop db")));
+  await site.exits(0, "abort db.1");
+  await site.settle();
+  await site.muster("abort order.1");
+  await site.pass(30_000);
+  expect(readAdvice((await site.muster("status db")).out)).toBe("resume db");
+  await site.carryOut("resume db");
+  await site.exits(0, "status --check");
+});
+
+test("a start without the node that a restart had left out finishes that restart", async () => {
+  const site = await openSite();
+  await site.byHand("c", "stop");
+  await site.pass(10_000);
+  await site.begin("restart db --without c");
+  await site.until(() => site.commands().some((line) => line.endsWith(" start")));
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.pass(10_000);
+  await site.carryOut("resume db");
+  expect(readAdvice((await site.muster("status db")).out)).toBe("start db");
+});
+
+test("the start of a needed cluster is advised before the resume that needs it", async () => {
+  const site = await openSharedSite({ change: {} }, ["keys"]);
+  await site.begin("roll db --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.carryOut("stop db keys");
+  expect(readAdvice((await site.muster("status db")).out)).toBe("start keys");
+});
+
+test("a patch is refused at once for a host that another job has drained", async () => {
+  const site = await openSite();
+  await site.carryOut("host drain b --job kernel");
+  expect(await site.exits(3, "patch db --hosts b --override host-drained --yes")).toContain("drained-by-other");
+  expect(site.office().orders.all()).toHaveLength(1);
+});
+
+test("a stop command that has failed and left its node up is answered with a retry", async () => {
+  const site = await openSite();
+  site.stage.world.setFault?.("b", "commands-fail", true);
+  await site.carryOut("roll db --nodes b");
+  expect(readAdvice((await site.muster("why db")).out)).toBe("retry db.1 b");
+});
+
+test("a leaf that was detached when the controller was restored is attached by one start", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.begin("roll db --nodes l1");
+  await site.until(() => site.commands().includes("l1 stop-node"));
+  const { controller } = site.fleet;
+  controller.stop();
+  site.stage.witness.noteRestore();
+  controller.restore = { id: "r1", who: "ann", takenMs: 0, epoch: 1 };
+  controller.start();
+  await site.stage.pass(40_000);
+  await site.carryOut("start db");
+  await site.exits(0, "status --check");
+});
