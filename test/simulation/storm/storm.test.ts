@@ -30,7 +30,7 @@ test("a failing storm shrinks to fewer features and steps, and still fails", asy
   const flaws = bugs["believe-the-exit-code"];
   const play = (script: Script) => playStorm(script, flaws && { flaws });
   const etcd = models.filter(({ name }) => name === "etcd");
-  const script = drawScript(3, etcd, { on: ["approvals", "tasks"], isExclusive: true });
+  const script = drawScript(1, etcd, { on: ["approvals", "tasks"], isExclusive: true });
   const [smallest, { faults, story }] = await shrinkStorm(script, await play(script), play);
   expect(faults).not.toEqual([]);
   expect(smallest.features).toEqual(["jobs", "steering"]);
