@@ -1,7 +1,8 @@
+import { findNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { select } from "../plan/phases/select.ts";
 import { isDebtOf, type Refusal } from "../plan/plan-types.ts";
-import { type ClusterFacts, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { type ClusterFacts, findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
 import type { StartRequest } from "./decide-autostart.ts";
@@ -45,6 +46,8 @@ export function hasLeftCluster(known: KnownFacts, node: string): boolean {
     procedures: { roll },
     actions,
   } = known.definition;
+  // Its return may have attached it again, although the debt is paid only at the end.
+  if (findHostDrain(known, findNode(known.cluster, node)?.host ?? "")?.verb === "return") return false;
   const owed = roll && "phases" in roll ? roll.phases.map((phase) => actions[phase.do]?.owes?.what) : [];
   // The drain of a stopped node has told the cluster nothing, and owes nothing.
   return listUnfinished(known, { kind: "debt", node }).some(({ debt }) => owed.some((what) => isDebtOf(debt, what)));

@@ -55,6 +55,18 @@ test("a stop command that has failed and left its node up is answered with a ret
   expect(readAdvice((await site.muster("why db")).out)).toBe("retry db.1 b");
 });
 
+test("no start is advised without a leaf that an unfinished return has attached", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.begin("patch db --hosts l1 --reboot never");
+  await site.until(() => site.commands().includes("m1 attach-leaf"));
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.muster("abort order.1");
+  await site.pass(20_000);
+  await site.cutPower(site.nodes, 90_000);
+  expect(readAdvice((await site.muster("status db")).out)).toContain("--override host-drained:l1");
+});
+
 test("a leaf that was detached when the controller was restored is attached by one start", async () => {
   const site = await openHistorySite({ product: "singlestore" });
   await site.begin("roll db --nodes l1");
