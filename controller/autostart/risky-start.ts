@@ -1,7 +1,7 @@
 import { findNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { select } from "../plan/phases/select.ts";
-import { isDebtOf, type Refusal } from "../plan/plan-types.ts";
+import { type Debt, isDebtOf, type Refusal } from "../plan/plan-types.ts";
 import { type ClusterFacts, findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
@@ -46,11 +46,17 @@ export function hasLeftCluster(known: KnownFacts, node: string): boolean {
     procedures: { roll },
     actions,
   } = known.definition;
+  const drain = findHostDrain(known, findNode(known.cluster, node)?.host ?? "");
   // Its return may have attached it again, although the debt is paid only at the end.
-  if (findHostDrain(known, findNode(known.cluster, node)?.host ?? "")?.verb === "return") return false;
+  if (drain?.verb === "return") return false;
+  // A debt may only be assumed, where the journal could lack a command. Then it proves nothing.
+  const isProven = ({ was, run }: Debt): boolean =>
+    was !== "" && run === (drain?.clusters[known.cluster.name]?.run ?? run);
   const owed = roll && "phases" in roll ? roll.phases.map((phase) => actions[phase.do]?.owes?.what) : [];
   // The drain of a stopped node has told the cluster nothing, and owes nothing.
-  return listUnfinished(known, { kind: "debt", node }).some(({ debt }) => owed.some((what) => isDebtOf(debt, what)));
+  return listUnfinished(known, { kind: "debt", node }).some(
+    ({ debt }) => isProven(debt) && owed.some((what) => isDebtOf(debt, what)),
+  );
 }
 
 function listStartRisks(
