@@ -7,7 +7,6 @@ import { parseSubject } from "../../../controller/journal/journal-entry.ts";
 import type { OrderEvent } from "../../../controller/orders/order-events.ts";
 import type { UnstampedEvent } from "../../../controller/run/decide/decision.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
-import { describeNewPlan } from "../../../controller/run/model/run-turns.ts";
 import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
 import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
@@ -15,6 +14,7 @@ import type { ExcuseName, GrantedExcuse } from "../excuses/catalogue.ts";
 import type { Grounds } from "../excuses/excuse.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
+import { describeEvent } from "./describe-event.ts";
 import { type Log, LogBook } from "./log-book.ts";
 import { findSubject, listEvidence, reliedOn } from "./relied.ts";
 import { type Decided, ProbeHistory } from "./surprises.ts";
@@ -206,11 +206,11 @@ export class Witness {
     if (typed.type === "proxy-command-issued") this.#hostCommands.add(typed.id);
     const log = this.logs.of(place.log);
     const isNew = log.take(place.n, typed, body, life);
-    this.#ports.tell(`${isNew ? "" : "(again) "}${place.log}.${place.n} ${describe(typed)} by ${life}`);
+    this.#ports.tell(`${isNew ? "" : "(again) "}${place.log}.${place.n} ${describeEvent(typed)} by ${life}`);
     if (!isNew) this.onRecovery(nameOf(life), "repair");
     const nodes = Object.keys(this.#ports.scene.hosts).length;
     if (place.n > Math.max(ENDLESS_EVENTS, nodes * ENDLESS_EVENTS_PER_NODE)) {
-      this.fault(`liveness: ${place.log} has ${place.n} events, the last ${describe(typed)}`);
+      this.fault(`liveness: ${place.log} has ${place.n} events, the last ${describeEvent(typed)}`);
       throw new Error("written without end");
     }
     if (isNew && !log.isBehindGap && !log.isOrphan(place.n)) this.#judgeEvent(log, typed, life);
@@ -381,23 +381,4 @@ export const FOREIGN_JOURNAL = "another-journal";
 function goalOf(log: Log, id: string): string {
   const phase = Number(id.split("/")[1]);
   return log.untilOf(phase) ?? "stopped";
-}
-
-function describe(event: RunEvent): string {
-  switch (event.type) {
-    case "command-issued":
-    case "proxy-command-issued":
-      return `${event.type} ${event.id}`;
-    case "command-ended":
-    case "proxy-command-ended":
-      return `${event.type} ${event.id} ${event.ended.outcome}${event.ended.outcome === "exited" ? ` ${event.ended.code}` : ""}`;
-    case "paused":
-      return `paused ${event.rule}: ${event.reason}`;
-    case "turns-replanned":
-      return `turns-replanned: ${describeNewPlan(event)}`;
-    case "run-ended":
-      return `run-ended ${event.how}`;
-    default:
-      return `${event.type}${"phase" in event ? ` phase ${event.phase}` : ""}${"node" in event && event.node !== null ? ` ${event.node}` : ""}`;
-  }
 }
