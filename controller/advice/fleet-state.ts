@@ -40,9 +40,9 @@ export const findJob = (work: Work): string =>
 
 export const isDone = ({ life }: Work): boolean => life.is === "ended" && life.how === "done";
 
-/** Passes over the returns of hosts to a stopped cluster, which start nothing. `runs`: newest first. */
+/** Passes over what changes nothing on a stopped cluster: the return of a host, and a stop of the UPS. `runs`: newest first. */
 export const findLastDecisiveRun = (runs: readonly RunOutline[]): RunOutline | undefined =>
-  runs.find(({ verb, foundStopped }) => verb !== "return" || !foundStopped);
+  runs.find(({ verb, foundStopped, byUps }) => !foundStopped || (verb !== "return" && !(byUps && verb === "stop")));
 
 /** What people have asked of a cluster, newest first. An order stands for its runs. */
 export function listWork({ orders }: FleetState, { cluster, runs }: ClusterNow): Work[] {

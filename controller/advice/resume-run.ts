@@ -158,11 +158,12 @@ function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
   }) as Partial<PlanOptions>;
   if (wasStartedSince && Object.keys(tasks).length === 0) return [];
   const isTried = tasks.taskNodes?.length !== nodes.length;
+  const leader = wasStartedSince ? null : options.leader;
   // Another restart would stop what has just come back.
   const start: Stage = {
     verb: "start",
     clusters: [now.cluster.name],
-    options: { ...restrictions, ...tasks, ...keepParallel(left.options, tasks, isTried), leader: options.leader },
+    options: { ...restrictions, ...tasks, ...keepParallel(left.options, tasks, isTried), leader },
   };
   return [start, ...listPartialStarts(now, start.options)];
 }

@@ -196,9 +196,11 @@ function findWait(
   const most = spent && !isServing(view, wanted) ? MOST_STARTS : MOST_TRIES;
   const left = due.filter((one) => explainLimit(one, wallMs, most) === null);
   if (spent && left.length === 0) {
-    const next = run?.life.is === "paused" ? `continue ${run.id}` : `run ${formatVerb("start", cluster)}`;
+    const start = formatVerb("start", cluster);
+    const next = run?.life.is === "paused" ? `continue ${run.id}` : `run ${start}`;
     const sentence = `Muster no longer tries to start ${names}: ${explainLimit(spent, wallMs)}. Fix the cause, then ${next}`;
-    return { state: "blocked", sentence, command: `muster why ${run?.id ?? cluster}` };
+    const hasSucceeded = run?.life.is === "ended" && run.life.how === "done";
+    return { state: "blocked", sentence, command: hasSucceeded ? start : `muster why ${run?.id ?? cluster}` };
   }
   if (awaited.length > 0) return { waitsFor: `${listed(awaited)}, which ${cluster} needs` };
   const silent = wanted.filter(({ boot }) => boot === null);

@@ -8,6 +8,7 @@ import { isSeenFalse } from "../plan/node-states.ts";
 import { issuesCommands } from "../plan/phase-kinds.ts";
 import { isRolling, isStartAction } from "../plan/phases/turns.ts";
 import type { Facts } from "../plan/plan-types.ts";
+import { listOutOfTurn, OUT_OF_TURN } from "./attended/out-of-turn.ts";
 import { offerOverruling } from "./attended/person-word.ts";
 import type { Choice } from "./base/choice.ts";
 import { askFor } from "./base/choice.ts";
@@ -30,7 +31,7 @@ import { listed } from "./model/truncate-evidence.ts";
 import { evaluateNode } from "./nodes/evaluate-node.ts";
 import { offerNewTrial, offerRestartOfAll } from "./rollout/rollout-choices.ts";
 import { whyNotSkippable } from "./skippable.ts";
-import { findStrayNodes } from "./stray-nodes.ts";
+import { findStrayNodes, type StrayNodes } from "./stray-nodes.ts";
 import { offerStopAgain } from "./tasks/stop-again.ts";
 import { offerUndo } from "./tasks/undo.ts";
 import { readNodeState } from "./turns/replan-turns.ts";
@@ -60,36 +61,31 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
 
 /** Checking again neither starts a node that has gone down since, nor stops one that is back. Unless one retry does, a new plan is the way on. */
 function putWorkingFirst(run: Run, input: DecisionInput, choices: readonly Choice[]): readonly Choice[] {
-  const { nodes, need } = findStrayNodes(run, input);
+  const stray = findStrayNodes(run, input);
   const end = choices.find(({ asks }) => asks === "abort");
-  if (nodes.length === 0 || !end) return putEndFirstIfRepeated(run, putEndFirstIfManyFailed(run, choices));
   // A stop may have several steps on the node, and a retry repeats only the last.
   const retry = choices.find(
-    ({ asks, node }) => asks === "retry" && need === "start" && nodes.every((one) => one === node),
+    ({ asks, node }) =>
+      asks === "retry" && stray.need === "start" && stray.nodes.length === 1 && stray.nodes[0] === node,
   );
-  const does = `end the run; one resume then ${need}s ${listed(nodes)} again`;
+  const does = explainEnding(run, input, stray, choices[0]);
+  if (!end || does === null) return choices;
   return [retry ?? { ...end, does }, ...choices.filter((choice) => choice !== (retry ?? end))];
 }
 
-/** Checking again has been tried, and has led to the same pause. A new plan starts from what is there now. */
-function putEndFirstIfRepeated(run: Run, choices: readonly Choice[]): readonly Choice[] {
-  const end = choices.find(({ asks }) => asks === "abort");
-  const needsRepair = run.life.is === "paused" && isCausedBy(run.life, "node", "cluster");
-  if (!end || !needsRepair || !run.lastPause?.isRepeated || choices[0]?.asks !== "resume") return choices;
-  return [
-    { ...end, does: "end the run, because checking again has not helped" },
-    ...choices.filter((one) => one !== end),
-  ];
-}
-
-/** Commands that ran side by side may have failed together, and each retry would only lead to the next pause. */
-function putEndFirstIfManyFailed(run: Run, choices: readonly Choice[]): readonly Choice[] {
+/** Null if the usual first choice can work. */
+function explainEnding(run: Run, input: DecisionInput, stray: StrayNodes, first: Choice | undefined): string | null {
+  if (stray.nodes.length > 0) return `end the run; one resume then ${stray.need}s ${listed(stray.nodes)} again`;
   const steps = [...(currentPhase(run)?.phase.steps ?? [])];
   const failed = steps.flatMap(([node, step]) => (hasFailed(step) ? node : []));
-  const end = choices.find(({ asks }) => asks === "abort");
-  if (failed.length < 2 || !end || choices[0]?.asks !== "retry") return choices;
-  const does = `end the run; one resume then repeats the command on ${listed(failed)}`;
-  return [{ ...end, does }, ...choices.filter((choice) => choice !== end)];
+  // Commands that ran side by side may have failed together, and each retry would only lead to the next pause.
+  if (first?.asks === "retry" && failed.length > 1)
+    return `end the run; one resume then repeats the command on ${listed(failed)}`;
+  if (first?.asks !== "resume" || run.life.is !== "paused") return null;
+  const outOfTurn = run.life.rule === OUT_OF_TURN ? listOutOfTurn(run, input) : [];
+  if (outOfTurn.length > 1) return `end the run, because ${listed(outOfTurn)} have all left its order`;
+  const hasNotHelped = isCausedBy(run.life, "node", "cluster") && run.lastPause?.isRepeated;
+  return hasNotHelped ? "end the run, because checking again has not helped" : null;
 }
 
 const hasFailed = (step: Step | undefined): boolean =>

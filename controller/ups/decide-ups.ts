@@ -9,6 +9,7 @@ import type { PlannedNode } from "../plan/plan-types.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import type { Unfinished } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
+import { isCausedBy } from "../run/model/pause-reasons.ts";
 import { type Battery, findRuntimeLeft, findStartObstacle, findStopReason, isMainsBack } from "./judge-battery.ts";
 import { isPowerCut } from "./nut-protocol.ts";
 import { isArmed, type Outage, type StoppedCluster, type UpsEventBody, type UpsState } from "./ups-state.ts";
@@ -139,6 +140,7 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
     last.verb === "stop" &&
     last.startedAtMs >= outage.sinceMs &&
     last.life.is !== "running" &&
+    !(last.life.is === "paused" && isCausedBy(last.life, "controller")) &&
     !hasEnded(last, "done");
   const left = clusters
     .filter(made.length === 0 ? needsStop : isActive)

@@ -34,3 +34,10 @@ export const ATTENTION_REASONS = [
   "proxy-failed",
 ] as const;
 export type AttentionReason = (typeof ATTENTION_REASONS)[number];
+
+export interface Found {
+  readonly reason: AttentionReason;
+  readonly message: string;
+  /** Missing if it depends on the state of the whole cluster. */
+  readonly command?: string;
+}

@@ -7,9 +7,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
-import { findLastDecisiveRun } from "../../advice/fleet-state.ts";
 import { isLeftToAutostart } from "../../autostart/decide-autostart.ts";
-import { type NodeIntent, readIntent } from "../../autostart/wanted-record.ts";
 import { listAgentFaults } from "../../observations/agent-faults.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
 import { holdsDefinition } from "../../observations/held-by-host.ts";
@@ -29,9 +27,10 @@ import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import { createOutageFilter } from "../../run/model/expected-outage.ts";
 import { reportLogins, reportProxies } from "./access-alarms.ts";
 import { waitingFor } from "./approval-message.ts";
-import type { AttentionReason } from "./attention-reasons.ts";
+import type { Found } from "./attention-reasons.ts";
 import { bindingNow } from "./bindings-message.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
+import { reportFallen } from "./fallen-cluster.ts";
 import { isExpectedDown } from "./hosts-message.ts";
 import { findAdvice } from "./next-steps.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
@@ -93,7 +92,7 @@ export function attention(
           },
         ]
       : []),
-    ...(isComingBack ? [] : [...fallen(orchestrator, now), ...owed(recorded, now, away)]),
+    ...(isComingBack ? [] : [...reportFallen(orchestrator, now), ...owed(recorded, now, away)]),
     ...reportDrift(now),
     ...disagreement(now),
     ...reportLayout(orchestrator, now),
@@ -122,12 +121,6 @@ export function reportMissingClusters(orchestrator: OrchestratorApi): AttentionI
   });
 }
 
-interface Found {
-  readonly reason: AttentionReason;
-  readonly message: string;
-  /** Missing if it depends on the state of the whole cluster. */
-  readonly command?: string;
-}
 type Hosts = ReadonlyMap<string, AgentPresence>;
 
 function hostsOf(orchestrator: OrchestratorApi, { known }: CurrentCluster): Map<string, AgentPresence> {
@@ -286,31 +279,6 @@ function reportDrift({ open, known: { cluster, definition }, snapshot }: Current
     readDrift(snapshot.readObservation(name, ROLL_CALL_PROBE)).map((text) => `${name}: ${text}`),
   );
   return texts.length > 0 ? [{ reason: "site-differs", message: list(texts, "; "), command: "muster doctor" }] : [];
-}
-
-/** A cluster that is down although nobody wants it down, and nothing holds it. */
-function fallen(orchestrator: OrchestratorApi, { known, state }: CurrentCluster): Found[] {
-  const { name, nodes: declared } = known.cluster;
-  if (state !== "stopped") return [];
-  const intents = declared.map((node) => readIntent(orchestrator.readWanted(name), node.name));
-  if (intents.some(({ heldBy }) => heldBy !== undefined) && intents.every(isLeftDown)) return [];
-  const unfinished = findUnfinishedOutage(orchestrator, name);
-  if (!unfinished && intents.every(isLeftDown)) return [];
-  const cause = unfinished ? `${unfinished} has ended unfinished` : "no run of Muster stopped them";
-  return [{ reason: "cluster-stopped", message: `every node is stopped, and ${cause}` }];
-}
-
-const isLeftDown = ({ wanted, heldBy }: NodeIntent): boolean => wanted === "down" || heldBy !== undefined;
-
-/** The cluster's last run or order, if that was to bring it back. */
-function findUnfinishedOutage(orchestrator: OrchestratorApi, cluster: string): string | undefined {
-  const run = findLastDecisiveRun(orchestrator.runs(cluster));
-  const work = run?.order ? orchestrator.orders.find(run.order.id) : run;
-  const isUnfinished = work?.life.is === "ended" && work.life.how !== "done";
-  // A patch leaves a cluster stopped that it has found so, but the start of its outage finds every cluster stopped.
-  const wasToReturn =
-    work?.verb === "restart" || (work?.verb === "patch" && (run?.verb === "start" || !run?.foundStopped));
-  return isUnfinished && wasToReturn ? work.id : undefined;
 }
 
 /** Debts that no open run will pay. On a stopped cluster they wait for the start, on a drained host for its return. */

@@ -34,7 +34,7 @@ import { findOpenRun } from "../run-registry.ts";
 export interface OrderRegistryDependencies {
   readonly store: { readonly state: StoredState };
   readonly journal: Pick<Journal, "readForDisplay" | "peek">;
-  readonly runs: Pick<RunRegistry, "readOfOrder">;
+  readonly runs: Pick<RunRegistry, "readOfOrder" | "all">;
   readonly clusters: Pick<ClusterRegistry, "known">;
   readonly observations: ObservationStore;
   readonly clock: Pick<Clock, "now" | "wall">;
@@ -133,6 +133,7 @@ export class OrderRegistry implements OpenWork {
       findOpenRun: this.findOpenRun,
       isBeginning,
       rightsOf: fleet ? (who) => rightsOfActor(fleet.members.all, who) : null,
+      findLastRun: (cluster) => this.#dependencies.runs.all(cluster)[0],
       isTakenDown: (cluster) => Boolean(store.state.facts.get(cluster)?.takenDown),
       findAutostartChange: (name) => {
         if (!clusters.known.get(name)?.cluster.autostart) return "autostart is off";

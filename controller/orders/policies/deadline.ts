@@ -61,18 +61,19 @@ export function isTimeShort({ options }: Order, { atMs, clusters }: Deadline, st
 }
 
 /** One step at a time, because giving it up may give up those that follow. */
-export function decideDeadline(order: Order, { wallMs }: Situation): OrderEffect[] {
+export function decideDeadline(order: Order, situation: Situation): OrderEffect[] {
   const { deadline, life, steps } = order;
   if (!deadline || life.is !== "running") return [];
   for (const step of steps) {
-    const event = judgeStep(order, deadline, step, wallMs);
+    const event = judgeStep(order, deadline, step, situation);
     if (event) return [append(event), { do: "decide-again" }];
   }
   return [];
 }
 
-function judgeStep(order: Order, deadline: Deadline, step: OrderStep, wallMs: number): OrderEventBody | null {
+function judgeStep(order: Order, deadline: Deadline, step: OrderStep, situation: Situation): OrderEventBody | null {
   const { state, work } = step;
+  const { wallMs } = situation;
   if (state === "broken" && work?.life.is === "ended") return giveUp(step, work.life.verdict);
   // A power-off checks its own nodes, and a start its own hosts.
   if (step.kind !== "run" || isSettled(step)) return null;
@@ -81,7 +82,7 @@ function judgeStep(order: Order, deadline: Deadline, step: OrderStep, wallMs: nu
     .find((one) => one.state === "given-up" && !mayOvertake(order, one));
   if (state === "ahead" && lost) return giveUp(step, `${lost.cluster} is not ${nameGoal(order)}`);
   const stuck = findStuck(step, wallMs);
-  if (stuck && wallMs >= deadline.atMs) return giveUp(step, stuck);
+  if (stuck && wallMs >= deadline.atMs && !isStoppedByOthers(step, situation)) return giveUp(step, stuck);
   const reason = stuck ?? findOverrun(step.work, deadline.clusters[step.cluster], wallMs);
   return reason && mustOvertake(order, deadline, step, wallMs)
     ? { type: "order-overtook", step: step.index, reason }
@@ -115,6 +116,16 @@ function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
   return life.is === "aborting" && isLong(life.atMs)
     ? `${id} was aborted by ${life.who}, and a command still runs`
     : null;
+}
+
+/** A run that makes progress is not given up, whether it is the step's own or one that the step waits for. */
+function isStoppedByOthers({ verb, cluster, work }: RunStep, { findLastRun, wallMs }: Situation): boolean {
+  const run = verb === "stop" && !work ? findLastRun(cluster) : undefined;
+  if (run?.verb !== "stop") return false;
+  // The step needs a moment to plan its own run.
+  const hasJustEnded =
+    run.life.is === "ended" && run.life.how === "done" && Math.abs(wallMs - run.life.atMs) < PATIENCE_MS;
+  return run.life.is === "running" || hasJustEnded;
 }
 
 function findOverrun(run: RunOutline | null, timing: ClusterTiming | undefined, wallMs: number): string | null {

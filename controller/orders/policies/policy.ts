@@ -6,6 +6,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { capitalize } from "../../../shared/text.ts";
 import type { Rights } from "../../identity/roles.ts";
 import type { agentPresence } from "../../observations/agent-presence.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import type { OperatorRequest } from "../../run/operator-request.ts";
 import type { OpenWork } from "../occupancy.ts";
@@ -45,6 +46,7 @@ export interface Situation extends OpenWork {
   readonly isBeginning: (step: OfOrder) => boolean;
   /** By a name in the journal. Null where there are no members. */
   readonly rightsOf: ((who: string) => Rights | null) | null;
+  readonly findLastRun: (cluster: string) => RunOutline | undefined;
   readonly isTakenDown: (cluster: string) => boolean;
   /** Why autostart's order for this cluster must not go on; null if it may. */
   readonly findAutostartChange: (cluster: string) => string | null;

@@ -33,6 +33,11 @@ export function findOutOfTurn(run: Run, input: DecisionInput): Decision | null {
   return null;
 }
 
+export const listOutOfTurn = (run: Run, input: DecisionInput): string[] =>
+  [...listExpectedStates(run, input.definition)].flatMap(([node, expected]) =>
+    describeChange(run, input, node, expected) ? node : [],
+  );
+
 function describeChange(run: Run, input: DecisionInput, node: string, expected: Expected): string | null {
   const [stopped, stopping] = listDownConditions(input.definition).map((one) => evaluateNode(run, input, node, one));
   if (expected === "stopped") return stopped && isSeenFalse(stopped) ? "has started" : null;

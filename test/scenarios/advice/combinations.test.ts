@@ -141,3 +141,26 @@ test.for(["--manual", "--step"])("a stop with %s can be approved", async (flag) 
   await site.muster("approve db --yes", { user: "bob" });
   expect(site.office().openRuns("db")[0]?.run.plan.mode).toBe(flag.slice(2));
 });
+
+test("a stop with a deadline outlasts its deadline while another stop of the cluster makes progress", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.begin("stop db");
+  await site.begin("stop db --within 5s");
+  await site.until(() => site.office().orders.all()[0]?.life.is === "ended");
+  expect([site.office().orders.all()[0]?.life, site.listRunning()]).toMatchObject([{ how: "done" }, []]);
+});
+
+test("a manual run whose nodes have all lost their power recommends its end", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.begin("restart db --manual");
+  await site.pass(5_000);
+  await site.cutPower();
+  expect(readAdvice((await site.muster("why db")).out)).toBe("abort db.1");
+});
+
+test("after autostart has given up on a host that keeps rebooting, the start is advised", async () => {
+  const site = await openSite({ autostart: true });
+  for (let boots = 0; boots < 6; boots += 1) await site.cutPower(["c"], 100_000);
+  const { out } = await site.muster("status");
+  expect([out, readAdvice(out)]).toEqual([expect.stringContaining("keeps rebooting"), "start db"]);
+});

@@ -48,6 +48,8 @@ const SIX = declareNodes("m1", "c1", "l1", "l2", "l3", "l4");
 const SHARED = { ...FOUR, l3: { ...SIX.l3, host: "l1", port: 3307 } };
 const WITH_MASTER = { ...FOUR, l1: { ...FOUR.l1, host: "m1", port: 3307 } };
 
+const UNIT_START = "memsql.service's start";
+
 export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
   /** Of the nodes that were upgraded. */
   readonly versions = new Map<string, string>();
@@ -63,7 +65,7 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
   readonly #deniesSql = new Set<string>();
   /** By node: when it last crashed or lost power. */
   readonly #crashedMs = new Map<string, number>();
-  /** By node: when its host last booted with the unit enabled. */
+  /** By node: when its host last booted with the unit enabled, or that unit started it too early. */
   readonly #bootedMs = new Map<string, number>();
 
   constructor(site: Site, setup: Partial<Setup>, speed = 1) {
@@ -132,6 +134,7 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
 
   /** The model reports the storm's own kill as harm. */
   protected override recordHarm(name: string, node: string, message: string, atMs = this.clock.nowMs): void {
+    if (message.startsWith(UNIT_START)) this.#bootedMs.set(node, atMs);
     const isBlow = this.inStorm && name === "killed" && this.#crashedMs.get(node) === Math.round(atMs);
     if (!isBlow) super.recordHarm(name, node, message, atMs);
   }
@@ -141,8 +144,7 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     const isInRun = this.witness?.findOpenRun() !== undefined;
     // Muster must not enable a unit that the site has not.
     const hasUnits = faults.some(({ name }) => name.startsWith("autostart"));
-    if (hasUnits && harm.message.startsWith("memsql.service's start"))
-      return isInRun ? "started-by-unit" : "unit-came-first";
+    if (hasUnits && harm.message.startsWith(UNIT_START)) return isInRun ? "started-by-unit" : "unit-came-first";
     if (["failover", "database-offline"].includes(harm.harm)) {
       if (!isInRun && this.#crashedMs.get(harm.node) === Math.round(harm.atMs)) return "leaf-crashed";
       const bootedMs = this.#bootedMs.get(metadata.master) ?? -1;

@@ -19,8 +19,8 @@ test.for([1, 2, 3, 4, 6, 7, 8, 9])("storm %i keeps every promise", async (seed) 
 
 test.for(Object.entries(PRESETS).filter(([flag]) => flag !== "step"))(
   "the preset --%s keeps every promise",
-  async ([flag, on]) => {
-    const { faults, story } = await playStorm(drawScript(flag === "power" ? 6 : 5, models, { on, isExclusive: true }));
+  async ([, on]) => {
+    const { faults, story } = await playStorm(drawScript(5, models, { on, isExclusive: true }));
     expect(faults, story.join("\n")).toEqual([]);
   },
 );

@@ -42,7 +42,8 @@ export async function damageVolumes(site: StormSite, dice: Dice, noteActive: () 
 export async function repairVolumes(site: StormSite, screen: string): Promise<string | undefined> {
   const { name, world } = site.main;
   if (!(world instanceof AtscaleHosts) || !world.world.store.hasDamagedVolume) return undefined;
-  const [, condition = ""] = /(?:[Pp]asses when:?|continue once) (.*)/.exec(screen) ?? [];
+  const [, wrapped = ""] = /(?:[Pp]asses when:?|continue once) (.*(?:\n {5,}\S.*)*)/.exec(screen) ?? [];
+  const condition = wrapped.replace(/\s+/g, " ");
   const hasFault = (fault: string): boolean => world.world.faults.some((one) => one.name === fault);
   const leader = /--leader ([a-z]\w*)/.exec(condition)?.[1];
   const override = /--override (leader-\S+?)[.,;)]?(?:\s|$)/.exec(screen)?.[1];
@@ -54,8 +55,10 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   };
   if (hasFault("volume-unmounted") && (/mount|can be read/.test(condition) || screen.includes("its volume is mounted")))
     world.mountVolumes();
-  else if (leader) await startAgain(`--leader ${leader}`);
-  else if (hasFault("volume-foreign") && /move its data aside|copies of one database/.test(condition))
+  else if (leader) {
+    if (/move the data folder of \w+ aside/.test(condition)) world.removeForeignData();
+    await startAgain(`--leader ${leader}`);
+  } else if (hasFault("volume-foreign") && /move its data aside|copies of one database/.test(condition))
     world.removeForeignData();
   // This override is no excuse for harm: Muster has said that nothing better is left.
   else if (override && condition.includes("no other copy that can be read is newer"))

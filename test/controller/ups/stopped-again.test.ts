@@ -1,0 +1,50 @@
+/** The stop for a power cut goes on after its first order has ended. */
+
+import { expect, test } from "vitest";
+import { attentionNow } from "../../../controller/api/messages/status-message.ts";
+import { openSite } from "./site.ts";
+
+test("a stop that has paused at a takeover by a controller whose clock is behind is planned again", async () => {
+  const site = await openSite({ controllers: 2 });
+  const first = site.stage.leader ?? expect.unreachable();
+  for (const other of site.stage.controllers) if (other !== first) other.wallOffsetMs -= 900_000;
+  site.upsd.status = "OB LB";
+  await site.stage.clock.until(() => site.ran.length === 2, 60_000);
+  first.stop();
+  await site.stage.clock.until(() => site.stage.leader?.office?.openRuns("db")[0]?.run.life.is === "paused", 60_000);
+  // The order that would have replaced the run ends too.
+  site.stage.leader?.stop();
+  first.start();
+  await site.reach("OB LB", "stopped");
+  expect(site.running()).toEqual([]);
+});
+
+test("a cluster that had crashed before the UPS stopped it is reported after the outage", async () => {
+  const site = await openSite();
+  for (const host of ["a", "b", "c"]) site.stage.hosts.get(host)?.losePower(host === "c" ? 70_000 : 5_000);
+  await site.hold("OL", 60);
+  await site.reach("OB LB", "stopped");
+  await site.reach("OL", "idle");
+  await site.hold("OL", 40);
+  expect(site.running()).not.toContain("db-a");
+  expect(attentionNow(site.office(), 0)).toContainEqual(
+    expect.objectContaining({ cluster: "db", reason: "cluster-stopped" }),
+  );
+});
+
+test("an outage patch that the UPS has aborted during its stop is reported after the outage", async () => {
+  const site = await openSite();
+  site.world.runOnHost = async () => 0;
+  expect(await site.desk.start(["db", "app"], { outage: ["db", "app"], hosts: ["a", "d"], reboot: "never" })).toEqual(
+    [],
+  );
+  await site.stage.clock.until(() => site.ran.length === 2, 60_000);
+  await site.desk.call((office) => office.orders.request("order.1", { do: "pause", who: "ann", reason: "" }));
+  await site.reach("OB LB", "stopped");
+  await site.reach("OL", "idle");
+  await site.hold("OL", 40);
+  expect(site.running()).not.toContain("db-a");
+  expect(attentionNow(site.office(), 0)).toContainEqual(
+    expect.objectContaining({ cluster: "db", reason: "cluster-stopped" }),
+  );
+});
