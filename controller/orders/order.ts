@@ -125,6 +125,8 @@ export interface Order
   readonly life: OrderLife;
   /** Ids of work that no longer counts, so that its step is repeated. */
   readonly forgotten: ReadonlySet<string>;
+  /** The digests of its creation, once a pause has replaced them. A cluster may change back. */
+  readonly firstDigests?: Readonly<Record<string, string>>;
   /** Time limits of commands count from here at the earliest. */
   readonly resumedAtMs: number;
   readonly startedAtMs: number;
@@ -200,7 +202,8 @@ function applyEvent(order: Order, event: Exclude<OrderEvent, Created>): Order {
     case "order-paused": {
       const { rule, reason, step, digests } = event;
       const steps = order.steps.map((one) => (one.waiting ? { ...one, waiting: null } : one));
-      return { ...order, steps, life: { is: "paused", rule, reason, step, atMs }, ...(digests && { digests }) };
+      const accepted = digests && { digests, firstDigests: order.firstDigests ?? order.digests ?? {} };
+      return { ...order, steps, life: { is: "paused", rule, reason, step, atMs }, ...accepted };
     }
     case "order-waiting":
       return changeSteps(order, [event.step], (step) => ({

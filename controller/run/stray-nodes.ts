@@ -42,7 +42,11 @@ function listAwaitedNodes(run: Run, input: DecisionInput): string[] {
     !own.has(node) && readNodeState(run, input, node, 0) === "stopped" ? node : [],
   );
   if (staying.length === 0) return [];
-  const gates = listUnreachableGates({ cluster: run.cluster, definition: input.definition }, ahead, staying);
+  const gates = listUnreachableGates(
+    { cluster: run.cluster, definition: input.definition, waived: [...run.plan.without, ...skippedIn(run)] },
+    ahead,
+    staying,
+  );
   const binding = gates.filter(({ name }) => !run.overrides.some(({ rule }) => rule === name));
   return [...new Set(binding.flatMap(({ missing }) => missing))];
 }

@@ -1,7 +1,9 @@
 /** Plans by the controller, or here from a file, and prints it. */
 
+import { formatChange } from "../../../shared/advice/format-request.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { readVerb } from "../../../shared/verbs.ts";
 import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
@@ -56,7 +58,11 @@ export async function showPlan(
       "-o runbook is for one cluster at a time",
       `run muster plan ${wanted} CLUSTER -o runbook for each`,
     );
-  if (several) return printOrder(context, await planOrder(await context.fleet(), wanted, several, flags, false));
+  if (several) {
+    const order = await planOrder(await context.fleet(), wanted, several, flags, false);
+    const command = formatChange({ verb: readVerb(wanted), clusters: several.clusters, options });
+    return printOrder(context, order, several.all ? [] : [`  run      ${command} --plan ${order.id} --reason "..."`]);
+  }
   if (cluster === undefined)
     throw new UsageError("plan what?", `name a cluster, or a file: muster plan ${wanted} -f FILE`);
   if (flags.capture !== undefined)
@@ -85,8 +91,9 @@ function requireOfflinePlan(wanted: string, flags: ShowPlanFlags): void {
     );
 }
 
-function printOrder(context: CliContext, plan: ShownPlan): number {
-  printResult(context, plan.document, (style) => plan.render(" Nothing was executed.", style));
+function printOrder(context: CliContext, plan: ShownPlan, waysOn: readonly string[] = []): number {
+  const footer = plan.refusal === null ? waysOn : [];
+  printResult(context, plan.document, (style) => [plan.render(" Nothing was executed.", style), ...footer].join("\n"));
   return plan.refusal === null ? EXIT.done : EXIT.refused;
 }
 

@@ -2,6 +2,7 @@
 
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Clock } from "../../../shared/clock.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
 import type { Verb } from "../../../shared/verbs.ts";
@@ -25,6 +26,7 @@ import {
 } from "../../orders/plans/scope.ts";
 import { addCanarySteps, sequenceClusters, sequenceRolls } from "../../orders/plans/sequence-clusters.ts";
 import { applyShortcuts } from "../../orders/policies/deadline.ts";
+import { listSilentNodes } from "../../orders/policies/unattended.ts";
 import { digestClusters, reviewWindows } from "../../orders/policies/windows.ts";
 import { overridesOf } from "../../plan/checks/overrides.ts";
 import { plan as createPlan } from "../../plan/create-plan.ts";
@@ -231,6 +233,7 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
     estimateStop(verb === "stop" ? known : [], (name) => runs.all(name), options.powerOff, { ...about, stopped });
   const held = new Map(unread.map((name) => [name, "its file or definition cannot be read; see muster status"]));
   const refusals = new Map<string, Plan["refused"]>();
+  const silences: string[] = [];
   const assumed = estimate([]).clusters;
 
   const planned = await planSteps(context, { ...scope, clusters: names }, async (name, _verb, given, handled) => {
@@ -242,6 +245,9 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
       planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, technical) : planning));
     if (live?.refused.length === 0) return live;
     if (live) refusals.set(name, live.refused);
+    const silent = busy && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, false) : [];
+    const awaited = silent.filter((node) => !own.without.includes(node));
+    if (awaited.length > 0) silences.push(warnOfSilence(name, awaited));
     if (!unattended)
       held.set(name, live ? describeRefusals(live.refused) : (busy?.message ?? "its probes have not answered yet"));
     const { cluster, definition } = clusters.get(name);
@@ -268,11 +274,14 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
     plans: planned.plans.map((plan) =>
       isRefused ? { ...plan, refused: [...plan.refused, ...(refusals.get(plan.cluster) ?? [])] } : plan,
     ),
-    warnings: [...(verb === "stop" && !isRefused ? describeForecast(forecast) : []), ...planned.warnings],
+    warnings: [...(verb === "stop" && !isRefused ? describeForecast(forecast) : []), ...silences, ...planned.warnings],
     forecast,
     deadline: { clusters: Object.fromEntries(shown), unread },
   };
 }
+
+const warnOfSilence = (cluster: string, nodes: readonly string[]): string =>
+  `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, add --without ${nodes.join(",")}.`;
 
 function describeHold(open: Run | null | undefined, reason: string): string {
   if (!open) return reason;

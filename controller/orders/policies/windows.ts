@@ -81,7 +81,11 @@ function findHolds(order: Order, due: readonly OrderStep[], situation: Situation
 
 function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | null {
   const clusters = order.options.inWindow ? findClusters(unit, situation) : [];
-  const changed = clusters.find((one) => order.digests?.[one.name] !== digestCluster(one, order.verb, situation));
+  const isAgreed = (cluster: Cluster): boolean =>
+    [order.digests, order.firstDigests].some(
+      (known) => known?.[cluster.name] === digestCluster(cluster, order.verb, situation),
+    );
+  const changed = clusters.find((one) => !isAgreed(one));
   if (changed) {
     const what = order.verb === "restart" ? "was stopped or started, or its file has changed" : "has a new file";
     const reason = `${changed.name} ${what} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;

@@ -82,16 +82,23 @@ export function refuseUnreachableGates(
   const stopped = nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
   const staying = [...new Set([...stopped, ...listDrainedNodes(request)])].filter((node) => !acted.has(node));
   if (staying.length === 0) return [];
-  return listUnreachableGates(request, phases, staying).flatMap(({ name, requirement, missing }) => {
-    if (judged.includes(name)) return [];
-    return {
-      rule: CANNOT_FINISH,
-      message: `it would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
-      passesWhen: `${listNames(missing)} ${missing.length === 1 ? "has" : "have"} been started`,
-      override: CANNOT_FINISH,
-      risk: "does the earlier phases, and then pauses there",
-    };
-  });
+  return listUnreachableGates({ ...request, waived: request.options.without }, phases, staying).flatMap(
+    ({ name, requirement, missing }) => {
+      if (judged.includes(name) || request.options.overrides.includes(name)) return [];
+      return {
+        rule: CANNOT_FINISH,
+        message: `it would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
+        passesWhen: `${listNames(missing)} ${missing.length === 1 ? "has" : "have"} been started`,
+        override: CANNOT_FINISH,
+        risk: "does the earlier phases, and then pauses there",
+      };
+    },
+  );
+}
+
+interface GateSite extends Pick<PlanRequest, "cluster" | "definition"> {
+  /** The nodes that were left out, which a requirement of all others does not count. */
+  readonly waived: readonly string[];
 }
 
 interface UnreachableGate {
@@ -103,7 +110,7 @@ interface UnreachableGate {
 
 /** The requirements of these phases that cannot hold while these nodes stay down. */
 export function listUnreachableGates(
-  site: Pick<PlanRequest, "cluster" | "definition">,
+  site: GateSite,
   phases: readonly PlannedPhase[],
   staying: readonly string[],
 ): UnreachableGate[] {
@@ -119,7 +126,7 @@ export function listUnreachableGates(
 
 /** Those of the nodes that stay down without which the requirement cannot hold in these phases. */
 function listMissingNodes(
-  { cluster, definition }: Pick<PlanRequest, "cluster" | "definition">,
+  { cluster, definition, waived }: GateSite,
   requirement: RequirementDefinition,
   phases: readonly PlannedPhase[],
   staying: readonly string[],
@@ -127,8 +134,16 @@ function listMissingNodes(
   const selectStaying = (selector: RequirementDefinition["of"]): string[] =>
     select(cluster, selector, {}).flatMap(({ name }) => (staying.includes(name) ? name : []));
   if (requirement.needsRunning) return selectStaying(requirement.needsRunning);
-  if (requirement.self !== "down") return [];
-  const question = { cluster, definition, boundNodes: {}, without: staying, relaxed: false };
+  const isOfAllOthers = requirement.self === "out" && requirement.enough === "all" && !requirement.allBut;
+  if (requirement.self !== "down" && !isOfAllOthers) return [];
+  const question = {
+    cluster,
+    definition,
+    boundNodes: {},
+    without: staying,
+    relaxed: false,
+    ...(isOfAllOthers && { waived }),
+  };
   const isTooFew = (self: string): boolean => neverHolds({ ...question, self }, requirement) !== null;
   return phases.some(({ nodes }) => nodes.some(isTooFew)) ? selectStaying(requirement.of) : [];
 }

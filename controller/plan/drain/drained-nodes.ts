@@ -8,7 +8,7 @@ import { issuesCommands } from "../phase-kinds.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { DrainedHost, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
-import { isRollHalf } from "./roll-halves.ts";
+import { canDrain, isRollHalf } from "./roll-halves.ts";
 
 /** The job of `muster patch`. While its order is open that keeps others away; afterwards anybody may take over. */
 export const PATCH_JOB = "patch";
@@ -47,7 +47,10 @@ export function staysStopped(request: PlanRequest, snapshot: ClusterSnapshot): b
   if (verb === "drain") return named.every(isStopped);
   const wasRunning = named.some(({ host }) => findHostDrain(request, host)?.clusters[cluster.name]?.stopped === false);
   const isAway = (node: ClusterNode) => !named.includes(node) && findHostDrain(request, node.host) !== undefined;
-  return !wasRunning && cluster.nodes.every((node) => isStopped(node) || isAway(node));
+  // A product without a roll can only be started as a whole.
+  return (
+    !(wasRunning && canDrain(request.definition)) && cluster.nodes.every((node) => isStopped(node) || isAway(node))
+  );
 }
 
 /** Whether the first node to start decides which data survives. */

@@ -141,6 +141,17 @@ test("a waiting drain obeys a new freeze, asks about a changed cluster, and chec
   expect(fleet.ran).toEqual(["stop store-h2"]);
 });
 
+test("a cluster whose file is put back does not pause a waiting order a second time", async () => {
+  const fleet = await openFleet(STORE, DB);
+  await fleet.order("drain", { ...WAIT, hosts: ["h1"] });
+  await fleet.apply({ ...DB, needs: [] });
+  expect((await fleet.read()).pause?.rule).toBe("cluster-changed");
+  await fleet.apply(DB);
+  await fleet.call("AskOrder", { order: "order.1", what: "resume" });
+  fleet.setTime("01T22:30");
+  await fleet.reaches("ended");
+});
+
 test("a host whose clusters are never open together is refused", async () => {
   const fleet = await openFleet(STORE, { ...DB, ...opening("Sun 22:00 for 1h") });
   const { order, plan } = await fleet.order("patch", WAIT);

@@ -164,3 +164,34 @@ test("after autostart has given up on a host that keeps rebooting, the start is 
   const { out } = await site.muster("status");
   expect([out, readAdvice(out)]).toEqual([expect.stringContaining("keeps rebooting"), "start db"]);
 });
+
+test("the plan of several clusters ends with the command that runs it", async () => {
+  const site = await openSharedSite();
+  const advice = /^ {2}run +muster (.+) --reason/m.exec(await site.exits(0, "plan stop db keys"))?.[1];
+  await site.carryOut(advice ?? "");
+  expect(site.ran.filter((line) => line.startsWith("stop"))).toHaveLength(6);
+});
+
+test("a host of an AtScale that autostart cannot bring back is patched and returned", async () => {
+  const site = await openHistorySite({ product: "atscale", autostart: true });
+  for (const node of ["e1", "e2"]) site.simulation.hosts.fault(`${node}:volume-unmounted`);
+  await site.cutPower();
+  await site.carryOut("patch db --hosts q1 --reboot never --outage db");
+  expect([site.patched, await site.drained()]).toEqual([["q1"], []]);
+});
+
+test("an undo is refused if its turns need a member that stays down", async () => {
+  const site = await openSite();
+  await site.carryOut("roll db --nodes b --while-down change");
+  await site.byHand("c", "stop");
+  await site.pass(10_000);
+  expect(await site.exits(3, "plan roll db --undo db.1")).toMatch(/every other member up, which cannot hold without c/);
+});
+
+test("a stop with a deadline that waits for other work warns of a silent agent", async () => {
+  const site = await openSite();
+  await site.begin("roll db --step");
+  site.stage.hosts.get("c")?.switchOff();
+  await site.pass(60_000);
+  expect(await site.begin("stop db --within 3m")).toContain("add --without c");
+});

@@ -91,7 +91,7 @@ export class ProxyJudge {
     });
   }
 
-  /** Whether the next leader is overdue: a node hangs, or none leads because the run was halted or hindered. */
+  /** Whether the next leader is overdue: a node hangs, or none leads because the run was halted or hindered, or a task goes on. */
   #lacksLeader(): boolean {
     const { witness, world, scene } = this.#stage;
     if (!world.hasStormFault) return false;
@@ -100,6 +100,8 @@ export class ProxyJudge {
     const run = witness.findOpenRun();
     const isHalted = !run || run.pausedMs !== null || run.events().some(({ type }) => type === "abort-asked");
     const wasHindered = Number.isFinite(this.#hinderedMs);
-    return this.#proxies.findLeader() === undefined && (isHalted || wasHindered);
+    const last = run?.events().findLast(({ type }) => type === "command-issued" || type === "command-ended");
+    const runsTask = last?.type === "command-issued" && /\/(task|undo)\./.test(last.id);
+    return this.#proxies.findLeader() === undefined && (isHalted || wasHindered || runsTask);
   }
 }

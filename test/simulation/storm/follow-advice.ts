@@ -115,7 +115,7 @@ class Person {
         !run.cluster.nodes.every(({ name }) => site.world.isRunning(name))
       )
         site.stage.witness.excuse("tool-left-nodes-down", { node: run.cluster.name, run: id, cause: advice });
-      else if (/^PAUSED/m.test(after) && !readAdvice(after)?.includes("--override"))
+      else if (/^PAUSED/m.test(after) && !readAdvice(after)?.includes("--override") && !hasOutlastedWindow(after))
         site.fault(`futile advice: muster ${advice} paused\n${screen}\n${after}`);
     }
     return "";
@@ -128,6 +128,10 @@ class Person {
     return "";
   }
 }
+
+/** The window has closed after some of the work was done. */
+const hasOutlastedWindow = (screen: string): boolean =>
+  screen.includes("Resume when the next window opens") && / {2}done {2}/.test(screen);
 
 /** People's orders, and their runs that belong to none. */
 const listWork = ({ office }: StormSite): string[] => [

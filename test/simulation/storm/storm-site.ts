@@ -51,6 +51,7 @@ export class StormSite implements Storm {
   readonly story: string[] = [];
   /** Since then, no fault of the machinery or the product has been in effect. Infinite while one may be. */
   calmSinceMs = 0;
+  #typedMs: number | null = null;
   #cli!: Awaited<ReturnType<typeof openCli>>;
 
   constructor(model: ProductModel, layout: Layout, dice: Dice, tracker: Tracker, options: SiteOptions) {
@@ -86,6 +87,11 @@ export class StormSite implements Storm {
 
   get office() {
     return this.stage.leader?.office ?? null;
+  }
+
+  /** For how long a command line has been waiting. */
+  get typingForMs(): number {
+    return this.stage.clock.nowMs - (this.#typedMs ?? this.stage.clock.nowMs);
   }
 
   get hasFailed(): boolean {
@@ -130,7 +136,9 @@ export class StormSite implements Storm {
   async type(line: string, user = "ann"): Promise<Typed> {
     const at = this.story.length;
     this.say(`muster ${line.replace(/ --yes( --detach)?$/, "")}`);
+    this.#typedMs = this.stage.clock.nowMs;
     const typed = await this.read(line, user);
+    this.#typedMs = null;
     this.story[at] += [0, 130].includes(typed.exit) ? "" : `    # exit ${typed.exit}`;
     this.stage.say(`exit ${typed.exit}\n${typed.screen}`);
     this.tracker.noteScreen(line, typed.screen);

@@ -2,6 +2,8 @@
 
 import { addToClusterFile, type Feature } from "../feature.ts";
 
+const NOTICED_MS = 300_000;
+
 export const approvals: Feature = {
   chance: 0.35,
   disturbs: true,
@@ -34,6 +36,16 @@ export const approvals: Feature = {
         const all: { id: string; state: string }[] = exit === 0 ? JSON.parse(screen).approvals : [];
         return all.flatMap(({ id, state }) => (state === "waiting" ? id : []));
       };
+      // Some commands, such as an undo, do not return before their work has ended.
+      const answerAtLast = (): void => {
+        const waiting = site.typingForMs > NOTICED_MS && !isAway ? (site.office?.approvals.all() ?? []) : [];
+        for (const { id } of waiting.filter(({ life }) => life.is === "waiting")) {
+          given += 1;
+          site.office?.approvals.approve(id, { who: "bob", shown: "" }).catch(() => undefined);
+        }
+        site.stage.clock.after(NOTICED_MS, answerAtLast);
+      };
+      site.stage.clock.after(NOTICED_MS, answerAtLast);
       return {
         async afterTyping(screen) {
           if (isAway || !/muster approve (?!--help)/.test(screen)) return;

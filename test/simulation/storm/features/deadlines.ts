@@ -32,7 +32,7 @@ export const deadlines: Feature = {
           const { exit, screen } = await site.type(
             `stop ${everything} ${flags.filter(Boolean).join(" ")} --yes --detach`,
           );
-          if (exit !== 130 || /approv/.test(screen)) return;
+          if (exit !== 130 || /approv|is silent\. To go on without/.test(screen)) return;
           await site.passUntil(() => !site.isMoving(), WITHIN_MS);
           judgeSent();
           if (listOff().length === 0) return;
@@ -41,7 +41,7 @@ export const deadlines: Feature = {
         },
       },
       async workByHand(screen) {
-        if (listOff().length === 0 || !/First switch on|is silent|silent for/.test(screen)) return undefined;
+        if (listOff().length === 0 || !/First switch on|(is|are) silent|silent for/.test(screen)) return undefined;
         for (const host of listOff()) host.switchOn(BOOT_MS);
         await site.pass(BOOT_MS + 30_000);
         return "by hand: hosts are switched on";

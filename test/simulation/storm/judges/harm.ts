@@ -1,5 +1,6 @@
 /** Judges the harm that the products' models record, and the state in which a green status leaves the site. */
 
+import { isStanding } from "../../../../controller/approvals/approval.ts";
 import type { OrderEvent } from "../../../../controller/orders/order-events.ts";
 import type { Ended, RunEvent } from "../../../../controller/run/model/run-events.ts";
 import type { ExcuseName } from "../../excuses/catalogue.ts";
@@ -18,7 +19,7 @@ interface SeenRun {
   readonly atMs: number;
   /** The nodes that a person has left out or drained. */
   readonly away: readonly string[];
-  /** The leaves that were detached, or had failed over before a reboot and are left out by autostart. */
+  /** The leaves that were detached, or had failed over before they were left out by autostart or the UPS. */
   readonly detached: readonly string[];
   /** Of a stop with a deadline: the shortcuts that its plan has named. */
   readonly shortcuts: readonly string[] | undefined;
@@ -62,7 +63,7 @@ export class HarmJudge {
     const { stage, world, main } = this.#site;
     const leaves = main.world instanceof SingleStoreHosts ? Object.entries(main.world.world.metadata.leaves) : [];
     const real = this.#site.world.listNodesOf(cluster);
-    const isSpared = (node: string): boolean => approval?.is === "autostart" && plan.without.includes(node);
+    const isSpared = (node: string): boolean => isStanding(approval) && plan.without.includes(node);
     return {
       ...{ log, cluster, atMs: stage.clock.nowMs },
       away: [...plan.without, ...(plan.drained ?? [])],
