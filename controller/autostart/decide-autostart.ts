@@ -242,11 +242,13 @@ function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readon
   const state = view.stuckForMs < PATIENCE_MS ? "waiting" : "blocked";
   if (lacking.length > 0) {
     const role = lacking.flatMap(({ roles }) => roles).find((one) => !kept.has(one));
-    const sentence = `Muster cannot start ${names} without a node of the role ${role}. Not back, or meant to stay down: ${nameNodes(lacking)}`;
+    const sentence = `Muster cannot start ${names} without a node of the role ${role}. It cannot count on ${nameNodes(lacking)}: the host is not back, or the node is meant to stay down`;
     return { state, sentence, isStuck: true };
   }
   if (refused.length === 0) return { state: "starting", sentence: `Muster is planning the start of ${names}`, start };
-  const reasons = refused.map(({ rule, message, passesWhen }) => `${rule}: ${message}. Passes when ${passesWhen}`);
+  const reasons = refused.map(
+    ({ rule, message, passesWhen }) => `Refused by ${rule}: ${message}. Passes when ${passesWhen}`,
+  );
   const unrecorded = nodes.filter((one) => !isKept(one) && !one.isDrained && !view.record.nodes[one.node]);
   if (unrecorded.length > 0)
     reasons.push(

@@ -49,7 +49,7 @@ export function resolveBinding(
   const answers = candidates(cluster, binding).map((node) => readListing(cluster, binding, node, readObservation));
   const listings = answers.filter((t) => t.is !== "unseen");
   if (listings.length === 0)
-    return { is: "unknown", reason: answers.map((t) => (t.is === "unseen" ? t.reason : "")).join("; ") };
+    return { is: "unknown", reason: [...new Set(answers.map((t) => (t.is === "unseen" ? t.reason : "")))].join("; ") };
   // Added with or without a leader: maintenance mode may be the reason why there is none.
   const nobody = (is: "absent" | "disagreed" | "unmatched", reason: string): ObservedBinding => {
     return { is, reason, about: spokenListing(cluster, binding, listings[0]?.by ?? "", readObservation).about };

@@ -247,7 +247,7 @@ export function latestObservations(
     const ageMs = now - received.receivedAt;
     const agent = observations.agents.get(received.observation.host);
     if (received.observation.token < floor) return stale(describeNoNewResult(node));
-    if (received.retained) return stale(`${node} was not checked since this controller started (${probe})`);
+    if (received.retained) return stale(`${node} was not checked since this controller started`);
     if (agent && isNameShared(agent, now)) return stale(`two agents report as ${received.observation.host}`);
     // An observation is a sign of life too.
     if (agent && ageMs > silentAfterMs(agent) && isUnheard(agent, now))
@@ -281,7 +281,7 @@ export function readingOf(observation: Observation, ageMs: number): Reading {
 /** The roll call is no part of a definition: it says which one the agent has. */
 function otherDefinition({ probe, host, digest }: Observation, wanted: string | undefined): Reading | null {
   if (wanted === undefined || digest === wanted || probe === ROLL_CALL_PROBE) return null;
-  return stale(`${host} checked it with another definition, ${digest || "of no known version"}`);
+  return stale(`${host} checked it with another definition of the product, ${digest || "of no known version"}`);
 }
 
 /** Observations that another controller requested are stored, but answer no request of this one. */

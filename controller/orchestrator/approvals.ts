@@ -128,7 +128,10 @@ export class Approvals implements ApprovalApi {
 
 function mustNotBeRefused(plans: readonly Plan[]): void {
   const refused = plans.flatMap(({ cluster, refused: rules }) =>
-    rules.map(({ rule, message, passesWhen }) => `${cluster}: ${rule}: ${message} (passes when ${passesWhen})`),
+    rules.map(
+      ({ rule, message, passesWhen }) =>
+        `${cluster}: ${rule}: ${message.replace(/\.$/, "")}. Passes when ${passesWhen}`,
+    ),
   );
   if (refused.length > 0) throw new MusterError("plan-refused", refused.join("; "));
 }

@@ -24,7 +24,7 @@ export function validateOrderRequest(order: Order, request: OperatorOrderRequest
     case "pause": {
       if (life.is === "paused") return null;
       if (request.rule) return { type: "order-paused", rule: request.rule, reason: request.reason, step: null };
-      const reason = `${who} asked for it${request.reason === "" ? "" : `: ${request.reason}`}`;
+      const reason = `${who} asked for the pause${request.reason === "" ? "" : `: ${request.reason}`}`;
       return { type: "order-paused", rule: "asked", reason, step: null, who, said: request.reason };
     }
     case "resume": {

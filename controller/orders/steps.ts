@@ -48,7 +48,7 @@ export function describeWait(order: Order, step: OrderStep): string {
   const first = before
     .filter((one) => !isSettled(one))
     .map((one) => (one.kind === "run" && one.state === "ahead" ? `the ${one.verb} of ${one.cluster}` : nameWork(one)));
-  const many = (first.length > 3 ? listed(first) : first.join(" and ")) || "its turn";
+  const many = listed(first) || "its turn";
   return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${nameSubject(step)} is touched`;
 }
 

@@ -235,7 +235,7 @@ function unknownVerb({ definition, verb }: PlanRequest) {
 
 const noSuchProcedure = (verb: Verb, why: string) => ({
   rule: "no-procedure",
-  message: `there is no ${verb}: ${why}`,
+  message: `there is no ${verb}: ${why.replace(/\.$/, "")}`,
   passesWhen: "the vendor publishes one and the definition carries it",
   override: null,
 });

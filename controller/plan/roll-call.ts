@@ -13,7 +13,7 @@ export const rollCallCondition: ConditionDefinition = {
     {
       that: "roll_call.digest == node.digest",
       says: '"definition " + node.digest',
-      else: '"has definition " + roll_call.digest + ", the controller " + node.digest',
+      else: '"its agent has another definition of the product (" + roll_call.digest + ") than the controller (" + node.digest + ")"',
     },
     {
       that: "node.actions.all(a, a in roll_call.actions && roll_call.actions[a].ok)",

@@ -75,7 +75,7 @@ const pausedBy = (who: string, said: string): UnstampedEvent => ({
   seen: null,
   who,
   said,
-  reason: `${who} asked for it${said === "" ? "" : `: ${said}`}`,
+  reason: `${who} asked for the pause${said === "" ? "" : `: ${said}`}`,
 });
 
 /** Null if the host was declared dead before. */

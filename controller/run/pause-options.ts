@@ -83,7 +83,7 @@ function explainEnding(run: Run, input: DecisionInput, stray: StrayNodes, first:
     return `end the run; one resume then repeats the command on ${listed(failed)}`;
   if (first?.asks !== "resume" || run.life.is !== "paused") return null;
   const outOfTurn = run.life.rule === OUT_OF_TURN ? listOutOfTurn(run, input) : [];
-  if (outOfTurn.length > 1) return `end the run, because ${listed(outOfTurn)} have all left its order`;
+  if (outOfTurn.length > 1) return `end the run, because ${listed(outOfTurn)} have all changed state out of turn`;
   const hasNotHelped = isCausedBy(run.life, "node", "cluster") && run.lastPause?.isRepeated;
   return hasNotHelped ? "end the run, because checking again has not helped" : null;
 }
@@ -191,13 +191,13 @@ const call = ({ cluster }: Run, support: string): Choice => ({
 const goOn = (run: Run): Choice => ({
   does: "check again, and continue if the problem is gone",
   ...askFor({ do: "resume", target: run.id }),
-  follows: "every node is checked first; otherwise the run pauses again",
+  follows: "every node is checked first; if the problem remains, the run pauses again",
 });
 
 const goOnOnce = (run: Run, { passesWhen }: RefusedNow): Choice => ({
   does: `continue once ${passesWhen}`,
   ...askFor({ do: "resume", target: run.id }),
-  follows: "it is checked again first; if it still does not hold, the run pauses again",
+  follows: "Muster checks that first; if the problem remains, the run pauses again",
 });
 
 function accept(run: Run, definition: Definition, pause: Paused, override: string): Choice {
@@ -274,8 +274,8 @@ function abort(run: Run, pause: Paused): Choice {
   const goesOn = begun.length === 0 ? "" : `, and what was started on ${listed(begun)} continues there`;
   const hasCause = isCausedBy(pause, "node", "cluster") || skippedIn(run).length > 0;
   const next = hasCause
-    ? "First remove the cause, then take the verdict's next step"
-    : "Its verdict names the next step";
+    ? "First remove the cause, then run the command that the abort suggests"
+    : "The abort suggests what to run next";
   return {
     does: "end the run here",
     ...askFor({ do: "abort", target: run.id }),

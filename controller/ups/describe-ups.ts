@@ -91,7 +91,10 @@ function describeNext(site: Site): string {
   const { state, config, power, stopMs } = site;
   const { outage } = state;
   if (outage?.phase === "stopping") return `Stopping: ${outage.reason}`;
-  if (outage?.phase === "starting") return `Starting ${listed(listOwed(site).map(({ name }) => name)) || "nothing"}`;
+  if (outage?.phase === "starting") {
+    const owed = listed(listOwed(site).map(({ name }) => name));
+    return owed ? `Starting ${owed}` : "No cluster is left to start";
+  }
   if (outage) return `${outage.stop?.verdict}. The start waits for ${findStartObstacle(site) ?? "the leader"}`;
   const reason = findStopReason(site);
   const trigger =

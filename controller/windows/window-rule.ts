@@ -99,7 +99,8 @@ export function judgeWindow(
   const [first] = listWindows(all, wallMs);
   if (!first) return { is: "never", why: `${names} have no maintenance window in common` };
   const usable = fits(first) ? first : listWindows(all, wallMs).find(fits);
-  const takes = usualMs === null ? "its duration is not known yet" : `it usually takes ${inTwoUnits(usualMs)}`;
+  const takes =
+    usualMs === null ? "the duration of this work is not known yet" : `this work usually takes ${inTwoUnits(usualMs)}`;
   if (!usable) return { is: "never", why: `${takes}, and no maintenance window of ${names} is long enough` };
   if (usable.opensMs <= wallMs) return { is: "open" };
   const reasons = limited.flatMap(({ name, windows }) => {

@@ -8,8 +8,8 @@ export function describeSpare({ healthy, unknown, needed, whyUnknown }: Counts):
   readonly tone: "good" | "warn" | "bad" | "unknown";
 } {
   const spare = healthy - needed;
-  if (spare > 0) return { text: `${spare} more may fail`, tone: unknown > 0 ? "warn" : "good" };
-  if (spare === 0) return { text: "No more may fail", tone: "warn" };
+  if (spare > 0) return { text: `Can lose ${spare} more`, tone: unknown > 0 ? "warn" : "good" };
+  if (spare === 0) return { text: "Cannot lose another", tone: "warn" };
   if (whyUnknown || spare + unknown >= 0) return { text: "Unknown", tone: "unknown" };
   return { text: "Too few are healthy", tone: "bad" };
 }

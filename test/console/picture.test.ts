@@ -53,7 +53,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
     await open(site, "/clusters/bi-prod");
     await seeNode(/^bi-02 Leader up/);
     expect(await listNodes()).toEqual(["bi-04", "bi-05", "bi-03", "bi-02", "bi-01"]);
-    expect(await picture().textContent()).toContain("Coordinator and engines1 more may fail3 of 3 healthy");
+    expect(await picture().textContent()).toContain("Coordinator and enginesCan lose 1 more3 of 3 healthy");
     const header = await page.getByRole("banner").textContent();
     expect(header).toContain("Logged in as ann");
     expect(`${header} ${await page.title()}`).not.toMatch(/rehearsal/i);
@@ -165,11 +165,11 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
     const served = await open(site, "/clusters/bi-prod");
     await page.clock.install();
     await page.reload();
-    await picture().getByText("2 more may fail").waitFor();
+    await picture().getByText("Can lose 2 more").waitFor();
     expect(await picture().getByLabel("Proxies").textContent()).toBe("lb haproxy on lb-1 ? agent not reporting");
     expect(await picture().getByLabel("Needs").textContent()).toContain("wh ? unknown");
     site.observe({ "bi-04": UNSEEN, "bi-05": stoppedNode("query-engine") });
-    await picture().getByText("No more may fail").waitFor();
+    await picture().getByText("Cannot lose another").waitFor();
     await inspect();
 
     const lost = page.waitForEvent("requestfailed", (request) => /REFUSED/.test(request.failure()?.errorText ?? ""));

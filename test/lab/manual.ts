@@ -122,7 +122,7 @@ export function testManualRuns(hosts: Hosts, site: ManualSite): void {
       expect(refused.stdout + refused.stderr).toContain("Muster only observes");
       for (const verb of site.verbs) {
         const { exitCode, screen } = await typeAlong(hosts, admin, `${verb} ${cluster} --manual --yes`);
-        expect(screen).toMatch(/^(SAFE TO POWER OFF|Stopped[^:]*|UP|DONE): .*There was no disagreement/m);
+        expect(screen).toMatch(/^(SAFE TO POWER OFF|Stopped[^:]*|UP|DONE): .*Nobody had to overrule a check/m);
         expect(exitCode).toBe(0);
       }
       expect(await read()).toEqual(before);

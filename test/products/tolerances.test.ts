@@ -11,7 +11,7 @@ import { leader, listing, replica, sightOf, stoppedNode, upNode, type World } fr
 import { observePatroni, observeService } from "../support/hosts-down.ts";
 
 const { definitions } = loadProducts([BUNDLED_PRODUCTS]);
-const [NONE, ONE, TWO, TOO_FEW] = ["No more may fail", "1 more may fail", "2 more may fail", "Too few are healthy"];
+const [NONE, ONE, TWO, TOO_FEW] = ["Cannot lose another", "Can lose 1 more", "Can lose 2 more", "Too few are healthy"];
 
 /** The nodes are n1, n2 and so on, each with its role and the values of its probes. */
 function observe(product: string, nodes: readonly (readonly [string, object])[]) {

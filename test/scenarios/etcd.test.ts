@@ -99,7 +99,9 @@ test(
       [other, leader].toSorted().map((node) => ["member-floor", `--override member-floor:${node}`]),
     );
     for (const { message, passesWhen } of plan?.refused ?? []) {
-      expect(message).toContain("needs a majority of the declared members healthy without it: 1 of 3, needed 2");
+      expect(message).toContain(
+        "needs a majority of the declared members healthy without it: 1 of 3 qualify, 2 needed",
+      );
       expect(passesWhen).toBe("enough other members are seen healthy");
     }
     expect((await commandLog(lab.dir)).slice(before)).toEqual([]);
@@ -139,13 +141,13 @@ test(
 
     const told = (await floors([])).filter(({ override }) => override.endsWith(`:${other}`));
     expect(told.map(({ message }) => message)).toEqual([
-      expect.stringContaining("healthy without it: unknown: 1 of 3, needed 2"),
+      expect.stringContaining("healthy without it, which Muster cannot confirm: 1 of 3 qualify, 2 needed"),
     ]);
     expect((await floors([silent])).map(({ message }) => message).toSorted()).toEqual(
       [other, leader]
         .toSorted()
         .map((node) =>
-          expect.stringMatching(`^${node} needs .*: 1 of 3, needed 2; ${silent}: left out, counted as down`),
+          expect.stringMatching(`^${node} needs .*: 1 of 3 qualify, 2 needed; ${silent}: left out, counted as down`),
         ),
     );
     expect((await lab.start("roll")).run).toBeNull();

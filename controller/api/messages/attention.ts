@@ -20,8 +20,8 @@ import { notNewest } from "../../orchestrator/planning/planner.ts";
 import { describeDrain } from "../../plan/drain/drained-nodes.ts";
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { readDrift } from "../../plan/found-options.ts";
+import { nameOwedState } from "../../plan/node-states.ts";
 import type { DrainedHost } from "../../plan/plan-types.ts";
-import { describeUnfinished } from "../../plan/unfinished/describe-unfinished.ts";
 import { type ClusterFacts, listHostDrains, listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import { createOutageFilter } from "../../run/model/expected-outage.ts";
@@ -210,7 +210,7 @@ function silentAgents(hosts: Hosts, unreached: readonly string[], speed: number)
 }
 
 const lastHeartbeat = ({ sighting: received, ageMs }: AgentPresence & { is: "silent" }, speed: number) =>
-  received.retained ? "not since this controller started" : `last heard ${inOneUnit(ageMs / speed)} ago`;
+  received.retained ? "not heard since this controller started" : `last heard ${inOneUnit(ageMs / speed)} ago`;
 
 function degradedAgents(hosts: Hosts): Found[] {
   return [...hosts].flatMap(([host, presence]) =>
@@ -225,6 +225,13 @@ function degradedAgents(hosts: Hosts): Found[] {
       : [],
   );
 }
+
+const FAILED = "failed";
+const ODD_STATES: Readonly<Record<string, string>> = {
+  partial: "only partly up",
+  moving: "starting or stopping",
+  unknown: "in an unknown state",
+};
 
 /** Nodes that differ from the others, unless an open run explains that. Silent agents and drained hosts are reported separately. */
 function nodes(now: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>, speed: number): Found[] {
@@ -242,14 +249,19 @@ function nodes(now: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>, spe
     );
   });
   if (odd.length === 0) return [];
-  const texts = odd
-    .toSorted((a, b) => Number(b.hasFailed) - Number(a.hasFailed))
-    .map(({ node, isNow, evidence, hasFailed }) => {
-      if (hasFailed) return `${node} failed`;
+  const alike = Map.groupBy(
+    odd.toSorted((a, b) => Number(b.hasFailed) - Number(a.hasFailed)),
+    ({ node, isNow, evidence, hasFailed }) => {
+      if (hasFailed) return FAILED;
       const late = starting.get(node);
-      if (late) return `${node} is not up ${inOneUnit(late.forMs / speed)} after its start (${evidence})`;
-      return isNow === "stopped" ? `${node} stopped` : `${node} ${isNow} (${evidence})`;
-    });
+      if (late) return `not up ${inOneUnit(late.forMs / speed)} after the start (${evidence})`;
+      return isNow === "stopped" ? isNow : `${ODD_STATES[isNow] ?? isNow} (${evidence})`;
+    },
+  );
+  const texts = [...alike].map(([says, same]) => {
+    const verbs = says === FAILED ? ["has", "have"] : ["is", "are"];
+    return `${list(same.map(({ node }) => node))} ${verbs[same.length === 1 ? 0 : 1]} ${says}`;
+  });
   return [{ reason: "node-differs", message: list(texts, "; ") }];
 }
 
@@ -287,11 +299,12 @@ function owed(recorded: ClusterFacts, { open, known, state }: CurrentCluster, aw
     ({ debt }) => !away.has(findNode(known.cluster, debt.node)?.host ?? ""),
   );
   if (open || state === "stopped" || debts.length === 0) return [];
-  const texts = debts.map(describeUnfinished);
+  const alike = Map.groupBy(debts, ({ debt, job }) => `${nameOwedState(known.definition, debt.what)} (run ${job})`);
+  const texts = [...alike].map(([leftAs, same]) => `${list(same.map(({ debt }) => debt.node))}: ${leftAs}`);
   return [
     {
       reason: "debt",
-      message: `not restored yet: ${list(texts, "; ")}`,
+      message: `not restored yet on ${list(texts, "; ")}`,
     },
   ];
 }

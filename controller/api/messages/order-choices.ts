@@ -152,7 +152,7 @@ function rankChoices(
     follows,
   });
   const putEndFirst = (why: string): ChoiceInput[] => [
-    offerEnd(why, "no node is touched; its verdict names the next step, and it can be resumed later"),
+    offerEnd(why, "no node is touched; the abort suggests what to run next, and the order can be resumed later"),
     ...choices.filter(({ asks }) => asks !== "abort"),
   ];
   if (isSuperseded(orchestrator, order)) return [offerEnd("its hosts have returned since", "no node is touched")];

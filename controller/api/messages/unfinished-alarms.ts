@@ -19,7 +19,7 @@ export function reportUnfinished(known: ClusterFacts, now: CurrentCluster): Alar
     if (one.kind === "trial") {
       // An open run reports it by its own pause.
       if (one.trial.is !== "failed" || now.open?.run.trials[one.node]) return [];
-      const message = `${text}. No change reaches another node until it passes a new one`;
+      const message = `${text}. Muster changes no other node until ${one.node} has passed a new trial`;
       return [{ reason: TRIAL_FAILED, message }];
     }
     if (isAttended(known, one.job)) return [];

@@ -49,7 +49,7 @@ export async function confirmChange(
 
 export function refused(context: CliContext, plan: PlannedChange): number {
   const { terminal, settings } = context;
-  if (settings.output !== "json") terminal.out(plan.render(" Nothing was executed.", terminal.style()));
+  if (settings.output !== "json") terminal.out(plan.render("", terminal.style()));
   return notStarted(context, plan, "refused", `${plan.refusal}. Nothing was executed.`);
 }
 

@@ -31,7 +31,7 @@ export function renderStatus(message: Status, detailed: boolean, style: TextStyl
       ? status.clusters.flatMap((cluster) => ["", ...details(cluster, style)])
       : status.clusters.flatMap((cluster) => [...autostartLines(cluster, style), ...pendingLines(cluster, style)])),
     ...drainedLines(status.drained, style),
-    ...(status.ups ? wrapUnder("UPS  ", `${status.ups.sentence} ${status.ups.fitSentence}`, style.width) : []),
+    ...(status.ups ? wrapUnder("UPS  ", describeUps(status.ups, status.attention), style.width) : []),
     ...(mayReassure || status.attention.length > 0 ? attention(status, style) : []),
     ...status.clusters.flatMap((cluster) => debtLines(cluster.debts, style, cluster.name)),
   ].join("\n");
@@ -164,6 +164,11 @@ function pendingLines(cluster: ClusterStatus, style: TextStyle): string[] {
 /** False if a run is open or the state is unknown: other rows cover those. */
 const isAtRest = ({ state, run, autostart }: ClusterStatus) =>
   run === "" && (autostart?.state ?? "ready") === "ready" && (state === "up" || state === "stopped");
+
+/** A battery that is too small has its own alarm below, in the same words. */
+function describeUps({ sentence, fitSentence }: NonNullable<Status["ups"]>, alarms: readonly Attention[]): string {
+  return alarms.some(({ reason }) => reason === "ups-battery-short") ? sentence : `${sentence} ${fitSentence}`;
+}
 
 function attention({ attention, clusters, degraded, drained, ups }: Status, style: TextStyle): string[] {
   if (attention.length === 0) {

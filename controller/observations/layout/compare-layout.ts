@@ -144,7 +144,11 @@ function compareMembers(input: LayoutInput): Comparison {
   ];
   if (source === undefined) return { differences, isListed: ofBindings !== null, unchecked: [] };
   if (lists.length === 0)
-    return { differences, isListed: false, unchecked: [`the members: ${explainSilence(answers)}`] };
+    return {
+      differences,
+      isListed: false,
+      unchecked: [`the members that the cluster itself lists, because ${explainSilence(answers)}`],
+    };
   const unchecked = (matchings[0]?.unidentified.slice(0, 1) ?? []).map(
     ({ name }) =>
       `which node ${name} is, so such members were only counted. Give each node its listed name as \`member\``,
@@ -202,7 +206,9 @@ interface Answer<Value> {
 }
 
 const explainSilence = ([first]: readonly Answer<unknown>[]): string =>
-  first ? `${first.node.name}: ${first.reason || "its list is empty"}` : "no declared node can list them";
+  first
+    ? `${first.node.name} gave no list${first.reason ? `: ${first.reason}` : ""}`
+    : "no declared node can list them";
 
 const askTellers = <Value>(input: LayoutInput, source: string, schema: z.ZodType<Value>): Answer<Value>[] =>
   listTellers(input.cluster, input.definition).map((node) => askNode(input, node, source, schema));

@@ -102,7 +102,9 @@ async function attemptOnce(
 }
 
 export const describeRefusals = (refused: readonly Refusal[]): string =>
-  refused.map(({ rule, message, passesWhen }) => `${rule}: ${message} (passes when ${passesWhen})`).join("; ");
+  refused
+    .map(({ rule, message, passesWhen }) => `${rule}: ${message.replace(/\.$/, "")}. Passes when ${passesWhen}`)
+    .join(". ");
 
 /** A refusal that no override lifts. */
 export const refuse = (rule: string, message: string, passesWhen: string): Refusal => ({

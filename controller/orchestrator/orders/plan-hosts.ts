@@ -211,7 +211,7 @@ function findGroups(previews: readonly (PatchedCluster & { readonly plan: Plan }
 }
 
 const WARNINGS = {
-  stopped: (name: string) => `${name} is stopped, and stays so.`,
+  stopped: (name: string) => `${name} is stopped, and this patch does not start it.`,
   control: (hosts: string) =>
     `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the order continues if both start at boot.`,
 };
@@ -249,7 +249,7 @@ async function previewCluster(
       ? [
           refuse(
             "task-unplaced",
-            `${cluster.name} is stopped, so this patch has no turn for a task`,
+            `${cluster.name} is stopped, and a patch runs its tasks only on a cluster that it finds running`,
             "it is started first",
           ),
         ]

@@ -263,7 +263,9 @@ export class Planner {
 
   readonly #describeCall = (host: string): string => {
     const { agents, probeScheduler } = this.#dependencies;
-    return `agent at ${agents.addressOf?.(host) ?? host}: ${probeScheduler.silent.get(host) ?? "no answer in time"}`;
+    const error = probeScheduler.silent.get(host) ?? "no answer in time";
+    const why = error.startsWith(`${host}: `) ? error.slice(host.length + 2) : error;
+    return `The last call to its agent at ${agents.addressOf?.(host) ?? host} failed: ${why}`;
   };
 
   async #probing(): Promise<ProbeAllDependencies> {

@@ -79,7 +79,7 @@ export function unconfirmed(
     message: `${recorded}, and ${copies ? `the copies on disk do not settle it: ${undecidedBy(copies)}` : unsettled}`,
     passesWhen: copies
       ? namesLast(name, advised, copies)
-      : `${answers}you have compared the nodes' own files and name the newest: from an older one, what is newer elsewhere is lost`,
+      : `${answers}you have compared the nodes' own files and name the newest. A start from an older copy loses the newer writes`,
     override: `--leader ${advised ?? "NODE"}`,
   };
 }
@@ -220,7 +220,7 @@ function undecidedBy(copies: Copies): string {
 }
 
 export const when = ({ atMs }: BindingFact, wallMs: number | undefined) =>
-  `${new Date(atMs).toISOString()}${ago(atMs, wallMs)}`;
+  `${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")}Z${ago(atMs, wallMs)}`;
 
 /** Empty if the age is unknown or the clock went backwards. */
 function ago(atMs: number, wallMs: number | undefined): string {

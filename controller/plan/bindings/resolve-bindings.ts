@@ -3,6 +3,7 @@
  * binding that stays unknown refuses the plan.
  */
 
+import { listNames } from "../../../shared/document/nearest.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
@@ -114,7 +115,7 @@ function seenNow(
   if (given !== null && given !== seen.node) {
     refused.push({
       rule: `${name}-differs`,
-      message: `you say ${given} is the ${name}, ${seen.by.join(" and ")} say ${seen.node}`,
+      message: `--leader names ${given}, but the ${name} is ${seen.node} according to ${listNames(seen.by)}`,
       passesWhen: `--leader names ${seen.node}, or is left out`,
       override: null,
     });
@@ -122,7 +123,7 @@ function seenNow(
   if (fact?.identity && seen.identity && fact.identity !== seen.identity) {
     refused.push({
       rule: `${name}-identity`,
-      message: `what ${seen.node} leads is ${seen.identity}; remembered is ${fact.identity}: this is another database`,
+      message: `${seen.node} leads another database than Muster remembers: its id is ${seen.identity}, not ${fact.identity}`,
       passesWhen: "the remembered one is what runs here",
       // A name of its own, so that an override for one foreign copy does not accept another database too.
       override: `${name}-rebuilt`,

@@ -18,7 +18,7 @@ export function foldUnknowns(plan: Plan, describeCall: (host: string) => string)
   const silent = plan.refused.flatMap((refusal) => findSilent(refusal) ?? []);
   const refused = plan.refused.flatMap((refusal) => {
     const host = findSilent(refusal)?.host;
-    if (host) return { ...refusal, message: `${refusal.message} (${describeCall(host)})` };
+    if (host) return { ...refusal, message: `${refusal.message}. ${describeCall(host)}` };
     return !isOfSilence(refusal) && silent.some((node) => isQuoted(refusal.message, node)) ? [] : refusal;
   });
   const isNews = (text: string): boolean => !unknown.some((node) => isQuoted(text, node));

@@ -55,8 +55,12 @@ export function judgeLayout(
       })),
     ],
     warnings: [
-      ...others.flatMap((one) => (one.refuses === "turns" ? [] : `Not covered: ${formatDifference(one)}.`)),
-      ...remembered.map(({ name }) => `Not covered: ${name} was last listed as a member, and is not a declared node.`),
+      ...others.flatMap((one) =>
+        one.refuses === "turns" ? [] : `Not covered by this plan: ${formatDifference(one)}.`,
+      ),
+      ...remembered.map(
+        ({ name }) => `Not covered by this plan: ${name} was last listed as a member, and is not a declared node.`,
+      ),
     ],
     unchecked: expectsAnswer ? comparison.unchecked.map((text) => `Not checked: ${text}`) : [],
     undeclared,

@@ -155,7 +155,7 @@ function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: re
       {
         rule: "roll-call",
         message,
-        passesWhen: "the agent has this definition and may run these commands",
+        passesWhen: "the agent has the controller's definition, and may run its commands",
         override: null,
       },
     ];
@@ -281,7 +281,7 @@ const notRolled = (verb: Verb, name: string): Refusal => ({
 
 const notDrained = ({ definition, cluster, verb }: PlanRequest, name: string): Refusal => ({
   rule: "no-procedure",
-  message: `there is no ${verb} of ${name}: ${whyNotDrainable(definition) ?? "the roll does not cover it"}`,
+  message: `Muster cannot ${verb} ${name}: ${whyNotDrainable(definition)?.replace(/\.$/, "") ?? "the roll does not cover it"}`,
   passesWhen:
     verb === "drain"
       ? `the cluster is stopped first, which is an outage: ${formatVerb("stop", cluster.name)}`

@@ -76,7 +76,7 @@ function gateRefusal(request: PlanRequest, name: string, boundNodes: BoundNodes)
   const never = neverHolds(question, requirement);
   if (never === null) return [];
   const relaxes = requirement.allBut !== undefined && neverHolds({ ...question, relaxed: true }, requirement) === null;
-  return [refusal(name, requirement, `${requirement.says}: ${never}`, relaxes ? name : null)];
+  return [refusal(name, requirement, `the plan needs ${requirement.says}: ${never}`, relaxes ? name : null)];
 }
 
 function guardRefusal(
@@ -94,8 +94,8 @@ function guardRefusal(
     down: [...listDrainedNodes(request), ...listGoingTogether(requirement, phase)].filter((node) => node !== self),
   };
   const never = neverHolds(question, requirement);
-  const refuse = (why: string) => {
-    const message = `${self} needs ${requirement.says}: ${why}`;
+  const refuse = (why: string, isUnknown = false) => {
+    const message = `${self} needs ${requirement.says}${isUnknown ? ", which Muster cannot confirm" : ""}: ${why}`;
     const refused = refusal(name, requirement, message, requirement.overridable ? `${name}:${self}` : null);
     return [never === null ? refused : { ...refused, passesWhen: declaredMore(request) }];
   };
@@ -107,8 +107,7 @@ function guardRefusal(
     isBack(node) ? assume(requirement.enough === "none" ? "no" : "yes") : createEvaluator(snapshot)(node, condition);
   const verdict = evaluateRequirement({ ...question, evaluate }, requirement);
   if (verdict.holds === "yes") return [];
-  const cannot = verdict.holds === "unknown" ? "unknown: " : "";
-  return refuse(`${cannot}${verdict.evidence}`);
+  return refuse(verdict.evidence, verdict.holds === "unknown");
 }
 
 /** Evaluates each condition once on a node: the requirements of every step may ask about all the other nodes. */
@@ -129,8 +128,10 @@ const createEvaluator = memoizeLast((snapshot: ClusterSnapshot) => {
 function declaredMore({ cluster, definition }: PlanRequest): string {
   const { restart } = definition.procedures;
   const whole =
-    restart && !("refused" in restart) ? `; ${formatVerb("restart", cluster.name)} takes all nodes down and up` : "";
-  return `the cluster has another such node to spare, in the plan${whole}`;
+    restart && !("refused" in restart)
+      ? `. If an outage is acceptable, use ${formatVerb("restart", cluster.name)}`
+      : "";
+  return `the cluster has enough such nodes, and the plan leaves none of them out${whole}`;
 }
 
 const common = ({ cluster, definition, options }: PlanRequest, name: string, boundNodes: BoundNodes) => ({

@@ -65,8 +65,11 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
   const against = opposing.find(({ node }) => !question.waived?.includes(node)) ?? opposing[0];
   const unknown = shown.find((one) => one.shows === "unknown" && one.says !== "");
   const cause = holds === "yes" ? undefined : (against ?? unknown);
-  const detail = cause ? `${cause.node}: ${cause.says}` : "";
-  const evidence = [requirement.self === "only" ? "" : counted, detail].filter((part) => part !== "").join("; ");
+  const isOwn = requirement.self === "only" && cause?.node === question.self;
+  const detail = cause ? `${isOwn ? "" : `${cause.node}: `}${cause.says}` : "";
+  // Where one node decides, its own words say more than the count.
+  const omitsCount = requirement.self === "only" || (shown.length === 1 && cause !== undefined);
+  const evidence = [omitsCount ? "" : counted, detail].filter((part) => part !== "").join("; ");
   return { holds, evidence, detail, unseen: tally.unknown, showing: tally.yes, members: shown.length, needed };
 }
 
@@ -98,7 +101,7 @@ export function neverHolds(
     question.without.includes(name) || (requirement.self === "down" && name === question.self);
   const able = members.filter((name) => !isDown(name)).length;
   const needed = countNeeded(requirement, members, question);
-  return able >= needed ? null : `${able} of ${members.length} are left, ${needed} are needed`;
+  return able >= needed ? null : `only ${able} of ${members.length} would be left, ${needed} needed`;
 }
 
 interface Tally {
@@ -148,7 +151,7 @@ function decided(
       const needed = countNeeded(requirement, members, question);
       const holds = yes.length >= needed ? "yes" : yes.length + unknown.length < needed ? "no" : "unknown";
       const count = holds === "no" && unknown.length > 0 ? `at most ${yes.length + unknown.length}` : yes.length;
-      return { holds, needed, counted: `${count} of ${members.length}, needed ${needed}` };
+      return { holds, needed, counted: `${count} of ${members.length} qualify, ${needed} needed` };
     }
   }
 }

@@ -87,7 +87,7 @@ export function refuseUnreachableGates(
       if (judged.includes(name) || request.options.overrides.includes(name)) return [];
       return {
         rule: CANNOT_FINISH,
-        message: `it would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
+        message: `the run would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
         passesWhen: `${listNames(missing)} ${missing.length === 1 ? "has" : "have"} been started`,
         override: CANNOT_FINISH,
         risk: "does the earlier phases, and then pauses there",

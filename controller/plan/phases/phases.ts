@@ -170,6 +170,9 @@ export function knownOrder(
   const name = missing(first) ?? "";
   const title = definition.bindings[name]?.title ?? name;
   const before = phases.slice(0, end);
-  const where = before.length > 0 ? `What comes after "${before.at(-1)?.name}"` : "Every phase";
-  return { phases: before, notes: [`${where} is left out: its order depends on who is ${title}, which is not known`] };
+  const where = before.length > 0 ? `The phases after "${before.at(-1)?.name}"` : "The phases";
+  return {
+    phases: before,
+    notes: [`${where} cannot be shown: their order depends on which node is ${title}, and that is unknown`],
+  };
 }

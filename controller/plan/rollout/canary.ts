@@ -52,7 +52,14 @@ export function addCanary(request: PlanRequest, restart: Plan, makePlan: Planner
     "a node can be spared, or --no-canary accepts that every node is stopped before any start is tried";
   return {
     ...restart,
-    refused: [{ rule: "no-canary", message: `a canary is wanted, but ${obstacle}`, passesWhen, override: null }],
+    refused: [
+      {
+        rule: "no-canary",
+        message: `one node should restart first as a canary, but ${obstacle}`,
+        passesWhen,
+        override: null,
+      },
+    ],
   };
 }
 

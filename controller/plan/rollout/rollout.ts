@@ -78,7 +78,7 @@ const listOwnNodes = ({ nodes }: Cluster, options: PlanOptions | null): ClusterN
 export function describeRollout(rollout: PlannedRollout | undefined): string[] {
   const notes: string[] = [];
   if (rollout?.isTrial && rollout.soakMs === 0)
-    notes.push("Each turn is a trial: a node that fails holds every further change until it has passed.");
+    notes.push("Each turn is a trial: if a node fails, Muster changes no other node until that one has passed.");
   if (rollout?.checks.length)
     notes.push(
       `These site checks must pass before a node goes down, and throughout a soak: ${rollout.checks.join(", ")}.`,

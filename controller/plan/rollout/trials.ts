@@ -59,7 +59,7 @@ export function refuseOpenTrials(request: TrialRequest, phases: readonly Planned
     .map(([node, trial]) => ({
       rule: TRIAL_FAILED,
       message: describeTrial(node, trial),
-      passesWhen: `it has passed a new one (${formatNewTrial(cluster.name, Object.keys(open))})`,
+      passesWhen: `it has passed a new trial (${formatNewTrial(cluster.name, Object.keys(open))})`,
       override: `${TRIAL_FAILED}:${node}`,
       risk: "lets a change that may be bad reach the other nodes",
     }));

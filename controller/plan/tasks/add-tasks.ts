@@ -156,7 +156,7 @@ function resolveTask(
       refuse(
         isForOthers ? FOR_OTHER_CLUSTERS : "task-unusable",
         `the ${nameTask(wanted)} cannot run on ${listNames([...new Set(same.map(({ node }) => node.host))])}: ${problem}`,
-        `${having.length === 0 && isOnce ? "the host of one of its nodes has the task" : "that is corrected"}; an agent reads agent.yaml when it starts (muster docs tasks)`,
+        `${having.length === 0 && isOnce ? "the host of one of its nodes has the task" : "that is corrected"}. After a change of agent.yaml, restart that agent; see muster docs tasks`,
       ),
     );
   if (refused.length > 0) return { refused };

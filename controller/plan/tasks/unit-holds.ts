@@ -58,7 +58,7 @@ function whyNotHeld(
   const { host, roles } = nodeNamed(cluster, name);
   const overrides = options.overrides.map((text) => parseOverride(text, false));
   if (mayStartServer(task, name, overrides)) return "it is allowed to start the server";
-  if (options.manual) return "a manual run holds no unit";
+  if (options.manual) return "a manual run sends no command that would block a unit";
   if (listHeldUnits(definition, roles).length === 0) return `Muster knows no unit that starts ${definition.title}`;
   if (options.without.includes(name)) return "it is left out";
   return ask(host, formatTaskAction(task)).canHold ? null : "that needs an upgraded agent with the runner systemd";

@@ -113,7 +113,7 @@ function report(run: Run, input: DecisionInput, node: string, expected: Expected
     ? `its turn is "${own.name}", after ${names || "Muster's checks"}`
     : `the rest of this run expects it to stay ${expected}`;
   const reasons = [earlier.findLast(({ plan }) => !isAuxiliary(plan))?.plan, own].flatMap((plan) =>
-    plan?.gate.why ? `${plan.name}: ${plan.gate.why}` : [],
+    plan?.gate.why ? `Why "${plan.name}" has its place in the order: ${plan.gate.why}` : [],
   );
   const risk =
     expected === "running"
@@ -123,7 +123,7 @@ function report(run: Run, input: DecisionInput, node: string, expected: Expected
   const reason = [
     `${node}${role ? `, the ${role},` : ""} ${happened} out of turn: ${when}`,
     `The risk is that ${risk}`,
-    ...(reasons.length > 0 ? [`Why the order matters (${reasons.join("; ")})`] : []),
+    ...reasons,
   ].join(". ");
   return pause(input, OUT_OF_TURN, reason, node, null, {
     passesWhen: `${node} is ${expected} again`,

@@ -56,7 +56,7 @@ export function reverify(run: Run, input: DecisionInput): Decision {
     return pause(
       at,
       "unseen",
-      `checking again, not seen: ${shortList(waiting, "; ")}`,
+      `Muster must check every node again before it continues, and has no answer from ${shortList(waiting, "; ")}`,
       mayLeaveOut(run, missing) ?? missing[0] ?? null,
     );
   return {

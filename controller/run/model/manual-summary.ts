@@ -19,13 +19,13 @@ export function summarizeManual(run: Run, definition: Definition): string[] {
   });
   const words = [...new Set(confirmed.map(({ action, node, who }) => `${action} on ${node} by ${who}`))];
   return [
-    `Muster sent no command. Gates seen to open: ${gates.join("; ") || "none"}`,
+    `Muster sent no command. Steps that its probes confirmed: ${gates.join("; ") || "none"}`,
     ...(words.length > 0 ? [`Confirmed but not seen: ${shortList(words, "; ")}`] : []),
     ...disagreements.map(
       (one) => `Disagreement in "${run.phases[one.phase]?.plan.name}": ${describeDisagreement(definition, one)}`,
     ),
     disagreements.length === 0
-      ? "There was no disagreement"
+      ? "Nobody had to overrule a check"
       : `For a report that may leave the site: muster capture ${run.cluster.name} --anonymize`,
   ];
 }

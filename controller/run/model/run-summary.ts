@@ -258,7 +258,7 @@ function stands(run: Run, definition: Definition, shows: Shows): string {
       phases.every(({ state, plan }) => state === "done" || plan.kind === "soak")
     )
       for (const node of nodes) states.set(node, "up");
-  for (const { command } of listPending(run)) states.set(command.node, `${command.action} shown but not seen`);
+  for (const { command } of listPending(run)) states.set(command.node, `${command.action} shown, its result not seen`);
   const failure = findFailure(run);
   const failed = new Set(Object.entries(run.trials).flatMap(([node, { is }]) => (is === "failed" ? node : [])));
   if (failure?.node && failure.rule === "hopeless") failed.add(failure.node);

@@ -36,7 +36,7 @@ describe("start", () => {
     const seen = { ...noFacts, bindings: { leader: fact("seen") } };
     const [refused] = planned("start", stoppedWorld(), { facts: seen }).refused;
     expect(refused).toMatchObject({ rule: "leader-unconfirmed", override: "--leader NODE" });
-    expect(refused?.message).toContain("2026-10-14T");
+    expect(refused?.message).toContain("2026-10-14 22:10:00Z");
     const given = planned("start", stoppedWorld(), { facts: seen, options: options({ leader: "bi-02" }) });
     expect(given.refused).toEqual([]);
     expect(given.bindings.leader).toMatchObject({ node: "bi-02", standing: "given", detail: "TL 3" });

@@ -40,7 +40,7 @@ test("doctor names each fault, and none in a cluster that is up or was stopped",
   await expectScreen("doctor", 1, /etcd-3: a disk is full.*not every node is up/);
   await runOn("etcd-3", "umount /var/lib/etcd; systemctl restart muster-agent");
   await expectScreen("doctor", 0, /not every node is up/);
-  await expectScreen("why keys", 0, /partial.*Needs a person.*etcd-3 stopped/);
+  await expectScreen("why keys", 0, /partial.*Needs a person.*etcd-3 is stopped/);
 
   await runOn(ADMIN, "systemctl stop muster-controller");
   await expectScreen("doctor", 4, /FAILED controller.*ok nats/);

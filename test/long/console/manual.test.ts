@@ -32,7 +32,7 @@ test(`shows each command of a manual stop, and asks before each phase of a start
     await scene.byHand(host, "atscale_stop");
   }
   await reach("done");
-  await see("There was no disagreement");
+  await see("Nobody had to overrule a check");
 
   await begin("start", /Step by step/, "--step");
   await reach("paused");

@@ -84,7 +84,7 @@ test("a paused roll hides no dead node, and does not keep the cluster down after
   await run.settle(0);
   run.killNode(second);
   await run.settle();
-  expect(run.listAlarms()).toContain(`node-differs: ${second} stopped`);
+  expect(run.listAlarms()).toContain(`node-differs: ${second} is stopped`);
 });
 
 test("a manual roll gets no command after a blackout, and the outage is reported", async () => {

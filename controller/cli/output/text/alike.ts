@@ -32,6 +32,6 @@ export function mergeFindings(texts: readonly string[], nodes: readonly string[]
     return { text, node, says: known.has(node) ? text.slice(node.length) : null };
   });
   return [...Map.groupBy(findings, ({ says }, i) => says ?? i)].map(([says, group]) =>
-    group.length === 1 ? (group[0]?.text ?? "") : `${shortList(group.map(({ node }) => node))}:${says}`,
+    group.length === 1 ? (group[0]?.text ?? "") : `each of ${shortList(group.map(({ node }) => node))}${says}`,
   );
 }

@@ -40,9 +40,9 @@ test("does not count on a node whose stop command has begun, although it is stil
 });
 
 test.each([
-  [5, 0, "2 more may fail", "good"],
-  [4, 1, "1 more may fail", "warn"],
-  [3, 2, "No more may fail", "warn"],
+  [5, 0, "Can lose 2 more", "good"],
+  [4, 1, "Can lose 1 more", "warn"],
+  [3, 2, "Cannot lose another", "warn"],
   [2, 1, "Unknown", "unknown"],
   [1, 1, "Too few are healthy", "bad"],
 ])("says of %i healthy and %i unknown nodes, where 3 are needed: %s", (healthy, unknown, text, tone) => {

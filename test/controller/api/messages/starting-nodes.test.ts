@@ -83,7 +83,7 @@ test.each<[string, Parameters<typeof follow>[0], RegExp]>([
       [1, settling],
       [12, deaf],
     ],
-    /^bi-05 is not up 11 min after its start \(no OK/,
+    /^bi-05 is not up 11 min after the start \(no OK/,
   ],
   [
     "that keeps restarting",
@@ -100,9 +100,9 @@ test.each<[string, Parameters<typeof follow>[0], RegExp]>([
       [0, up],
       [1, deaf],
     ],
-    /^bi-05 partial/,
+    /^bi-05 is only partly up/,
   ],
-  ["that is unwell when it is first seen", [[0, deaf]], /^bi-05 partial/],
+  ["that is unwell when it is first seen", [[0, deaf]], /^bi-05 is only partly up/],
   [
     "whose start has failed",
     [
@@ -117,7 +117,7 @@ test.each<[string, Parameters<typeof follow>[0], RegExp]>([
       [0, stopped],
       [1, withEngine("STOPPING", "")],
     ],
-    /^bi-05 moving/,
+    /^bi-05 is starting or stopping/,
   ],
 ])("a node %s needs a person", (_, steps, alarm) => {
   expect(follow(steps)).toMatchObject({ state: "partial", alarm: expect.stringMatching(alarm) });

@@ -234,7 +234,7 @@ describe("needs a person", () => {
       services: services(service("engine", "FATAL", "Exited too quickly")),
     };
     expect(statusOf(officeOf(world)).attention).toEqual([
-      ["bi-04 stopped; bi-05 partial (engine FATAL, Exited too quickly)", "muster start bi-prod"],
+      ["bi-04 is stopped; bi-05 is only partly up (engine FATAL, Exited too quickly)", "muster start bi-prod"],
     ]);
   });
 
@@ -242,14 +242,14 @@ describe("needs a person", () => {
     const world = upWorld();
     world["bi-05"] = { "roll-call": upNode("query-engine")["roll-call"] };
     const [[message, command] = []] = statusOf(officeOf(world)).attention;
-    expect(message).toMatch(/^bi-05 unknown \(.*never checked/);
+    expect(message).toMatch(/^bi-05 is in an unknown state \(.*never checked/);
     expect(command).toBe("muster doctor");
   });
 
   test("an open run hides no node that has stopped before its turn", () => {
     const orchestrator = officeOf({ ...upWorld(), "bi-04": stoppedNode("query-engine") });
     orchestrator.records = [record(runOf(planned("stop"), []))];
-    expect(statusOf(orchestrator).attention).toEqual([["bi-04 stopped", "muster watch bi-prod.42"]]);
+    expect(statusOf(orchestrator).attention).toEqual([["bi-04 is stopped", "muster watch bi-prod.42"]]);
   });
 
   test("a listed member that is not a declared node", () => {

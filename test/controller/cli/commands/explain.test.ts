@@ -21,7 +21,7 @@ test("a node that went down after the last run is shown, and that run's verdict 
   endRun("restart", "ALL IS UP");
   at.office.observations = fleetOf({ ...upWorld(), "bi-04": stoppedWorld()["bi-04"] ?? {} });
   const shown = await explain("bi-prod");
-  expect(shown).toMatch(/bi-04 stopped.*bi-prod.42/s);
+  expect(shown).toMatch(/bi-04 is stopped.*bi-prod.42/s);
   expect(shown).not.toMatch(/ALL IS UP|Nothing to do/);
   expect(at.office.refreshed).toEqual(["bi-prod"]);
   expect(await explain("bi-prod.42")).toContain("ALL IS UP");

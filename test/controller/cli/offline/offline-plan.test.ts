@@ -86,7 +86,7 @@ describe("an offline plan of the file alone", () => {
     const acting = (verb: string) => documentOf(verb).phases.filter(({ action }) => !action.startsWith("check"));
     expect(acting("start").map(({ nodes }) => nodes)).toEqual([["bi-01"]]);
     expect(acting("restart").map(({ nodes }) => nodes)).toEqual([["bi-04", "bi-05"]]);
-    expect(documentOf("start").notes.join()).toMatch(/depends on who is Leader, which is not known/);
+    expect(documentOf("start").notes.join()).toMatch(/depends on which node is Leader, and that is unknown/);
   });
 
   it("refuses to roll, because AtScale has no such procedure, without an override", () => {

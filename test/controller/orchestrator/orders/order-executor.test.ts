@@ -223,7 +223,7 @@ describe("an order", () => {
     await soon(() => now.life()).toMatchObject({
       is: "paused",
       rule: "needed-by",
-      reason: "stop wh: needed-by: app reads from wh and is up (passes when it passes)",
+      reason: "stop wh: needed-by: app reads from wh and is up. Passes when it passes",
     });
     world.refuses.clear();
     await now.orders.request("order.1", { do: "resume", who: "ann" });

@@ -72,7 +72,7 @@ test("with its override, as many may be missing as its option says, and no more"
 
 test("a gate that can never open is detected beforehand, with the reason", () => {
   const asked = question(seen(["yes", "yes", "yes"]), { without: ["n2", "n3"] });
-  expect(neverHolds(asked, requirement({ enough: "majority" }))).toBe("1 of 3 are left, 2 are needed");
+  expect(neverHolds(asked, requirement({ enough: "majority" }))).toBe("only 1 of 3 would be left, 2 needed");
   expect(neverHolds(asked, requirement({ enough: 1 }))).toBeNull();
 });
 
@@ -81,7 +81,7 @@ test("its evidence has the count and names the first node that does not meet it"
     question(seen(["yes", "no", "no"]), {}),
     requirement({ enough: "majority" }),
   );
-  expect(evidence).toBe("1 of 3, needed 2; n2: is no");
+  expect(evidence).toBe("1 of 3 qualify, 2 needed; n2: is no");
 });
 
 function holds(

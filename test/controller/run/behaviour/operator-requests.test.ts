@@ -32,7 +32,7 @@ describe("pause", () => {
   test("returns the new state, as a resume does, and its reason is recorded", async () => {
     const { fleet } = await running();
     const paused = await fleet.ask({ do: "pause", who, reason: "phone call" });
-    expect(paused).toMatch(/^Paused: a person asked for it: phone call\./);
+    expect(paused).toMatch(/^Paused: a person asked for the pause: phone call\./);
     expect(fleet.events().at(-1)).toMatchObject({ type: "paused", who, said: "phone call" });
     expect(await fleet.ask({ do: "resume", who, accept: [] })).not.toContain("Paused");
   });

@@ -75,8 +75,8 @@ describe("a roll", () => {
     const scene = ocientScene({ text: OC_ONE });
     const refused = await refusedBy(scene, "roll", { nodes: ["s-1"] });
     expect(refused).toEqual([
-      "administrator-floor: s-1 needs a majority of the declared administrators ready without it: 0 of 1, needed 1",
-      "another-sql: s-1 needs another SQL node to redirect to: 0 of 1, needed 1",
+      "administrator-floor: s-1 needs a majority of the declared administrators ready without it: 0 of 1 qualify, 1 needed",
+      "another-sql: s-1 needs another SQL node to redirect to: 0 of 1 qualify, 1 needed",
     ]);
     await done(scene, "roll", { nodes: ["s-1"], overrides: ["administrator-floor", "another-sql:s-1"] });
     expect(scene.begun()).toEqual(cycle("s-1"));

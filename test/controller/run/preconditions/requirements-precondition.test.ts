@@ -86,7 +86,7 @@ describe("before each command of a roll", () => {
     await toy.fleet.until(() => toy.fleet.sentence.endsWith("it is not synced."), "it waits");
     await toy.fleet.pass(1_000); // until n3 has answered too
     expect(toy.fleet.sentence).toBe(
-      "Before the next command: stop on n2 needs the others synced: 1 of 2, needed 2; n1: it is not synced.",
+      "Before the next command: stop on n2 needs the others synced: 1 of 2 qualify, 2 needed; n1: it is not synced.",
     );
     expect((await toy.fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
     expect(toy.hosts.begun).toEqual(["stop n1", "start n1", "stop n2", "start n2", "stop n3", "start n3"]);
@@ -123,7 +123,7 @@ describe("while a node starts", () => {
     const { life } = await fleet.settled();
     expect(life).toMatchObject({ is: "paused", rule: "others-synced", node: "n1" });
     expect(life.is === "paused" && life.reason).toBe(
-      "while n1 is waited for, the cluster needs the others synced: 1 of 2, needed 2; n2: it is not synced",
+      "while n1 is waited for, the cluster needs the others synced: 1 of 2 qualify, 2 needed; n2: it is not synced",
     );
     expect(fleet.clock.now()).toBeLessThan(3 * 60_000);
   });
