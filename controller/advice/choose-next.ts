@@ -93,7 +93,7 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
     offerStart(now, latest),
     ...listHostDrains(now).map(offerReturn),
     // A trial that was only interrupted matters if it holds what is left of a job.
-    ...(resumes.some(({ requests }) => requests.length > 0) ? [offerNewTrial(now, "Gives")] : []),
+    ...listClustersOf(fleet, now, resumes).map((one) => offerNewTrial(one, "Gives")),
   ];
   if (!judge) return forward.flatMap(offerPreview).slice(0, 1);
   const backward = [
@@ -113,6 +113,13 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
   if (ofNeighbour) return [ofNeighbour];
   const others = first ? backward.flatMap((candidate) => findAccepted(candidate, judge) ?? []) : [];
   return first ? [first, ...others.filter(({ command }) => command !== first.command)] : [];
+}
+
+/** The clusters that these candidates concern, this one first. Empty if they have no request. */
+function listClustersOf(fleet: FleetState, now: ClusterNow, candidates: readonly Candidate[]): ClusterNow[] {
+  const requests = candidates.flatMap((one) => one.requests);
+  const names = new Set(requests.flatMap(({ clusters }) => [now.cluster.name, ...clusters]));
+  return [...names].flatMap((name) => fleet.readCluster(name) ?? []);
 }
 
 /** Warns when somebody repeats a command whose last run could be resumed instead. */
@@ -219,7 +226,12 @@ function offerResume(fleet: FleetState, now: ClusterNow, job: string, isLatest: 
   };
   const target = isLatest ? now.cluster.name : job;
   const stages = listResumeStages(fleet, now, job);
-  const wasStopped = !isLatest && now.nodes.every(({ node }) => isWantedDown(now, node));
+  const last = findLastDecisiveRun(now.runs);
+  const wasStopped =
+    !isLatest &&
+    last !== undefined &&
+    findJobOf(fleet, findJob(last)) !== job &&
+    now.nodes.every(({ node }) => isWantedDown(now, node));
   return {
     requests: wasAccepted(now, job, stages) ? [] : stages,
     describe,

@@ -1,8 +1,9 @@
 /** What stands in the way of a paused order, so that resuming it would only lead to the next pause. Pure. */
 
 import { isVerbAmong, type Verb } from "../../shared/verbs.ts";
-import { isRun, type Order, type RunStep } from "../orders/order.ts";
+import { isRun, listRuns, type Order, type RunStep } from "../orders/order.ts";
 import { isHostOrder } from "../orders/order-events.ts";
+import { listRisenLeftOut } from "../orders/policies/windows.ts";
 import { isSettled, listDue, listInState } from "../orders/steps.ts";
 import { CANNOT_FINISH } from "../plan/checks/unreachable-gates.ts";
 import type { Refusal } from "../plan/plan-types.ts";
@@ -81,6 +82,8 @@ function imagineEnded(fleet: FleetState, order: Order): FleetState {
 export function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
   const blocking = findBlockingJob(fleet, order);
   if (blocking) return `the unfinished ${blocking} holds its start`;
+  const [risen] = listRisenLeftOut(order);
+  if (risen && listRuns(order).length === 0) return `it leaves out ${risen}, which runs again`;
   const isRolling = (cluster: string): boolean =>
     order.steps.some(
       (step) => step.kind === "run" && step.cluster === cluster && step.verb === "return" && !isSettled(step),

@@ -5,6 +5,7 @@ import type { Verb } from "../../shared/verbs.ts";
 import { isRun, type Order, type RunStep } from "../orders/order.ts";
 import { listFinishedCommands } from "../orders/plans/patch-progress.ts";
 import { listNodesOn } from "../orders/plans/scope.ts";
+import { listRisenLeftOut } from "../orders/policies/windows.ts";
 import { isSettled } from "../orders/steps.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
@@ -16,7 +17,8 @@ import { addAfterwards, inheritOptions, keepParallel, listHalfDoneTasks, type St
 /** Not for a roll, which continues cluster by cluster. Empty if nothing is left. */
 export function continueOrder(fleet: FleetState, order: Order): Stage[] {
   const job = findJob(order);
-  const options = inheritOptions(order.options, job);
+  const without = order.options.without.filter((node) => !listRisenLeftOut(order).includes(node));
+  const options = { ...inheritOptions(order.options, job), without };
   const clusters = listOwnClusters(order).flatMap((name) => fleet.readCluster(name) ?? []);
   const names = clusters.map(({ cluster }) => cluster.name);
   if (clusters.length === 0) return [];

@@ -35,6 +35,7 @@ import { explainChoice, recordVersions } from "./pending-restart.ts";
 import { issuesCommands } from "./phase-kinds.ts";
 import { addGivenValues } from "./phases/given-values.ts";
 import { judgeGroups } from "./phases/group-turns.ts";
+import { omitPassedChecks } from "./phases/passed-checks.ts";
 import { buildPhases, knownOrder, partsOf, warnOfUnchecked } from "./phases/phases.ts";
 import { selectFirstSteps } from "./phases/rolling-phases.ts";
 import type { Facts, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "./plan-types.ts";
@@ -77,7 +78,8 @@ function planProcedure(request: PlanRequest): Plan {
   const parts = partsOf(definition, verb);
   const drained = listDrainedNodes(request);
   const bound = resolveBindings(request, snapshot, staysStopped(request, snapshot) ? [] : parts);
-  const allPhases = parts.flatMap((part, index) => buildPhases(snapshot, request, part, bound.boundNodes, index === 0));
+  const built = parts.flatMap((part, index) => buildPhases(snapshot, request, part, bound.boundNodes, index === 0));
+  const { phases: allPhases, warnings: ofPassed } = omitPassedChecks(request, nodes, built);
   const { phases: ordered, notes } = knownOrder(definition, verb, allPhases, bound.boundNodes);
   const leader = Object.values(bound.bindings)[0]?.node;
   const { phases, ...proxied } = planProxySteps(request, addGivenValues(snapshot, request, ordered, leader), leader);
@@ -128,6 +130,7 @@ function planProcedure(request: PlanRequest): Plan {
       ...warnOfDrains(request, snapshot),
       ...selectFirstSteps(snapshot, request, bound.boundNodes).warnings,
       ...choice.warnings,
+      ...ofPassed,
       ...warnOfUnchecked(snapshot, request, bound.boundNodes),
       ...planWarnings(request, nodes, phases, bound.bindings, refused, proxied.pausesPooler),
       // Last, because a confirmation shows only the first warning.

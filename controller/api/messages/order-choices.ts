@@ -156,6 +156,16 @@ function rankChoices(
     ...choices.filter(({ asks }) => asks !== "abort"),
   ];
   if (isSuperseded(orchestrator, order)) return [offerEnd("its hosts have returned since", "no node is touched")];
+  const holder = findPausedHolder(orchestrator, order);
+  if (holder)
+    return [
+      {
+        does: `first continue or end ${holder}, which is in the way`,
+        command: `muster why ${holder}`,
+        follows: "then resume the order",
+      },
+      ...choices,
+    ];
   const overtaken = explainOvertaken(readFleetState(orchestrator), order);
   if (overtaken) return putEndFirst(overtaken);
   const wasAsked = order.life.is === "paused" && order.life.rule === "asked";
@@ -166,6 +176,13 @@ function rankChoices(
   }
   const deadEnd = explainDeadEnd(orchestrator, order, wallMs);
   return deadEnd ? putEndFirst(deadEnd) : choices;
+}
+
+/** Somebody else's paused run in the cluster of the step that could not begin. */
+function findPausedHolder(orchestrator: OrchestratorApi, { id, life, steps }: Order): string | undefined {
+  const step = life.is === "paused" ? steps[life.step ?? -1] : undefined;
+  const [open] = step?.kind === "run" ? orchestrator.openRuns(step.cluster) : [];
+  return open?.run.life.is === "paused" && open.run.order?.id !== id ? open.run.id : undefined;
 }
 
 /** A drain that has begun, and of which no host is drained any more. */

@@ -65,7 +65,7 @@ function findLaterStart(
     const stop = stops.findLast((one) => one.cluster === cluster.name);
     const [start] = orchestrator
       .runs(cluster.name)
-      .filter((run) => !judgesHostPower(run))
+      .filter((run) => !judgesHostPower(run) && !(run.verb === "return" && run.foundStopped))
       .filter((run) => (stop ? readRunNumber(run) > readRunNumber(stop) : run.startedAtMs >= sinceMs))
       .sort((a, b) => readRunNumber(a) - readRunNumber(b));
     if (start) return stop ? `started again by ${start.id}` : `${start.id} has started nodes on its hosts`;

@@ -1,6 +1,7 @@
 /** The orders of the journal, and which run or order has a cluster. An order that ended long ago is read from its log. Changes nothing. */
 
 import type { Clock } from "../../../shared/clock.ts";
+import { findNode } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { findChangeSinceTry } from "../../autostart/boot-record.ts";
@@ -11,6 +12,7 @@ import { numberNext } from "../../journal/chain.ts";
 import type { Journal } from "../../journal/journal.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
+import { latestObservations } from "../../observations/observation-store.ts";
 import type { OpenWork, Wanting } from "../../orders/occupancy.ts";
 import { findOrderRefusal, findRefusal } from "../../orders/occupancy.ts";
 import type { HostCommand, Order } from "../../orders/order.ts";
@@ -20,6 +22,7 @@ import { isOrderId, ORDER } from "../../orders/order-events.ts";
 import { readOrderNumber, traceHost } from "../../orders/past-orders.ts";
 import type { Situation } from "../../orders/policies/policy.ts";
 import { selectPolicy } from "../../orders/policies/select-policy.ts";
+import { nodeStateNow } from "../../plan/node-states.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
@@ -134,6 +137,15 @@ export class OrderRegistry implements OpenWork {
       isBeginning,
       rightsOf: fleet ? (who) => rightsOfActor(fleet.members.all, who) : null,
       findLastRun: (cluster) => this.#dependencies.runs.all(cluster)[0],
+      isRunning: (name, nodeName) => {
+        const known = clusters.known.get(name);
+        const node = known && findNode(known.cluster, nodeName);
+        if (!known || !node) return false;
+        const { cluster, definition } = known;
+        const readObservation = latestObservations(observations, name, clock.now(), definition);
+        const { isNow } = nodeStateNow({ cluster, definition, readObservation, baseline: {} }, node);
+        return isNow !== "stopped" && isNow !== "unknown";
+      },
       isTakenDown: (cluster) => Boolean(store.state.facts.get(cluster)?.takenDown),
       findAutostartChange: (name) => {
         if (!clusters.known.get(name)?.cluster.autostart) return "autostart is off";

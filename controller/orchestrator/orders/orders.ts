@@ -139,7 +139,10 @@ export class Orders implements OrderApi {
       ...((hasTasks(about.options) || (verb === "patch" && about.options.byGroup)) && { type: "task-order-created" }),
       ...(switchesPower(about.options) && { type: "power-order-created" }),
       ...(waits && {
-        digests: digestClusters({ verb, units: listUnits(readSteps(steps)) }, orderRegistry.readSituation()),
+        digests: digestClusters(
+          { verb, options: about.options, units: listUnits(readSteps(steps)) },
+          orderRegistry.readSituation(),
+        ),
       }),
       ...(plan.deadline && { type: "deadline-order-created", deadline: { ...plan.deadline, atMs: deadlineMs } }),
       order: id,

@@ -144,10 +144,15 @@ function mustYield(
 }
 
 /** None if all are silent. `wasAsked`: a new leader has not heard every agent before it has probed them. */
-export function listSilentNodes({ clusters, findPresence }: Situation, cluster: string, wasAsked: boolean): string[] {
+export function listSilentNodes(
+  { clusters, findPresence, isRunning }: Situation,
+  cluster: string,
+  wasAsked: boolean,
+): string[] {
   const nodes = clusters.get(cluster)?.cluster.nodes ?? [];
-  const silent = nodes.filter(
-    ({ host }) => findPresence(host) === "silent" || (wasAsked && findPresence(host) === "never-seen"),
-  );
+  const isUnheard = (host: string): boolean =>
+    findPresence(host) === "silent" || (wasAsked && findPresence(host) === "never-seen");
+  // After a boot, an agent may answer calls before its first heartbeat has arrived.
+  const silent = nodes.filter(({ name, host }) => isUnheard(host) && !isRunning(cluster, name));
   return silent.length < nodes.length ? silent.map(({ name }) => name) : [];
 }

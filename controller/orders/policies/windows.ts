@@ -91,6 +91,11 @@ function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | nu
     const reason = `${changed.name} ${what} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }
+  const risen = listLeftOutRunning(order, clusters, situation).find(({ key }) => !order.digests?.[key]);
+  if (risen) {
+    const reason = `${risen.node} was left out while it was down, and runs now. A resume goes on around it; to include it, abort and ask again`;
+    return { rule: CLUSTER_CHANGED, reason };
+  }
   const verdict = judgeUnit(order, unit, situation);
   if (verdict.is === "never") return { rule: WINDOW_RULE, reason: `${verdict.why}. Apply wider windows, then resume` };
   if (verdict.is === "closed")
@@ -179,11 +184,36 @@ function listSoakedPhases(step: PlannedStep | undefined, plans: readonly Plan[])
 
 /** By cluster: a digest of what a person agreed to, for an order that may begin days later. */
 export function digestClusters(
-  { verb, units }: Pick<Order, "verb" | "units">,
+  order: Pick<Order, "verb" | "units" | "options">,
   situation: Situation,
 ): Record<string, string> {
-  const clusters = units.flatMap((unit) => findClusters(unit, situation));
-  return Object.fromEntries(clusters.map((cluster) => [cluster.name, digestCluster(cluster, verb, situation)]));
+  const clusters = order.units.flatMap((unit) => findClusters(unit, situation));
+  return Object.fromEntries([
+    ...clusters.map((cluster) => [cluster.name, digestCluster(cluster, order.verb, situation)]),
+    ...listLeftOutRunning(order, clusters, situation).map(({ key }) => [key, "running"]),
+  ]);
+}
+
+const nameLeftOutKey = (cluster: string, node: string): string => `${cluster}/${node}`;
+
+/** The left-out nodes that a pause has found running, and that were down when the order was asked for. */
+export const listRisenLeftOut = ({ clusters, options, digests, firstDigests }: Order): string[] =>
+  options.without.filter((node) =>
+    clusters
+      .map((name) => nameLeftOutKey(name, node))
+      .some((key) => firstDigests && !firstDigests[key] && digests?.[key]),
+  );
+
+/** A stop that goes around a running node breaks the vendor's order. `key`: its entry among the digests. */
+function listLeftOutRunning(
+  { verb, options }: Pick<Order, "verb" | "options">,
+  clusters: readonly Cluster[],
+  { isRunning }: Situation,
+): { node: string; key: string }[] {
+  const leftOut = verb === "stop" || verb === "restart" || options.outage?.length ? options.without : [];
+  return clusters.flatMap(({ name }) =>
+    leftOut.flatMap((node) => (isRunning(name, node) ? { node, key: nameLeftOutKey(name, node) } : [])),
+  );
 }
 
 /** With every cluster that is on its hosts now. */

@@ -3,7 +3,6 @@
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { listDrainedNodes } from "../drain/drained-nodes.ts";
-import { issuesCommands } from "../phase-kinds.ts";
 import { select } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
@@ -23,7 +22,8 @@ export function refuseStartWithoutManager(
   // Any other roll needs a healthy cluster.
   const isResumedRoll = verb === "roll" && Boolean(options.resumes && options.nodes?.length);
   // The return of a stopped cluster starts nothing.
-  const isStartingReturn = verb === "return" && phases.some((phase) => issuesCommands(phase) && phase.nodes.length > 0);
+  const isStartingReturn =
+    verb === "return" && phases.some(({ action, nodes }) => action !== ROLL_CALL_ACTION && nodes.length > 0);
   const isOfSome = isResumedRoll || isStartingReturn;
   if (verb !== "start" && !isOfSome) return [];
   const isLeftOut = (name: string): boolean =>

@@ -2,6 +2,8 @@
 
 import { expect, test } from "vitest";
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
+import type { Situation } from "../../../controller/orders/policies/policy.ts";
+import { listSilentNodes } from "../../../controller/orders/policies/unattended.ts";
 import { openSite } from "./site.ts";
 
 test("a stop that has paused at a takeover by a controller whose clock is behind is planned again", async () => {
@@ -47,4 +49,14 @@ test("an outage patch that the UPS has aborted during its stop is reported after
   expect(attentionNow(site.office(), 0)).toContainEqual(
     expect.objectContaining({ cluster: "db", reason: "cluster-stopped" }),
   );
+});
+
+test("a node that is seen running is not left out, although no heartbeat of its host has arrived yet", () => {
+  const nodes = ["a", "b", "c"].map((host) => ({ name: `db-${host}`, host }));
+  const situation = {
+    clusters: new Map([["db", { cluster: { nodes } }]]),
+    findPresence: (host: string) => (host === "a" ? "present" : "never-seen"),
+    isRunning: (_cluster: string, node: string) => node !== "db-c",
+  };
+  expect(listSilentNodes(situation as unknown as Situation, "db", true)).toEqual(["db-c"]);
 });

@@ -23,7 +23,7 @@ const NOW = { overrides: ["window"] };
 
 /** In May 2027, whose Saturdays are the 1st, 8th and 15th. It begins at noon on the 1st. */
 async function openFleet(...clusters: SharedCluster[]) {
-  const world = new SharedHosts(clusters, { dice: dice(1), controllers: 1 });
+  const world = new SharedHosts(clusters, { dice: dice(1), controllers: 1, looksOnBeat: true });
   const { stage } = world;
   const ran: string[] = [];
   world.onCommand = (host, action, node) => /stop|start|patch/.test(action) && ran.push(`${action} ${node ?? host}`);
@@ -149,6 +149,21 @@ test("a cluster whose file is put back does not pause a waiting order a second t
   await fleet.apply(DB);
   await fleet.call("AskOrder", { order: "order.1", what: "resume" });
   fleet.setTime("01T22:30");
+  await fleet.reaches("ended");
+});
+
+test("a waiting stop asks before it goes around a left-out node that runs again", async () => {
+  const fleet = await openFleet(STORE);
+  void fleet.world.run("store-h3", "stop");
+  await fleet.world.stage.pass(30_000);
+  await fleet.order("stop", { ...WAIT, without: ["store-h3"] });
+  void fleet.world.run("store-h3", "start");
+  await fleet.world.stage.pass(30_000);
+  fleet.setTime("01T22:00");
+  const { pause } = await fleet.read();
+  expect(pause?.reason).toContain("store-h3 was left out while it was down, and runs now");
+  expect(pause?.choices[0]?.command).toBe("muster abort order.1");
+  await fleet.call("AskOrder", { order: "order.1", what: "resume" });
   await fleet.reaches("ended");
 });
 

@@ -195,3 +195,58 @@ test("a stop with a deadline that waits for other work warns of a silent agent",
   await site.pass(60_000);
   expect(await site.begin("stop db --within 3m")).toContain("add --without c");
 });
+
+test("a neighbour's interrupted trial is advised before the patch that it holds", async () => {
+  const site = await openSharedSite();
+  await site.begin("patch db keys --outage db --reboot never --canary");
+  await site.until(() => site.ran.some((line) => line.startsWith("start keys")));
+  for (const work of ["order.1", "keys.2"]) await site.exits(0, `abort ${work}`);
+  await site.pass(30_000);
+  await site.cutPower(["c"], 60_000);
+  await site.carryOut("start keys --override host-drained");
+  for (const { host } of site.office().drainedHosts("").values()) await site.carryOut(`host return ${host}`);
+  await site.pass(15_000);
+  expect(readAdvice((await site.muster("status db")).out)).toMatch(/^roll keys --nodes/);
+});
+
+test("a host's return to the cluster of an aborted outage is not taken for a start, nor the outage for a wanted stop", async () => {
+  const site = await openSharedSite();
+  await site.begin("patch db keys --outage db --reboot never");
+  await site.until(() => site.ran.some((line) => line.startsWith("stop keys")));
+  await site.exits(0, "abort order.1");
+  await site.pass(30_000);
+  for (const { host } of site.office().drainedHosts("").values()) await site.carryOut(`host return ${host}`);
+  await site.pass(15_000);
+  expect((await site.muster("runs db")).out).not.toContain("started again");
+  const { out } = await site.muster("status db");
+  expect([readAdvice(out), out]).toEqual(["resume order.1", expect.not.stringContaining("on purpose")]);
+});
+
+test("an order that is held up by a paused run points at that run", async () => {
+  const site = await openSharedSite();
+  await site.begin("stop db keys");
+  await site.exits(0, "pause order.1");
+  await site.settle();
+  await site.begin("roll keys --step");
+  await site.exits(0, "resume order.1");
+  await site.pass(30_000);
+  expect(readAdvice((await site.muster("why order.1")).out)).toBe("why keys.1");
+});
+
+test("a resumed stop of Ocient whose SQL nodes no longer answer does not wait for their list of queries", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.begin("stop db --graceful --set drainLimit=5s");
+  await site.until(() => !site.listRunning().some((node) => node.startsWith("f")));
+  await site.exits(0, "abort db");
+  await site.pass(30_000);
+  await site.carryOut("resume db");
+  expect(site.listRunning()).toEqual([]);
+});
+
+test("the return of an aggregator that runs is refused while the master is down", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.carryOut("host drain c1");
+  await site.carryOut("start db --override host-drained");
+  await site.cutPower(["m1"], 60_000);
+  expect(await site.exits(3, "host return c1 --yes")).toContain("no node can come online without m1");
+});

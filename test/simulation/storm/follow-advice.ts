@@ -8,8 +8,8 @@ const WAIT_MS = 30_000;
 /** Autostart, and a database that heals itself, need a few of these. */
 const MOST_WAITS = 20;
 export const ONLY_SHOWS =
-  /^(why|watch|status|tasks \S+$|runs|plan|doctor|hosts|log|capture|approvals|ups$|nodes)|--dry-run/;
-const ASKS_TO_WAIT = /^(watch|runs|tasks \S+$|doctor|hosts|ups$|nodes)/;
+  /^(why|watch|status|tasks \S+$|runs|plan|doctor|hosts|log|capture|approvals|products|ups$|nodes)|--dry-run/;
+const ASKS_TO_WAIT = /^(watch|runs|tasks \S+$|doctor|hosts|products|ups$|nodes)/;
 /** No command makes a battery larger. */
 const SMALL_BATTERY = /\n +The battery does not cover.*(\n +(muster ups|\().*)*/;
 const PLANS = /^(start|stop|restart|roll|patch|resume|host (drain|return))/;
@@ -25,12 +25,12 @@ export function completeAdvice(advice: string): string {
   return /^(skip|approve)| --undo$/.test(line) ? `${line} --yes` : line;
 }
 
-/** Of a pause the first choice that changes something; otherwise the line `Next`, or the command under the first alarm. */
+/** Of a pause the first choice that changes something or leads to another pause; otherwise the line `Next`, or the command under the first alarm. */
 export function readAdvice(screen: string): string | undefined {
   const choices = listChoices(screen);
   const alarms = screen.split("Needs a person")[1] ?? "";
   return (
-    choices.find((line) => !ONLY_SHOWS.test(line)) ??
+    choices.find((line) => line.startsWith("why ") || !ONLY_SHOWS.test(line)) ??
     /^Next +muster (.+)$/m.exec(screen)?.[1] ??
     /^ {2}run +muster (.+?) --plan /m.exec(screen)?.[1] ??
     / {2}muster (.+)$/m.exec(alarms)?.[1]
