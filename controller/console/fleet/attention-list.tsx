@@ -9,9 +9,17 @@ import { nameSome } from "../parts/sentence.ts";
 import { linkPlan } from "../plan/plan-options.ts";
 
 /** A paused order is reported for each of its clusters, and is one matter. */
-export const groupAttention = (attention: readonly Attention[]): Attention[][] => [
+const groupRepeats = (attention: readonly Attention[]): Attention[][] => [
   ...Map.groupBy(attention, ({ reason, message, command }) => `${reason} ${command} ${message}`).values(),
 ];
+
+/** The alarms of a cluster that have the same next step are one matter too. */
+export const groupAttention = (attention: readonly Attention[]): Attention[][] =>
+  [
+    ...Map.groupBy(groupRepeats(attention), (same, index) =>
+      same[0]?.next ? `${same.map(({ cluster }) => cluster)} ${same[0].command}` : index,
+    ).values(),
+  ].map((groups) => groups.flat());
 
 interface AttentionListProps {
   readonly attention: readonly Attention[];
@@ -24,17 +32,20 @@ export function AttentionList({ attention, status }: AttentionListProps) {
     <ul class="attention" aria-label="Needs a person">
       {[...groupAttention(attention).entries()].map(([index, [first, ...others]]) => {
         if (!first) return null;
-        const { cluster, reason, message, command, next } = first;
+        const { cluster, reason, command, next } = first;
         const [label, href] = (next && linkNextStep(next)) ?? findPage(first, status) ?? [];
-        const clusters = [first, ...others].map((one) => one.cluster);
+        const clusters = [...new Set([first, ...others].map((one) => one.cluster))];
+        const messages = [...new Set([first, ...others].map((one) => one.message))];
         const subject = reason.startsWith("ups-") ? "UPS" : nameSome(clusters, "clusters") || "Muster";
         const error = reason === "run-paused" ? status.clusters.find(({ name }) => name === cluster)?.runError : null;
         return (
           <li key={`${index} ${cluster} ${reason}`}>
             {error && <ErrorQuote error={error} />}
-            <p>
-              <strong>{subject}</strong> {omitQuote(message, error)}
-            </p>
+            {messages.map((message) => (
+              <p key={message}>
+                <strong class="subject">{subject}</strong> {omitQuote(message, error)}
+              </p>
+            ))}
             {next && <NextStepText step={next} />}
             {href && href !== location.pathname && (
               <a data-row class="button main" href={href}>

@@ -13,10 +13,18 @@ const AGAIN_MS = 30_000;
 
 type Row = ReturnType<typeof groupTaskResults>[number];
 
-const COLUMNS: Column<Row>[] = [
+const TONES: Readonly<Record<string, string>> = { done: "good", open: "busy", unknown: "warn", failed: "bad" };
+
+const listColumns = (task: TaskInfo): Column<Row>[] => [
   { heading: "Nodes", cell: ({ nodes }) => nodes.join(", ") },
-  { heading: "Last result", cell: ({ result }) => result },
-  { heading: "In", cell: ({ job }) => job && <a href={to("runs", job)}>{job}</a> },
+  {
+    heading: "Last result",
+    cell: ({ nodes, result }) => {
+      const tone = TONES[task.nodes.find(({ node }) => node === nodes[0])?.result ?? ""];
+      return <span class={tone ? `state ${tone}` : "dim"}>{result}</span>;
+    },
+  },
+  { heading: "Run", cell: ({ job }) => job && <a href={to("runs", job)}>{job}</a> },
   { heading: "Began", cell: ({ atMs }) => (atMs === 0 ? "" : dateAndTime(atMs)) },
 ];
 
@@ -41,7 +49,7 @@ function Task({ task }: { readonly task: TaskInfo }) {
       </p>
       <Table
         of={`results of ${task.name}`}
-        columns={COLUMNS}
+        columns={listColumns(task)}
         rows={groupTaskResults(task.nodes)}
         keyOf={({ nodes }) => nodes.join()}
       />
