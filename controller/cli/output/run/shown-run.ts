@@ -46,7 +46,8 @@ const renderOutcome = (run: Run, style: TextStyle): string =>
 function renderAnswer(message: Run, style: TextStyle): string {
   const { id, state, endedMs, sentence: now } = sanitizeMessage(message);
   if (endedMs > 0) return `${id} ${state}\n${renderOutcome(message, style)}`;
-  const next = state === "paused" ? `What to choose: muster why ${id}` : `Watch it: muster watch ${id}`;
+  const watch = `${state === "aborting" ? "Its result and the next step" : "Watch it"}: muster watch ${id}`;
+  const next = state === "paused" ? `What to choose: muster why ${id}` : watch;
   return [`${id} ${state}`, now, next].flatMap((text) => wrap(text, style.width)).join("\n");
 }
 
