@@ -40,6 +40,7 @@ import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { readVerb } from "../../../shared/verbs.ts";
+import { VERSION } from "../../../shared/version.ts";
 import { atscale, clusterOf, sightOf, Unseen, upWorld, type World } from "../../support/atscale-sight.ts";
 
 /** Monotonic and wall time of all tests here. */
@@ -95,7 +96,7 @@ export function fleetOf(
   for (const host of agents) {
     const life = { boot: "b", start: "s", sequence: 9, atMs: WALL, journal: "j", epoch: 1 };
     const about = {
-      version: "0.3.0",
+      version: VERSION,
       address: `${host}:7420`,
       nodes: [],
       degraded: "",

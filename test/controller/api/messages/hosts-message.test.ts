@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { hostsView } from "../../../../controller/api/messages/hosts-message.ts";
 import { agentPresence } from "../../../../controller/observations/agent-presence.ts";
+import { VERSION } from "../../../../shared/version.ts";
 import { upWorld } from "../../../support/atscale-sight.ts";
 import { FakeOffice, fleetOf, NOW } from "../fake-orchestrator.ts";
 
@@ -15,7 +16,7 @@ describe("hosts", () => {
     const seen = hosts(orchestrator);
     expect(Object.keys(seen)).toEqual(["bi-01", "bi-02", "bi-03", "bi-04", "bi-05", "spare-1"]);
     expect(seen["bi-01"]).toEqual({
-      ...{ host: "bi-01", state: "PRESENT", version: "0.3.0", nodes: ["bi-prod/bi-01"], ageMs: 900 },
+      ...{ host: "bi-01", state: "PRESENT", version: VERSION, nodes: ["bi-prod/bi-01"], ageMs: 900 },
       ...{ address: "bi-01:7420", runner: "detached", degraded: "" },
     });
     expect(seen["spare-1"]).toMatchObject({ state: "PRESENT", nodes: [], runner: "" });
