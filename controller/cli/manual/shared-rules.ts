@@ -29,7 +29,7 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "needed-by": "Another cluster `needs` this one, and still runs.",
   "needs-down": "This cluster `needs` another one, which is not up or cannot spare these hosts.",
   "newer-change": "The nodes of an undo have been changed again by later work.",
-  "no-canary": "A canary is wanted, but no node can be tried alone.",
+  "no-canary": "One node should restart first as a canary, but none can be spared.",
   "no-procedure": "The product has no such procedure.",
   "no-selection": "This procedure cannot select its nodes in the way that was asked for.",
   "no-such-node": "A named node is not in the cluster file, or the procedure does nothing on it.",
