@@ -100,9 +100,11 @@ export function decideTakeover(order: Order, { wallMs, findOpenRun }: Situation)
   if (order.life.is === "paused" || (gapMs >= 0 && gapMs < REVERIFY_GAP_MS) || isResting(order)) return withdrawn;
   // The command may have restarted this controller, or rebooted its host.
   if (commands.some((one) => wallMs < findTimeLimit(order, one))) return withdrawn;
-  const text = gapMs < 0 ? "the clock ran backwards" : `${Math.round(gapMs / 60_000)} min have passed`;
   const settled = withdrawals.reduce((earlier, event) => evolveOrder(earlier, { ...event, atMs: wallMs }), order);
-  const reason = `no controller was active: ${text} since its last event`;
+  const reason =
+    gapMs < 0
+      ? "the clock ran backwards since its last event, so it is unknown how long no controller was active"
+      : `no controller was active: ${Math.round(gapMs / 60_000)} min have passed since its last event`;
   return [...withdrawn, ...selectPolicy(order).answerGap(settled, reason).map(append)];
 }
 

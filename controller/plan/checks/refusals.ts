@@ -327,7 +327,7 @@ function blockedNodes(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]
       const verdict = node && evaluateState(snapshot, node, until).verdict;
       if (verdict?.holds !== "hopeless" || verdict.passesWhen === undefined) return [];
       const { what, state } = spokenState(snapshot.definition, name, until);
-      const message = `${what} cannot be ${state}: ${verdict.evidence.join(", ")}`;
+      const message = `${what} will not be ${state} without your help: ${verdict.evidence.join(", ")}`;
       return [{ rule: "blocked", message, passesWhen: verdict.passesWhen, override: null }];
     }),
   );

@@ -268,7 +268,7 @@ function blockedNow(context: Context, { verdict }: NodeEvaluation): StepDecision
   const { view: input, phase, node } = context;
   if (verdict.holds !== "hopeless" || verdict.passesWhen === undefined) return null;
   if ((phase.plan.enough ?? []).length > 0) return null;
-  const reason = `${goalOf(context, "cannot be")}: ${truncateEvidence(verdict.evidence)}`;
+  const reason = `${goalOf(context, "will not be")} without your help: ${truncateEvidence(verdict.evidence)}`;
   const refusal = { passesWhen: verdict.passesWhen, override: null };
   return { ...pause(input, "blocked", reason, node, null, refusal), issues: false, pauses: true };
 }

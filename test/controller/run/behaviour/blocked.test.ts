@@ -23,7 +23,7 @@ test("the run pauses as soon as it is seen, names maintenance mode and says how 
   const { fleet, run, begun } = await startedInMaintenanceMode();
   expect(run.life).toMatchObject({ is: "paused", rule: "blocked", node: "e2" });
   expect(run.life.is === "paused" && run.life.reason).toBe(
-    "e2 cannot be up: Patroni is in maintenance mode, and will not start Postgres",
+    "e2 will not be up without your help: Patroni is in maintenance mode, and will not start Postgres",
   );
   expect(begun()).toEqual(["start c1", "start e2"]);
   const [first, ...others] = choicesOf(run, fleet.definition);
@@ -52,7 +52,7 @@ test("a start that is planned while it can be seen is refused once, with the sam
     expect(refused).toEqual([
       {
         rule: "blocked",
-        message: "e2 cannot be up: Patroni is in maintenance mode, and will not start Postgres",
+        message: "e2 will not be up without your help: Patroni is in maintenance mode, and will not start Postgres",
         passesWhen: expect.stringContaining(RESUME),
         override: null,
       },
@@ -75,7 +75,7 @@ test("a stop whose replica's Postgres is left running says so, and how it is shu
   const run = await fleet.settled();
   expect(run.life).toMatchObject({ is: "paused", rule: "blocked", node: "e1" });
   expect(run.life.is === "paused" && run.life.reason).toBe(
-    "e1 cannot be stopped: Patroni has left and Postgres runs on without it, as it does in maintenance mode",
+    "e1 will not be stopped without your help: Patroni has left and Postgres runs on without it, as it does in maintenance mode",
   );
   const [first] = choicesOf(run, fleet.definition);
   expect(first?.does).toContain("kill -INT $(head -1 /opt/atscale/data/postgres/postmaster.pid)");
