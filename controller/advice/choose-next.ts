@@ -179,7 +179,7 @@ function findOverridable(candidate: Candidate, judge: Judge): NextStep | undefin
     const waived = { ...request, options: { ...request.options, overrides } };
     if (judge(waived).length > 0) continue;
     const step = buildStep(candidate, waived);
-    const says = `Only an override leads on, because ${refused[0]?.message}. ${step.says}`;
+    const says = `This needs an override, because ${refused[0]?.message}. ${step.says}`;
     const isOfWindow = overrides.includes(WINDOW_RULE);
     const risks = refused.flatMap(({ rule, risk }) =>
       rule === WINDOW_RULE ? "acts outside the maintenance windows" : (risk ?? []),
@@ -208,7 +208,14 @@ function explainRefusal(candidate: Candidate, judge: Judge): NextStep | undefine
 function offerPreview({ requests: [request], steering }: Candidate): NextStep[] {
   if (!request) return [];
   const command = steering ? `${formatSteering(steering)} --dry-run` : formatPreview(request);
-  return [{ command, says: `Shows whether ${describeStage(request)} would pass`, needs: "", request }];
+  return [
+    {
+      command,
+      says: `Shows the plan for ${describeStage(request)}, and whether a rule refuses it. Nothing is executed`,
+      needs: "",
+      request,
+    },
+  ];
 }
 
 function buildStep({ steering, describe, risk }: Candidate, request: Stage): NextStep {

@@ -81,7 +81,7 @@ function imagineEnded(fleet: FleetState, order: Order): FleetState {
 /** Why the order cannot go on as it was planned, because of what other jobs have done since. */
 export function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
   const blocking = findBlockingJob(fleet, order);
-  if (blocking) return `the unfinished ${blocking} holds its start`;
+  if (blocking) return `the unfinished ${blocking} prevents its start`;
   const [risen] = listRisenLeftOut(order);
   if (risen && listRuns(order).length === 0) return `it leaves out ${risen}, which runs again`;
   const isRolling = (cluster: string): boolean =>
@@ -92,7 +92,7 @@ export function explainOvertaken(fleet: FleetState, order: Order): string | unde
     const [last] = fleet.readCluster(name)?.runs ?? [];
     const isOfOthers =
       last && last.order?.id !== order.id && !last.isUnattended && last.startedAtMs > order.startedAtMs;
-    if (isOfOthers && last.verb === "stop") return `${last.id} has stopped ${name} since`;
+    if (isOfOthers && last.verb === "stop") return `${last.id} has stopped ${name} in the meantime`;
   }
   return undefined;
 }

@@ -87,7 +87,8 @@ function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | nu
     );
   const changed = clusters.find((one) => !isAgreed(one));
   if (changed) {
-    const what = order.verb === "restart" ? "was stopped or started, or its file has changed" : "has a new file";
+    const what =
+      order.verb === "restart" ? "was stopped or started, or its file has changed" : "has had its cluster file changed";
     const reason = `${changed.name} ${what} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }

@@ -84,7 +84,7 @@ test("after a blackout with a drained host, the override that works comes first,
   await site.carryOut("host drain c1");
   await site.cutPower(site.nodes, 90_000);
   expect(await site.exits(1, "status --check")).toMatch(
-    /muster start db --override host-drained:c1\n +\(Only an override leads on.* This starts it on a host that may be patched/,
+    /muster start db --override host-drained:c1\n +\(This needs an override.* This starts it on a host that may be patched/,
   );
   await recover(site);
   expect(site.listRunning()).toEqual(site.nodes);
