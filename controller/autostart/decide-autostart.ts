@@ -264,11 +264,12 @@ function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readon
 
 /** The requirements that a start relaxes for nodes that are meant to stay down. The definition limits how many may be missing. */
 export function listAllowances(
-  { record }: AutostartView,
+  { record, nodes }: AutostartView,
   { requirements }: Definition,
   { without, refused }: Plan,
 ): string[] {
-  if (without.some((node) => Object.hasOwn(record.nodes, node))) return [];
+  const isExpected = ({ node, isDrained }: NodeView): boolean => Object.hasOwn(record.nodes, node) && !isDrained;
+  if (nodes.some((one) => without.includes(one.node) && isExpected(one))) return [];
   return refused.flatMap(({ rule, override }) => (override === rule && requirements[rule]?.allBut ? rule : []));
 }
 

@@ -250,3 +250,13 @@ test("the return of an aggregator that runs is refused while the master is down"
   await site.cutPower(["m1"], 60_000);
   expect(await site.exits(3, "host return c1 --yes")).toContain("no node can come online without m1");
 });
+
+test("autostart starts Ocient's nodes without a Foundation node that had run on its drained host", async () => {
+  const site = await openHistorySite({ product: "ocient", autostart: true });
+  await site.begin("patch db --hosts f1 --reboot never");
+  await site.until(() => !site.listRunning().includes("f1"));
+  await site.cutPower(undefined, 400_000);
+  expect(await site.drained()).toHaveLength(1);
+  await site.cutPower(["a2", "f1"], 300_000);
+  expect(site.listRunning()).toContain("a2");
+});

@@ -47,6 +47,8 @@ export class AutostartJudge {
   #isStopContinued = false;
   /** The nodes that an open patch or an unfinished drain holds. They may stay down, or be started after a blackout. */
   readonly #lent = new Set<string>();
+  /** Their hosts count as drained, also after autostart has started them for a blackout. */
+  readonly #unreturned = new Set<string>();
   /** By node: the run in which a person gave it up, until it runs again. */
   readonly #takenOver = new Map<string, string>();
 
@@ -72,7 +74,7 @@ export class AutostartJudge {
   /** Call it right before a host goes down, and now and then. */
   look(): void {
     if (this.#ofPeople.size === 0 && !this.#isStopContinued)
-      for (const node of this.#nodes.filter(this.#isRunning)) this.#held.delete(node);
+      for (const node of this.#nodes.filter(this.#isRunning)) if (!this.#unreturned.has(node)) this.#held.delete(node);
   }
 
   /** Call it when Muster has had every chance to see what runs. */
@@ -142,7 +144,10 @@ export class AutostartJudge {
     if (event.type === "run-ended") {
       if (event.how === "done" && this.#verbs.get(log) === "drain") this.#lent.clear();
       this.#ofPeople.delete(log);
-      if (event.how === "done" && this.#returns.has(log)) this.#returns.clear();
+      if (event.how === "done" && this.#returns.has(log)) {
+        this.#returns.clear();
+        this.#unreturned.clear();
+      }
     }
     if (event.type === "run-created") this.#beginRun(log, event);
   }
@@ -185,6 +190,7 @@ export class AutostartJudge {
       if (event.plan.verb === "drain")
         for (const node of event.options?.nodes ?? []) {
           this.#held.set(node, "it is drained");
+          this.#unreturned.add(node);
           this.#lent.add(node);
           this.#ranIn.delete(node);
         }
