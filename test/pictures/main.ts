@@ -67,7 +67,7 @@ async function drawConsole(browser: Browser): Promise<void> {
 async function drawCluster(browser: Browser): Promise<void> {
   const text = readFileSync(new URL("docs/examples/oc-prod.yaml", ROOT), "utf8");
   await using scene = await rehearsed({ text, speed: SPEED });
-  const page = await browser.newPage({ viewport: { width: 1200, height: 685 }, deviceScaleFactor: 1.5 });
+  const page = await browser.newPage({ viewport: { width: 1200, height: 660 }, deviceScaleFactor: 1.5 });
   page.setDefaultTimeout(WITHIN_MS);
   await page.goto((await scene.call<{ link: string }>("openConsole", { who: "ann" })).link);
   await page.getByRole("link", { name: "oc-prod", exact: true }).click();
