@@ -119,6 +119,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
     expect(await page.locator(".step .evidence summary").textContent()).toMatch(/^5 RUNNING/);
     expect(covered.length).toBeGreaterThan(3);
     expect(covered.filter(Boolean)).toEqual([]);
+    await page.getByText("Last output of the command").press("Enter");
     expect(
       await page.locator(".paused pre").evaluate((box) => box.scrollHeight - box.scrollTop - box.clientHeight),
     ).toBeLessThan(2);
