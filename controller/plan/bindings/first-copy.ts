@@ -100,8 +100,12 @@ function describeFallback(evidence: CopyEvidence, node: string, how: string): st
   const survivor = findSurvivor(evidence);
   if (!survivor) return ". If they are lost for good, compare the copies and your backups yourself";
   if (survivor.node === node) return ". If they are lost for good, no other copy that can be read is newer";
+  const ofRollback =
+    findDefect(evidence, survivor.node)?.kind === "outdated"
+      ? `. That copy is also older than it was, so this needs --override ${evidence.name}-outdated:${survivor.node} too`
+      : "";
   const lost = new Set([node, ...evidence.copies.unread.map((one) => one.node)]);
-  return `. If they are lost for good, ${how} --leader ${survivor.node}, the newest copy that is left; writes that only ${[...lost].join(" or ")} had are then lost`;
+  return `. If they are lost for good, ${how} --leader ${survivor.node}, the newest copy that is left; writes that only ${[...lost].join(" or ")} had are then lost${ofRollback}`;
 }
 
 /** Whether the cluster has run on with this node's copy since the record, so that the record is obsolete. */

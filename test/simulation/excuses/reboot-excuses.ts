@@ -33,7 +33,7 @@ export const REBOOT_EXCUSES = {
   },
   "leaf-crashed": {
     reason:
-      "SingleStore: the master reacted in the instant in which the storm crashed that leaf, while no run was open.",
+      "SingleStore: the master reacted as soon as it could to the storm's crash of that leaf, while no run was open.",
     ceiling: 0.55,
   },
   "unit-came-first": {

@@ -48,6 +48,7 @@ const SIX = declareNodes("m1", "c1", "l1", "l2", "l3", "l4");
 const SHARED = { ...FOUR, l3: { ...SIX.l3, host: "l1", port: 3307 } };
 const WITH_MASTER = { ...FOUR, l1: { ...FOUR.l1, host: "m1", port: 3307 } };
 
+const MASTER_BACK_MS = 5_000;
 const UNIT_START = "memsql.service's start";
 
 export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
@@ -146,7 +147,11 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     const hasUnits = faults.some(({ name }) => name.startsWith("autostart"));
     if (hasUnits && harm.message.startsWith(UNIT_START)) return isInRun ? "started-by-unit" : "unit-came-first";
     if (["failover", "database-offline"].includes(harm.harm)) {
-      if (!isInRun && this.#crashedMs.get(harm.node) === Math.round(harm.atMs)) return "leaf-crashed";
+      const crashedMs = this.#crashedMs.get(harm.node);
+      // A master on the same host reacts once it is back.
+      const reactsWithinMs = crashedMs === this.#crashedMs.get(metadata.master) ? MASTER_BACK_MS : 0;
+      if (!isInRun && crashedMs !== undefined && Math.round(harm.atMs) - crashedMs <= reactsWithinMs)
+        return "leaf-crashed";
       const bootedMs = this.#bootedMs.get(metadata.master) ?? -1;
       const isLeftAlone = (node: string): boolean => (this.witness?.findDecision(node)?.atMs ?? -1) < bootedMs;
       if (hasUnits && isLeftAlone(metadata.master) && isLeftAlone(harm.node))

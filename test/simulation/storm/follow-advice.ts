@@ -22,7 +22,7 @@ export const listChoices = (screen: string): string[] =>
 export function completeAdvice(advice: string): string {
   const line = advice.replace('"..."', "advised");
   if (PLANS.test(line)) return `${line} --yes --detach`;
-  return /^(skip|approve)| --undo$/.test(line) ? `${line} --yes` : line;
+  return /^approve| --undo$/.test(line) ? `${line} --yes` : line;
 }
 
 /** Of a pause the first choice that changes something or leads to another pause; otherwise the line `Next`, or the command under the first alarm. */

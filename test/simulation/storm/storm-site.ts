@@ -128,7 +128,7 @@ export class StormSite implements Storm {
   async read(line: string, user = "ann"): Promise<Typed> {
     const { exit, out, err } = await this.#cli.muster(line, { user });
     const screen = out + err;
-    if (/\binternal\b|TypeError|RangeError|\bundefined\b|\[object Object\]/.test(screen))
+    if (/\binternal\b|TypeError|RangeError|unknown (option|command)|\bundefined\b|\[object Object\]/.test(screen))
       this.fault(`screen: muster ${line}\n${screen}`);
     return { exit, screen };
   }

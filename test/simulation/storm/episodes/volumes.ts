@@ -42,6 +42,7 @@ export async function damageVolumes(site: StormSite, dice: Dice, noteActive: () 
 export async function repairVolumes(site: StormSite, screen: string): Promise<string | undefined> {
   const { name, world } = site.main;
   if (!(world instanceof AtscaleHosts) || !world.world.store.hasDamagedVolume) return undefined;
+  if (site.main.nodes.every(site.world.isRunning)) return undefined;
   const [, wrapped = ""] = /(?:[Pp]asses when:?|continue once) (.*(?:\n {5,}\S.*)*)/.exec(screen) ?? [];
   const condition = wrapped.replace(/\s+/g, " ");
   const hasFault = (fault: string): boolean => world.world.faults.some((one) => one.name === fault);
@@ -57,7 +58,7 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
     world.mountVolumes();
   else if (leader) {
     if (/move the data folder of \w+ aside/.test(condition)) world.removeForeignData();
-    await startAgain(`--leader ${leader}`);
+    await startAgain(`--leader ${leader} ${/this needs (--override \S+)/.exec(condition)?.[1] ?? ""}`.trim());
   } else if (hasFault("volume-foreign") && /move its data aside|copies of one database/.test(condition))
     world.removeForeignData();
   // This override is no excuse for harm: Muster has said that nothing better is left.

@@ -92,7 +92,7 @@ export const steering: Feature = {
         resume: (dice) => site.type(`resume ${drawTarget(dice)} --yes --detach`),
         retry: (dice) => site.type(`retry ${drawTarget(dice)} ${dice.pick(site.main.nodes)}`),
         "another job": (dice) => site.beginJob(dice),
-        skip: (dice) => site.type(`skip ${drawTarget(dice)} ${dice.pick(site.main.nodes)} --reason storm --yes`),
+        skip: (dice) => site.type(`skip ${drawTarget(dice)} ${dice.pick(site.main.nodes)} --reason storm`),
         async "any choice"(dice) {
           // These people do not know better than a gate, and declare no host dead.
           const choices = listChoices((await site.read(`why ${site.main.name}`)).screen).filter(

@@ -1,0 +1,93 @@
+/** The advice after work that a reboot, a pause or an abort has interrupted in the middle of a command or a start. */
+
+import { expect, test } from "vitest";
+import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
+import { openProxiedSite } from "../../released/proxied-site.ts";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
+import { loadProduct } from "../../simulation/products/all.ts";
+import { loadBundled } from "../../simulation/products/model.ts";
+import { listChoices, readAdvice } from "../../simulation/storm/follow-advice.ts";
+import { wrapStage } from "../drain/virtual-cli.ts";
+import { attachSite, openSite } from "../unfinished/site.ts";
+
+type Site = Pick<Awaited<ReturnType<typeof openSite>>, "muster">;
+const advise = async (site: Site, line = "status db") => readAdvice((await site.muster(line)).out);
+
+test("after a manual run, what is owed to a proxy is paid by a stepwise start", async () => {
+  const { stage } = openProxiedSite(
+    (await loadProduct("patroni")).definition,
+    ["haproxy", "pgbouncer"].map(loadBundled),
+  );
+  const site = await attachSite(wrapStage(stage), {});
+  await site.pass(40_000);
+  await site.begin("roll db --nodes b");
+  await site.until(() => site.commands().includes("b start"));
+  await site.exits(0, "abort db");
+  await site.pass(40_000);
+  await site.carryOut("start db --manual");
+  await site.pass(15_000);
+  expect(await advise(site)).toBe("start db --step");
+});
+
+test("a start that a person has paused is pointed at, although autostart waits for it", async () => {
+  const site = await openSite({ autostart: true });
+  await site.cutPower(undefined, 0);
+  await site.until(() => site.commands().some((line) => line.endsWith(" start")));
+  await site.exits(0, "pause db.1");
+  await site.pass(15_000);
+  expect(adviseOn(site.office(), "db", site.fleet.controller.process.clock.wall())).toMatchObject([
+    { command: "muster why db.1" },
+  ]);
+});
+
+test("the resume of a start with --power-on is judged like any other once its hosts are on", async () => {
+  const site = await openSite({ prepare: (stage) => void new SimPowerDevices(stage) });
+  await site.carryOut("host drain b");
+  await site.carryOut("stop db");
+  await site.begin("start db --power-on --override host-drained");
+  await site.exits(0, "abort order.2");
+  await site.pass(30_000);
+  const advice = await advise(site, "why order.2");
+  expect([advice, (await site.muster(`${advice} --yes --detach`)).exit]).toEqual([expect.any(String), 130]);
+});
+
+test("an undo that was begun by a restart is resumed as one", async () => {
+  const site = await openSite();
+  await site.carryOut("roll db --nodes b --while-down change");
+  await site.begin("restart db --undo db.1");
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.byHand("c", "stop");
+  await site.pass(15_000);
+  expect(await site.exits(0, "resume db --dry-run")).toContain("undo, by a restart");
+});
+
+test("a stop command that a reboot has cut off is offered again before a new check", async () => {
+  const site = await openSite();
+  site.stage.world.setFault?.("b", "never-reaches", true);
+  await site.begin("roll db --nodes b");
+  await site.until(() => site.commands().includes("b stop"));
+  await site.exits(0, "pause db");
+  await site.pass(1_000);
+  site.stage.world.setFault?.("b", "never-reaches", false);
+  await site.cutPower(["b"], 40_000);
+  await site.byHand("b", "start");
+  await site.pass(30_000);
+  await site.exits(0, "resume db");
+  await site.pass(10_000);
+  expect(listChoices((await site.muster("why db")).out).slice(0, 3)).toEqual([
+    "abort db.1",
+    "retry db.1 b",
+    "resume db.1",
+  ]);
+});
+
+test("where every copy was rolled back, the way on from the newest names the override that it needs", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.carryOut("stop db");
+  for (const fault of ["e1:volume-snapshot=20", "e2:volume-snapshot=5"]) site.simulation.hosts.fault(fault);
+  const refusal = (await site.exits(3, "plan start db")).replace(/\s+/g, " ");
+  const [, leader, override] = /use (--leader \w+),.* this needs (--override \S+)/.exec(refusal) ?? [];
+  await site.exits(0, `plan start db ${leader} ${override}`);
+});
