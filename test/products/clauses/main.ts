@@ -1,6 +1,6 @@
 /**
  * `npm run coverage [-- TEST...]`: runs tests with vitest's coverage, and then lists the clauses, rules and checks of the bundled definitions
- * that no test saw both true and false. Equal expressions of one product count as one.
+ * that no test saw both true and false. Equal expressions of one product count as one. Long tests run only with a `--tagsFilter` that selects them.
  */
 import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +18,10 @@ const NEVER_FALSE = /^size\([\w.]+\) >= 0$|\? true : unknown\(("[^"]*"\)$|once\(
 const folder = mkdtempSync(join(tmpdir(), "muster-clauses-"));
 try {
   const env = { MUSTER_CLAUSES: folder, NODE_OPTIONS: `--import=${join(import.meta.dirname, "record-clauses.ts")}` };
-  const command = ["run", "--coverage", ...process.argv.slice(2)];
+  const args = process.argv.slice(2);
+  // One long test can take minutes while its branches are counted.
+  const filter = args.some((arg) => arg.startsWith("--tagsFilter")) ? [] : ["--tagsFilter=!long"];
+  const command = ["run", "--coverage", ...filter, ...args];
   const { failed } = await execa("vitest", command, { env, stdio: "inherit", reject: false });
   const sightings = globSync(join(folder, "*.jsonl")).flatMap(readSightings);
   for (const file of globSync(join(BUNDLED_PRODUCTS, "*/product.yaml")).sort())
