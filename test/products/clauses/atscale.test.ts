@@ -1,29 +1,8 @@
 /** Every clause, rule and check of AtScale, on both of its sides. e1 leads, and e2 follows. */
 import { atscaleScene } from "../../simulation/cases/scenes.ts";
 import { leader, replica, service } from "../../support/atscale-sight.ts";
-import type { Change } from "./judge-case.ts";
+import { archiving, POSTGRES, SILENT, STOPPED, withReplica, withServices } from "./atscale-changes.ts";
 import { FAULT, listDataCases, testCases } from "./test-cases.ts";
-
-const STOPPED = {
-  services: { supervisor: "down", services: [] },
-  processes: { processes: [] },
-  ports: { ports: { state: "closed" } },
-};
-const SILENT = { status: null, body: "", json: null };
-const POSTGRES = { pid: 7, name: "postgres", contains: { backgroundWriter: true, archiver: true } };
-
-/** All services of an engine, with these in place of the running ones of the same name. */
-function withServices(...changed: ReturnType<typeof service>[]): Change {
-  const names = ["agent", "database", "engine", "modeler", "service_registry"];
-  return { services: { services: names.map((name) => changed.find((one) => one.name === name) ?? service(name)) } };
-}
-const withReplica = (change: object): Change => ({
-  postgres: { members: [leader("e1"), { ...replica("e2"), ...change }] },
-});
-const archiving = (state: string): Change => ({
-  processes: { processes: [POSTGRES] },
-  archiver: { state, says: "9 WAL files wait" },
-});
 
 await testCases("atscale", atscaleScene(), {
   "conditions.stopped": [

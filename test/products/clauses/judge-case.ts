@@ -20,10 +20,20 @@ export interface Change extends Values {
   readonly peers?: Values;
   /** By node: changes to its declaration. */
   readonly declared?: Readonly<Record<string, Partial<ClusterNode>>>;
+  readonly retired?: string[];
   readonly option?: Cluster["options"];
   readonly baseline?: Values;
+  /** By node: the baselines of the others, which only rules read. */
+  readonly baselines?: Readonly<Record<string, Values>>;
+  /** Of a rule's plan. Default: the rule's first. */
+  readonly verb?: string;
   readonly mark?: Values;
-  readonly node?: { readonly without?: string[]; readonly down?: string[]; readonly owed?: string[] };
+  readonly node?: {
+    readonly without?: string[];
+    readonly down?: string[];
+    readonly owed?: string[];
+    readonly failed?: Values;
+  };
 }
 
 export interface Sight {
@@ -44,11 +54,25 @@ export async function readSight({ fleet, hosts }: Scene<ProductWorld>): Promise<
   return { cluster: fleet.cluster, world };
 }
 
-/** `subject`: `conditions.NAME`, `conditions.NAME.failed`, `rules.NAME` or `checks.NAME`. The result is `VERDICT: WHAT A PERSON READS`. */
+/**
+ * `subject`: `conditions.NAME`, `conditions.NAME.failed`, `rules.NAME` or `checks.NAME`. The result is `yes.`, or `yes, but WHAT WAS NOT
+ * CHECKED`, or `VERDICT: WHAT A PERSON READS`.
+ */
 export function judgeCase(definition: Definition, sight: Sight, subject: string, name: string, change: Change): string {
-  const { peers, declared, option, baseline = {}, mark = {}, node: about = {}, ...own } = change;
+  const {
+    peers,
+    declared,
+    retired = [],
+    option,
+    baseline = {},
+    baselines,
+    verb,
+    mark = {},
+    node: about = {},
+    ...own
+  } = change;
   const nodes = sight.cluster.nodes.map((one) => ({ ...one, ...declared?.[one.name] }));
-  const cluster = { ...sight.cluster, nodes, options: { ...sight.cluster.options, ...option } };
+  const cluster = { ...sight.cluster, nodes, retired, options: { ...sight.cluster.options, ...option } };
   const readObservation = sightOf(merge(sight.world, { ...peers, [name]: own }) as World);
   const [section, key = "", part] = subject.split(".");
   if (section === "conditions") {
@@ -59,14 +83,14 @@ export function judgeCase(definition: Definition, sight: Sight, subject: string,
     const condition = part === "failed" ? { ...written, hopeless: written.failed ?? [] } : written;
     const question = { cluster, definition, node, readObservation, baseline, marks: mark, about };
     const { verdict } = evaluateOnNode(question, condition, Object.keys(definition.probes));
-    return verdict.holds === "yes" ? "yes" : `${verdict.holds}: ${verdict.evidence.join("; ")}`;
+    if (verdict.holds !== "yes") return `${verdict.holds}: ${verdict.evidence.join("; ")}`;
+    return verdict.unasked.length === 0 ? "yes." : `yes, but ${verdict.unasked.join("; ")}`;
   }
   const options = { overrides: [], without: about.without ?? [], leader: null };
-  const verb = definition.rules[key]?.verbs[0] ?? "restart";
   const request: PlanRequest = {
     cluster,
     definition,
-    verb: readVerb(verb),
+    verb: readVerb(verb ?? definition.rules[key]?.verbs[0] ?? "restart"),
     readObservation,
     probing: "live",
     facts: noFacts,
@@ -74,11 +98,17 @@ export function judgeCase(definition: Definition, sight: Sight, subject: string,
   };
   const rule = section === "rules" ? definition.rules[key] : listChecks(request).find((one) => one.name === key)?.rule;
   if (!rule) throw new Error(`there is no ${subject}`);
-  const snapshot = { cluster, definition, readObservation, baseline: { [name]: baseline }, down: about.down ?? [] };
+  const snapshot = {
+    cluster,
+    definition,
+    readObservation,
+    baseline: { ...baselines, [name]: baseline },
+    down: about.down ?? [],
+  };
   const input = { request, snapshot, acted: new Set([name]), boundNodes: { leader: "e1" } };
   // A rule that only warns of an unknown result must not look as if it had passed.
   const broken = evaluateRule(input, key, { ...rule, unknown: "refuse" }).find((one) => (one.node ?? name) === name);
-  return broken ? `${broken.known ? "no" : "unknown"}: ${broken.refusal.message}` : "yes";
+  return broken ? `${broken.known ? "no" : "unknown"}: ${broken.refusal.message}` : "yes.";
 }
 
 const isMap = (value: unknown): value is Values => typeof value === "object" && value !== null && !Array.isArray(value);

@@ -1,30 +1,23 @@
 /** Every clause, rule and check of Ocient, on both of its sides. */
 import { OC_FOUR } from "../../scenarios/ocient-clusters.ts";
 import { ocientScene } from "../../simulation/cases/scenes.ts";
-import type { Change } from "./judge-case.ts";
+import {
+  CLOSED,
+  DOWN,
+  FAILED,
+  LAT_STOPPED,
+  NO_UNIT,
+  NONE,
+  OWED,
+  pipeline,
+  RESTARTING,
+  running,
+  STOPPED,
+  STRAY,
+  segments,
+  startedAt,
+} from "./ocient-changes.ts";
 import { FAULT, listDataCases, testCases } from "./test-cases.ts";
-
-const DOWN = { active: "inactive", sub: "dead", mainPid: 0 };
-const FAILED = { active: "failed", sub: "failed", mainPid: 0, result: "exit-code" };
-const RESTARTING = { active: "activating", sub: "auto-restart", mainPid: 0, result: "exit-code" };
-const NO_UNIT = { ...DOWN, loaded: "not-found" };
-const NONE = { processes: [] };
-const CLOSED = { ports: { state: "closed" } };
-const LAT_STOPPED = { lat: DOWN, "lat-processes": NONE };
-const STOPPED = { rolehostd: DOWN, age: NONE, processes: NONE, port: CLOSED, ...LAT_STOPPED };
-const STRAY = { rolehostd: DOWN };
-
-/** The ready line is at byte 461 of the log. */
-const startedAt = (logSize: number): Change => ({ mark: { logFile: "1:0", logSize } });
-const running = (sql: string): Change => ({
-  queries: { queries: [{ id: "7", user: "ann", elapsedSeconds: 60, status: "RUNNING", sql }] },
-});
-const pipeline = (status: string, owed: string[] = []): Change => ({
-  pipelines: { rows: [{ database_name: "shop", pipeline_name: "orders", status }] },
-  node: { owed },
-});
-const OWED = ["pipeline: shop.orders"];
-const segments = (status: string): Change => ({ segments: { rows: [{ status, n: 2 }] } });
 
 await testCases("ocient", ocientScene({ text: OC_FOUR }), {
   "conditions.ready conditions.serving": [

@@ -1,48 +1,24 @@
 /** Every clause, rule and check of SingleStore, on both of its sides. Each node reads the master's shared probes. */
 import { singlestoreScene } from "../../simulation/cases/scenes.ts";
-import type { Change } from "./judge-case.ts";
+import {
+  CLUSTER,
+  CRASHED,
+  databases,
+  L2,
+  leaves,
+  listedAs,
+  ONE_COPY,
+  ORPHAN,
+  onMaster,
+  partition,
+  SHARED_HOST,
+  STOPPED,
+  summary,
+  UNBALANCED,
+  VOTING,
+  WORK,
+} from "./singlestore-changes.ts";
 import { FAULT, listDataCases, testCases } from "./test-cases.ts";
-
-const CLUSTER = `
-cluster: wh
-product: singlestore
-nodes:
-  m1: { roles: [master-aggregator] }
-  c1: { roles: [child-aggregator] }
-  l1: { roles: [leaf] }
-  l2: { roles: [leaf] }
-`;
-const L1 = { host: "127.9.9.3", port: 3306, nodeid: 3, availability_group: 1, pair_host: "127.9.9.4", pair_port: 3306 };
-const L2 = { host: "127.9.9.4", port: 3306, nodeid: 4, availability_group: 2, pair_host: "127.9.9.3", pair_port: 3306 };
-
-const listedAs = (change: object): Change => ({ nodes: { nodes: change } });
-/** It has ended, and memsqld_safe has not. */
-const CRASHED = listedAs({ process: "stopped" });
-const STOPPED = { ...CRASHED, processes: { processes: [] } };
-const databases = (state: string): Change => ({ databases: { databases: [{ name: "sales_0", state }] } });
-const onMaster = (change: Change): Change => ({ peers: { m1: change } });
-const leaves = (first: string, second = "online"): Change => ({
-  cluster: {
-    leaves: [
-      { ...L1, state: first },
-      { ...L2, state: second },
-    ],
-  },
-});
-const summary = (word: string): Change => ({ cluster: { databases: { summary: word } } });
-const ONE_COPY = { needs: { redundancy: { value: "1" } } };
-const VOTING = { needs: { consensus: { value: "ON" } } };
-const UNBALANCED = { needs: { rebalance: [{ each: "sales" }] } };
-const partition = (role: string, { host, port } = L1): object => ({
-  host,
-  port,
-  role,
-  database_name: "sales_0",
-  state: "online",
-});
-const ORPHAN = { placement: { status: [partition("orphan")] } };
-const SHARED_HOST = { l1: { host: "m1", port: 3307 } };
-const WORK = { id: 7, user: "ann", time: 900, node_id: 1, database_name: "sales", kind: "write" };
 
 await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
   "conditions.stopped": [

@@ -6,34 +6,49 @@ import { loadBundled, type ProductWorld } from "../../simulation/products/model.
 import { type Change, judgeCase, readSight } from "./judge-case.ts";
 import { listClauses } from "./list-clauses.ts";
 
-/** `yes`, or the verdict and the beginning of what a person reads. */
+/** `outcome`: the beginning of what `judgeCase` returns. */
 type Case = readonly [node: string, change: Change, outcome: string];
 
 /** By subject, as `judgeCase` names it. Several that share their cases are separated by a space. */
 export type Cases = Readonly<Record<string, readonly Case[]>>;
 
+interface JudgedCase {
+  readonly subject: string;
+  readonly node: string;
+  readonly outcome: string;
+  /** As much of the result as `outcome` gives. */
+  judge(by: Definition): string;
+}
+
 /** `scene`: a healthy cluster, from which each case differs by its change. */
-export async function testCases(product: string, scene: Scene<ProductWorld>, table: Cases): Promise<void> {
+export async function testVariants(product: string, scene: Scene<ProductWorld>, table: Cases): Promise<JudgedCase[]> {
   const definition = loadBundled(product);
   const sight = await readSight(scene);
   const cases = Object.entries(table).flatMap(([subjects, rows]) =>
-    subjects
-      .split(" ")
-      .flatMap((subject) => rows.map(([node, change, outcome]) => ({ subject, node, change, outcome }))),
+    subjects.split(" ").flatMap((subject) =>
+      rows.map(([node, change, outcome]): JudgedCase => {
+        const judge = (by: Definition): string => judgeCase(by, sight, subject, node, change).slice(0, outcome.length);
+        return { subject, node, outcome, judge };
+      }),
+    ),
   );
-  const judge = (by: Definition, { subject, node, change, outcome }: (typeof cases)[number]): string =>
-    judgeCase(by, sight, subject, node, change).slice(0, outcome.length);
-
-  test.each(cases)("$subject on $node: $outcome", (one) => {
-    expect(judge(definition, one)).toBe(one.outcome);
+  test.each(cases)("$subject on $node: $outcome", ({ judge, outcome }) => {
+    expect(judge(definition)).toBe(outcome);
   });
+  return cases;
+}
+
+/** For the table that has both sides of every clause. */
+export async function testCases(product: string, scene: Scene<ProductWorld>, table: Cases): Promise<void> {
+  const definition = loadBundled(product);
+  const cases = await testVariants(product, scene, table);
 
   test("a case fails if any clause, rule or check is replaced by true or by false", () => {
     const unnoticed = listClauses(definition).flatMap(({ path, source }) => {
       const own = cases.filter(({ subject }) => subject.split(".", 2).join() === path.slice(0, 2).join());
       return ["true", "false"]
         .filter((constant) => constant !== source)
-        .filter((constant) => own.every((one) => judge(replaceAt(definition, path, constant), one) === one.outcome))
+        .filter((constant) => own.every((one) => one.judge(replaceAt(definition, path, constant)) === one.outcome))
         .map((constant) => `${path.join(".")}: ${constant}`);
     });
     expect(unnoticed).toEqual([]);
@@ -57,11 +72,16 @@ export function listDataCases(node: string, stopped: Change, missingRule: string
       [node, after({}), "yes"],
       [node, after({ present: false }), `no: ${node} has no data in /data/db`],
       [node, after({ present: false, mountedByStart: true }), "yes"],
+      [node, { ...after({ present: false }), baseline: {} }, "yes"],
+      [node, { ...after({ present: false }), baseline: { data: { ...data, present: false } } }, "yes"],
     ],
     "rules.volume-missing": [
       [node, after({}), "yes"],
       [node, after({ volume: "/" }), `no: ${node} had its data on the volume at /data`],
       [node, after({ volume: "/", mountedByStart: true }), "yes"],
+      [node, after({ volume: "/", path: "/var/db" }), "yes"],
+      [node, { ...after({ volume: "/" }), baseline: {} }, "yes"],
+      [node, { ...after({ volume: "/" }), baseline: { data: { ...data, volume: "/" } } }, "yes"],
     ],
   };
 }
