@@ -37,7 +37,9 @@ class ToyRunner implements Runner {
   changed(_: Intent, signal: AbortSignal): Promise<void> {
     return systemClock.sleep(5, signal).catch(() => {});
   }
-  async terminate(): Promise<boolean> {
+  readonly terminated: string[] = [];
+  async terminate({ id }: Intent): Promise<boolean> {
+    this.terminated.push(id);
     return false;
   }
   async tidy(): Promise<void> {}
@@ -77,7 +79,7 @@ async function rig(
   };
   const commands = await Commands.open(ports);
   living.push(commands);
-  return { commands, fence, runner, disk, ledger };
+  return { commands, fence, runner, disk, ledger, guard: ports.guard };
 }
 
 function order(id = ID) {
@@ -249,4 +251,63 @@ test("a patch starts once, only in the boot that was checked, and keeps other co
   await commands.execute(TOKEN, patch);
   await expect(commands.execute(TOKEN, order())).rejects.toMatchObject({ code: "node-busy" });
   expect(runner.started.map(({ argv }) => argv)).toEqual([["/bin/true"]]);
+});
+
+test.each<[string, object]>([
+  ["bad-parameter", { ...order(), action: "slow" }],
+  ["bad-parameter", order("c.1/0/n2/mark/1")],
+  ["unknown-action", order("c.1/0/n1/constructor/1")],
+  ["unknown-product", { node: { ...order().node, product: "other" } }],
+  ["other-digest", { node: { ...order().node, digest: "0123456789ab" } }],
+])(
+  "a request that does not fit this host's definition starts nothing, and leaves its id free: %s",
+  async (code, change) => {
+    const { commands, runner, ledger } = await rig();
+    await expect(commands.execute(TOKEN, { ...order(), ...change })).rejects.toMatchObject({ code });
+    expect(runner.started).toEqual([]);
+    expect(ledger.records.size).toBe(0);
+  },
+);
+
+test("a command whose program is missing is refused for good", async () => {
+  const { commands, runner } = await rig();
+  const id = "c.1/0/n1/missing/1";
+  await commands.execute(TOKEN, order(id));
+  expect(await commands.settle(TOKEN, [id])).toMatchObject([{ is: { outcome: "refused", code: "no-binary" } }]);
+  expect(runner.started).toEqual([]);
+});
+
+test("a command that arrives after it was settled never starts", async () => {
+  const { commands, runner } = await rig();
+  expect(await commands.settle(TOKEN, [ID])).toMatchObject([{ is: { outcome: "void" } }]);
+  expect(await commands.execute(TOKEN, order())).toMatchObject({ is: { outcome: "refused" } });
+  expect(runner.started).toEqual([]);
+});
+
+test("no command starts beside an intrusive probe of its node", async () => {
+  const { commands, runner, guard } = await rig();
+  guard.block(order().node, "probe-1", "its data is being read");
+  await expect(commands.execute(TOKEN, order())).rejects.toMatchObject({ code: "node-busy" });
+  expect(runner.started).toEqual([]);
+  guard.unblock(order().node, "probe-1");
+  expect(await commands.execute(TOKEN, order())).toMatchObject({ is: { outcome: "running" } });
+});
+
+test("only a command that runs is terminated", async () => {
+  const { commands, runner } = await rig();
+  const missing = "c.1/0/n1/missing/1";
+  for (const id of [ID, missing]) await commands.execute(TOKEN, order(id));
+  for (const id of [ID, missing]) await commands.cancel(id);
+  await expect(commands.cancel("c.1/0/n1/mark/2")).rejects.toMatchObject({ code: "not-found" });
+  expect(runner.terminated).toEqual([ID]);
+});
+
+test.each<Found>([
+  { is: "exited", exitCode: 143 },
+  { is: "signalled", signal: "SIGTERM" },
+])("a command that its own reboot may have killed has not failed: %o", async (found) => {
+  const { commands, runner } = await rig(new FaultyDisk(), new ToyRunner(), "b1", "reboot");
+  runner.found = found;
+  const started = await commands.execute(TOKEN, order());
+  expect(await commands.ending(started, SOON.timeout)).toMatchObject({ is: { outcome: "unknown" } });
 });

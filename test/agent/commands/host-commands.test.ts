@@ -44,3 +44,10 @@ test("a host has no power-off command unless it sets one, and never in a rehears
   expect(describe({ power })).toMatchObject({ argv: ["/bin/true"], problem: "", withinMs: 300_000 });
   expect(describe({ power, rehearsal: {} }).argv).toEqual([]);
 });
+
+test("an agent that only observes offers no reboot", () => {
+  expect(describeReboot({ patching, observeOnly: true })).toMatchObject({
+    argv: [],
+    problem: expect.stringContaining("observeOnly"),
+  });
+});

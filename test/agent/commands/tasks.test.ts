@@ -58,3 +58,26 @@ test("a root task is refused if others can write its program, script, undo or ag
     await expect(resolve({ tasks: { change } })).rejects.toThrow("would run as root");
   await expect(resolve({ tasks: { change: { run, user: "memsql" } } }, open)).rejects.toThrow("would run as root");
 });
+
+test("a task is refused if its plan showed another command, or agent.yaml keeps it for other clusters", async () => {
+  const changed = resolve({ tasks: { change: { run } } }, undefined, undefined, { digest: "0123456789abcdef" });
+  await expect(changed).rejects.toThrow("another command for it than the plan showed");
+  await expect(resolve({ tasks: { change: { run, clusters: ["wh"] } } })).rejects.toThrow("limits it to wh");
+  expect(await resolve({ tasks: { change: { run, clusters: ["wh", "db"] } } })).toMatchObject({ argv: run });
+});
+
+test("a task is not told a name that a script could misread", async () => {
+  const patching = loadPatching(agentConfigSchema.parse({ tasks: { change: { run } } }), "/bin/sh");
+  const { digest } = await inspectTask(patching, "task.change", "db");
+  const node = { cluster: "db", node: "a", roles: ["leaf; true"] };
+  const request = { id: "db.7/2/a/task.change/1", node, action: "task.change", parameters: { digest } };
+  expect(() => resolveTask(request as never, patching)).toThrow("must be plain words");
+});
+
+test("a plan learns that the task's user may not execute its program", async () => {
+  const patching = loadPatching(agentConfigSchema.parse({ tasks: { change: { run, user: "memsql" } } }), "/bin/sh");
+  const task = await inspectTask(patching, "task.change", "db", async ({ user }, programs) => {
+    return new Map(programs.map((program) => [program, `${user} may not run ${program}`]));
+  });
+  expect(task.problem).toBe("memsql may not run /bin/true");
+});

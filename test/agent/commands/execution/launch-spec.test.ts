@@ -34,6 +34,19 @@ describe.skipIf(process.getuid?.() !== 0)("as root", () => {
     expect(who).toMatch(/^nobody nobody \/\S*\n$/);
   });
 
+  test("nothing runs as root that others could have changed, be it the program or what switches the user", async () => {
+    const distrusting = { ...here, whyUnsafe: (file: string) => `others can write ${file}` };
+    const refusal = { ok: false, code: "unsafe-program" };
+    expect(await launchSpec(order(["/bin/true"]), distrusting, never)).toMatchObject(refusal);
+    expect(await launchSpec(order(["/bin/true"], { user: "nobody" }), distrusting, never)).toMatchObject(refusal);
+  });
+
+  test("a host that cannot switch the user runs nothing as root instead", async () => {
+    const bare = { ...here, find: async (name: string) => (name === "/bin/true" ? name : null) };
+    const spec = await launchSpec(order(["/bin/true"], { user: "nobody" }), bare, never);
+    expect(spec).toMatchObject({ ok: false, code: "cannot-become-user" });
+  });
+
   test("under systemd the unit itself switches", async () => {
     const ports = { ...here, runner: "systemd" } as const;
     const spec = await launchSpec(order(["/bin/true"], { user: "nobody" }), ports, never);

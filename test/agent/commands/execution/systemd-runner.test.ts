@@ -92,6 +92,13 @@ describe("a command's state by its unit's properties", () => {
       { is: "exited", exitCode: 4 },
     ],
     ["being stopped by a person", { ...begun, activeState: "deactivating" }, { is: "running" }],
+    ["about to get its process", { ...over, activeState: "activating" }, { is: "running" }],
+    ["stopped before it got a process", { ...over, activeState: "inactive" }, { is: "absent" }],
+    [
+      "not executable",
+      { ...over, activeState: "failed", execMainCode: 1, execMainStatus: 203 },
+      { is: "exited", exitCode: 203, reason: "systemd also says 203 where it cannot execute a command" },
+    ],
     ["never run", { ...over, activeState: "failed", result: "resources" }, { is: "absent" }],
     ["in a state of another systemd", { ...over, activeState: "new-fangled" }, { is: "unclear" }],
   ])("%s", (_, state, found) => {
