@@ -150,3 +150,18 @@ test("a repeated stop does not pass a dependent node whose state is unknown", as
   expect(await desk.settle()).toContain("pg-h1");
   expect(ran.slice(ran.indexOf("patch h1"))).toEqual(["patch h1"]);
 });
+
+test("a host whose agent falls silent after its node's stop is patched only once it answers again", async () => {
+  const { world, desk, ran } = await patchFirstHost();
+  const { network, witness, controllers } = world.stage;
+  const controller = controllers[0]?.name ?? "";
+  witness.onEvent.add(function once(_log, _n, event) {
+    if (event.type === "run-ended" && witness.onEvent.delete(once)) network.cut("h1", controller);
+  });
+  expect(await desk.settle()).toContain("patch h1: agent-silent");
+  expect(ran).toEqual(["stop db-h1"]);
+  network.join("h1", controller);
+  await desk.ask("resume");
+  expect(await desk.settle()).toBe(ONE_DONE);
+  expect(ran).toEqual(ONE_HOST);
+});

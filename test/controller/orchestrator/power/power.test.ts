@@ -1,34 +1,6 @@
 /** Hosts go off and on in virtual time, judged by what the simulated hosts and their devices did. */
 import { expect, test } from "vitest";
-import type { PlanOptions } from "../../../../controller/plan/plan-types.ts";
-import { stageSharedHosts } from "../../../simulation/cases/patch-desk.ts";
-import type { SharedCluster } from "../../../simulation/cases/shared-hosts.ts";
-import { SimPowerDevices } from "../../../simulation/hosts/power-devices.ts";
-
-const DB = { name: "db", product: "etcd", hosts: ["h1", "h2"] };
-
-async function stagePower(clusters: readonly SharedCluster[] = [DB], last: readonly string[] = []) {
-  let devices!: SimPowerDevices;
-  const { world, desk, ran } = await stageSharedHosts(clusters, 1, (stage) => {
-    devices = new SimPowerDevices(stage, last);
-  });
-  const { stage } = world;
-  devices.onSwitch = (host, action) => ran.push(`switch ${action} ${host}`);
-  const names = clusters.map(({ name }) => name);
-  const carryOut = async (verb: string, options: Partial<PlanOptions>, some = names) =>
-    (await desk.start(some, options, verb)).join("\n") || (await desk.settle());
-  return {
-    ...{ world, desk, ran, devices, stage },
-    stop: (options = {}, some = names) => carryOut("stop", { powerOff: true, ...options }, some),
-    start: (options = {}) => carryOut("start", { powerOn: true, ...options }),
-    listOff: () => [...stage.hosts.values()].flatMap(({ name, isOff }) => (isOff ? name : [])).sort(),
-    /** At the first event of an order that contains this text, before its writer knows. */
-    at: (text: string, act: () => void) =>
-      stage.witness.onOrderEvent.add(function once(event) {
-        if (JSON.stringify(event).includes(text) && stage.witness.onOrderEvent.delete(once)) act();
-      }),
-  };
-}
+import { DB, stagePower } from "./stage-power.ts";
 
 test("two clusters go off and come back by their needs, staggered, and a repeated request switches nothing", async () => {
   const { world, desk, ran, devices, stage, stop, start, listOff } = await stagePower([

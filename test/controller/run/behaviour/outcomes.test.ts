@@ -202,3 +202,49 @@ describe("an outcome", () => {
     ]);
   });
 });
+
+test("a stop that a signal has ended, and that left its node running, pauses the run", async () => {
+  const scene = atscaleScene({ nodes: THREE, leader: "e2", faults: ["e1:stop-fails"] });
+  scene.fleet.report("e1", FIRST, { outcome: "SIGNALLED", signal: "SIGKILL" });
+  await scene.fleet.start("stop");
+  const { life } = await scene.fleet.settled();
+  expect(life).toMatchObject({ is: "paused", rule: "command-failed", node: "e1" });
+  expect(scene.fleet.sentence).toContain("the command on e1 was ended by SIGKILL");
+  expect(scene.begun()).toEqual(["stop e1"]);
+});
+
+test("a node that is already stopping gets no command, and the run pauses if that never ends", async () => {
+  const scene = atscaleScene({ nodes: THREE, leader: "e2", faults: ["c1:stop-hangs"] });
+  const { fleet, hosts } = scene;
+  await fleet.start("stop");
+  await fleet.until(() => scene.begun().length === 2, "the leader is being stopped");
+  void hosts.run("c1", "stop");
+  const { life } = await fleet.settled();
+  expect(life).toMatchObject({ is: "paused", rule: "deadline", node: "c1" });
+  expect(fleet.sentence).toContain("c1 has been starting or stopping without a command");
+  expect(fleet.startedOn("c1")).toEqual([]);
+});
+
+test("no database host is stopped while nobody can tell which of them leads", async () => {
+  const scene = atscaleScene();
+  const { fleet, hosts } = scene;
+  await fleet.start("stop");
+  await fleet.until(() => scene.begun().length === 2, "the last query engine is being stopped");
+  for (const node of ["e1", "e2"]) hosts.fault(`${node}:store-down`);
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "leader-unknown" });
+  expect(scene.begun()).toEqual(["stop q1", "stop q2"]);
+});
+
+test("a run that is to abort instead of pausing does so also if its controller dies in between", async () => {
+  const scene = atscaleScene({ nodes: THREE, leader: "e2", faults: ["e1:stop-fails"] });
+  const { fleet } = scene;
+  fleet.onWritten = (_log, _n, event) => {
+    if (event.type === "paused") fleet.crash();
+  };
+  await fleet.start("stop", {}, "abort");
+  await fleet.until(() => !fleet.alive, "the pause is in the journal");
+  fleet.takeOver();
+  await fleet.until(() => fleet.run.life.is === "ended", "the run ends");
+  expect(fleet.run.life).toMatchObject({ how: "aborted" });
+  expect(scene.begun()).toEqual(["stop e1"]);
+});
