@@ -1,5 +1,6 @@
 /** Stops a node again that has started while a task needs it down. In a roll, its turn is repeated instead. Pure. */
 
+import type { Definition } from "../../../shared/definition/schema.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { encodePhase } from "../../plan/journalled-plan.ts";
 import { isAuxiliary } from "../../plan/phase-kinds.ts";
@@ -20,14 +21,19 @@ export function replanStop(run: Run, { definition, timers }: DecisionInput, node
       state === "done" &&
       plan.part === "stop" &&
       plan.kind !== "task" &&
-      (isAuxiliary(plan) || takesDown(definition, plan));
+      (isAuxiliary(plan) || takesDown(definition, plan) || preparesNode(definition, plan));
     const { proxies: _, ...rest } = plan;
     return isOfStop && own.length > 0 ? [{ ...rest, ...ALONE, nodes: own }] : [];
   });
-  const reason = `${shortList(nodes)} is stopped again`;
+  const reason = `${shortList(nodes)} ${nodes.length === 1 ? "is" : "are"} stopped again`;
   const left = run.phases.flatMap(({ state, plan }) => (state === "done" ? [] : plan));
   const event = { type: "turns-replanned", reason, bound: null, phases: [...stops, ...left].map(encodePhase) } as const;
   return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
+}
+
+/** Such as the stop of a loader that runs beside the server. A boot undoes it, and its goal shows whether it is needed. */
+function preparesNode({ actions }: Definition, { kind, action, until }: PlannedPhase): boolean {
+  return kind === "action" && until !== null && !actions[action]?.via && !actions[action]?.each;
 }
 
 export function offerStopAgain(run: Run, node: string | null): Choice[] {

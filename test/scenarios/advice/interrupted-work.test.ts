@@ -91,3 +91,17 @@ test("where every copy was rolled back, the way on from the newest names the ove
   const [, leader, override] = /use (--leader \w+),.* this needs (--override \S+)/.exec(refusal) ?? [];
   await site.exits(0, `plan start db ${leader} ${override}`);
 });
+
+test("a Loader that has booted during a restart's task gets its LAT stopped before it is killed again", async () => {
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true });
+  await site.begin("restart db --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.exits(0, "pause db");
+  await site.cutPower(["l1"], 60_000);
+  await site.exits(0, "resume db");
+  await site.settle();
+  await site.exits(0, "retry db.1 l1");
+  await site.settle();
+  const own = site.commands().filter((line) => /^l1 (stop-lat|kill)/.test(line));
+  expect(own).toEqual(["l1 stop-lat", "l1 kill-rolehostd", "l1 stop-lat", "l1 kill-rolehostd"]);
+});

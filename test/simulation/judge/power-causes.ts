@@ -102,7 +102,8 @@ export class PowerCauses {
     const [, , node = "", action] = event.id.split("/");
     const { ended } = event;
     const isHarmless = ["void", "refused"].includes(ended.outcome) || (ended.outcome === "exited" && ended.code === 0);
-    if (/^(start|bootstrap|join)/.test(action ?? "") && !isHarmless) this.#failed.set(node, "start-command-failed");
+    if (/^(start|vouch|bootstrap|join)/.test(action ?? "") && !isHarmless)
+      this.#failed.set(node, "start-command-failed");
   }
 
   #takeUpsEvent(event: UpsEvent): void {

@@ -15,6 +15,12 @@ export const staleFile: Feature = {
   fits: ({ name }) => name in SPARE,
   setUp: withoutSetup((site, noteActive) => {
     let isStale = false;
+    const applyRightFile = async (): Promise<void> => {
+      if (!isStale) return;
+      await site.stage.someoneLeads();
+      isStale = (await site.operator.apply(site.layout.clusters[0].scene.text)).is !== "done";
+      if (!isStale) site.say("the right cluster file is applied");
+    };
     return {
       disturbances: {
         async "an old file is applied"() {
@@ -26,11 +32,11 @@ export const staleFile: Feature = {
           isStale = true;
         },
       },
-      async calm() {
-        if (!isStale) return;
-        await site.stage.someoneLeads();
-        isStale = (await site.operator.apply(site.layout.clusters[0].scene.text)).is !== "done";
-        if (!isStale) site.say("the right cluster file is applied");
+      calm: applyRightFile,
+      async workByHand(screen) {
+        if (!isStale || !screen.includes("muster apply -f")) return undefined;
+        await applyRightFile();
+        return "by hand: the cluster file is corrected";
       },
     };
   }),
