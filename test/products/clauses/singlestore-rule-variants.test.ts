@@ -21,6 +21,23 @@ const COPY_DOWN = "no: l1 is left out, and the other copy of a partition may be 
 const NOT_ALL_FOUND = "unknown: l1 cannot be checked: the plan's leaves are not all found in SHOW LEAVES";
 const OTHER_GROUP_DOWN = "no: l1 would be down together with a leaf of the other availability group";
 const UNNUMBERED = { numbers: { numbers: { number: null } } };
+/** The host of l4 lists a second node, which is stopped and whose id begins alike. */
+const besideStopped = (id: string): Change => ({
+  declared: { l4: { id } },
+  peers: {
+    l4: {
+      nodes: {
+        nodes: [
+          { id: "AB12", port: 3306, process: "running" },
+          { id: "AB34", port: 3307, process: "stopped" },
+        ],
+      },
+      numbers: { numbers: [{ id: "AB12", number: String(L4.nodeid) }] },
+    },
+  },
+});
+const listing = (...leaves: object[]): Change =>
+  onMaster({ cluster: { leaves: leaves.map((leaf) => ({ ...leaf, state: "online" })) } });
 const twins = (own: string | null, other: string | null): Change => ({
   declared: { l1: { host: "m1", id: own }, m1: { id: other } },
 });
@@ -59,6 +76,8 @@ await testVariants("singlestore", singlestoreScene({ text: FOUR_LEAVES }), {
     ["l1", { ...down("l1"), peers: { l4: UNNUMBERED } }, OTHER_GROUP_DOWN],
     ["l1", { ...down("l1"), peers: { l4: UNNUMBERED }, declared: { l4: { member: L4.host } } }, "yes."],
     ["l1", { ...down("l1"), peers: { l4: UNNUMBERED }, declared: { l4: { host: L4.host } } }, "yes."],
+    ["l1", { ...down("l1"), ...besideStopped("AB12") }, "yes."],
+    ["l1", { ...down("l1"), ...besideStopped("AB") }, OTHER_GROUP_DOWN],
   ],
   "rules.master-with-leaf": [["m1", down("m1", "c1"), "yes."]],
   "rules.detach-first": [
@@ -132,6 +151,7 @@ await testVariants("singlestore", singlestoreScene({ text: FOUR_LEAVES }), {
     ["l1", { ...without("l1"), ...onMaster({ cluster: { leaves: { availability_group: 1 } }, ...SPREAD }) }, COPY_DOWN],
     ["l1", { ...without("l1"), ...onMaster(shown({}, {}, { nodeid: 9 })) }, NOT_ALL_FOUND],
     ["l1", { ...without("l1"), ...onMaster({ cluster: { leaves: [L1, L2, L3] } }) }, NOT_ALL_FOUND],
+    ["l1", { ...without("l1"), ...listing(L2, L3, L4) }, NOT_ALL_FOUND],
   ],
 
   "checks.tool-version": [
