@@ -205,7 +205,7 @@ probes:
     given:
       pids:
         probe: processes
-        is: processes.processes.filter(p, p.name != "postgres" || p.contains.backgroundWriter).map(p, p.pid)
+        is: processes.processes.filter(p, !(p.name in ["postgres", "postmaster"]) || p.contains.backgroundWriter).map(p, p.pid)
   needs:
     needs:
       user: "{user}"
@@ -334,7 +334,7 @@ conditions:
     blocked:
       # Patroni in maintenance mode leaves, and its Postgres runs on. One that is on its way down has no background writer any more.
       - that: >-
-          services.supervisor == "down" && processes.processes.all(p, p.name == "postgres") &&
+          services.supervisor == "down" && processes.processes.all(p, p.name in ["postgres", "postmaster"]) &&
           processes.processes.exists(p, has(p.contains) && p.contains.backgroundWriter)
         on: [database, engine]
         says: '"Patroni has left and Postgres runs on without it, as it does in maintenance mode"'
@@ -644,6 +644,7 @@ rules:
     passes: "!postgres.paused"
     says: '"cannot be stopped: Patroni is in maintenance mode, and would leave Postgres running alone, taking writes"'
     passesWhen: "postgres_nodes shows no line Maintenance mode: on; to end it, as {user} on an engine whose services run: {root}/{patronictl} -c {root}/{patroniConfig} resume"
+    checkedWhen: postgres_nodes answers on the Leader's host, and shows no maintenance mode
     byHand: "no line Maintenance mode: on"
     recheck: true
     source: "reference: patroni docs, pause"

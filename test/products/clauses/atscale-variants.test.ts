@@ -30,6 +30,7 @@ await testVariants("atscale", atscaleScene(), {
     ["e1", { ...left(POSTGRES), ...only(service("database", "STOPPED")) }, "no: 1 process left"],
     ["e1", left(POSTGRES, { pid: 8, name: "patroni" }), "no: 2 processes left"],
     ["e1", left({ ...POSTGRES, contains: { backgroundWriter: false } }), "no: 1 process left"],
+    ["e1", left({ ...POSTGRES, name: "postmaster" }), "hopeless: Patroni has left and Postgres runs on without it"],
   ],
   "conditions.stopping": [
     ["e1", unlisted("Fault 6: SHUTDOWN_STATE"), "yes."],
@@ -108,6 +109,13 @@ await testVariants("atscale", atscaleScene(), {
         },
       },
       "no: e1 may take writes",
+    ],
+  ],
+  "rules.paused": [
+    [
+      "e1",
+      NO_LISTING,
+      "unknown: e1 cannot be checked: e1 was not checked (postgres). Passes when postgres_nodes answers on the Leader's host",
     ],
   ],
   "rules.paused-start": [

@@ -56,7 +56,7 @@ export async function readSight({ fleet, hosts }: Scene<ProductWorld>): Promise<
 
 /**
  * `subject`: `conditions.NAME`, `conditions.NAME.failed`, `rules.NAME` or `checks.NAME`. The result is `yes.`, or `yes, but WHAT WAS NOT
- * CHECKED`, or `VERDICT: WHAT A PERSON READS`.
+ * CHECKED`, or `VERDICT: WHAT A PERSON READS`, which for a rule or check ends with its advice.
  */
 export function judgeCase(definition: Definition, sight: Sight, subject: string, name: string, change: Change): string {
   const {
@@ -108,7 +108,8 @@ export function judgeCase(definition: Definition, sight: Sight, subject: string,
   const input = { request, snapshot, acted: new Set([name]), boundNodes: { leader: "e1" } };
   // A rule that only warns of an unknown result must not look as if it had passed.
   const broken = evaluateRule(input, key, { ...rule, unknown: "refuse" }).find((one) => (one.node ?? name) === name);
-  return broken ? `${broken.known ? "no" : "unknown"}: ${broken.refusal.message}` : "yes.";
+  if (!broken) return "yes.";
+  return `${broken.known ? "no" : "unknown"}: ${broken.refusal.message}. Passes when ${broken.refusal.passesWhen}`;
 }
 
 const isMap = (value: unknown): value is Values => typeof value === "object" && value !== null && !Array.isArray(value);
