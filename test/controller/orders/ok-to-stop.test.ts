@@ -68,6 +68,21 @@ describe("a user's definition", () => {
     expect(listRules(of(1), "a")).toEqual(["majority"]);
   });
 
+  test("a node that the roll leaves out may not go, however many stay", () => {
+    const service = defineService({ FLOOR });
+    const { roll } = service.procedures;
+    if (!roll || !("phases" in roll) || !roll.each) throw new Error("the service has no roll");
+    const each = { ...roll.each, on: { roles: ["member"] } };
+    const definition = {
+      ...service,
+      roles: { ...service.roles, witness: service.roles.member },
+      procedures: { ...service.procedures, roll: { ...roll, each } },
+    } as Definition;
+    const observed = observe(definition, Array(5).fill(UP), { e: { roles: ["witness"] } });
+    expect(listRules(observed, "a")).toEqual([]);
+    expect(listRules(observed, "e")).toEqual(["cannot-roll"]);
+  });
+
   test("every node of a host counts, and clusters that need a broken one are named", () => {
     const definition = defineService({ FLOOR });
     const store = observe(definition, [UP, UP, UP], { a: { id: "1" }, b: { host: "a", id: "2" } }, "store");
@@ -113,6 +128,11 @@ describe("Patroni", () => {
     const observed = observe(patroni, observePatroni(rows, settings));
     expect(listRules(observed, hosts)).toEqual(rules);
     expect(decide(observed, hosts).notes.join().includes("a is the leader")).toBe(hosts.includes("a"));
+  });
+
+  test("no member may go while none leads", () => {
+    const rows = NAMES.slice(0, 3).map((name) => ({ name, role: "replica", state: "running", lag: 0 }));
+    expect(listRules(observe(patroni, observePatroni(rows)), "b")).toContain("no-leader");
   });
 });
 
