@@ -23,7 +23,7 @@ export function refuseStartWithoutManager(
   const isResumedRoll = verb === "roll" && Boolean(options.resumes && options.nodes?.length);
   // The return of a stopped cluster starts nothing.
   const isStartingReturn =
-    verb === "return" && phases.some(({ action, nodes }) => action !== ROLL_CALL_ACTION && nodes.length > 0);
+    verb === "return" && phases.some(({ kind, nodes }) => kind !== "roll-call" && nodes.length > 0);
   const isOfSome = isResumedRoll || isStartingReturn;
   if (verb !== "start" && !isOfSome) return [];
   const isLeftOut = (name: string): boolean =>
