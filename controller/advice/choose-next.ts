@@ -97,7 +97,10 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
   ];
   if (!judge) return forward.flatMap(offerPreview).slice(0, 1);
   const backward = [
-    ...jobs.slice(0, 1).map((job) => offerUndo(now, job, changes.length > 0)),
+    ...jobs
+      .slice(0, 1)
+      .filter((job) => canUndoElsewhere(fleet, now, job, judge))
+      .map((job) => offerUndo(now, job, changes.length > 0)),
     offerReversal(now, latest),
   ];
   const first = chooseFirst([...forward, ...offerNeeded(fleet, now, forward, judge)], judge) ?? offerAcceptance(now);
@@ -339,6 +342,15 @@ function offerUndo(now: ClusterNow, job: string, isUnfinished: boolean): Candida
     steering: { do: "undo", target: job },
     risk: "Going back to an older release can lose data",
   };
+}
+
+/** One command undoes the job in all its clusters. */
+function canUndoElsewhere(fleet: FleetState, now: ClusterNow, job: string, judge: Judge): boolean {
+  const names = fleet.orders.find(({ id }) => id === job)?.clusters ?? [];
+  const others = names.flatMap((name) => (name === now.cluster.name ? [] : (fleet.readCluster(name) ?? [])));
+  return others
+    .map((other) => offerUndo(other, job, true))
+    .every((undo) => undo.requests.length === 0 || findAccepted(undo, judge));
 }
 
 const REVERSALS = new Map<Verb, Verb>([

@@ -114,7 +114,10 @@ function continueRestart(order: Order, clusters: readonly ClusterNow[], options:
     clusters: left.map(({ cluster }) => cluster.name),
     options: { ...options, ...(hasPassed && { canary: false, noCanary: true }) },
   };
-  return addStarts(restart, left, findJob(order));
+  // A cluster that is back may need one that still has to stop.
+  const ofAll =
+    left.length < clusters.length ? [{ ...restart, clusters: clusters.map(({ cluster }) => cluster.name) }] : [];
+  return [...addStarts(restart, left, findJob(order)), ...ofAll];
 }
 
 function continuePatch(fleet: FleetState, order: Order, all: readonly ClusterNow[], options: PlanOptions): Stage[] {

@@ -42,6 +42,8 @@ export interface ClusterView {
     /** Its host was powered on after the last run and has not reported yet: the node may have started at boot. */
     readonly isBooting?: boolean;
   })[];
+  /** The requirements that a start relaxes for nodes that stay down. The definition limits how many may be missing. */
+  readonly allowances?: readonly string[];
   /** Newest first. */
   readonly runs: readonly RunOutline[];
   /** The verb of the order or run that a person has under way there. */
@@ -213,7 +215,10 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     const whole = left.filter(({ without }) => without.length === 0);
     const next = whole.length > 0 ? whole : left.slice(0, 1);
     const about = { clusters: next.map(({ name }) => name), without: next[0]?.without ?? [] };
-    const overrides = next.flatMap(({ draining }) => draining.map((node) => `host-drained:${node}`));
+    const overrides = next.flatMap(({ draining, without, allowances = [] }) => [
+      ...draining.map((node) => `host-drained:${node}`),
+      ...(without.length > 0 ? allowances : []),
+    ]);
     return { do: "start", ...about, overrides, withinMs: START_WITHIN_MS, reason: "mains power is back" };
   }
   if (listOpenOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;

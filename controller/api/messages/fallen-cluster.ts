@@ -11,21 +11,31 @@ export function reportFallen(orchestrator: OrchestratorApi, { known, state }: Cu
   const { name, nodes: declared } = known.cluster;
   if (state !== "stopped") return [];
   const recorded = declared.map((node) => readIntent(orchestrator.readWanted(name), node.name));
-  const intents = wasPassedOverByUps(orchestrator, name) ? recorded.map(releaseFromUps) : recorded;
+  const intents =
+    recorded.some(({ heldBy }) => heldBy === UPS_ACTOR) && isForgottenByUps(orchestrator, name)
+      ? recorded.map(releaseFromUps)
+      : recorded;
   if (intents.some(({ heldBy }) => heldBy !== undefined) && intents.every(isLeftDown)) return [];
   const unfinished = findUnfinishedOutage(orchestrator, name);
   if (!unfinished && intents.every(isLeftDown)) return [];
-  const cause = unfinished ? `${unfinished} has ended unfinished` : "no run of Muster stopped them";
+  const cause = unfinished ? `${unfinished} has ended unfinished` : explainFall(orchestrator, name);
   return [{ reason: "cluster-stopped", message: `every node is stopped, and ${cause}` }];
 }
 
-/** The UPS has found the cluster down, and therefore does not start it. */
-function wasPassedOverByUps(orchestrator: OrchestratorApi, cluster: string): boolean {
-  const runs = orchestrator.runs(cluster);
-  const ofOthers = runs.findIndex(({ byUps, verb }) => !byUps || verb !== "stop");
-  const stops = ofOthers < 0 ? runs : runs.slice(0, ofOthers);
-  return stops.length > 0 && stops.every((run) => run.foundStopped) && orchestrator.ups.describe().phase === "idle";
+/** The outage is over, and the UPS has either found the cluster down or no longer reports it. */
+function isForgottenByUps(orchestrator: OrchestratorApi, cluster: string): boolean {
+  const { phase, alarms } = orchestrator.ups.describe();
+  const isReported = alarms.some(({ reason }) => reason === "ups-not-started");
+  return phase === "idle" && (!isReported || !wasStoppedByUps(orchestrator, cluster));
 }
+
+function wasStoppedByUps(orchestrator: OrchestratorApi, cluster: string): boolean {
+  const run = findLastDecisiveRun(orchestrator.runs(cluster));
+  return Boolean(run?.byUps && run.verb === "stop");
+}
+
+const explainFall = (orchestrator: OrchestratorApi, cluster: string): string =>
+  wasStoppedByUps(orchestrator, cluster) ? "the UPS has not started them again" : "no run of Muster stopped them";
 
 const releaseFromUps = (intent: NodeIntent): NodeIntent => (intent.heldBy === UPS_ACTOR ? releaseNode(intent) : intent);
 

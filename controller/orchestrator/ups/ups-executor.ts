@@ -280,11 +280,15 @@ export class UpsExecutor implements UpsApi {
       held?.order.life.is === "running" && !held.rests && { ...held.order, byUps: isByUps(held.order) },
       runs[0],
     ].filter((one) => !!one);
+    const { requirements = {} } = this.#dependencies.clusters.known.get(name)?.definition ?? {};
+    const allowances = Object.entries(requirements).flatMap(([rule, { allBut, overridable }]) =>
+      allBut && !overridable ? rule : [],
+    );
     const intent = work.find((one) => !one.byUps && one.life.is !== "ended")?.verb ?? null;
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
     return {
-      ...{ name, runs, intent },
+      ...{ name, runs, intent, allowances },
       // Only an outage needs them, and every status would pay for them.
       get nodes() {
         return viewNodes();

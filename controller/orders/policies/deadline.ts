@@ -13,7 +13,7 @@ import { nameStep } from "../order-events.ts";
 import type { ClusterTiming, Shortcut } from "../plans/estimate-stop.ts";
 import { listOverriddenRules, mergeFlags, needsShortcuts } from "../plans/estimate-stop.ts";
 import { endOrder, isSettled, listInState, listReached } from "../steps.ts";
-import { makeWay } from "./make-way.ts";
+import { cutWaitsShort, makeWay } from "./make-way.ts";
 import type { OrderEffect, Policy, Situation } from "./policy.ts";
 import { append } from "./policy.ts";
 
@@ -26,7 +26,7 @@ const UNMEASURED_STOP_MS = 120_000;
 const REASON_CHARACTERS = 300;
 
 export const DEADLINE_POLICY: Partial<Policy> = {
-  decisions: [makeWay, decideDeadline],
+  decisions: [cutWaitsShort, makeWay, decideDeadline],
   persists: true,
   block: (_, step, { why }) => giveUp(step, why),
   // A late start is still wanted.

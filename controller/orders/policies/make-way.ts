@@ -1,11 +1,14 @@
 /** A stop with a deadline waits for other work until its last moment. Then it takes the cluster, and leaves running commands alone. Pure. */
 
 import { takesDown } from "../../plan/checks/stop-checks.ts";
-import type { Run } from "../../run/model/run.ts";
+import { issuesCommands } from "../../plan/phase-kinds.ts";
+import { isCausedBy } from "../../run/model/pause-reasons.ts";
+import { currentPhase, type Run } from "../../run/model/run.ts";
 import { findHolder } from "../occupancy.ts";
 import { isRun, type Order } from "../order.ts";
 import type { Deadline } from "../order-events.ts";
-import type { OrderEffect, Situation } from "./policy.ts";
+import { mergeFlags } from "../plans/estimate-stop.ts";
+import { append, type OrderEffect, type Situation } from "./policy.ts";
 
 /** To end the other run, and to plan the stop. */
 const HANDOVER_MS = 30_000;
@@ -23,13 +26,32 @@ export function makeWay(order: Order, situation: Situation): OrderEffect[] {
     if (held && !held.rests && held.order.verb !== "stop" && held.order.life.is === "running")
       return [{ do: "ask-order", order: held.order, request: { do: "pause", who, reason } }, { do: "decide-again" }];
     const run = situation.findOpenRun(cluster);
-    if (!run || run.order?.id === id) return [];
+    const isReplaced = run !== null && order.forgotten.has(run.id);
+    if (!run || (run.order?.id === id && !isReplaced)) return [];
     if (run.life.is === "aborting")
       return isStoppingNode(run, situation)
         ? []
         : [{ do: "ask-run", run: run.id, request: { do: "leave-commands", who, reason } }];
-    const isStopping = run.plan.verb === "stop" && !run.plan.tasks && run.life.is === "running";
+    const isStopping = run.plan.verb === "stop" && !run.plan.tasks && run.life.is === "running" && !isReplaced;
     return isStopping ? [] : [{ do: "ask-run", run: run.id, request: { do: "abort", who, reason } }];
+  });
+}
+
+/** A run that still waits for queries or other work at the last moment is planned again, with the shortcuts that it has not taken. */
+export function cutWaitsShort(order: Order, { findOpenRun, wallMs }: Situation): OrderEffect[] {
+  const { deadline, verb, life, options, steps } = order;
+  if (!deadline || verb !== "stop" || life.is !== "running") return [];
+  return steps.filter(isRun).flatMap(({ index, state, cluster, runs }) => {
+    const run = state === "open" && runs.length === 1 ? findOpenRun(cluster) : null;
+    const timing = deadline.clusters[cluster];
+    const plan = run && currentPhase(run)?.phase.plan;
+    if (!run || !timing || !plan?.held || issuesCommands(plan) || run.open.size > 0) return [];
+    if (run.life.is !== "running" && (run.life.is !== "paused" || isCausedBy(run.life, "person"))) return [];
+    const shortened = { ...mergeFlags(timing.shortcuts), ...options.set };
+    const hasShortcut = Object.entries(shortened).some(([flag, value]) => run.cluster.options[flag] !== value);
+    if (!hasShortcut || wallMs < findLastMoment(order, deadline, cluster)) return [];
+    const reason = `"${plan.name}" has not ended, and the deadline is near`;
+    return append({ type: "order-repeated", step: index, anew: [run.id], reason });
   });
 }
 

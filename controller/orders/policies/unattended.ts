@@ -12,7 +12,7 @@ import { isRun } from "../order.ts";
 import { mergeFlags } from "../plans/estimate-stop.ts";
 import { endOrder } from "../steps.ts";
 import { decideDeadline } from "./deadline.ts";
-import { makeWay } from "./make-way.ts";
+import { cutWaitsShort, makeWay } from "./make-way.ts";
 import type { OrderEffect, Policy, Situation } from "./policy.ts";
 import { append } from "./policy.ts";
 
@@ -24,7 +24,7 @@ const REFUSAL_RESTS_MS = 30_000;
 const MOST_RUNS = 3;
 
 export const UNATTENDED_POLICY: Partial<Policy> = {
-  decisions: [decideDeadline, abortOtherOrders, answerRuns, makeWay],
+  decisions: [decideDeadline, abortOtherOrders, cutWaitsShort, answerRuns, makeWay],
 };
 
 /** The nodes that autostart has chosen are right only for the facts of that moment. It chooses again once its order has ended. */

@@ -1,6 +1,7 @@
 /** Leaves out of a continued stop the waits for work that an earlier stop has passed, and that can no longer be answered. Pure. */
 
 import { listNames } from "../../../shared/document/nearest.ts";
+import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest } from "../plan-types.ts";
 
 /** For example, servers no longer list their queries once the storage under them has stopped. */
@@ -18,7 +19,7 @@ export function omitPassedChecks(
     (phase, index) =>
       facts.takenDown &&
       phase.part === "stop" &&
-      phase.kind === "check" &&
+      !issuesCommands(phase) &&
       phase.held &&
       !phase.nodes.some(isServing) &&
       wasPassed(index),

@@ -6,11 +6,19 @@ import { readExpression } from "./evaluate-node.ts";
 
 /** The node's own limit takes a moment to show an effect. */
 const AT_ITS_LIMIT_MS = 60_000;
+/** In a phase without a limit. Longer than a reboot takes. */
+const UNSEEN_WITHIN_MS = 900_000;
 
 export function overdue(context: Context): boolean {
   const limitMs = limitOf(context);
   const graceMs = context.phase.plan.withinSeconds === undefined ? 0 : AT_ITS_LIMIT_MS;
   return limitMs !== null && waitedOf(context) > scaledDeadline(limitMs + graceMs, context.view.speed);
+}
+
+/** A command may take as long as it needs, but the wait for what it must know first always ends. */
+export function isUnseenTooLong(context: Context): boolean {
+  if (limitOf(context) !== null) return overdue(context);
+  return waitedOf(context) > scaledDeadline(UNSEEN_WITHIN_MS, context.view.speed);
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Context } from "../base/step-context.ts";
 import type { PauseRule } from "../model/pause-reasons.ts";
 import { truncateEvidence } from "../model/truncate-evidence.ts";
 import { findStoppedReporter, type NodeEvaluation } from "./evaluate-node.ts";
-import { overdue } from "./step-deadline.ts";
+import { isUnseenTooLong } from "./step-deadline.ts";
 
 export const sentenceOf = ({ sentence }: StepDecision): string =>
   typeof sentence === "string" ? sentence : sentence();
@@ -34,7 +34,7 @@ export function append(
 export function waitUntilSeen(context: Context, evaluation: NodeEvaluation): StepDecision {
   const { run, view: input, phase, node } = context;
   const evidence = truncateEvidence(evaluation.verdict.evidence);
-  if (!overdue(context))
+  if (!isUnseenTooLong(context))
     return idle(input, `Checking ${node} before ${phase.plan.action}: ${evidence}.`, [evaluation.probeRequest]);
   const down = findStoppedReporter(run, input, evaluation);
   const why = down ? ` while the ${down.roles[0]} ${down.name} is down` : `, so it is not touched: ${evidence}`;

@@ -1311,7 +1311,15 @@ procedures:
         why: "only one node at a time, or queries and loads can freeze"
         source: Q
       - { phase: Reboot, when: withReboot, do: reboot, within: 15m, why: "its node is down", source: "[inferred]" }
-      - { phase: Start, do: start-rolehostd, within: 15m, why: "it rejoins by itself", source: Q }
+      - &rejoin
+        phase: Start
+        on: { roles: [administrator, sql] }
+        do: start-rolehostd
+        within: 15m
+        why: "it rejoins by itself"
+        source: Q
+      # Other hosts may have gone down during its turn.
+      - { <<: *rejoin, on: { except: [administrator, sql] }, requires: [administrators-ready] }
       - phase: LAT on
         on: { roles: [loader] }
         owing: lat

@@ -23,6 +23,7 @@ test("a stop that has paused at a takeover by a controller whose clock is behind
 
 test("a cluster that had crashed before the UPS stopped it is reported after the outage", async () => {
   const site = await openSite();
+  await site.order(["app"], {}, "stop");
   for (const host of ["a", "b", "c"]) site.stage.hosts.get(host)?.losePower(host === "c" ? 70_000 : 5_000);
   await site.hold("OL", 60);
   await site.reach("OB LB", "stopped");

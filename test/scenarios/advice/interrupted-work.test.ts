@@ -3,13 +3,15 @@
 import { expect, test } from "vitest";
 import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
 import { openProxiedSite } from "../../released/proxied-site.ts";
+import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
 import { loadProduct } from "../../simulation/products/all.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
+import type { Stage } from "../../simulation/stage.ts";
 import { listChoices, readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { wrapStage } from "../drain/virtual-cli.ts";
-import { attachSite, openSite } from "../unfinished/site.ts";
+import { attachSite, openSharedSite, openSite } from "../unfinished/site.ts";
 
 type Site = Pick<Awaited<ReturnType<typeof openSite>>, "muster">;
 const advise = async (site: Site, line = "status db") => readAdvice((await site.muster(line)).out);
@@ -104,4 +106,56 @@ test("a Loader that has booted during a restart's task gets its LAT stopped befo
   await site.settle();
   const own = site.commands().filter((line) => /^l1 (stop-lat|kill)/.test(line));
   expect(own).toEqual(["l1 stop-lat", "l1 kill-rolehostd", "l1 stop-lat", "l1 kill-rolehostd"]);
+});
+
+test("a graceful stop with a deadline that waits in vain for the list of queries takes its shortcut in time", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.carryOut("restart db --graceful");
+  for (const node of ["a1", "a2"]) await site.cutPower([node], 20_000);
+  await site.pass(30_000);
+  await site.apply(site.stage.scene.text.replace(/^options: \{/m, "options: { graceful: true,"));
+  await site.begin("stop db --within 5m");
+  await site.pass(300_000);
+  expect([site.listRunning(), (await site.muster("log order.1")).out]).toEqual([
+    [],
+    expect.stringContaining("the deadline is near"),
+  ]);
+});
+
+test("the UPS starts Ocient without a Foundation node that was drained before the power cut", async () => {
+  let upsd!: SimUpsd;
+  const prepare = (stage: Stage) => {
+    upsd = new SimUpsd(stage.controllers, { onlineFor: "5s" });
+  };
+  const site = await openHistorySite({ product: "ocient", prepare });
+  await site.exits(0, "ups arm --reason test");
+  await site.carryOut("host drain f1");
+  for (const status of ["OB LB", "OL"]) {
+    upsd.status = status;
+    await site.pass(150_000);
+  }
+  expect(site.nodes.filter((node) => !site.listRunning().includes(node))).toEqual(["f1"]);
+});
+
+test("a roll of Ocient starts no Foundation node while the administrators have lost their majority", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.begin("roll db --nodes f1 --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  for (const host of ["a1", "a2"]) site.stage.hosts.get(host)?.losePower();
+  await site.settle();
+  expect(site.commands()).not.toContain("f1 start-rolehostd");
+});
+
+test("a restart of two clusters is resumed with both if the one that is back needs the other", async () => {
+  const site = await openSharedSite({ change: {} }, ["keys"]);
+  await site.begin("restart db keys --while-down change");
+  await site.until(() => site.tasks.begun.length === 3);
+  await site.exits(0, "abort order.1");
+  await site.pass(30_000);
+  await site.carryOut("start db");
+  await site.pass(15_000);
+  await site.carryOut("resume order.1");
+  await site.pass(60_000);
+  expect(site.tasks.begun).toHaveLength(6);
+  await site.exits(0, "status --check");
 });

@@ -7,6 +7,7 @@ import { AtscaleHosts } from "../products/atscale.ts";
 import { loadBundled, type Site, writeCluster } from "../products/model.ts";
 import { OcientHosts, ocient } from "../products/ocient.ts";
 import { SingleStoreHosts, singlestore } from "../products/singlestore.ts";
+import type { Stage } from "../stage.ts";
 
 export const SPEED = 25;
 const declareRoles = (roles: Record<string, string[]>) =>
@@ -69,6 +70,7 @@ export interface HistorySetup {
   readonly autostart?: boolean;
   /** Only Ocient: its units usually do. */
   readonly startsAtBoot?: boolean;
+  readonly prepare?: (stage: Stage) => void;
 }
 
 export async function openHistorySite({
@@ -76,6 +78,7 @@ export async function openHistorySite({
   tasks = { change: {} },
   autostart,
   startsAtBoot = false,
+  prepare,
 }: HistorySetup) {
   const { definition, nodes, options, build } = PRODUCTS[product];
   const text = `${writeCluster("db", product, nodes, options)}${autostart ? "autostart: true\n" : ""}`;
@@ -96,6 +99,7 @@ export async function openHistorySite({
     },
   });
   if (product === "singlestore") announceCanaries(fleet);
+  prepare?.(fleet.stage);
   const site = await attachSite(fleet, tasks);
   await site.pass(autostart ? 40_000 : 5_000);
   return { ...site, simulation: fleet, nodes: Object.keys(nodes), patched };

@@ -21,6 +21,7 @@ interface Alarm {
 const OF_STUCK_START = ["autostart-blocked", "run-paused", "ups-not-started"];
 const OF_PEOPLES_WORK = ["order-paused", "node-differs", "cluster-stopped"];
 const OF_FORGOTTEN_NODES = ["autostart-blocked", "node-differs", "cluster-stopped"];
+const STOPPED_BY_PERSON = "a person has stopped its cluster";
 const OF_HELD_NODES = ["node-differs", "host-drained", "cluster-stopped", "debt"];
 
 interface OwnRun {
@@ -74,7 +75,7 @@ export class AutostartJudge {
   /** Call it right before a host goes down, and now and then. */
   look(): void {
     if (this.#ofPeople.size === 0 && !this.#isStopContinued)
-      for (const node of this.#nodes.filter(this.#isRunning)) if (!this.#unreturned.has(node)) this.#held.delete(node);
+      for (const node of this.#nodes.filter(this.#isRunning)) if (!this.#staysHeld(node)) this.#held.delete(node);
   }
 
   /** Call it when Muster has had every chance to see what runs. */
@@ -185,8 +186,7 @@ export class AutostartJudge {
       this.#verbs.set(log, event.options?.job === "patch" ? "patch" : event.plan.verb);
       if (event.plan.verb === "restart") this.#beginRestart(event.plan.without);
       if (event.plan.verb === "return") this.#returns.add(log);
-      if (event.plan.verb === "stop")
-        for (const node of this.#nodes) this.#held.set(node, "a person has stopped its cluster");
+      if (event.plan.verb === "stop") for (const node of this.#nodes) this.#held.set(node, STOPPED_BY_PERSON);
       if (event.plan.verb === "drain")
         for (const node of event.options?.nodes ?? []) {
           this.#held.set(node, "it is drained");
@@ -221,6 +221,13 @@ export class AutostartJudge {
     const loss = findLoss(this.#stage, node, action, own.without);
     if (loss !== null) this.#stage.witness.fault(`harm: autostart ran ${action} on ${node}, although ${loss}`);
   }
+
+  /** A server that has started by itself in a stopped cluster, and has never come up, says nothing of what is wanted. */
+  #staysHeld = (node: string): boolean =>
+    this.#unreturned.has(node) ||
+    (this.#held.get(node) === STOPPED_BY_PERSON &&
+      this.#nodes.filter(this.#isRunning).length === 1 &&
+      this.#nodes.length > 1);
 
   #isRunning = (node: string): boolean => this.#stage.world.isRunning?.(node) ?? false;
   #countBoots = (node: string): number => this.#stage.hosts.get(this.#stage.scene.hosts[node] ?? "")?.boots ?? 0;

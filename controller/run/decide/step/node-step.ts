@@ -26,7 +26,7 @@ import {
 } from "../../nodes/evaluate-node.ts";
 import { pauseWithError } from "../../nodes/last-error.ts";
 import { examineStalledWait } from "../../nodes/stalled-wait.ts";
-import { nearlyOverdue, overdue, waited, waitedOf } from "../../nodes/step-deadline.ts";
+import { isUnseenTooLong, nearlyOverdue, overdue, waited, waitedOf } from "../../nodes/step-deadline.ts";
 import { append, idle, pausing, waitUntilSeen } from "../../nodes/step-decisions.ts";
 import { conditionAnnotations } from "./condition-annotations.ts";
 import { checkFailure, countRestarts, isNeeded } from "./failed-node.ts";
@@ -87,7 +87,7 @@ function ahead(context: Context, step: Step & { is: "ahead" }, guard: StepGuard)
       if (blocked) return blocked;
       const moving = underway(run, input, node, phase.plan);
       if (moving === "unknown" || awaitsProcesses(run, input, evaluation)) {
-        if (overdue(context))
+        if (isUnseenTooLong(context))
           return pausing(
             context,
             "unseen",
@@ -124,7 +124,7 @@ function issuing(context: Context, step: Step & { is: "ahead" }): StepDecision {
       );
     }
     case "waits":
-      if (overdue(context)) return pausing(context, "unseen", `${issued.says}, and that cannot be checked`);
+      if (isUnseenTooLong(context)) return pausing(context, "unseen", `${issued.says}, and that cannot be checked`);
       return idle(input, `Checking: ${issued.says}.`, issued.probeRequests);
     case "issues": {
       const effects = issued.events.map((event): Effect => ({ do: "append", event }));

@@ -59,6 +59,17 @@ test("databases that cannot be listed do not count as none, so no node stops wit
   expect(harms()).toEqual([]);
 });
 
+test("a phase without a limit pauses too if its databases cannot be read", async () => {
+  const { fleet, begun } = singlestoreScene({ text: CLUSTER });
+  const { phases } = await fleet.start("stop");
+  const snapshots = phases.findIndex(({ action }) => action === "snapshot");
+  fleet.onWritten = (_log, _n, event) => {
+    if (event.type === "phase-began" && event.phase === snapshots) loseObservations(fleet, "m1", "cluster");
+  };
+  await awaitPause(fleet, "unseen", "reading each database on m1");
+  expect(begun().filter((line) => line.includes("stop"))).toEqual([]);
+});
+
 test("a quiesce gives no verdict while the result of a cancel is missing", async () => {
   const { fleet, begun } = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
   fleet.fate = (host, kind) => {

@@ -52,7 +52,9 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   const startAgain = async (flags: string): Promise<void> => {
     hasStarted = true;
     if (site.office?.openRuns(name).length) await site.type(`abort ${name}`).then(() => site.settle());
-    await site.begin(`start ${name} ${flags}`);
+    const { screen: answer } = await site.type(`start ${name} ${flags} --yes --detach`);
+    // Another volume may be damaged too.
+    if (hasFault("volume-foreign") && answer.includes("leader-identity")) world.removeForeignData();
   };
   if (hasFault("volume-unmounted") && (/mount|can be read/.test(condition) || screen.includes("its volume is mounted")))
     world.mountVolumes();
