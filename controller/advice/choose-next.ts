@@ -103,7 +103,10 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
       .map((job) => offerUndo(now, job, changes.length > 0)),
     offerReversal(now, latest),
   ];
-  const first = chooseFirst([...forward, ...offerNeeded(fleet, now, forward, judge)], judge) ?? offerAcceptance(now);
+  const best = chooseFirst([...forward, ...offerNeeded(fleet, now, forward, judge)], judge);
+  // An undo under a newer change may never fit again, since that need not have an undo.
+  const isBuried = best?.request && best.needs === "repair" && judge(best.request)[0]?.rule === "newer-change";
+  const first = best && !isBuried ? best : (offerAcceptance(now) ?? best);
   if (first && !first.request?.options.powerOn && now.hostsOff.length > 0)
     return [{ command: "muster hosts", says: `First switch on ${listNames(now.hostsOff)}`, needs: "repair" }];
   // Work that is open in another cluster of the request, or in one that it needs, comes first.

@@ -6,7 +6,7 @@ import { isStanding } from "../approvals/approval.ts";
 import type { WantedRecord } from "../autostart/wanted-record.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { Order } from "../orders/order.ts";
-import type { PlannedNode } from "../plan/plan-types.ts";
+import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
 import type { ClusterFacts } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { nameJob } from "../run/model/evolve-changes.ts";
@@ -28,6 +28,7 @@ export interface FleetState {
   readonly readCluster: (name: string) => ClusterNow | undefined;
   /** Those that are remembered, newest first. */
   readonly orders: readonly Order[];
+  readonly refuseUnfitWindows?: (order: Order) => Refusal | undefined;
 }
 
 export type Work = RunOutline | Order;

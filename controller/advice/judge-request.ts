@@ -25,11 +25,16 @@ import { refuseCanary } from "../plan/tasks/add-tasks.ts";
 import { refuseUnfitUndo } from "../plan/tasks/undo-refusals.ts";
 import { narrowToUndo } from "../plan/tasks/wanted-tasks.ts";
 import { applyWindowRule, WINDOW_RULE } from "../windows/window-rule.ts";
-import { type ClusterNow, type FleetState, readState } from "./fleet-state.ts";
+import { type ClusterNow, type FleetState, findJob, readState } from "./fleet-state.ts";
 
 /** Throws MusterError if the request does not fit the fleet. */
 export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: number): Refusal[] {
   const scope = isHostOrder(request.verb) ? resolveScope(request, fleet.clusters) : request;
+  const resumed = scope.options.inWindow
+    ? fleet.orders.find((one) => findJob(one) === scope.options.resumes)
+    : undefined;
+  const unfit = resumed?.verb === scope.verb && fleet.refuseUnfitWindows?.(resumed);
+  if (unfit) return [unfit];
   return scope.clusters.flatMap((name) => {
     const now = fleet.readCluster(name);
     // While its hosts are off, a start is planned only once they answer.

@@ -1,13 +1,23 @@
 /** What is left of a job, from its runs and orders and from the present state. Pure. */
 
 import { listNames } from "../../shared/document/nearest.ts";
+import { readIntent } from "../autostart/wanted-record.ts";
 import { isRun, type Order } from "../orders/order.ts";
 import { selectRunOptions } from "../orders/plans/scope.ts";
 import { isSettled } from "../orders/steps.ts";
 import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
 import { listUndoable } from "../plan/unfinished/changes.ts";
 import { addLeaderlessWays, keepRestrictions, listStarts, NO_OPTIONS } from "./bring-back.ts";
-import { type ClusterNow, type FleetState, findJob, isDone, isOrder, listWork, type Work } from "./fleet-state.ts";
+import {
+  type ClusterNow,
+  type FleetState,
+  findJob,
+  isDone,
+  isOrder,
+  listWork,
+  readState,
+  type Work,
+} from "./fleet-state.ts";
 import { continueOrder, listOwnClusters, wasStartedSince } from "./resume-order.ts";
 import { addAfterwards, continueRun, inheritOptions, listHalfDoneTasks, type Stage } from "./resume-run.ts";
 
@@ -28,10 +38,25 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string
     order && isClusterByCluster(order)
       ? continueEachCluster(fleet, order)
       : addLeaderlessWays(now, continueWork(fleet, now, last));
-  if (stages.length > 0) return stages;
+  if (stages.length > 0) return stages.map((stage) => includeReturned(fleet, stage, last?.startedAtMs ?? 0));
   // A node that was skipped at its task is all that a finished job has left.
   const tasks = listHalfDoneTasks(now, job);
   return tasks.whileDown ? listStarts(now, { ...NO_OPTIONS, ...tasks, resumes: job }) : [];
+}
+
+/** A left-out node that somebody has brought back since would run on while the others stop. */
+function includeReturned(fleet: FleetState, stage: Stage, sinceMs: number): Stage {
+  const clusters = stage.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
+  const isReturned = (node: string): boolean =>
+    clusters.some((now) => {
+      const intent = readIntent(now.wanted, node);
+      return readState(now, node) === "up" && intent.wanted === "up" && intent.sinceMs > sinceMs;
+    });
+  if (stage.verb !== "stop" && stage.verb !== "restart") return stage;
+  return {
+    ...stage,
+    options: { ...stage.options, without: stage.options.without.filter((node) => !isReturned(node)) },
+  };
 }
 
 function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined): Stage[] {

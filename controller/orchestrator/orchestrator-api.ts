@@ -20,7 +20,7 @@ import type { StopVerdict } from "../orders/ok-to-stop.ts";
 import type { Order } from "../orders/order.ts";
 import type { OperatorOrderRequest } from "../orders/order-request.ts";
 import type { PlannedOrder } from "../orders/plans/scope.ts";
-import type { DrainedHost, Facts, Plan, PlannedNode, PlanOptions } from "../plan/plan-types.ts";
+import type { DrainedHost, Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../plan/plan-types.ts";
 import type { Unfinished } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline, RunSearch } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
@@ -80,6 +80,8 @@ export interface OrderApi {
   isBeginning(step: OfOrder): boolean;
   /** Why such a step is being planned again; empty at its first attempt. */
   whyRefused(step: OfOrder): string;
+  /** Why a part of this order that is still to be done fits no maintenance window. */
+  refuseUnfitWindows?(order: Order): Refusal | undefined;
   /** The open order with an unfinished step of this cluster. */
   holding(cluster: string): HeldStep | null;
   /** Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, not-found. */

@@ -11,6 +11,7 @@ import { findDeadEnd, findPrerequisite } from "../../advice/paused-order.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { isPower, type Order } from "../../orders/order.ts";
+import type { Refusal } from "../../plan/plan-types.ts";
 import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { isCausedBy } from "../../run/model/pause-reasons.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
@@ -50,7 +51,9 @@ export function readFleetState(orchestrator: OrchestratorApi): FleetState {
     read.set(name, now);
     return now;
   };
-  return { clusters: [...known.values()], readCluster, orders: orchestrator.orders.all() };
+  const { orders } = orchestrator;
+  const refuseUnfitWindows = (order: Order): Refusal | undefined => orders.refuseUnfitWindows?.(order);
+  return { clusters: [...known.values()], readCluster, orders: orders.all(), refuseUnfitWindows };
 }
 
 function listHostsOff({ orders, observations }: OrchestratorApi, cluster: string): string[] {

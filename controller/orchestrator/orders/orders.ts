@@ -27,7 +27,7 @@ import {
 import { addCanarySteps, sequenceClusters, sequenceRolls } from "../../orders/plans/sequence-clusters.ts";
 import { applyShortcuts } from "../../orders/policies/deadline.ts";
 import { listSilentNodes } from "../../orders/policies/unattended.ts";
-import { digestClusters, reviewWindows } from "../../orders/policies/windows.ts";
+import { digestClusters, refuseUnfitWindows, reviewWindows } from "../../orders/policies/windows.ts";
 import { overridesOf } from "../../plan/checks/overrides.ts";
 import { plan as createPlan } from "../../plan/create-plan.ts";
 import { clusterState } from "../../plan/node-states.ts";
@@ -77,6 +77,8 @@ export class Orders implements OrderApi {
   holding: OrderApi["holding"] = (cluster) => findHolder(this.#dependencies.orderRegistry.openOrders, cluster);
   isBeginning: OrderApi["isBeginning"] = (step) => this.#dependencies.executor.isBeginning(step);
   whyRefused: OrderApi["whyRefused"] = (step) => this.#dependencies.executor.whyRefused(step);
+  refuseUnfitWindows: NonNullable<OrderApi["refuseUnfitWindows"]> = (order) =>
+    refuseUnfitWindows(order, this.#dependencies.orderRegistry.readSituation());
   request: OrderApi["request"] = (id, request) => this.#dependencies.executor.request(id, request);
   plan: OrderApi["plan"] = (clusters, verb, options) => this.#dependencies.plan({ clusters, verb, options });
 

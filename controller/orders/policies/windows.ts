@@ -9,7 +9,7 @@ import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { isDisruptive } from "../../../shared/order-need.ts";
 import { isVerbAmong, type Verb } from "../../../shared/verbs.ts";
 import { findLostRights, RIGHTS_LOST } from "../../approvals/lost-rights.ts";
-import type { Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
+import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { sumSoaks } from "../../plan/rollout/soak-phases.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
@@ -21,7 +21,7 @@ import { listUnits, pickSteps, readSteps } from "../order.ts";
 import type { OrderPauseRule, PlannedStep } from "../order-events.ts";
 import { estimateUnit } from "../past-orders.ts";
 import type { PlannedOrder } from "../plans/scope.ts";
-import { listDue } from "../steps.ts";
+import { isSettled, listDue } from "../steps.ts";
 import type { OrderEffect, Policy, Situation } from "./policy.ts";
 import { append, pauseAt } from "./policy.ts";
 
@@ -114,6 +114,13 @@ function judgeUnit(order: Judged, unit: Unit, situation: Situation): WindowVerdi
   const measured = estimateUnit(order, unit, past, openOrders);
   const planned = order.steps[unit.steps[0] ?? 0]?.usualMs;
   return judgeWindow(clusters, planned === undefined ? measured : Math.max(planned, measured ?? 0), wallMs);
+}
+
+/** For an order that waits for windows, or its resume: the parts that it has done show how long the others take. */
+export function refuseUnfitWindows(order: Order, situation: Situation): Refusal | undefined {
+  const left = order.units.filter(({ steps }) => !pickSteps(order, steps).every(isSettled));
+  const verdict = left.map((unit) => judgeUnit(order, unit, situation)).find(({ is }) => is === "never");
+  return verdict?.is === "never" ? { ...refuseByWindow(verdict, order.verb), override: null } : undefined;
 }
 
 /** Adds to a plan when the order would wait, and refuses one that could never finish. */

@@ -159,3 +159,41 @@ test("a restart of two clusters is resumed with both if the one that is back nee
   expect(site.tasks.begun).toHaveLength(6);
   await site.exits(0, "status --check");
 });
+
+test("a resumed restart includes a left-out node whose host has returned since", async () => {
+  const site = await openSite();
+  await site.carryOut("host drain c");
+  await site.begin("restart db --without c --override host-drained");
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.carryOut("host return c");
+  await site.pass(15_000);
+  const restart = site
+    .office()
+    .runs("db")
+    .find(({ verb }) => verb === "restart")?.id;
+  expect(await site.exits(0, `resume ${restart} --dry-run`)).toMatch(/simulated c stop|\bc\b.*simulated \w stop/);
+});
+
+test("an unfinished undo under a newer change is closed by accepting it", async () => {
+  const site = await openSite({ tasks: { change: {}, upgrade: { undo: undefined } } });
+  await site.carryOut("roll db --while-down change");
+  await site.begin("roll db --undo db.1");
+  await site.until(() => site.commands().filter((line) => line.endsWith(" start")).length === 4);
+  await site.exits(0, "abort db");
+  await site.pass(30_000);
+  await site.carryOut("restart db --after upgrade");
+  await site.pass(15_000);
+  expect(await advise(site)).toMatch(/accept/);
+});
+
+test("a patch that has shown itself too long for every window is not advised again as it is", async () => {
+  const site = await openSite();
+  site.stage.world.runOnHost = (_host, action) =>
+    site.stage.clock.sleep(action === "patch" ? 2_400_000 : 0).then(() => 0);
+  await site.apply(`${site.stage.scene.text}windows: { zone: UTC, open: ["daily 19:55 for 35m"] }\n`);
+  await site.carryOut("patch db --reboot never --in-window");
+  await site.exits(0, "abort order.1");
+  await site.pass(15_000);
+  expect((await site.muster("why order.1")).out.replace(/\s+/g, " ")).toMatch(/resume db --dry-run.*long enough/);
+});

@@ -49,7 +49,8 @@ export class BadChangeEpisode {
 
   async play(): Promise<void> {
     const [site, dice] = [this.#site, this.#dice];
-    const node = (await site.begin(dice.pick(this.#lines))) && (await this.#awaitDown(1));
+    const line = dice.pick(this.#lines);
+    const node = (await site.begin(line)) && (await this.#awaitDown(1));
     if (!node) return;
     site.say(`the change on ${node} ${this.#kind}`);
     const repair = await this.#breakChange(node);
@@ -57,7 +58,11 @@ export class BadChangeEpisode {
     if (allowed.length === 1 && dice.chance(0.2)) await site.pass(dice.below(10_000)).then(() => this.#abortAll());
     await site.settle();
     for (let left = TRIES; left > 0 && !site.hasFailed; left -= 1) await this.#tryAgain(node);
-    const others = [...this.#reached].filter((one) => !allowed.includes(one));
+    // A patch changes a whole host.
+    const hosts = line.startsWith("patch") ? allowed.map(site.world.findHost) : [];
+    const others = [...this.#reached].filter(
+      (one) => !allowed.includes(one) && !hosts.includes(site.world.findHost(one)),
+    );
     if (others.length > 0) site.fault(`trial: the bad change on ${allowed} has reached ${others}`);
     site.say("the change is repaired");
     repair();

@@ -68,7 +68,7 @@ export const windows: Feature = {
           },
         },
         async workByHand(screen) {
-          if (screen.includes("Apply wider windows") && !isRemoved) {
+          if (/Apply wider windows|with wider `windows`/.test(screen) && !isRemoved) {
             isRemoved = true;
             main.scene = { ...main.scene, text: main.scene.text.replace(/^windows: .*\n/m, "") };
             await site.applyFiles();

@@ -9,7 +9,8 @@ import type { Harm } from "../../products/model.ts";
 import { SingleStoreHosts } from "../../products/singlestore.ts";
 import type { StormSite } from "../storm-site.ts";
 
-const LINGERS_MS = 15_000;
+/** A stop whose result was lost may still be at work after a slow node's usual time. */
+const LINGERS_MS = 45_000;
 
 type Created = Extract<RunEvent, { type: "run-created" }>;
 
