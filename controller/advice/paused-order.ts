@@ -86,9 +86,13 @@ export function explainOvertaken(fleet: FleetState, order: Order): string | unde
   if (risen && listRuns(order).length === 0) return `it leaves out ${risen}, which runs again`;
   const isRolling = (cluster: string): boolean =>
     order.steps.some(
-      (step) => step.kind === "run" && step.cluster === cluster && step.verb === "return" && !isSettled(step),
+      (step) =>
+        step.kind === "run" &&
+        step.cluster === cluster &&
+        isVerbAmong(step.verb, ["return", "roll"]) &&
+        !isSettled(step),
     );
-  for (const name of order.verb === "patch" ? order.clusters.filter(isRolling) : []) {
+  for (const name of isVerbAmong(order.verb, ["patch", "roll"]) ? order.clusters.filter(isRolling) : []) {
     const [last] = fleet.readCluster(name)?.runs ?? [];
     const isOfOthers =
       last && last.order?.id !== order.id && !last.isUnattended && last.startedAtMs > order.startedAtMs;

@@ -37,7 +37,7 @@ import { findOpenRun } from "../run-registry.ts";
 export interface OrderRegistryDependencies {
   readonly store: { readonly state: StoredState };
   readonly journal: Pick<Journal, "readForDisplay" | "peek">;
-  readonly runs: Pick<RunRegistry, "readOfOrder" | "all">;
+  readonly runs: Pick<RunRegistry, "readOfOrder" | "last">;
   readonly clusters: Pick<ClusterRegistry, "known">;
   readonly observations: ObservationStore;
   readonly clock: Pick<Clock, "now" | "wall">;
@@ -136,7 +136,7 @@ export class OrderRegistry implements OpenWork {
       findOpenRun: this.findOpenRun,
       isBeginning,
       rightsOf: fleet ? (who) => rightsOfActor(fleet.members.all, who) : null,
-      findLastRun: (cluster) => this.#dependencies.runs.all(cluster)[0],
+      findLastRun: (cluster) => this.#dependencies.runs.last(cluster),
       isRunning: (name, nodeName) => {
         const known = clusters.known.get(name);
         const node = known && findNode(known.cluster, nodeName);

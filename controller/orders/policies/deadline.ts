@@ -120,7 +120,7 @@ function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
 
 /** A run that makes progress is not given up, whether it is the step's own or one that the step waits for. */
 function isStoppedByOthers({ verb, cluster, work }: RunStep, { findLastRun, wallMs }: Situation): boolean {
-  const run = verb === "stop" && !work ? findLastRun(cluster) : undefined;
+  const run = verb === "stop" && !work ? findLastRun(cluster) : null;
   if (run?.verb !== "stop") return false;
   // The step needs a moment to plan its own run.
   const hasJustEnded =

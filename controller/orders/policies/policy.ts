@@ -46,7 +46,7 @@ export interface Situation extends OpenWork {
   readonly isBeginning: (step: OfOrder) => boolean;
   /** By a name in the journal. Null where there are no members. */
   readonly rightsOf: ((who: string) => Rights | null) | null;
-  readonly findLastRun: (cluster: string) => RunOutline | undefined;
+  readonly findLastRun: (cluster: string) => RunOutline | null;
   /** Whether the node is seen to run, even in part. */
   readonly isRunning: (cluster: string, node: string) => boolean;
   readonly isTakenDown: (cluster: string) => boolean;

@@ -50,6 +50,13 @@ export function refusals(
       phases.filter((phase) => phase.part === first || phase.enough).filter(isJudgedNow),
       boundNodes,
     ),
+    // What the cluster file alone rules out need not wait for its turn.
+    ...requirementRefusals(
+      { ...request, probing: "none" },
+      snapshot,
+      own.filter((phase) => !isJudgedNow(phase)),
+      boundNodes,
+    ),
     ...ruleRefusals(request, snapshot, nodes, own.filter(isJudgedNow), boundNodes),
   ];
   if (request.probing === "none") return always;

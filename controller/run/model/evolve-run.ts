@@ -305,6 +305,8 @@ function endRun(run: Run, event: Extract<RunEvent, { type: "run-ended" }>): Run 
 }
 
 function notePause(run: Run, { rule, node }: Extract<RunEvent, { type: "paused" }>): NonNullable<Run["lastPause"]> {
-  const place = [rule, node, run.phases.findIndex(({ state }) => state !== "done"), run.waited.issuedAtMs].join(" ");
+  // The commands that a person has typed meanwhile do nothing for a node that is out of turn.
+  const commandMs = rule === "out-of-turn" ? 0 : run.waited.issuedAtMs;
+  const place = [rule, node, run.phases.findIndex(({ state }) => state !== "done"), commandMs].join(" ");
   return { place, isRepeated: place === run.lastPause?.place };
 }

@@ -197,3 +197,38 @@ test("a patch that has shown itself too long for every window is not advised aga
   await site.pass(15_000);
   expect((await site.muster("why order.1")).out.replace(/\s+/g, " ")).toMatch(/resume db --dry-run.*long enough/);
 });
+
+test("a roll that first brings back a node is refused at once for a later turn that the cluster file rules out", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.cutPower(["l1"], 60_000);
+  const options = { overrides: [], leader: null, without: ["s2"], nodes: ["l1", "s1"], resumes: "db.1" };
+  const { refused } = await site.wait(site.office().plan("db", "roll", options));
+  expect(refused.map(({ rule }) => rule)).toContain("another-sql");
+});
+
+test("an order that rolls a cluster which somebody has stopped since recommends its end", async () => {
+  const site = await openSharedSite();
+  await site.begin("roll db keys");
+  await site.exits(0, "pause order.1");
+  await site.settle();
+  await site.pass(60_000);
+  await site.begin("stop db keys --within 2m");
+  await site.pass(120_000);
+  await site.exits(0, "resume order.1");
+  await site.pass(30_000);
+  expect((await site.muster("why order.1")).out).toMatch(
+    /1 end the order, because \S+ has stopped \w+ in the meantime/,
+  );
+});
+
+test("a manual run that has twice paused for the same node out of turn recommends its end", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.begin("stop db --manual");
+  await site.pass(5_000);
+  await site.cutPower(["c1"], 60_000);
+  await site.wait(site.simulation.hosts.run("q1", "stop"));
+  await site.pass(30_000);
+  await site.exits(0, "resume db");
+  await site.pass(10_000);
+  expect(await advise(site, "why db")).toBe("abort db.1");
+});

@@ -32,8 +32,18 @@ async function folded(nats: SimNats, withSnapshots: boolean): Promise<string> {
   const events = new EventStore({ journal, log, onLost: () => undefined });
   await events.replay();
   return JSON.stringify([encodeState(events.state), [...events.state.runs.values()]], (_, value) =>
-    value instanceof Map || value instanceof Set ? [...value] : value,
+    sortRuns(value instanceof Map || value instanceof Set ? [...value] : value),
   );
+}
+
+/** Events that were restored after a loss may stand in another order across runs. Readers sort runs by their numbers, and keys have no order. */
+function sortRuns(value: unknown): unknown {
+  if (value?.constructor === Object)
+    return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => a.localeCompare(b)));
+  const isRun = (entry: unknown): boolean =>
+    Array.isArray(entry) && entry.length === 2 && typeof entry[1]?.verb === "string";
+  const isOfRuns = Array.isArray(value) && value.length > 1 && value.every(isRun);
+  return isOfRuns ? value.toSorted(([a], [b]) => String(a).localeCompare(String(b))) : value;
 }
 
 /** Answers at once, and never fails. */

@@ -43,7 +43,7 @@ export const ups: Feature = {
       disturbances: {
         async "the mains fail"(draw) {
           const forMs = draw.pick([draw.between(1_000, 12_000), 90_000, 90_000, 200_000]);
-          const judgeSent = watchDeadline(site, "the battery ran out");
+          const judgeSent = watchDeadline(site, "the battery ran out", true);
           const wasFull = rack.isFull;
           site.say(`the mains fail for ${Math.round(forMs / 1_000)} s, with a battery for ${seconds} s`);
           rack.hasMains = false;

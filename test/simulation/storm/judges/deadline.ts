@@ -3,7 +3,7 @@
 import type { StormSite } from "../storm-site.ts";
 
 /** Call it when the time begins to run, and the function that it returns when the time is up. Only a calm site is judged. */
-export function watchDeadline(site: StormSite, end: string): () => void {
+export function watchDeadline(site: StormSite, end: string, mayOvertake = false): () => void {
   const { world, stage } = site;
   const beganMs = stage.clock.nowMs;
   const reached = new Set<string>();
@@ -14,7 +14,9 @@ export function watchDeadline(site: StormSite, end: string): () => void {
   return () => {
     world.onCommand.delete(noteStop);
     if (site.calmSinceMs > beganMs) return;
-    for (const { name, nodes } of world.clusters)
+    // A cluster that another needs waits for the end of that one's stop.
+    const awaitsMain = reached.has(site.main.name) && site.main.nodes.some(world.isRunning) && !mayOvertake;
+    for (const { name, nodes } of world.clusters.filter((one) => !awaitsMain || !site.needs.includes(one.name)))
       if (!reached.has(name) && nodes.some(world.isRunning)) site.fault(`late: ${name} got no stop before ${end}`);
   };
 }

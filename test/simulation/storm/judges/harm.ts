@@ -1,6 +1,5 @@
 /** Judges the harm that the products' models record, and the state in which a green status leaves the site. */
 
-import { isStanding } from "../../../../controller/approvals/approval.ts";
 import type { OrderEvent } from "../../../../controller/orders/order-events.ts";
 import type { Ended, RunEvent } from "../../../../controller/run/model/run-events.ts";
 import type { ExcuseName } from "../../excuses/catalogue.ts";
@@ -20,7 +19,7 @@ interface SeenRun {
   readonly atMs: number;
   /** The nodes that a person has left out or drained. */
   readonly away: readonly string[];
-  /** The leaves that were detached, or had failed over before they were left out by autostart or the UPS. */
+  /** The leaves that were detached, or had failed over before they were left out. */
   readonly detached: readonly string[];
   /** Of a stop with a deadline: the shortcuts that its plan has named. */
   readonly shortcuts: readonly string[] | undefined;
@@ -60,11 +59,13 @@ export class HarmJudge {
     });
   }
 
-  #describeRun(log: string, { plan, cluster: { name: cluster }, order, approval }: Created): SeenRun {
+  #describeRun(log: string, { plan, cluster: { name: cluster }, order }: Created): SeenRun {
     const { stage, world, main } = this.#site;
     const leaves = main.world instanceof SingleStoreHosts ? Object.entries(main.world.world.metadata.leaves) : [];
     const real = this.#site.world.listNodesOf(cluster);
-    const isSpared = (node: string): boolean => isStanding(approval) && plan.without.includes(node);
+    const isOfMaster = main.world instanceof SingleStoreHosts && cluster === main.name;
+    const listers = isOfMaster ? [(main.world as SingleStoreHosts).world.metadata.master] : real;
+    const isSpared = (node: string): boolean => plan.without.includes(node);
     return {
       ...{ log, cluster, atMs: stage.clock.nowMs },
       away: [...plan.without, ...(plan.drained ?? [])],
@@ -75,7 +76,7 @@ export class HarmJudge {
       undeclared: real.filter((name) => !plan.nodes.some(({ node }) => node === name)),
       wasStopping: real.filter((node) => stage.clock.nowMs - (this.#stoppedMs.get(node) ?? -Infinity) < LINGERS_MS),
       lacksMembers:
-        plan.warnings.some((text) => text.includes("Not checked: the members")) || !real.some(world.isRunning),
+        plan.warnings.some((text) => text.includes("Not checked: the members")) || !listers.some(world.isRunning),
     };
   }
 
