@@ -957,4 +957,4 @@ procedures:
         source: "restart order"
   restart: { parts: [stop, start] }
   roll:
-    { refused: "AtScale's pages give no rolling procedure: use restart, or stop and start one query engine by hand." }
+    { refused: "AtScale documents no rolling restart. Use muster restart, or stop and start one query engine by hand." }

@@ -910,14 +910,14 @@ notes:
     once: true
     on: { roles: [sql] }
     says: >-
-      @seesQueries ? [] : ["has not checked " + @hiddenQueries + ". Muster cannot name or cancel a query that it does not see. Grant the right, or set seesAll if the user has it"]
+      @seesQueries ? [] : ["has not checked " + @hiddenQueries + ". Muster cannot name or cancel a query that it does not see. Grant the right if the user lacks it. If it comes through a role, set seesAll"]
   hidden-pipelines:
     verbs: [stop, restart, roll, quiesce]
     when: pipelines
     once: true
     on: { roles: [sql] }
     says: >-
-      @seesPipelines ? [] : ["has not checked " + @hiddenPipelines + ". Muster cannot name or stop a pipeline that it does not see. Grant the right, or set seesAll if the user has it"]
+      @seesPipelines ? [] : ["has not checked " + @hiddenPipelines + ". Muster cannot name or stop a pipeline that it does not see. Grant the right if the user lacks it. If it comes through a role, set seesAll"]
   loads:
     verbs: [stop, restart]
     on: { roles: [loader] }
@@ -976,7 +976,7 @@ notes:
     once: true
     says: '["and each other node quiesces in turn: at worst " + @longestGracefulStop]'
   failed:
-    says: 'rolehostd.active == "failed" && rolehostd.result == "signal" ? ["was killed (SIGKILL), which is how the system is stopped"] : []'
+    says: 'rolehostd.active == "failed" && rolehostd.result == "signal" ? ["was ended by a signal, which is normal after a stop by SIGKILL"] : []'
 
 instance: 'rolehostd.mainPid == 0 ? unknown("it does not run") : "pid " + string(int(rolehostd.mainPid))'
 
@@ -1169,7 +1169,7 @@ procedures:
     adopts: true # what is still starting is stopped all the same
     warns:
       - { says: "From the Foundation phase until the next start every query fails.", unless: graceful }
-      - says: "SIGKILL is the vendor's documented way: running queries and loads are killed, not waited for."
+      - says: "Nodes are stopped by SIGKILL, as the vendor documents: running queries and loads are killed."
         unless: graceful
       - says: "Each node is quiesced in turn; queries fail once more Foundation nodes are down than the parity width. The run pauses there (parity-kept) if a query or rebuild runs, or if Muster cannot tell."
         when: graceful

@@ -618,7 +618,7 @@ conditions:
     blocked: &lost
       - that: "@lost"
         says: '"stopped, though it was started: neither memsqld nor memsqld_safe runs"'
-        passesWhen: "it runs again: abort this run, then start the cluster once more, which keeps what runs"
+        passesWhen: "it runs again. To get there, abort this run and start the cluster; a start leaves running nodes alone"
         byHand: false
     hopeless:
       - *recovery-failed
@@ -905,8 +905,8 @@ requirements:
     waits: 10m
     says: a second copy of each partition
     passesWhen: >-
-      redundancy_level is 2 and the other availability group is online. muster start starts a stopped leaf, and attaches one that
-      Muster detached. One that was detached by hand needs ATTACH LEAF 'HOST':PORT on the master
+      redundancy_level is 2 and the other availability group is online. Use muster start for a leaf that is stopped, or that
+      Muster detached. For one that was detached by hand, run ATTACH LEAF 'HOST':PORT on the master
     source: W
   # A leaf that restarts by itself may be attached again before a person retries its stop.
   still-detached:
@@ -1026,7 +1026,7 @@ rules:
     on: { roles: [leaf] }
     passes: option.redundancy != 1.0
     says: '"holds the only copy of its partitions (redundancy 1)"'
-    passesWhen: the cluster has redundancy 2. With an outage, use muster restart
+    passesWhen: the cluster has redundancy 2. If an outage is acceptable, use muster restart
     overridable: false
     source: W
   # The master may list a leaf as online that is about to go down, or whose host is silent.
@@ -1127,8 +1127,8 @@ rules:
       <= size(node.without)
     says: '"reports as not online: " + (@leavesNotOnline + @aggregatorsNotOnline).join(", ")'
     passesWhen: >-
-      SHOW LEAVES and SHOW AGGREGATORS say online of every node. muster start starts a stopped node, and attaches a leaf that
-      Muster detached. One that was detached by hand needs ATTACH LEAF 'HOST':PORT on the master
+      SHOW LEAVES and SHOW AGGREGATORS show every node as online. Use muster start for a node that is stopped, or a leaf that
+      Muster detached. For a leaf that was detached by hand, run ATTACH LEAF 'HOST':PORT on the master
     byHand:
       cluster.leaves: *all-online
       cluster.aggregators: *all-online
@@ -1155,7 +1155,7 @@ rules:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
     passes: size(needs.rebalance) == 0
-    says: '"would rebalance " + @toRebalance.join(", ")'
+    says: '"reports unbalanced partitions in " + @toRebalance.join(", ")'
     passesWhen: EXPLAIN REBALANCE PARTITIONS has nothing to do on any user database. Once every leaf is online, run REBALANCE PARTITIONS on those
     byHand: { needs.rebalance: no row }
     source: T

@@ -216,7 +216,7 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["m1", { needs: { restore: [{ each: "sales" }] } }, "no: m1 would restore redundancy on sales"],
     ["m1", { needs: { ...ONE_COPY.needs, restore: [{ each: "sales" }] } }, "yes"],
   ],
-  "rules.balance-needed": [["m1", UNBALANCED, "no: m1 would rebalance sales"]],
+  "rules.balance-needed": [["m1", UNBALANCED, "no: m1 reports unbalanced partitions in sales"]],
   "rules.aggregator-left-out": [
     ["l1", { node: { without: ["l1"] } }, "yes"],
     [
