@@ -136,7 +136,7 @@ function offerWaysOn(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   const may = run.phases.some((phase) => phase.state === "begun" && phase.plan.waivable?.includes(rule));
   const retry = node === null ? [] : offerRetry(run, node);
   const others = [
-    goOn(run),
+    ...(hasFailedTask(run) && retry.length > 0 ? [] : [goOn(run)]),
     ...offerRemedies(run, definition, pause),
     ...(may ? [accept(run, definition, pause, rule)] : []),
   ];

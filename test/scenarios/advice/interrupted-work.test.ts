@@ -232,3 +232,11 @@ test("a manual run that has twice paused for the same node out of turn recommend
   await site.pass(10_000);
   expect(await advise(site, "why db")).toBe("abort db.1");
 });
+
+test("the pause of a failed task offers no new check, since no probe can see its result", async () => {
+  const site = await openSite();
+  site.failTask(1);
+  await site.carryOut("roll db --nodes b --while-down change");
+  const choices = listChoices((await site.muster("why db")).out);
+  expect([choices[0], choices.includes("resume db.1")]).toEqual(["retry db.1 b", false]);
+});
