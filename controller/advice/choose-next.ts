@@ -34,6 +34,7 @@ import {
   findLastDecisiveRun,
   isDone,
   isOrder,
+  listNeighboursOnDrains,
   listWork,
   type Work,
 } from "./fleet-state.ts";
@@ -91,6 +92,8 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
     ...resumes,
     ...(hasFailedTrial ? [offerNewTrial(now, "Once the cause is removed, gives")] : []),
     offerStart(now, latest),
+    // A return also waits for the other clusters on its host to be whole.
+    ...listNeighboursOnDrains(fleet, now).map((other) => offerStart(other, listWork(fleet, other)[0])),
     ...listHostDrains(now).map(offerReturn),
     // A trial that was only interrupted matters if it holds what is left of a job.
     ...listClustersOf(fleet, now, resumes).map((one) => offerNewTrial(one, "Gives")),

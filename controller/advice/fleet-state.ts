@@ -7,7 +7,7 @@ import type { WantedRecord } from "../autostart/wanted-record.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { Order } from "../orders/order.ts";
 import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
-import type { ClusterFacts } from "../plan/unfinished/unfinished.ts";
+import { type ClusterFacts, listHostDrains } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { nameJob } from "../run/model/evolve-changes.ts";
 
@@ -62,3 +62,13 @@ export function listWork({ orders }: FleetState, { cluster, runs }: ClusterNow):
 
 export const readState = ({ nodes }: ClusterNow, name: string): PlannedNode["isNow"] =>
   nodes.find(({ node }) => node === name)?.isNow ?? "unknown";
+
+/** The other clusters with a node on one of this cluster's drained hosts. */
+export function listNeighboursOnDrains(fleet: FleetState, now: ClusterNow): ClusterNow[] {
+  const hosts = listHostDrains(now).map(({ host }) => host);
+  return fleet.clusters.flatMap(({ cluster }) => {
+    const isNeighbour =
+      hosts.length > 0 && cluster.name !== now.cluster.name && cluster.nodes.some(({ host }) => hosts.includes(host));
+    return isNeighbour ? (fleet.readCluster(cluster.name) ?? []) : [];
+  });
+}

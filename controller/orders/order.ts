@@ -127,6 +127,8 @@ export interface Order
   readonly forgotten: ReadonlySet<string>;
   /** The digests of its creation, once a pause has replaced them. A cluster may change back. */
   readonly firstDigests?: Readonly<Record<string, string>>;
+  /** The pause that was last resumed. */
+  readonly resumedFrom?: { readonly rule: string; readonly step: number | null };
   /** Time limits of commands count from here at the earliest. */
   readonly resumedAtMs: number;
   readonly startedAtMs: number;
@@ -218,7 +220,8 @@ function applyEvent(order: Order, event: Exclude<OrderEvent, Created>): Order {
       const steps = order.steps.map((step) => (step.repeats > 0 ? { ...step, repeats: 0 } : step));
       const isAdopted = order.life.is === "paused" && order.life.rule === RIGHTS_LOST;
       const adoption = isAdopted && { adoptedBy: [...(order.adoptedBy ?? []), event.who] };
-      return forgetWork({ ...running, ...adoption, steps, resumedAtMs: atMs }, event.anew);
+      const from = order.life.is === "paused" && { resumedFrom: { rule: order.life.rule, step: order.life.step } };
+      return forgetWork({ ...running, ...adoption, ...from, steps, resumedAtMs: atMs }, event.anew);
     }
     case "order-skipped":
       return changeSteps(running, [event.step, ...(event.also ?? [])], (step) => ({ ...step, skipped: event.reason }));

@@ -9,7 +9,7 @@ import { explainOvertaken } from "../../advice/paused-order.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { OrderLife, OrderStep, RunStep } from "../../orders/order.ts";
 import { findCommand, isPower, listRuns, type Order } from "../../orders/order.ts";
-import { isHostOrder } from "../../orders/order-events.ts";
+import { isHostOrder, type OrderPauseRule } from "../../orders/order-events.ts";
 import { mayCutPower } from "../../orders/steps.ts";
 import { selectRunFlags } from "../../plan/repeat-request.ts";
 import { askFor } from "../../run/base/choice.ts";
@@ -175,7 +175,18 @@ function rankChoices(
     return [{ does: "first start the nodes that are down", command: first.command, follows }, ...choices];
   }
   const deadEnd = explainDeadEnd(orchestrator, order, wallMs);
-  return deadEnd ? putEndFirst(deadEnd) : choices;
+  if (deadEnd) return putEndFirst(deadEnd);
+  return isRefusedAgain(order) ? putEndFirst("resuming it has not helped") : choices;
+}
+
+/** These pass with time, or with the resume itself. */
+const PASSING_RULES: readonly OrderPauseRule[] = ["asked", "window", "cluster-changed", "run-open", "still-starting"];
+
+/** The same run could not begin, for the same reason as before the last resume. */
+function isRefusedAgain({ life, steps, resumedFrom }: Order): boolean {
+  if (life.is !== "paused" || life.rule !== resumedFrom?.rule || life.step !== resumedFrom.step) return false;
+  const step = steps[life.step ?? -1];
+  return step?.kind === "run" && step.state === "ahead" && !PASSING_RULES.includes(life.rule);
 }
 
 /** Somebody else's paused run in the cluster of the step that could not begin. */

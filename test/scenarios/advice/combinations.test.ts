@@ -1,6 +1,7 @@
 /** The advice where several clusters, jobs or faults meet. */
 
 import { expect, test } from "vitest";
+import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { openSharedSite, openSite } from "../unfinished/site.ts";
@@ -259,4 +260,15 @@ test("autostart starts Ocient's nodes without a Foundation node that had run on 
   expect(await site.drained()).toHaveLength(1);
   await site.cutPower(["a2", "f1"], 300_000);
   expect(site.listRunning()).toContain("a2");
+});
+
+test("a neighbour's fallen node is started before the return of the host that they share", async () => {
+  const site = await openSharedSite();
+  await site.carryOut("host drain c");
+  await site.carryOut("start db --override host-drained");
+  await site.wait(site.world.run("db-b", "stop"));
+  await site.pass(30_000);
+  expect(adviseOn(site.office(), "keys", site.fleet.controller.process.clock.wall())[0]?.command).toMatch(
+    /^muster start db/,
+  );
 });

@@ -240,3 +240,16 @@ test("the pause of a failed task offers no new check, since no probe can see its
   const choices = listChoices((await site.muster("why db")).out);
   expect([choices[0], choices.includes("resume db.1")]).toEqual(["retry db.1 b", false]);
 });
+
+test("an order whose step is refused again after a resume recommends its end", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  site.failTask(1);
+  await site.carryOut("patch db --outage db --reboot never --while-down change");
+  for (const line of ["skip db.1 e1 --reason test", "abort db.1"]) await site.exits(0, line);
+  for (let resumes = 0; resumes < 2; resumes += 1) {
+    await site.settle();
+    await site.exits(0, "resume order.1");
+    await site.pass(200_000);
+  }
+  expect((await site.muster("why order.1")).out).toContain("1 end the order, because resuming it has not helped");
+});

@@ -3,7 +3,8 @@ import type { Catalogue } from "./excuse.ts";
 
 export const REBOOT_EXCUSES = {
   "person-took-over": {
-    reason: "A person's stop is unfinished, or a person skipped that node, or aborted a stop, start or restart.",
+    reason:
+      "A person's stop is unfinished, or a paused run has stopped that node and no reboot has left one down, or a person skipped that node, or aborted a stop, start or restart.",
     ceiling: 0.05,
   },
   "needed-node-stays-down": {

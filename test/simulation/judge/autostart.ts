@@ -37,6 +37,8 @@ export class AutostartJudge {
   readonly #held = new Map<string, string>();
   /** By node: the boot of its host in which it is known to have run. */
   readonly #ranIn = new Map<string, number>();
+  /** By node: the boot in which a person's run last gave it a command. */
+  readonly #commandedIn = new Map<string, number>();
   readonly #own = new Map<string, OwnRun>();
   /** The returns of drained hosts that have not ended as done. */
   readonly #returns = new Set<string>();
@@ -103,9 +105,13 @@ export class AutostartJudge {
     const said = alarms.map(({ reason, message }) => `${reason}: ${message}`).join("; ");
     const missing = this.listMissing();
     const forgotten = this.#lost.listForgotten().filter((node) => missing.includes(node));
+    // Autostart acts only for a node that a reboot has left down.
+    const isLeftByRun = missing.every((node) => this.#commandedIn.get(node) === this.#countBoots(node));
     for (const node of missing) {
       const run =
-        [...this.#ofPeople].find((log) => this.#verbs.get(log) === "stop") ?? this.#takenOver.get(node) ?? null;
+        [...this.#ofPeople].find((log) => isLeftByRun || this.#verbs.get(log) === "stop") ??
+        this.#takenOver.get(node) ??
+        null;
       const obstacle: Obstacle | null = run
         ? { name: "person-took-over", cause: `${run} is ${this.#ofPeople.has(run) ? "unfinished" : "given up"}` }
         : this.#findObstacle(node, held, forgotten);
@@ -141,7 +147,10 @@ export class AutostartJudge {
     if (!log.startsWith(`${this.#stage.scene.cluster}.`)) return;
     if (event.type === "skipped") this.#takenOver.set(event.node, log);
     if (event.type === "abort-asked") this.#takeAbort(log, event.who);
-    if (event.type === "command-issued" && this.#ofPeople.has(log)) this.#ranIn.delete(event.node);
+    if (event.type === "command-issued" && this.#ofPeople.has(log)) {
+      this.#ranIn.delete(event.node);
+      this.#commandedIn.set(event.node, this.#countBoots(event.node));
+    }
     if (event.type === "run-ended") {
       if (event.how === "done" && this.#verbs.get(log) === "drain") this.#lent.clear();
       this.#ofPeople.delete(log);
