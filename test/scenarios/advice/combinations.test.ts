@@ -268,6 +268,7 @@ test("a neighbour's fallen node is started before the return of the host that th
   await site.carryOut("start db --override host-drained");
   await site.wait(site.world.run("db-b", "stop"));
   await site.pass(30_000);
+  await site.exits(0, "plan start db");
   expect(adviseOn(site.office(), "keys", site.fleet.controller.process.clock.wall())[0]?.command).toMatch(
     /^muster start db/,
   );
