@@ -5,7 +5,7 @@ import type { NodeRef } from "../node-ref.ts";
 
 /**
  * Vendor listings that one agent runs at the same time. In-process probes (ports, processes) do not queue behind them, because a listing
- * can hang.
+ * can hang. For the same reason, a requested probe waits only for other requested ones.
  */
 export const COMMANDS_AT_ONCE = 4;
 
@@ -39,6 +39,7 @@ export class ProbeQueue {
   readonly #slots = new Map<string, Slot>();
   readonly #running = new Set<Promise<void>>();
   #commands = 0;
+  #askedCommands = 0;
   #stopped = false;
 
   constructor(work: ProbeWork) {
@@ -81,7 +82,7 @@ export class ProbeQueue {
     const waiting = [...this.#slots.values()].filter((slot) => !slot.running);
     for (const slot of [...waiting.filter((s) => s.asked), ...waiting.filter((s) => !s.asked)]) {
       const command = this.#work.runsCommand(slot.job);
-      if (command && this.#commands >= COMMANDS_AT_ONCE) continue;
+      if (command && (slot.asked ? this.#askedCommands : this.#commands) >= COMMANDS_AT_ONCE) continue;
       const run = this.#run(slot, command);
       this.#running.add(run);
       void run.finally(() => this.#running.delete(run));
@@ -90,11 +91,14 @@ export class ProbeQueue {
 
   async #run(slot: Slot, command: boolean): Promise<void> {
     slot.running = true;
+    const isAsked = command && slot.asked;
     if (command) this.#commands += 1;
+    if (isAsked) this.#askedCommands += 1;
     try {
       await this.#work.run(slot.job, slot.asked);
     } finally {
       if (command) this.#commands -= 1;
+      if (isAsked) this.#askedCommands -= 1;
       this.#slots.delete(key(slot.job));
       if (slot.again) this.#slots.set(key(slot.job), { ...slot.again, running: false, again: null });
       this.#startWhatMay();

@@ -273,3 +273,20 @@ test("a neighbour's fallen node is started before the return of the host that th
     /^muster start db/,
   );
 });
+
+test("listings that hang once Ocient's Foundation nodes are down do not hold up the stop of its SQL nodes", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  const { world, witness } = site.stage;
+  const probe = world.probe.bind(world);
+  let hanging = 0;
+  world.probe = async (node, name) => {
+    hanging += Number(node === "s1");
+    return await probe(node, name).finally(() => (hanging -= Number(node === "s1")));
+  };
+  const atKill: number[] = [];
+  witness.onEvent.add(
+    (_log, _n, event) => event.type === "command-issued" && event.id.includes("/s1/kill") && atKill.push(hanging),
+  );
+  await site.carryOut("stop db");
+  expect(atKill[0]).toBeGreaterThanOrEqual(4);
+});
