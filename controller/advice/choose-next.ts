@@ -117,7 +117,8 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
     ...(first?.request?.clusters ?? []),
     ...(first?.needs === "repair" ? (now.cluster.needs ?? []) : []),
   ];
-  const neighbours = related.flatMap((name) => fleet.readCluster(name) ?? []);
+  const ofHosts = first?.request?.verb === "return" ? listNeighboursOnDrains(fleet, now) : [];
+  const neighbours = [...related.flatMap((name) => fleet.readCluster(name) ?? []), ...ofHosts];
   const [ofNeighbour] = neighbours.flatMap((one) => (one === now ? [] : (findWait(fleet, one) ?? [])));
   if (ofNeighbour) return [ofNeighbour];
   const others = first ? backward.flatMap((candidate) => findAccepted(candidate, judge) ?? []) : [];

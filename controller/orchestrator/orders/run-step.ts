@@ -26,8 +26,12 @@ export async function attemptRun(
 ): Promise<Attempt> {
   const isPatch = order.verb === "patch";
   const afterWait = await recheckUnit(context, order, step);
+  // A stop that is repeated in the middle of an outage finds hosts that the unit itself has drained.
+  const isMidway = order.steps.some(({ unit, state, asks }) => unit === step.unit && state === "done" && !asks);
   const ofUnit =
-    afterWait.length === 0 && isPatch && step.opens ? await checkPatchUnit(context, order, step) : afterWait;
+    afterWait.length === 0 && isPatch && step.opens && !isMidway
+      ? await checkPatchUnit(context, order, step)
+      : afterWait;
   if (ofUnit.length > 0) return { refused: ofUnit };
   const { id, who, reason, ticket, onPause } = order;
   const { cluster, verb, index } = step;

@@ -52,7 +52,8 @@ export function refuseStartWithoutManager(
 export function refuseStartWithoutFirstNodes(request: PlanRequest, nodes: readonly PlannedNode[]): Refusal[] {
   const { cluster, definition, verb, options } = request;
   const { start } = definition.procedures;
-  if (verb !== "start" || !start || !("phases" in start) || nodes.some(({ isNow }) => isNow === "up")) return [];
+  const beginsStopped = verb === "restart" || (verb === "start" && nodes.every(({ isNow }) => isNow !== "up"));
+  if (!beginsStopped || !start || !("phases" in start)) return [];
   const phase = start.phases.find((one) => one.do !== ROLL_CALL_ACTION);
   const first = phase ? select(cluster, phase.on, {}).map(({ name }) => name) : [];
   if (first.length === 0 || !first.every((name) => options.without.includes(name))) return [];

@@ -290,3 +290,29 @@ test("listings that hang once Ocient's Foundation nodes are down do not hold up 
   await site.carryOut("stop db");
   expect(atKill[0]).toBeGreaterThanOrEqual(4);
 });
+
+test("an outage's stop is repeated for a node that a patch has started, while a neighbour's host is drained", async () => {
+  const site = await openSharedSite();
+  const patched: string[] = [];
+  site.world.runOnHost = async (host, action) => {
+    if (action === "patch" && patched.push(host) === 1) await site.world.run("db-b", "start");
+    return 0;
+  };
+  await site.begin("patch db keys --outage db --hosts a,b --reboot never");
+  await site.until(() => site.office().orders.all()[0]?.life.is !== "running");
+  expect(site.office().orders.all()[0]?.life).toMatchObject({ how: "done" });
+});
+
+test("a restart of AtScale without its only coordinator is refused", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  expect(await site.exits(3, "plan restart db --without c1")).toContain("the start begins with c1");
+});
+
+test("a neighbour's paused run comes before the return of the host that they share", async () => {
+  const site = await openSharedSite();
+  await site.carryOut("host drain c");
+  await site.begin("stop keys --step");
+  await site.pass(15_000);
+  const [next] = adviseOn(site.office(), "db", site.fleet.controller.process.clock.wall());
+  expect(next?.command).toBe("muster why keys.2");
+});

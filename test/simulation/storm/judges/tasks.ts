@@ -28,6 +28,7 @@ export class TaskJudge {
       }
       if (event.type === "command-ended" && event.ended.outcome === "exited" && event.ended.code === 0)
         this.#noteSuccess(event.id);
+      if (event.type === "command-performed" && event.id.includes("/undo.")) this.#noteSuccess(event.id);
       const isSafe = event.type === "run-ended" && event.verdict.includes("SAFE TO POWER OFF");
       if (isSafe) this.#judgePowerOff(log, world.clusters.find(({ name }) => log.startsWith(`${name}.`))?.nodes ?? []);
     });
