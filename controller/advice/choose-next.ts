@@ -7,16 +7,14 @@ import {
   type SteeringRequest,
 } from "../../shared/advice/format-request.ts";
 import { listNames } from "../../shared/document/nearest.ts";
-import { capitalize } from "../../shared/text.ts";
 import { describeVerb, type Verb } from "../../shared/verbs.ts";
 import { isResting } from "../orders/occupancy.ts";
 import { listRuns } from "../orders/order.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { PATCH_JOB } from "../plan/drain/drained-nodes.ts";
 import { partsOf } from "../plan/phases/phases.ts";
-import type { DrainedHost, PlannedNode, PlanOptions, Refusal } from "../plan/plan-types.ts";
-import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
-import { hasHadTask, listUndoable, type TaskChange } from "../plan/unfinished/changes.ts";
+import type { DrainedHost, PlannedNode, Refusal } from "../plan/plan-types.ts";
+import { hasHadTask, type TaskChange } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import {
   findHostDrain,
@@ -32,7 +30,6 @@ import {
   type FleetState,
   findJob,
   findLastDecisiveRun,
-  isDone,
   isOrder,
   listNeighboursOnDrains,
   listWork,
@@ -40,6 +37,7 @@ import {
 } from "./fleet-state.ts";
 import { findLastWork, listResumeStages } from "./resume-job.ts";
 import { listFailedTasks, type Stage } from "./resume-run.ts";
+import { canUndoElsewhere, offerAcceptance, offerReversal, offerUndo, readOptions } from "./ways-back.ts";
 
 export interface NextStep {
   readonly command: string;
@@ -55,7 +53,7 @@ export interface NextStep {
 /** The refusals that a request would meet now. */
 export type Judge = (request: OrderScope) => readonly Refusal[];
 
-interface Candidate {
+export interface Candidate {
   /** Best first. */
   readonly requests: readonly Stage[];
   readonly describe: (request: Stage) => string;
@@ -107,6 +105,8 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
     offerReversal(now, latest),
   ];
   const best = chooseFirst([...forward, ...offerNeeded(fleet, now, forward, judge)], judge);
+  const ofNeeded = best?.request && best.needs === "repair" && findStepOfNeeded(fleet, now, best.request, judge);
+  if (ofNeeded) return [ofNeeded];
   // An undo under a newer change may never fit again, since that need not have an undo.
   const isBuried = best?.request && best.needs === "repair" && judge(best.request)[0]?.rule === "newer-change";
   const first = best && !isBuried ? best : (offerAcceptance(now) ?? best);
@@ -123,6 +123,15 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
   if (ofNeighbour) return [ofNeighbour];
   const others = first ? backward.flatMap((candidate) => findAccepted(candidate, judge) ?? []) : [];
   return first ? [first, ...others.filter(({ command }) => command !== first.command)] : [];
+}
+
+/** A needed cluster that no start brings back has its own way on, such as the resume of its job. */
+function findStepOfNeeded(fleet: FleetState, now: ClusterNow, request: OrderScope, judge: Judge): NextStep | undefined {
+  if (!judge(request).some(({ rule }) => rule === "needs-down")) return undefined;
+  const needed = (now.cluster.needs ?? []).flatMap((name) => fleet.readCluster(name) ?? []);
+  // Without its own needs, so that a cycle in the files ends here.
+  const steps = needed.map((one) => listNextSteps(fleet, { ...one, cluster: { ...one.cluster, needs: [] } }, judge)[0]);
+  return steps.find((step) => step && step.needs !== "repair");
 }
 
 /** The clusters that these candidates concern, this one first. Empty if they have no request. */
@@ -290,9 +299,6 @@ function offerNewTrial(now: ClusterNow, opening: string): Candidate {
   };
 }
 
-const readOptions = (work: Work | undefined): PlanOptions =>
-  (work && (isOrder(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;
-
 export const listMissing = (now: ClusterNow): PlannedNode[] =>
   now.nodes.filter(({ node, host }) => !isBack(now, node) && !findHostDrain(now, host));
 
@@ -340,51 +346,3 @@ export const offerReturn = ({ host, job }: Pick<DrainedHost, "host" | "job">): C
   ],
   describe: () => `Once all work on ${host} has ended, brings its nodes back`,
 });
-
-function offerUndo(now: ClusterNow, job: string, isUnfinished: boolean): Candidate {
-  const isPossible = isUnfinished && listUndoable(now.facts.changes, job).length > 0;
-  return {
-    requests: isPossible ? listUndoRequests(now, job).map((one) => ({ ...one, clusters: [now.cluster.name] })) : [],
-    describe: () => `Undoes the tasks of ${job} instead`,
-    steering: { do: "undo", target: job },
-    risk: "Going back to an older release can lose data",
-  };
-}
-
-/** One command undoes the job in all its clusters. */
-function canUndoElsewhere(fleet: FleetState, now: ClusterNow, job: string, judge: Judge): boolean {
-  const names = fleet.orders.find(({ id }) => id === job)?.clusters ?? [];
-  const others = names.flatMap((name) => (name === now.cluster.name ? [] : (fleet.readCluster(name) ?? [])));
-  return others
-    .map((other) => offerUndo(other, job, true))
-    .every((undo) => undo.requests.length === 0 || findAccepted(undo, judge));
-}
-
-const REVERSALS = new Map<Verb, Verb>([
-  ["stop", "start"],
-  ["start", "stop"],
-  ["drain", "return"],
-]);
-
-function offerReversal(now: ClusterNow, latest: Work | undefined): Candidate {
-  const verb = latest && !isDone(latest) && findJob(latest) === latest.id ? REVERSALS.get(latest.verb) : undefined;
-  const given = readOptions(latest);
-  const subject =
-    verb === "return"
-      ? { clusters: [], options: { ...NO_OPTIONS, hosts: given.hosts ?? [], job: given.job ?? "" } }
-      : { clusters: [now.cluster.name], options: keepRestrictions(given) };
-  return { requests: verb ? [{ verb, ...subject }] : [], describe: () => `Reverses the ${latest?.verb} instead` };
-}
-
-/** For a change whose job can no longer be continued. */
-function offerAcceptance(now: ClusterNow): NextStep | undefined {
-  const change = listUnfinished(now).find(isUnfinishedChange);
-  return (
-    change && {
-      command: formatSteering({ do: "accept-change", target: now.cluster.name, job: change.job }),
-      says: `${capitalize(describeUnfinished(change))}. Finish or undo that by hand first; this command then closes it`,
-      needs: "repair",
-      risk: "Its nodes may then be started on whatever was left",
-    }
-  );
-}

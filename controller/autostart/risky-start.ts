@@ -19,6 +19,9 @@ export function refuseRiskyStart(
 ): Refusal[] {
   const isMissing = ({ node, isDrained }: NodeView): boolean => {
     if (Object.hasOwn(record.nodes, node) && !isDrained) return true;
+    // It went down together with the others, so nothing has failed over from it.
+    const drain = findHostDrain(known, findNode(known.cluster, node)?.host ?? "");
+    if (drain?.clusters[known.cluster.name]?.hadFallen && !hasLeftCluster(known, node)) return true;
     const { wanted, who } = readIntent(intents, node);
     // A run that autostart has aborted gives up a node whose command has no known result. The cluster still counts on it.
     const wasGivenUp = wanted === "unknown" && who !== "" && intents.interrupted !== undefined;

@@ -115,9 +115,15 @@ export interface DrainRecord {
   /** What was last begun there, and the order that did it. */
   readonly verb: "drain" | "return";
   readonly by: string;
-  /** Those that have not returned. `down`: their drain has finished. `stopped`: the whole cluster is meant to be stopped. */
+  /**
+   * Those that have not returned. `down`: their drain has finished. `stopped`: the whole cluster is meant to be stopped.
+   * `hadFallen`: it was down, and autostart was about to bring it back.
+   */
   readonly clusters: Readonly<
-    Record<string, { readonly run: string; readonly down: boolean; readonly stopped: boolean }>
+    Record<
+      string,
+      { readonly run: string; readonly down: boolean; readonly stopped: boolean; readonly hadFallen?: true }
+    >
   >;
 }
 

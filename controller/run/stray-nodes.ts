@@ -115,7 +115,8 @@ function listFallenNodes(run: Run, input: DecisionInput, current: RunPhase): str
   return run.plan.nodes.flatMap((planned) => {
     const { node, isNow: was } = planned;
     if (leftOut.has(node) || awaitsOwnStart(node) || readNodeState(run, input, node, 0) !== "stopped") return [];
-    if (wasStartedInTurn(node) || hasLostStart(node)) return node;
+    const hasChanged = run.life.is === "paused" && run.life.rule === "changed" && run.life.node === node;
+    if (wasStartedInTurn(node) || hasLostStart(node) || hasChanged) return node;
     if (awaitsUp(node)) return node;
     // A roll or a drain that was planned without it can do without it.
     const wasDownBefore = current.plan.part === "roll" && was !== "up" && !run.issued.has(node);

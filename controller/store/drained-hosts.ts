@@ -35,11 +35,15 @@ function recordBegin(known: DrainRecord | undefined, run: Run, wanted: WantedRec
   const isDown = plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
   // A cluster that autostart is about to bring back is not meant to be stopped.
   const stopped = before?.stopped ?? (isDown && !isWatched(wanted));
+  const hadFallen = before ? before.hadFallen : isDown && !stopped;
   return {
     ...(isSame ? known : { who, reason, job, atMs: startedAtMs }),
     verb,
     by: order?.id ?? id,
-    clusters: { ...known?.clusters, [cluster.name]: { run: id, down: false, stopped } },
+    clusters: {
+      ...known?.clusters,
+      [cluster.name]: { run: id, down: false, stopped, ...(hadFallen && { hadFallen }) },
+    },
   };
 }
 

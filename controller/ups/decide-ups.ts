@@ -141,6 +141,8 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
     last?.byUps &&
     last.verb === "stop" &&
     last.startedAtMs >= outage.sinceMs &&
+    // Hosts have been powered on since, so what made it fail may be gone.
+    !site.orders.some((one) => isByUps(one) && one.verb === "start" && readNumber(one) > readNumber(last.order)) &&
     last.life.is !== "running" &&
     !(last.life.is === "paused" && isCausedBy(last.life, "controller")) &&
     !hasEnded(last, "done");

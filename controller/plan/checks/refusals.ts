@@ -26,6 +26,7 @@ import { takesDown } from "./stop-checks.ts";
 import {
   refuseStartWithoutFirstNodes,
   refuseStartWithoutManager,
+  refuseStartWithoutRole,
   refuseUnreachableGates,
 } from "./unreachable-gates.ts";
 
@@ -72,10 +73,11 @@ export function refusals(
     // A node that is starting may not answer yet. A return waits for it, and gives no command before it is seen.
     ...(request.verb === "return" ? [] : unseen(snapshot, own)),
     ...blockedNodes(snapshot, own),
-    ...[...refuseStartWithoutManager(request, nodes, phases), ...refuseStartWithoutFirstNodes(request, nodes)].slice(
-      0,
-      1,
-    ),
+    ...[
+      ...refuseStartWithoutManager(request, nodes, phases),
+      ...refuseStartWithoutFirstNodes(request, nodes),
+      ...refuseStartWithoutRole(request),
+    ].slice(0, 1),
     ...refuseUnreachableGates(request, nodes, phases, judged),
     ...(isRollHalf(request.verb)
       ? wrongWay(snapshot, own, request.verb === "drain" ? "stop" : "start", true)

@@ -1,5 +1,6 @@
 /** Refuses a plan whose gates cannot open, instead of letting it wait for their deadline. Pure. */
 
+import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { listDrainedNodes } from "../drain/drained-nodes.ts";
@@ -66,6 +67,27 @@ export function refuseStartWithoutFirstNodes(request: PlanRequest, nodes: readon
       risk: "starts the other servers against the vendor's order, unless those nodes run",
     },
   ];
+}
+
+/** No cluster serves without any node of a role that it must have. */
+export function refuseStartWithoutRole(request: PlanRequest): Refusal[] {
+  const { cluster, definition, verb, options } = request;
+  if (verb !== "start") return [];
+  return Object.entries(definition.roles).flatMap(([role, { min = 0 }]) => {
+    const nodes = cluster.nodes.filter(({ roles }) => roles.includes(role));
+    // A node that is left out is not probed, so only a finished drain shows that it is down.
+    const isAway = ({ name, host }: ClusterNode): boolean =>
+      options.without.includes(name) && findHostDrain(request, host)?.clusters[cluster.name]?.down === true;
+    if (min === 0 || nodes.length === 0 || !nodes.every(isAway)) return [];
+    const names = listNames(nodes.map(({ name }) => name));
+    return {
+      rule: CANNOT_FINISH,
+      message: `${cluster.name} cannot serve without ${names}: it has no other node of the role ${role}`,
+      passesWhen: `${names} ${nodes.length === 1 ? "is" : "are"} started too`,
+      override: CANNOT_FINISH,
+      risk: "starts the other servers, and may then wait in vain",
+    };
+  });
 }
 
 /**

@@ -33,7 +33,7 @@ export function readAdvice(screen: string): string | undefined {
     choices.find((line) => line.startsWith("why ") || !ONLY_SHOWS.test(line)) ??
     /^Next +muster (.+)$/m.exec(screen)?.[1] ??
     /^ {2}run +muster (.+?) --plan /m.exec(screen)?.[1] ??
-    / {2}muster (.+)$/m.exec(alarms)?.[1]
+    / {2}muster (?!docs )(.+)$/m.exec(alarms)?.[1]
   );
 }
 

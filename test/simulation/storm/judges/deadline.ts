@@ -6,6 +6,9 @@ import type { StormSite } from "../storm-site.ts";
 export function watchDeadline(site: StormSite, end: string, mayOvertake = false): () => void {
   const { world, stage } = site;
   const beganMs = stage.clock.nowMs;
+  // No stop reaches a node that a stale file lacks.
+  const applied =
+    site.office?.clusters().flatMap(({ cluster }) => cluster.nodes.map(({ name }) => name)) ?? world.listNodes();
   const reached = new Set<string>();
   const noteStop: Parameters<typeof world.onCommand.add>[0] = ({ node, kind }) => {
     if (node && kind === "stop") reached.add(world.findCluster(node).name);
@@ -14,9 +17,11 @@ export function watchDeadline(site: StormSite, end: string, mayOvertake = false)
   return () => {
     world.onCommand.delete(noteStop);
     if (site.calmSinceMs > beganMs) return;
+    const isDeclared = (node: string): boolean => applied.includes(node);
     // A cluster that another needs waits for the end of that one's stop.
     const awaitsMain = reached.has(site.main.name) && site.main.nodes.some(world.isRunning) && !mayOvertake;
     for (const { name, nodes } of world.clusters.filter((one) => !awaitsMain || !site.needs.includes(one.name)))
-      if (!reached.has(name) && nodes.some(world.isRunning)) site.fault(`late: ${name} got no stop before ${end}`);
+      if (!reached.has(name) && nodes.filter(isDeclared).some(world.isRunning))
+        site.fault(`late: ${name} got no stop before ${end}`);
   };
 }

@@ -1,0 +1,64 @@
+/** The candidates that take a job back or close it: its undo, its reversal, or accepting what it has left. Pure. */
+
+import { formatSteering } from "../../shared/advice/format-request.ts";
+import { capitalize } from "../../shared/text.ts";
+import type { Verb } from "../../shared/verbs.ts";
+import type { PlanOptions } from "../plan/plan-types.ts";
+import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
+import { listUndoable } from "../plan/unfinished/changes.ts";
+import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
+import { isUnfinishedChange, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { keepRestrictions, NO_OPTIONS } from "./bring-back.ts";
+import type { Candidate, Judge, NextStep } from "./choose-next.ts";
+import { type ClusterNow, type FleetState, findJob, isDone, isOrder, type Work } from "./fleet-state.ts";
+
+export const readOptions = (work: Work | undefined): PlanOptions =>
+  (work && (isOrder(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;
+
+export function offerUndo(now: ClusterNow, job: string, isUnfinished: boolean): Candidate {
+  const isPossible = isUnfinished && listUndoable(now.facts.changes, job).length > 0;
+  return {
+    requests: isPossible ? listUndoRequests(now, job).map((one) => ({ ...one, clusters: [now.cluster.name] })) : [],
+    describe: () => `Undoes the tasks of ${job} instead`,
+    steering: { do: "undo", target: job },
+    risk: "Going back to an older release can lose data",
+  };
+}
+
+/** One command undoes the job in all its clusters. */
+export function canUndoElsewhere(fleet: FleetState, now: ClusterNow, job: string, judge: Judge): boolean {
+  const names = fleet.orders.find(({ id }) => id === job)?.clusters ?? [];
+  const others = names.flatMap((name) => (name === now.cluster.name ? [] : (fleet.readCluster(name) ?? [])));
+  return others
+    .map((other) => offerUndo(other, job, true))
+    .every((undo) => undo.requests.length === 0 || undo.requests.some((request) => judge(request).length === 0));
+}
+
+const REVERSALS = new Map<Verb, Verb>([
+  ["stop", "start"],
+  ["start", "stop"],
+  ["drain", "return"],
+]);
+
+export function offerReversal(now: ClusterNow, latest: Work | undefined): Candidate {
+  const verb = latest && !isDone(latest) && findJob(latest) === latest.id ? REVERSALS.get(latest.verb) : undefined;
+  const given = readOptions(latest);
+  const subject =
+    verb === "return"
+      ? { clusters: [], options: { ...NO_OPTIONS, hosts: given.hosts ?? [], job: given.job ?? "" } }
+      : { clusters: [now.cluster.name], options: keepRestrictions(given) };
+  return { requests: verb ? [{ verb, ...subject }] : [], describe: () => `Reverses the ${latest?.verb} instead` };
+}
+
+/** For a change whose job can no longer be continued. */
+export function offerAcceptance(now: ClusterNow): NextStep | undefined {
+  const change = listUnfinished(now).find(isUnfinishedChange);
+  return (
+    change && {
+      command: formatSteering({ do: "accept-change", target: now.cluster.name, job: change.job }),
+      says: `${capitalize(describeUnfinished(change))}. Finish or undo that by hand first; this command then closes it`,
+      needs: "repair",
+      risk: "Its nodes may then be started on whatever was left",
+    }
+  );
+}

@@ -1,0 +1,37 @@
+/** Starts and their advice while a node is left out, held or fallen. */
+
+import { expect, test } from "vitest";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
+import { openSharedSite } from "../unfinished/site.ts";
+
+test("autostart starts no master without a leaf whose host was drained after a blackout", async () => {
+  const site = await openHistorySite({ product: "singlestore", autostart: true });
+  for (const [name, host] of site.stage.hosts) host.losePower(name === "m1" ? 200_000 : 5_000);
+  await site.pass(30_000);
+  await site.carryOut("host drain l1");
+  await site.pass(300_000);
+  expect(await site.drained()).toHaveLength(1);
+  expect(site.listRunning()).not.toContain("m1");
+});
+
+test("a start of Ocient without every Foundation node is refused", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.carryOut("stop db");
+  for (const host of ["f1", "f2"]) await site.carryOut(`host drain ${host}`);
+  expect(await site.exits(3, "plan start db --without f1,f2")).toContain("no other node of the role foundation");
+});
+
+test("a cluster that is held up by a needed one is given that one's resume", async () => {
+  const site = await openSharedSite({ change: {} }, ["keys"]);
+  await site.begin("restart db --while-down change");
+  await site.until(() => site.ran.length === 1);
+  await site.exits(0, "abort db");
+  await site.pass(30_000);
+  site.failTask(1);
+  await site.carryOut("roll keys --while-down change");
+  await site.exits(0, "abort keys");
+  await site.pass(15_000);
+  const { out } = await site.muster("why db");
+  expect(readAdvice(out)).toBe("resume keys");
+});
