@@ -88,7 +88,9 @@ function continueUndo(now: ClusterNow, work: Work): Stage[] {
     clusters: [now.cluster.name],
     options: { ...undo.options, ...attendance, ...(given.noCanary && { noCanary: true }) },
   }));
-  return [...undos, ...addAfterwards(starts, "the undo")];
+  // Where every node is up, a start only pays what is owed, such as the rebalancing that the next turn needs.
+  const debts = now.nodes.every(({ isNow }) => isNow === "up") ? listStarts(now, options) : [];
+  return [...addAfterwards(debts, "the undo"), ...undos, ...addAfterwards(starts, "the undo")];
 }
 
 /** A roll, and a restart of clusters that do not need each other, have a run of their own verb for each cluster. */

@@ -35,3 +35,15 @@ test("a cluster that is held up by a needed one is given that one's resume", asy
   const { out } = await site.muster("why db");
   expect(readAdvice(out)).toBe("resume keys");
 });
+
+test("an interrupted undo first pays what its job owes, if every node is up", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.begin("roll db --while-down change");
+  await site.until(() => site.commands().some((line) => line.endsWith("attach-leaf")));
+  await site.exits(0, "abort db");
+  await site.pass(30_000);
+  await site.begin("roll db --undo db.1");
+  await site.exits(0, "abort db");
+  await site.pass(30_000);
+  expect((await site.muster("status db")).out).toContain("with the start of db, then the undo");
+});
