@@ -6,6 +6,7 @@ import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
 import type { TaskChange } from "../../../controller/plan/unfinished/changes.ts";
 import type { Effect } from "../../../controller/run/base/decision.ts";
 import { decide } from "../../../controller/run/decide/decide-run.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import { inController, patched } from "./bugs.ts";
 import type { Flaws } from "./flaws.ts";
@@ -60,6 +61,17 @@ function adviseReturnFirst(office: Orchestrator): Orchestrator {
   });
 }
 
+/** Ocient's roll starts any node without asking for the administrators. */
+function rollWithoutQuorum(definition: Definition): Definition {
+  const { roll } = definition.procedures;
+  if (!roll || !("phases" in roll)) return definition;
+  const phases = roll.phases.map((phase) => ({
+    ...phase,
+    requires: phase.requires.filter((name) => name !== "administrators-ready"),
+  }));
+  return { ...definition, procedures: { ...definition.procedures, roll: { ...roll, phases } } };
+}
+
 function callEveryStopSafe(effect: Effect): Effect {
   if (effect.do !== "append" || effect.event.type !== "run-ended" || effect.event.how !== "done") return effect;
   return { ...effect, event: { ...effect.event, verdict: SAFE_TO_POWER_OFF, powerObstacles: [] } };
@@ -82,6 +94,6 @@ export const combinedBugs: Readonly<Record<string, Flaws>> = {
     },
   })),
   "undo-under-a-later-change": waiving(/newer-change/),
-  "roll-a-stopped-cluster": waiving(/cluster-down|out-of-order/),
+  "roll-a-stopped-cluster": { ...waiving(/cluster-down|out-of-order/), definition: rollWithoutQuorum },
   "advise-a-return-that-cannot-finish": inController(() => ({ office: adviseReturnFirst })),
 };

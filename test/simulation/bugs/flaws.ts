@@ -1,6 +1,7 @@
 /**
  * The places for deliberate bugs: wrappers around the injected dependencies of agents and controllers. `sound` changes nothing.
  */
+
 import type { Fence } from "../../../agent/commands/fence.ts";
 import type { Ledger } from "../../../agent/commands/ledger/ledger.ts";
 import type { Agents } from "../../../controller/agents/agents.ts";
@@ -8,6 +9,7 @@ import type { Journal } from "../../../controller/journal/journal.ts";
 import type { Lease } from "../../../controller/leadership/lease.ts";
 import type { RunExecutorDependencies } from "../../../controller/orchestrator/execution/run-executor.ts";
 import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Observation } from "../../../shared/state/observation.ts";
 
 export interface AgentFlaws {
@@ -47,6 +49,8 @@ export interface Flaws {
   readonly keepsLogin?: boolean;
   /** For reboots: false if every takeover folds the whole journal. */
   readonly hasSnapshots?: boolean;
+  /** Changes the definition of the main cluster. */
+  readonly definition?: (sound: Definition) => Definition;
 }
 
 const same = <T>(value: T): T => value;

@@ -56,7 +56,10 @@ class Storm {
     const { seed, features } = script;
     const draw = forkDice(seed, "site");
     const scene = drawScene(script.model, draw.fork());
-    const model = scene.isRealTime ? script.model : shortenModel(script.model);
+    const timed = scene.isRealTime ? script.model : shortenModel(script.model);
+    const model = options.flaws?.definition
+      ? { ...timed, definition: options.flaws.definition(timed.definition) }
+      : timed;
     const layout: Layout = { clusters: [{ model, scene }], otherProducts: [], needs: [], controllers: 1 };
     const names = (Object.keys(FEATURES) as FeatureName[]).filter((name) => features.includes(name));
     const installers = names.map((name) => [name, FEATURES[name].setUp(layout, forkDice(seed, name))] as const);
