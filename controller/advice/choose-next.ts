@@ -1,11 +1,6 @@
 /** Chooses what a person should do next about a cluster. The planner's rules judge each candidate before it is offered. Pure. */
 
-import {
-  formatChange,
-  formatPreview,
-  formatSteering,
-  type SteeringRequest,
-} from "../../shared/advice/format-request.ts";
+import { formatChange, formatPreview, formatSteering } from "../../shared/advice/format-request.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { describeVerb, type Verb } from "../../shared/verbs.ts";
 import { isResting } from "../orders/occupancy.ts";
@@ -13,7 +8,7 @@ import { listRuns } from "../orders/order.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { PATCH_JOB } from "../plan/drain/drained-nodes.ts";
 import { partsOf } from "../plan/phases/phases.ts";
-import type { DrainedHost, PlannedNode, Refusal } from "../plan/plan-types.ts";
+import type { DrainedHost, PlannedNode } from "../plan/plan-types.ts";
 import { hasHadTask, type TaskChange } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import {
@@ -35,32 +30,10 @@ import {
   listWork,
   type Work,
 } from "./fleet-state.ts";
+import type { Candidate, Judge, NextStep } from "./next-step.ts";
 import { findLastWork, listResumeStages } from "./resume-job.ts";
 import { listFailedTasks, type Stage } from "./resume-run.ts";
 import { canUndoElsewhere, offerAcceptance, offerReversal, offerUndo, readOptions } from "./ways-back.ts";
-
-export interface NextStep {
-  readonly command: string;
-  /** What it does, or what stands in the way. */
-  readonly says: string;
-  /** `override`: a rule must be waived. `repair`: somebody must work by hand first. `wait`: other work has the cluster. */
-  readonly needs: "" | "override" | "repair" | "wait";
-  readonly risk?: string;
-  /** The request that the command plans, if it plans one. */
-  readonly request?: OrderScope;
-}
-
-/** The refusals that a request would meet now. */
-export type Judge = (request: OrderScope) => readonly Refusal[];
-
-export interface Candidate {
-  /** Best first. */
-  readonly requests: readonly Stage[];
-  readonly describe: (request: Stage) => string;
-  /** Missing: the request is typed as it is. */
-  readonly steering?: Extract<SteeringRequest, { do: "resume" | "undo" }>;
-  readonly risk?: string;
-}
 
 /** Waiving these is a matter of timing. Any other override may cost data, so it is named with its risk, and never made the command. */
 const ADVISABLE_OVERRIDES: readonly string[] = ["host-drained", "drained-by-other", WINDOW_RULE];

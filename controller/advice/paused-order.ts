@@ -9,16 +9,9 @@ import { CANNOT_FINISH } from "../plan/checks/unreachable-gates.ts";
 import type { Refusal } from "../plan/plan-types.ts";
 import { listHostDrains, listUnfinished, omitOpenWork } from "../plan/unfinished/unfinished.ts";
 import { isWantedDown, NO_OPTIONS } from "./bring-back.ts";
-import {
-  chooseFirst,
-  type Judge,
-  listMissing,
-  listNextSteps,
-  type NextStep,
-  offerReturn,
-  offerStart,
-} from "./choose-next.ts";
+import { chooseFirst, listMissing, listNextSteps, offerReturn, offerStart } from "./choose-next.ts";
 import { type ClusterNow, type FleetState, findJob } from "./fleet-state.ts";
+import type { Judge, NextStep } from "./next-step.ts";
 
 /** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
 export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {

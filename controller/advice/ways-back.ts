@@ -9,8 +9,8 @@ import { listUndoable } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import { isUnfinishedChange, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { keepRestrictions, NO_OPTIONS } from "./bring-back.ts";
-import type { Candidate, Judge, NextStep } from "./choose-next.ts";
 import { type ClusterNow, type FleetState, findJob, isDone, isOrder, type Work } from "./fleet-state.ts";
+import type { Candidate, Judge, NextStep } from "./next-step.ts";
 
 export const readOptions = (work: Work | undefined): PlanOptions =>
   (work && (isOrder(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;

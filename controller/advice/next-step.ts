@@ -1,0 +1,29 @@
+/** A piece of advice, and the candidates from which it is chosen. */
+
+import type { SteeringRequest } from "../../shared/advice/format-request.ts";
+import type { OrderScope } from "../orders/plans/scope.ts";
+import type { Refusal } from "../plan/plan-types.ts";
+import type { Stage } from "./resume-run.ts";
+
+export interface NextStep {
+  readonly command: string;
+  /** What it does, or what stands in the way. */
+  readonly says: string;
+  /** `override`: a rule must be waived. `repair`: somebody must work by hand first. `wait`: other work has the cluster. */
+  readonly needs: "" | "override" | "repair" | "wait";
+  readonly risk?: string;
+  /** The request that the command plans, if it plans one. */
+  readonly request?: OrderScope;
+}
+
+/** The refusals that a request would meet now. */
+export type Judge = (request: OrderScope) => readonly Refusal[];
+
+export interface Candidate {
+  /** Best first. */
+  readonly requests: readonly Stage[];
+  readonly describe: (request: Stage) => string;
+  /** Missing: the request is typed as it is. */
+  readonly steering?: Extract<SteeringRequest, { do: "resume" | "undo" }>;
+  readonly risk?: string;
+}
