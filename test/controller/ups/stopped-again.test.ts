@@ -6,6 +6,16 @@ import type { Situation } from "../../../controller/orders/policies/policy.ts";
 import { listSilentNodes } from "../../../controller/orders/policies/unattended.ts";
 import { openSite } from "./site.ts";
 
+async function expectAlarmAfterOutage(site: Awaited<ReturnType<typeof openSite>>): Promise<void> {
+  await site.reach("OB LB", "stopped");
+  await site.reach("OL", "idle");
+  await site.hold("OL", 40);
+  expect(site.running()).not.toContain("db-a");
+  expect(attentionNow(site.office(), 0)).toContainEqual(
+    expect.objectContaining({ cluster: "db", reason: "cluster-stopped" }),
+  );
+}
+
 test("a stop that has paused at a takeover by a controller whose clock is behind is planned again", async () => {
   const site = await openSite({ controllers: 2 });
   const first = site.stage.leader ?? expect.unreachable();
@@ -26,13 +36,7 @@ test("a cluster that had crashed before the UPS stopped it is reported after the
   await site.order(["app"], {}, "stop");
   for (const host of ["a", "b", "c"]) site.stage.hosts.get(host)?.losePower(host === "c" ? 70_000 : 5_000);
   await site.hold("OL", 60);
-  await site.reach("OB LB", "stopped");
-  await site.reach("OL", "idle");
-  await site.hold("OL", 40);
-  expect(site.running()).not.toContain("db-a");
-  expect(attentionNow(site.office(), 0)).toContainEqual(
-    expect.objectContaining({ cluster: "db", reason: "cluster-stopped" }),
-  );
+  await expectAlarmAfterOutage(site);
 });
 
 test("an outage patch that the UPS has aborted during its stop is reported after the outage", async () => {
@@ -43,13 +47,7 @@ test("an outage patch that the UPS has aborted during its stop is reported after
   );
   await site.stage.clock.until(() => site.ran.length === 2, 60_000);
   await site.desk.call((office) => office.orders.request("order.1", { do: "pause", who: "ann", reason: "" }));
-  await site.reach("OB LB", "stopped");
-  await site.reach("OL", "idle");
-  await site.hold("OL", 40);
-  expect(site.running()).not.toContain("db-a");
-  expect(attentionNow(site.office(), 0)).toContainEqual(
-    expect.objectContaining({ cluster: "db", reason: "cluster-stopped" }),
-  );
+  await expectAlarmAfterOutage(site);
 });
 
 test("a node that is seen running is not left out, although no heartbeat of its host has arrived yet", () => {
