@@ -65,7 +65,8 @@ export function interpret(found: Found, open: RunningCommand, boot: string): End
     case "signalled":
       return rebooting ? maybeRebooting(open) : { outcome: "signalled", signal: found.signal };
     case "absent":
-      if (rebooting && open.intent.boot !== boot)
+      // A boot is what a reboot asks for. It does not show that a power-off has ever begun.
+      if (rebooting && open.intent.boot !== boot && open.intent.action !== "power-off")
         return { outcome: "exited", exitCode: 0, reason: "the host was rebooted" };
       return { outcome: "interrupted", reason: found.reason };
   }

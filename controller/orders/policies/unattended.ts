@@ -6,9 +6,10 @@ import { isStanding } from "../../approvals/approval.ts";
 import { isCausedBy } from "../../run/model/pause-reasons.ts";
 import type { Run, Step } from "../../run/model/run.ts";
 import { currentPhase } from "../../run/model/run.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
 import { isResting } from "../occupancy.ts";
 import type { Order, RunStep } from "../order.ts";
-import { isRun } from "../order.ts";
+import { isPower, isRun } from "../order.ts";
 import { mergeFlags } from "../plans/estimate-stop.ts";
 import { endOrder } from "../steps.ts";
 import { decideDeadline } from "./deadline.ts";
@@ -22,9 +23,13 @@ const RESUME_AFTER_MS = 10_000;
 const REFUSAL_RESTS_MS = 30_000;
 /** Runs of one step. */
 const MOST_RUNS = 3;
+/** How often hosts are powered on again. */
+const MOST_POWER_REPEATS = 2;
+/** After a boot, an agent answers calls before its first heartbeat has arrived. */
+const FIRST_HEARTBEAT_MS = 30_000;
 
 export const UNATTENDED_POLICY: Partial<Policy> = {
-  decisions: [decideDeadline, abortOtherOrders, cutWaitsShort, answerRuns, makeWay],
+  decisions: [powerOnAgain, decideDeadline, abortOtherOrders, cutWaitsShort, answerRuns, makeWay],
 };
 
 /** The nodes that autostart has chosen are right only for the facts of that moment. It chooses again once its order has ended. */
@@ -44,6 +49,25 @@ function endIfOutdated(order: Order, { findAutostartChange, findOpenRun }: Situa
   if (run?.order?.id !== order.id) return [append(endOrder(order, "failed", `Given up, because ${reason}`))];
   if (run.life.is === "aborting" || (run.life.is === "paused" && isCausedBy(run.life, "person"))) return [];
   return [{ do: "ask-run", run: run.id, request: { do: "abort", who: order.who, reason } }];
+}
+
+/** The power may fail again unnoticed during a start. Each step reads its device first, and switches only a host that is off. */
+function powerOnAgain({ life, steps }: Order, { findPresence, findOpenRun, wallMs }: Situation): OrderEffect[] {
+  const ofPower = steps.filter(isPower).filter(({ verb }) => verb === "power-on");
+  const repeats = ofPower.reduce((sum, step) => sum + step.repeats, 0);
+  if (life.is !== "running" || repeats >= MOST_POWER_REPEATS) return [];
+  const isHeldUp = ({ state, waiting, cluster }: RunStep): boolean =>
+    state === "ahead" ? waiting !== null : state === "open" && findOpenRun(cluster)?.life.is === "paused";
+  const heldUp = steps.filter(isRun).filter(isHeldUp);
+  const silent = ofPower.filter(({ state, work, host, clusters }) => {
+    const endedMs = state === "done" && work?.life.is === "ended" ? work.life.atMs : wallMs;
+    const isLost = Math.abs(wallMs - endedMs) >= FIRST_HEARTBEAT_MS && findPresence(host) === "silent";
+    return isLost && heldUp.some(({ cluster }) => clusters.includes(cluster));
+  });
+  if (!silent[0]) return [];
+  const anew = silent.flatMap(({ work }) => work?.id ?? []);
+  const reason = `no agent answers any more on ${listed(silent.map(({ host }) => host))}`;
+  return [append({ type: "order-repeated", step: silent[0].index, anew, reason })];
 }
 
 function abortOtherOrders({ id, verb, who, clusters, life }: Order, { openOrders }: Situation): OrderEffect[] {

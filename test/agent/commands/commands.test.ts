@@ -4,6 +4,7 @@
 
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { Commands } from "../../../agent/commands/commands.ts";
+import { interpret, type RunningCommand } from "../../../agent/commands/execution/monitor.ts";
 import type { Found, Runner, Started, StartRequest } from "../../../agent/commands/execution/runner.ts";
 import { Fence } from "../../../agent/commands/fence.ts";
 import { ClosedRuns } from "../../../agent/commands/ledger/closed-runs.ts";
@@ -216,6 +217,11 @@ describe("after a power loss", () => {
       const after = await rig(disk.reboot(false), runner, "b2", ends);
       expect(await after.commands.settle(TOKEN, [ID])).toMatchObject([{ is: { outcome } }]);
     }
+  });
+
+  test("a changed boot does not show that a power-off has run", () => {
+    const open = { intent: { action: "power-off", ends: "reboot", boot: "b1" } } as RunningCommand;
+    expect(interpret({ is: "absent", reason: "the host was rebooted" }, open, "b2")?.outcome).toBe("interrupted");
   });
 
   async function started(ends: "exit" | "reboot" = "exit") {

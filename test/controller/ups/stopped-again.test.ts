@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import type { Situation } from "../../../controller/orders/policies/policy.ts";
 import { listSilentNodes } from "../../../controller/orders/policies/unattended.ts";
-import { openSite } from "./site.ts";
+import { NODES, openSite } from "./site.ts";
 
 async function expectAlarmAfterOutage(site: Awaited<ReturnType<typeof openSite>>): Promise<void> {
   await site.reach("OB LB", "stopped");
@@ -58,4 +58,14 @@ test("a node that is seen running is not left out, although no heartbeat of its 
     isRunning: (_cluster: string, node: string) => node !== "db-c",
   };
   expect(listSilentNodes(situation as unknown as Situation, "db", true)).toEqual(["db-c"]);
+});
+
+test("hosts that lose their power unnoticed during the start are powered on again", async () => {
+  const site = await openSite({ settings: { powerOff: true } });
+  await site.reach("OB LB", "stopped");
+  site.upsd.status = "OL";
+  await site.stage.clock.until(() => site.office().openRuns("db").length > 0, 120_000);
+  for (const host of site.stage.hosts.values()) host.switchOff();
+  await site.reach("OL", "idle");
+  expect(site.running()).toEqual(NODES);
 });

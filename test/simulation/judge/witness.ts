@@ -157,7 +157,7 @@ export class Witness {
 
   /** A person types a command, which Muster stands by for as long as it shows it. */
   typed(id: string): void {
-    const log = this.findOpenRun();
+    const log = this.logs.all().find(({ name }) => id.startsWith(`${name}/`));
     const performed = log?.performed;
     // Its effect is in the stream, but the screen cannot know that before the write is acknowledged.
     const isInFlight = performed?.id === id && this.#ports.clock.nowMs - performed.atMs <= REACTION_MS;
