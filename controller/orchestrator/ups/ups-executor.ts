@@ -13,7 +13,9 @@ import { isNeededAtStart } from "../../autostart/risky-start.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
+import type { Order } from "../../orders/order.ts";
 import { estimateStop } from "../../orders/plans/estimate-stop.ts";
+import { isSettled } from "../../orders/steps.ts";
 import { type PowerObstacle, warnOfObstacles } from "../../plan/hosts-down/host-power.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
 import type { Facts } from "../../plan/plan-types.ts";
@@ -284,7 +286,10 @@ export class UpsExecutor implements UpsApi {
     const allowances = Object.entries(requirements).flatMap(([rule, { allBut, overridable }]) =>
       allBut && !overridable ? rule : [],
     );
-    const intent = work.find((one) => !one.byUps && one.life.is !== "ended")?.verb ?? null;
+    const open = work.find((one) => !one.byUps && one.life.is !== "ended");
+    // The outage of a patch starts its cluster again at any moment.
+    const isOutage = open && "steps" in open && open.verb === "patch" && hasStartAhead(open, name);
+    const intent = isOutage ? "restart" : (open?.verb ?? null);
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
     return {
@@ -332,3 +337,6 @@ export class UpsExecutor implements UpsApi {
     });
   }
 }
+
+const hasStartAhead = ({ steps }: Pick<Order, "steps">, name: string): boolean =>
+  steps.some((step) => step.verb === "start" && step.cluster === name && !isSettled(step));

@@ -69,3 +69,15 @@ test("hosts that lose their power unnoticed during the start are powered on agai
   await site.reach("OL", "idle");
   expect(site.running()).toEqual(NODES);
 });
+
+test("a cluster that is down for an outage patch is part of the stop, and comes back after it", async () => {
+  const site = await openSite();
+  site.world.runOnHost = (_host, action) => site.stage.clock.sleep(action === "patch" ? 15_000 : 0).then(() => 0);
+  await site.desk.start(["app"], { outage: ["app"], hosts: ["d"], reboot: "never" });
+  await site.until(() => site.office().orders.all()[0]?.steps[0]?.state === "done");
+  await site.reach("OB LB", "stopped");
+  await site.hold("OB LB", 60);
+  expect(site.ran.filter((line) => line.startsWith("start"))).toEqual([]);
+  await site.reach("OL", "idle");
+  expect(site.running()).toEqual(NODES);
+});

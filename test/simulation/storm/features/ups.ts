@@ -8,6 +8,8 @@ import { judgeHostCommands } from "../judges/hosts.ts";
 
 /** With so much battery, the stop must be sent. */
 const ENOUGH_SECONDS = 180;
+/** A model that runs in real time needs a minute for each tier. */
+const ENOUGH_REAL_SECONDS = 400;
 const NOTICED_MS = 5_000;
 
 export const ups: Feature = {
@@ -16,14 +18,15 @@ export const ups: Feature = {
   hasEpisode: () => true,
   setUp: withoutSetup((site, noteActive, dice) => {
     const { stage } = site;
-    const seconds = dice.pick([8, 40, ENOUGH_SECONDS, ENOUGH_SECONDS]);
+    const enough = stage.scene.isRealTime ? ENOUGH_REAL_SECONDS : ENOUGH_SECONDS;
+    const seconds = dice.pick([8, 40, enough, enough]);
     const [powerOff, optimism] = [dice.chance(0.5), dice.pick([1, 1, 1, 4, null])];
     // The others are switched on by their BMCs.
     const booting = [...stage.hosts.keys()].filter(
       (host) => !powerOff || site.world.listNodesOn(host).length === 0 || dice.chance(0.5),
     );
     const rack = new Rack(stage, { seconds, optimism, powerOff, booting }, site.flaws.keepsLogin ?? true);
-    const hasTime = seconds >= ENOUGH_SECONDS && optimism !== 4;
+    const hasTime = seconds >= enough && optimism !== 4;
     stage.witness.onEvent.add((log, _n, event) => {
       const isOfAutostart = event.type === "run-created" && event.approval?.is === "autostart";
       const isNoticed =
