@@ -183,7 +183,8 @@ export function listUnits(steps: readonly OrderStep[]): Unit[] {
   let names: string[] = [];
   for (const step of steps) {
     const name = step.unit ?? (step.kind === "run" ? step.cluster : `host ${step.host}`);
-    const joined = step.unit === undefined ? step.after.map((i) => names[i]) : [];
+    // A roll leaves its cluster whole, so nothing has to follow it at once.
+    const joined = step.unit === undefined && step.verb !== "roll" ? step.after.map((i) => names[i]) : [];
     if (joined.length > 0) names = names.map((other) => (joined.includes(other) ? name : other));
     names.push(name);
   }

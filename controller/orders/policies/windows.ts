@@ -64,8 +64,9 @@ function decideHolds(order: Order, situation: Situation): OrderEffect[] {
 /** By step, for those of `due` that must not begin now. */
 function findHolds(order: Order, due: readonly OrderStep[], situation: Situation): Map<number, Hold> {
   const holds = new Map<number, Hold>();
-  // All units of such an order begin together, right after its plans passed the rule.
-  const isAdmitted = !order.options.inWindow && order.verb !== "patch" && order.lastAtMs === order.startedAtMs;
+  // The first steps of such an order begin together, right after its plans passed the rule.
+  const isFirst = order.lastAtMs === order.startedAtMs && due.every(({ after }) => after.length === 0);
+  const isAdmitted = !order.options.inWindow && order.verb !== "patch" && isFirst;
   if (isAdmitted) return holds;
   const lost = situation.rightsOf && findLostRights(order, order.clusters, situation.rightsOf);
   if (!lost && order.options.overrides.includes(WINDOW_RULE)) return holds;

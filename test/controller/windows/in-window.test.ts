@@ -217,3 +217,14 @@ test("a reboot whose agent died right before it is not repeated, and the pause's
   await fleet.reaches("ended");
   expect(fleet.isWhole()).toBe(true);
 });
+
+test("a roll of several clusters begins none of them after its window has closed", async () => {
+  const fleet = await openFleet(STORE, DB);
+  fleet.setTime("01T22:45");
+  await fleet.order("roll", {});
+  await fleet.until(() => fleet.ran.length === 1);
+  fleet.setTime("01T23:45");
+  await fleet.until(() => fleet.office().orders.find("order.1")?.life.is !== "running");
+  expect((await fleet.read()).pause?.rule).toBe("window");
+  expect([fleet.ran.length, fleet.isWhole()]).toEqual([6, true]);
+});

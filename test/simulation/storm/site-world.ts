@@ -45,6 +45,8 @@ export class SiteWorld implements ProductWorld {
   readonly tellsOfUpdates = new Set<string>();
   readonly current = new Set<string>();
   readonly hangsAtShutdown = new Set<string>();
+  /** No fault that ends a node is offered. */
+  sparesNodes = false;
   /** When a host last booted. */
   bootedMs = 0;
   /** Returns the exit code of a patch. */
@@ -71,7 +73,7 @@ export class SiteWorld implements ProductWorld {
   }
 
   get faults(): readonly string[] {
-    return this.clusters[0]?.world.faults ?? [];
+    return (this.clusters[0]?.world.faults ?? []).filter((name) => !this.sparesNodes || name !== "dies");
   }
 
   /** A proxy belongs to the first cluster. */

@@ -166,7 +166,9 @@ export class StormSite implements Storm {
     const blows = this.weather.flatMap(({ disturbances = {} }) => Object.entries(disturbances));
     // The judges of episodes must be told when a node goes down.
     const fitting = blows.filter(([name]) => !/node dies|tail|socket/.test(name));
+    this.world.sparesNodes = true;
     if (fitting.length > 0) await dice.pick(fitting)[1](dice);
+    this.world.sparesNodes = false;
     return fitting.length > 0;
   }
 

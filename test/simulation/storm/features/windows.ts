@@ -31,10 +31,12 @@ export const windows: Feature = {
       setWall(beginsMs);
       const begun = new Set<string>();
       let isRemoved = false;
+      const rolls = new Set<string>();
+      stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.verb === "roll" && rolls.add(log));
       stage.witness.onEvent.add((_log, _n, event) => {
-        // Clusters that need each other are one piece.
-        if (event.type === "run-created" && event.order && site.needs.includes(event.cluster.name))
-          begun.add(`${event.order.id} `);
+        if (event.type !== "run-created" || !event.order || rolls.has(event.order.id)) return;
+        // Clusters that need each other go down and come up as one piece.
+        if (site.needs.includes(event.cluster.name)) begun.add(`${event.order.id} `);
       });
       stage.witness.onEvent.add((log, _n, event) => {
         if (isRemoved) return;

@@ -59,16 +59,19 @@ export class HarmJudge {
     });
   }
 
-  #describeRun(log: string, { plan, cluster: { name: cluster }, order }: Created): SeenRun {
-    const { stage, world, main } = this.#site;
+  #describeRun(log: string, { plan, cluster: { name: cluster }, order, options }: Created): SeenRun {
+    const { stage, world, main, office } = this.#site;
     const leaves = main.world instanceof SingleStoreHosts ? Object.entries(main.world.world.metadata.leaves) : [];
     const real = this.#site.world.listNodesOf(cluster);
     const isOfMaster = main.world instanceof SingleStoreHosts && cluster === main.name;
     const listers = isOfMaster ? [(main.world as SingleStoreHosts).world.metadata.master] : real;
     const isSpared = (node: string): boolean => plan.without.includes(node);
+    // The plan of a return does not list the other drained hosts.
+    const isOnOtherDrain = (node: string): boolean =>
+      plan.verb === "return" && !options?.nodes?.includes(node) && !!office?.drainedHosts("").has(world.findHost(node));
     return {
       ...{ log, cluster, atMs: stage.clock.nowMs },
-      away: [...plan.without, ...(plan.drained ?? [])],
+      away: [...plan.without, ...(plan.drained ?? []), ...real.filter(isOnOtherDrain)],
       detached: leaves.flatMap(([node, { state }]) =>
         state === "detached" || (state === "offline" && isSpared(node)) ? node : [],
       ),
