@@ -253,10 +253,11 @@ function wasAccepted(now: ClusterNow, job: string, stages: readonly Stage[]): bo
 }
 
 /** "the roll of b, c", "the start of db, then the patch" */
-export function describeStage({ verb, clusters, options, afterwards }: Stage): string {
+export function describeStage({ verb, clusters, options, afterwards, includes }: Stage): string {
   const subjects = [options.nodes, options.hosts, clusters].find((names) => names?.length) ?? [];
   const what = options.undo ? `undo, by a ${verb}` : verb;
-  return `the ${what} of ${listNames(subjects)}${afterwards ? `, then ${afterwards}` : ""}`;
+  const more = includes ? `, now including ${listNames(includes)}, whose data may be the newest` : "";
+  return `the ${what} of ${listNames(subjects)}${more}${afterwards ? `, then ${afterwards}` : ""}`;
 }
 
 function offerNewTrial(now: ClusterNow, opening: string): Candidate {

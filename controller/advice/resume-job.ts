@@ -5,8 +5,10 @@ import { readIntent } from "../autostart/wanted-record.ts";
 import { isRun, type Order } from "../orders/order.ts";
 import { selectRunOptions } from "../orders/plans/scope.ts";
 import { isSettled } from "../orders/steps.ts";
+import { startsLeaderFirst } from "../plan/drain/drained-nodes.ts";
 import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
 import { listUndoable } from "../plan/unfinished/changes.ts";
+import { findStartHold } from "../plan/unfinished/unfinished.ts";
 import { addLeaderlessWays, keepRestrictions, listStarts, NO_OPTIONS } from "./bring-back.ts";
 import {
   type ClusterNow,
@@ -38,7 +40,8 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string
     order && isClusterByCluster(order)
       ? continueEachCluster(fleet, order)
       : addLeaderlessWays(now, continueWork(fleet, now, last));
-  if (stages.length > 0) return stages.map((stage) => includeReturned(fleet, stage, last?.startedAtMs ?? 0));
+  const current = stages.map((stage) => includeReturned(fleet, stage, last?.startedAtMs ?? 0));
+  if (current.length > 0) return [...current, ...current.flatMap((stage) => includeCopies(fleet, stage))];
   // A node that was skipped at its task is all that a finished job has left.
   const tasks = listHalfDoneTasks(now, job);
   return tasks.whileDown ? listStarts(now, { ...NO_OPTIONS, ...tasks, resumes: job }) : [];
@@ -57,6 +60,18 @@ function includeReturned(fleet: FleetState, stage: Stage, sinceMs: number): Stag
     ...stage,
     options: { ...stage.options, without: stage.options.without.filter((node) => !isReturned(node)) },
   };
+}
+
+/** The last resort where the newest copy starts first: that of a left-out node is not read, so the others may not settle which it is. */
+function includeCopies(fleet: FleetState, stage: Stage): Stage[] {
+  const { without } = stage.options;
+  const includes = stage.clusters.flatMap((name) => {
+    const now = fleet.readCluster(name);
+    const isDown = now && startsLeaderFirst(now.definition) && now.nodes.every(({ isNow }) => isNow === "stopped");
+    return isDown ? without.filter((node) => readState(now, node) === "stopped" && !findStartHold(now, node)) : [];
+  });
+  const options = { ...stage.options, without: without.filter((node) => !includes.includes(node)) };
+  return includes.length > 0 && stage.verb !== "stop" ? [{ ...stage, options, includes }] : [];
 }
 
 function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined): Stage[] {

@@ -17,6 +17,8 @@ import { type ClusterNow, readState } from "./fleet-state.ts";
 export interface Stage extends OrderScope {
   /** What is still left after it, for display. Missing if it finishes the job. */
   readonly afterwards?: string;
+  /** Nodes that the job had left out, and that this request includes. For display. */
+  readonly includes?: readonly string[];
 }
 
 export interface EndedWork {

@@ -197,9 +197,11 @@ function abandonRun(record: WantedRecord, change: RunChange, keepsWanted: boolea
     [...steps].flatMap(([node, step]) => (step.is === "ended" && step.ended.outcome === "unknown" ? node : [])),
   );
   const givenUp = keepsWanted && !run.options?.manual ? unsettled : [...held, ...run.issued.keys()];
-  const rest = changeNodes(record, givenUp, (intent) =>
-    intent.wanted === "down" ? intent : { wanted: "unknown", who: run.who, sinceMs: run.lastAtMs },
-  );
+  const giveUp = (node: string): NodeIntent => ({
+    ...{ wanted: "unknown", who: run.who, sinceMs: run.lastAtMs },
+    ...(unsettled.includes(node) && { isUnsettled: true }),
+  });
+  const rest = changeNodes(record, givenUp, (intent, node) => (intent.wanted === "down" ? intent : giveUp(node)));
   // After a person's abort, a node that is stopped stays so, unless its host has rebooted since it ran.
   const isOwed = life?.is === "aborting" && isMuster(life.who) && isWatched(record);
   const isLeftToAutostart = life?.is === "aborting" && life.who === AUTOSTART_ACTOR && nameHolder(change) === run.id;

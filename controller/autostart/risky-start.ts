@@ -22,10 +22,8 @@ export function refuseRiskyStart(
     // It went down together with the others, so nothing has failed over from it.
     const drain = findHostDrain(known, findNode(known.cluster, node)?.host ?? "");
     if (drain?.clusters[known.cluster.name]?.hadFallen && !hasLeftCluster(known, node)) return true;
-    const { wanted, who } = readIntent(intents, node);
-    // A run that autostart has aborted gives up a node whose command has no known result. The cluster still counts on it.
-    const wasGivenUp = wanted === "unknown" && who !== "" && intents.interrupted !== undefined;
-    return (wanted === "up" || wasGivenUp) && !hasLeftCluster(known, node);
+    const { wanted, isUnsettled = false } = readIntent(intents, node);
+    return (wanted === "up" || isUnsettled) && !hasLeftCluster(known, node);
   };
   const missing = nodes.filter((one) => without.includes(one.node) && isMissing(one));
   return listStartRisks(

@@ -17,6 +17,8 @@ export interface NodeIntent {
   readonly sinceMs: number;
   /** The run or order that has taken the node down, or may at any moment; or the UPS. */
   readonly heldBy?: string;
+  /** A run has ended without the result of its command. The cluster may still count on it. */
+  readonly isUnsettled?: true;
   /** Only with autostart: the boot in which it last ran, or was to be started. Without it, no reboot starts the node. */
   readonly ranIn?: WantedNode;
 }

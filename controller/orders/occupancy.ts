@@ -86,7 +86,8 @@ export function findRefusal(
   }
   const { id, verb, who, startedAtMs } = order;
   const text = `${id} will ${verb === "patch" ? verb : step.verb} ${cluster} in its turn, started at ${formatTime(startedAtMs)} by ${who}`;
-  return new MusterError("in-order", `${text}; follow it: muster watch ${id}`);
+  const next = isPaused ? `it is paused and needs a person: muster why ${id}` : `follow it: muster watch ${id}`;
+  return new MusterError("in-order", `${text}; ${next}`);
 }
 
 /** For a new order, or one that has rested. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */

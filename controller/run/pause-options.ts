@@ -43,6 +43,8 @@ const NOTHING_SEEN: Sight = { observations: emptyObservations(), now: 0 };
 /** Empty unless the run is paused. If waiting cannot help, the contact that the definition names comes first. */
 export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHING_SEEN): Choice[] {
   if (run.life.is !== "paused") return [];
+  // The other choices would read what has just failed.
+  if (run.life.rule === "internal-error") return [abort(run, run.life)];
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
   const isAsked = isCausedBy(run.life, "step", "controller", "roles");

@@ -19,6 +19,7 @@ const RUN_PAUSES: Readonly<Record<keyof typeof PAUSE_REASONS, string>> = {
   "definition-changed": "The controller lacks the definition with which the run was planned.",
   "go-ahead": "A stepwise run waits for your confirmation.",
   held: "Something, such as an open session, keeps a node from stopping.",
+  "internal-error": "Muster itself has failed in this run. Please report it, and abort the run.",
   hopeless: "A node has failed, or keeps restarting, so waiting would not help.",
   "host-dead": "A host was declared dead, and the plan still has a step for it.",
   "host-rebooted": "A host has rebooted during the work.",

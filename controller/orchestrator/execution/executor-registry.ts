@@ -9,6 +9,8 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import { getServedCluster, listProxyTargets } from "../../plan/proxies/proxy-target.ts";
+import { containErrors } from "../../run/decide/contain-errors.ts";
+import { decide } from "../../run/decide/decide-run.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { RunExecutor, type RunExecutorDependencies } from "./run-executor.ts";
@@ -62,6 +64,7 @@ export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
     const executor: RunExecutor = new RunExecutor(run, withFeatureFlags(definition, run.cluster.options), {
       ...rest,
       log,
+      decider: containErrors(rest.decider ?? decide, (err) => log.error({ run: run.id, err }, "cannot decide a run")),
       proxies: listProxyTargets(run.cluster, ({ name, product }) => {
         const digest = run.plan.proxies?.find((one) => one.name === name)?.digest;
         return digest === undefined ? null : (held.find(product, digest) ?? definitions.get(product));

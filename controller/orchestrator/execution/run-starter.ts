@@ -132,6 +132,9 @@ export class RunStarter {
         );
       if (clusters.get(name).definition.digest !== definition.digest)
         throw new MusterError("plan-changed", `the hosts of ${name} have another definition by now; plan again`);
+      // The run keeps the file that was read before the plan.
+      if (clusters.get(name).cluster.fileDigest !== stored.cluster.fileDigest)
+        throw new MusterError("plan-changed", `another file of ${name} was applied while this was planned; plan again`);
       if (request.order) orderRegistry.mustStillWant(request.order);
       const id = await this.#create(lease, known, plan, { ...request, approval });
       return { run: await runs.get(id), plan };

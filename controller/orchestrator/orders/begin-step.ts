@@ -14,6 +14,8 @@ import { readPauseRule } from "../../run/model/pause-reasons.ts";
 const AGAIN_MS = 5_000;
 /** A probe may hang for minutes. The other clusters wait so long for it. Real time. */
 export const PLANNED_WITHIN_MS = 15_000;
+/** A silent host has a refusal for each rule and node. */
+const MOST_REFUSALS = 3;
 /** Errors that say nothing about the step: the next leader will begin it. */
 const NOT_OURS: readonly string[] = ["not-leader", "lease-lost"];
 
@@ -101,10 +103,13 @@ async function attemptOnce(
   return null;
 }
 
-export const describeRefusals = (refused: readonly Refusal[]): string =>
-  refused
-    .map(({ rule, message, passesWhen }) => `${rule}: ${message.replace(/\.$/, "")}. Passes when ${passesWhen}`)
-    .join(". ");
+export function describeRefusals(refused: readonly Refusal[]): string {
+  const shown = refused
+    .slice(0, MOST_REFUSALS)
+    .map(({ rule, message, passesWhen }) => `${rule}: ${message.replace(/\.$/, "")}. Passes when ${passesWhen}`);
+  const more = refused.length - shown.length;
+  return [...shown, ...(more > 0 ? [`Its plan lists ${more} more`] : [])].join(". ");
+}
 
 /** A refusal that no override lifts. */
 export const refuse = (rule: string, message: string, passesWhen: string): Refusal => ({

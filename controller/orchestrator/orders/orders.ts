@@ -250,7 +250,7 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
       planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, technical) : planning));
     if (live?.refused.length === 0) return live;
     if (live) refusals.set(name, live.refused);
-    const silent = busy && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, false) : [];
+    const silent = (busy || live) && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, false) : [];
     const awaited = silent.filter((node) => !own.without.includes(node));
     if (awaited.length > 0) silences.push(warnOfSilence(name, awaited));
     if (!unattended)

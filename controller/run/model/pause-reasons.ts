@@ -32,6 +32,7 @@ export const PAUSE_REASONS = {
   "go-ahead":           { cause: "step",       awaitsHost: false, resets: "nothing", choices: ["go-ahead"] },
   "resume-gap":         { cause: "controller", awaitsHost: false, resets: "nothing", choices: ["check-again", "remedies"] },
   "journal-behind":     { cause: "controller", awaitsHost: false, resets: "soak",    choices: [] },
+  "internal-error":     { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: [] },
   "roles-changed":      { cause: "roles",      awaitsHost: false, resets: "soak",    choices: ["accept-roles"] },
   "lead-moved":         { cause: "roles",      awaitsHost: false, resets: "soak",    choices: [] },
   "lead-unstable":      { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["check-again"] },

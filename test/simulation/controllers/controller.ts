@@ -188,9 +188,14 @@ export class SimController {
     const onLost = (reason: unknown) => stopping.abort(reason);
     const looks = new ProbeScheduler({ agents, observations, clock, log, speed: 1, onLost });
     const decider: typeof decide = (run, input) => {
-      const decision = (flaws.think ?? decide)(run, input);
-      for (const effect of decision.effects) if (effect.do === "append") witness.decided(life, run.id, effect.event);
-      return decision;
+      try {
+        const decision = (flaws.think ?? decide)(run, input);
+        for (const effect of decision.effects) if (effect.do === "append") witness.decided(life, run.id, effect.event);
+        return decision;
+      } catch (error) {
+        witness.fault(`internal: ${(error as Error).stack}`);
+        throw error;
+      }
     };
     const orchestrator = new Orchestrator({
       fleet: this.fleet,

@@ -99,7 +99,8 @@ class Person {
     const before = listWork(site);
     const result = await site.type(completeAdvice(advice), advice.startsWith("approve") ? "bob" : "ann");
     const hasWindowClosed = /may outlast the window[\s\S]*REFUSED by 1 rule.*\n {2}window /.test(result.screen);
-    if (hasWindowClosed) return "";
+    // An approval lapses if the plan has changed since the request.
+    if (hasWindowClosed || /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "")) return "";
     if (result.exit !== 0 && result.exit !== 130)
       site.fault(`refused advice: muster ${advice}\n${screen}\n${result.screen}`);
     // With `--detach`, a resume ends after its first stage.

@@ -1,5 +1,6 @@
 /** The site of one storm, with the real command line in front of it. */
 
+import type { Order } from "../../../controller/orders/order.ts";
 import { GO_AHEAD } from "../../../controller/run/model/run.ts";
 import { openCli } from "../../scenarios/drain/virtual-cli.ts";
 import type { Storm } from "../blows.ts";
@@ -216,12 +217,15 @@ export class StormSite implements Storm {
     const runs = office.openRuns(null).map(({ run }) => run);
     if (runs.some(({ life }) => life.is !== "paused" || life.rule === GO_AHEAD)) return true;
     const isHeldUp = (clusters: readonly string[]): boolean => runs.some((run) => clusters.includes(run.cluster.name));
-    return office.orders
-      .all()
-      .some(
-        ({ life, clusters, options, deadline }) =>
-          life.is === "running" && (options.unattended || deadline || !isHeldUp(clusters)),
-      );
+    const orders = office.orders.all();
+    const paused = orders.filter(({ life }) => life.is === "paused");
+    const waitsForPerson = ({ steps }: Order): boolean =>
+      steps.some(({ waiting }) => paused.some(({ id }) => waiting?.reason.includes(`: ${id} `)));
+    return orders.some(
+      (one) =>
+        one.life.is === "running" &&
+        (one.options.unattended || one.deadline || !(isHeldUp(one.clusters) || waitsForPerson(one))),
+    );
   }
 
   /** Until all work has paused or ended. */

@@ -29,8 +29,10 @@ export const step = stepBy<World, Due>({
     reaches: (scene, { node, action }) => {
       const { starts } = hostOf(scene.world, node);
       reaches(scene.world, node, action);
-      if (starts !== hostOf(scene.world, node).starts && hasFault(scene.world, node, "crashes-later"))
-        schedule(scene, CRASHES_MS, { kind: "crashes", node });
+      if (starts === hostOf(scene.world, node).starts) return;
+      if (hasFault(scene.world, node, "crashes-later")) schedule(scene, CRASHES_MS, { kind: "crashes", node });
+      // The last leader may have been left out of the start.
+      if (Object.values(scene.world.hosts).every(({ doing }) => !doing)) schedule(scene, ELECTS_MS, { kind: "elects" });
     },
     crashes: (scene, { node }) => {
       const host = hostOf(scene.world, node);

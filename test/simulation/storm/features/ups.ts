@@ -65,7 +65,8 @@ export const ups: Feature = {
           phase === "starting" && !site.office?.openRuns(null).some(({ run }) => run.life.is === "running");
         waitingSinceMs = isWaiting ? (waitingSinceMs ?? stage.clock.nowMs) : null;
         // A start that waits for what does not come is given up after an hour.
-        if (waitingSinceMs !== null && stage.clock.nowMs - waitingSinceMs > 120_000)
+        const isTimed = site.office?.orders.all().some(({ life, verb }) => verb === "stop" && life.is === "running");
+        if (!isTimed && waitingSinceMs !== null && stage.clock.nowMs - waitingSinceMs > 120_000)
           for (const one of stage.controllers) one.wallOffsetMs += 120_000;
         const waitsForPerson = site.office?.orders
           .all()
