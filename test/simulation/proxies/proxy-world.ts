@@ -182,20 +182,30 @@ export class ProxyWorld {
       this.#record("timer", "pool", "only the timer ended a pause");
     });
     const leftMs = Math.max(0, this.transactionUntilMs - this.#clock.nowMs);
+    const wasRouted = this.#leadsToLeader();
     await this.#clock.sleep(Math.min(leftMs, PAUSE_WITHIN_MS));
     if (leftMs <= PAUSE_WITHIN_MS) this.#pausedMs = this.#clock.nowMs;
-    else this.#resume();
+    // A pause that has failed leaves clients where they were.
+    else if (wasRouted) this.#resume();
+    else this.#release();
     return Number(leftMs > PAUSE_WITHIN_MS);
   }
 
+  #listRouted = (): Server[] => this.servers.filter(({ backend, health }) => backend === "primary" && health >= RISE);
+
+  #leadsToLeader(): boolean {
+    const [first, ...others] = this.#listRouted();
+    return others.length === 0 && this.#passes("primary", first?.name ?? "");
+  }
+
   #resume(): void {
-    const routed = this.servers.filter(({ backend, health }) => backend === "primary" && health >= RISE);
-    if (this.isPaused && !(routed.length === 1 && this.#passes("primary", routed[0]?.name ?? "")))
-      this.#record(
-        "misrouted",
-        "pool",
-        `resumed while writes went to ${routed.map(({ name }) => name).join(", ") || "no server"}`,
-      );
+    const routed = this.#listRouted().map(({ name }) => name);
+    if (this.isPaused && !this.#leadsToLeader())
+      this.#record("misrouted", "pool", `resumed while writes went to ${routed.join(", ") || "no server"}`);
+    this.#release();
+  }
+
+  #release(): void {
     this.isPaused = false;
     this.#cancelTimer?.();
   }

@@ -97,8 +97,10 @@ class Person {
     const situation = `${advice} ${describeWorld(site)} ${/^PAUSED.*\n(.*\n.*)/m.exec(screen)?.[1]}`;
     this.helps.push(...[...advice.matchAll(/--override ([\w-]+)/g)].map(([, rule]) => `override ${rule}`));
     const before = listWork(site);
+    const wasInWindow = site.isInWindow();
     const result = await site.type(completeAdvice(advice), advice.startsWith("approve") ? "bob" : "ann");
-    const hasWindowClosed = /may outlast the window[\s\S]*REFUSED by 1 rule.*\n {2}window /.test(result.screen);
+    const mayHaveClosed = (wasInWindow && !site.isInWindow()) || result.screen.includes("may outlast the window");
+    const hasWindowClosed = mayHaveClosed && /REFUSED by 1 rule.*\n {2}window /.test(result.screen);
     // An approval lapses if the plan has changed since the request.
     if (hasWindowClosed || /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "")) return "";
     if (result.exit !== 0 && result.exit !== 130)

@@ -48,6 +48,8 @@ export class StormSite implements Storm {
   readonly harmExcuses: ((harm: Harm) => ExcuseName | null)[] = [];
   /** Types any job, with the flags of all features. */
   beginJob: (dice: Dice) => Promise<void> = async () => undefined;
+  /** By the storm's own calendar. */
+  isInWindow = (): boolean => true;
   /** What people have typed and what has happened, in words that a person can read. */
   readonly story: string[] = [];
   /** Since then, no fault of the machinery or the product has been in effect. Infinite while one may be. */

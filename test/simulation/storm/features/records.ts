@@ -34,6 +34,8 @@ export const staleFile: Feature = {
       },
       calm: applyRightFile,
       async workByHand(screen) {
+        // NATS may have lost the right file again.
+        isStale ||= site.stage.nats.losses > 0 && screen.includes("which is not a declared node");
         if (!isStale || !screen.includes("muster apply -f")) return undefined;
         await applyRightFile();
         return "by hand: the cluster file is corrected";

@@ -29,6 +29,7 @@ export const windows: Feature = {
         setWall(next ? next.opensMs + besideMs : readWall());
       };
       setWall(beginsMs);
+      site.isInWindow = () => isOpen(readWall());
       const begun = new Set<string>();
       let isRemoved = false;
       const rolls = new Set<string>();
