@@ -110,8 +110,15 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   const starts = listStarts(now, { ...keepRestrictions(left.options), ...tasks, resumes: job });
   if (rolled.length === 0) return isOnceDue ? starts : [];
 
-  const isUntouched = !left.hasFinishedTurn && rolled.length === left.turns.length;
-  const options = { ...inheritOptions(left.options, job), ...(!isUntouched && { nodes: rolled }) };
+  // A node that another job has restarted since no longer needs a restart, and still lacks the task.
+  const { ifNeeded, ...unconditional } = inheritOptions(left.options, job);
+  const isOwedTask = Boolean(ifNeeded) && rolled.some((node) => lacksChange(node) || lacksAfter(node));
+  const isUntouched = !left.hasFinishedTurn && rolled.length === left.turns.length && !isOwedTask;
+  const options = {
+    ...unconditional,
+    ...(ifNeeded && !isOwedTask && { ifNeeded }),
+    ...(!isUntouched && { nodes: rolled }),
+  };
   const roll: Stage = { verb: "roll", clusters: [now.cluster.name], options };
   const stages = later.length > 0 ? addAfterwards(starts, `the roll of ${listNames(later)}`) : starts;
   const wouldStopAgain = rolled.some((node) => isSpared(node) && readState(now, node) !== "stopped");

@@ -109,9 +109,13 @@ export const listOverriddenRules = ({ overrides }: Shortcut): string[] =>
 
 /** Those that change something for this cluster. */
 function listShortcuts({ cluster, definition }: DefinedCluster, fixed: readonly string[]): Shortcut[] {
+  const mayApply = (rule: string): boolean => {
+    const { when } = definition.rules[rule] ?? {};
+    return !when || Boolean(cluster.options[when]) || fixed.includes(when);
+  };
   return Object.entries(definition.shortcuts ?? {}).flatMap(([name, { role, ...shortcut }]) => {
     const suffixes = role ? cluster.nodes.flatMap((node) => (node.roles.includes(role) ? `:${node.name}` : [])) : [""];
-    const overrides = shortcut.overrides.flatMap((rule) => suffixes.map((suffix) => rule + suffix));
+    const overrides = shortcut.overrides.filter(mayApply).flatMap((rule) => suffixes.map((suffix) => rule + suffix));
     const changed = Object.keys(shortcut.set).filter((flag) => cluster.options[flag] !== shortcut.set[flag]);
     const applies = changed.length + overrides.length > 0 && !changed.some((flag) => fixed.includes(flag));
     return applies ? { name, ...shortcut, overrides } : [];

@@ -11,7 +11,7 @@ import { typeAction, typeTask } from "../../plan/runbook/typed-command.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { GO_AHEAD, getActingNode, isOver, type Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
-import { holdsClients } from "../proxies/follow-leader.ts";
+import { holdsClients, isResumingAll } from "../proxies/follow-leader.ts";
 import { ProxyTurn } from "../proxies/proxy-turn.ts";
 
 /** The reason counts all nodes of a larger phase. */
@@ -27,9 +27,12 @@ export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Dec
   if (!phase || phase.isCleared) return own;
   const { plan, steps } = phase;
   const { proxies = [] } = input;
-  if (holdsClients(new ProxyTurn(run, input, proxies))) {
-    // Clients wait for these commands, so nobody is asked. The stop of a former leader can wait until they are served again.
-    if (plan.part !== "roll" || !takesDown(input.definition, plan)) return own;
+  const turn = new ProxyTurn(run, input, proxies);
+  // The stop of a former leader can wait until clients are served again.
+  const canWait = plan.part === "roll" && takesDown(input.definition, plan);
+  // Clients wait for these commands, so nobody is asked.
+  if (!canWait && !isResumingAll(turn)) return own;
+  if (canWait && holdsClients(turn)) {
     // By then the timer on the pooler's host has ended the pause.
     const limitMs = Math.max(...proxies.map(({ pauseLimitMs }) => pauseLimitMs));
     if (input.now - own.timers.sinceMs < limitMs)

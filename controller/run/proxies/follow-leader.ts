@@ -39,6 +39,10 @@ export const holdsClients = (turn: ProxyTurn): boolean =>
     return last !== undefined && (last.action === "pause" || !hasSucceeded(last));
   });
 
+/** Once its resume was issued, they wait only for the pooler, and no longer for the run's next command. */
+export const isResumingAll = (turn: ProxyTurn): boolean =>
+  turn.targets.every((target) => turn.listCommands(target, "pause", "resume").at(-1)?.action !== "pause");
+
 /** Whether the command on the leader must still wait. */
 export function pausePoolers(turn: ProxyTurn): boolean {
   const poolers = turn.targets.filter(

@@ -853,6 +853,18 @@ rules:
     passesWhen: its quiesce has ended; systemd ends it at the limit of the unit
     byHand: an ActiveState that is not deactivating
     source: "[inferred]"
+  no-majority:
+    verbs: [stop, restart]
+    when: graceful
+    on: { roles: [sql] }
+    passes: >-
+      rolehostd.active != "active" || node.roleCounts.administrator > 2.0 * double(size(peers.filter(p,
+      "administrator" in p.node.roles && has(p.rolehostd) && p.rolehostd.active in ["inactive", "failed"])))
+    unknown: warn
+    says: '"runs without a majority of administrators, so it lists no queries, and a graceful stop would wait in vain for their end"'
+    passesWhen: a majority of the administrators runs, or the stop is not graceful
+    byHand: ActiveState=active on a majority of the administrators
+    source: "Nodes need a majority of administrators to start and operate"
   outside-unit:
     reportedAs: stray-process
     verbs: [start, stop, restart, roll, quiesce]
@@ -1089,6 +1101,9 @@ shortcuts:
   cut-quiesce:
     overrides: [quiescing]
     cost: "a node that is still quiescing is killed, with the work that it waits for"
+  no-majority:
+    overrides: [no-majority]
+    cost: "without a majority of administrators, a graceful stop cannot see whether queries run"
   kill:
     set: { graceful: false }
     cost: "SIGKILL in place of the quiesce, so running queries and loads fail"

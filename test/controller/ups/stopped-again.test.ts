@@ -1,9 +1,11 @@
 /** The stop for a power cut goes on after its first order has ended. */
 
 import { expect, test } from "vitest";
+import { reportFallen } from "../../../controller/api/messages/fallen-cluster.ts";
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import type { Situation } from "../../../controller/orders/policies/policy.ts";
 import { listSilentNodes } from "../../../controller/orders/policies/unattended.ts";
+import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
 import { NODES, openSite } from "./site.ts";
 
 async function expectAlarmAfterOutage(site: Awaited<ReturnType<typeof openSite>>): Promise<void> {
@@ -80,4 +82,29 @@ test("a cluster that is down for an outage patch is part of the stop, and comes 
   expect(site.ran.filter((line) => line.startsWith("start"))).toEqual([]);
   await site.reach("OL", "idle");
   expect(site.running()).toEqual(NODES);
+});
+
+test("a stop that has failed is tried again if the power fails during the start", async () => {
+  const site = await openSite({ settings: { powerOff: true } });
+  site.world.setFault("app-d", "commands-fail", true);
+  await site.reach("OB LB", "stopped");
+  expect(site.running()).toEqual(["app-d"]);
+  site.world.setFault("app-d", "commands-fail", false);
+  await site.reach("OL", "starting");
+  await site.until(() => site.office().orders.all()[0]?.verb === "start");
+  await site.reach("OB LB", "stopped");
+  expect(site.running()).toEqual([]);
+});
+
+test("a cluster that the UPS has left stopped is reported when the UPS no longer does", () => {
+  const report = (alarms: object[]) => {
+    const orchestrator = {
+      readWanted: () => ({ nodes: { a: { wanted: "up", heldBy: UPS_ACTOR } } }),
+      runs: () => [{ verb: "stop", byUps: true, life: { is: "ended", how: "done" } }],
+      ups: { describe: () => ({ phase: "idle", alarms }) },
+    };
+    const current = { known: { cluster: { name: "db", nodes: [{ name: "a" }] } }, state: "stopped" };
+    return reportFallen(orchestrator as never, current as never).map(({ reason }) => reason);
+  };
+  expect([report([{ reason: "ups-not-started" }]), report([])]).toEqual([[], ["cluster-stopped"]]);
 });

@@ -19,6 +19,8 @@ import {
 } from "./ocient-changes.ts";
 import { FAULT, listDataCases, testCases } from "./test-cases.ts";
 
+const GRACEFUL = { option: { graceful: true } };
+
 await testCases("ocient", ocientScene({ text: OC_FOUR }), {
   "conditions.ready conditions.serving": [
     ["s-1", {}, "yes"],
@@ -176,6 +178,16 @@ await testCases("ocient", ocientScene({ text: OC_FOUR }), {
   "rules.quiescing": [
     ["f-1", {}, "yes"],
     ["f-1", { rolehostd: { active: "deactivating" } }, "no: f-1 is quiescing: SIGKILL would cut the queries"],
+  ],
+  "rules.no-majority": [
+    ["s-2", GRACEFUL, "yes"],
+    [
+      "s-2",
+      { ...GRACEFUL, peers: { "s-1": { rolehostd: DOWN } } },
+      "no: s-2 runs without a majority of administrators",
+    ],
+    ["s-2", { ...GRACEFUL, rolehostd: DOWN, peers: { "s-1": { rolehostd: DOWN } } }, "yes"],
+    ["s-2", { ...GRACEFUL, peers: { "f-1": { rolehostd: DOWN } } }, "yes"],
   ],
   "rules.stray-process": [
     ["f-1", STOPPED, "yes"],

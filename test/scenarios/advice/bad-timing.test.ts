@@ -1,9 +1,10 @@
 /** Something else happens at the worst moment of a job. */
 
 import { expect, test } from "vitest";
+import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
-import { buildSite, hang, openSite } from "../unfinished/site.ts";
+import { buildSite, hang, openSharedSite, openSite } from "../unfinished/site.ts";
 
 test("a file that is applied while a run is planned does not end up beside the plan of another", async () => {
   const site = await openSite();
@@ -64,4 +65,75 @@ test("autostart starts no master without a leaf whose command, in an order's run
   await site.settle();
   await site.cutPower();
   expect(site.listRunning()).not.toContain("m1");
+});
+
+test("a graceful stop of Ocient without a majority of administrators is refused, unless it has a deadline", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.cutPower(["a1"], 60_000);
+  await site.exits(0, "plan stop db --graceful");
+  await site.cutPower(["a2"], 60_000);
+  expect(await site.exits(3, "plan stop db --graceful")).toContain("no-majority");
+  await site.exits(0, "plan stop db");
+  await site.apply(site.stage.scene.text.replace(/(options: *\{)/, '$1"graceful": true, '));
+  await site.exits(3, "plan stop db");
+  await site.carryOut("stop db --within 3m");
+  expect(site.listRunning()).toEqual([]);
+});
+
+test("the resume of a roll --if-needed owes its task also to a node that needs no restart any more", async () => {
+  const site = await openSite();
+  await site.begin("roll db --if-needed --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.carryOut("start db");
+  const { verb, options } = await site.session.call("GetResume", { run: "db.1" });
+  expect([verb, options?.ifNeeded, options?.nodes.length]).toEqual(["roll", false, 3]);
+});
+
+test("an undo is not offered while another cluster of its job would refuse it", async () => {
+  const site = await openSharedSite({ change: {}, other: {} });
+  const offersUndo = () =>
+    adviseOn(site.office(), "db", site.fleet.controller.process.clock.wall()).some(({ command }) =>
+      command?.includes("--undo"),
+    );
+  await site.begin("roll db keys --while-down change");
+  await site.until(() => site.ran.includes("start db-a"));
+  for (const work of ["order.1", "db.1"]) await site.exits(0, `abort ${work}`);
+  await site.pass(30_000);
+  expect(offersUndo()).toBe(true);
+  site.tasks.perform = () => 1;
+  await site.carryOut("roll keys --while-down other");
+  await site.exits(0, "abort keys");
+  await site.settle();
+  await site.exits(0, "plan roll db --undo order.1");
+  expect(offersUndo()).toBe(false);
+});
+
+test("a start that has paused because its first node has fallen does not recommend checking again", async () => {
+  const site = await openSite();
+  await site.byHand("c", "stop");
+  await site.pass(15_000);
+  await site.begin("start db --step");
+  await site.settle();
+  await site.byHand("a", "stop");
+  await site.pass(15_000);
+  await site.exits(0, "resume db");
+  await site.settle();
+  expect(site.office().openRuns("db")[0]?.run.life).toMatchObject({ rule: "changed" });
+  expect((await site.muster("why db")).out).toMatch(/1 end the run; one resume then starts \w again/);
+});
+
+test("the resume of a restart does not name its leader again after somebody has started the cluster", async () => {
+  const site = await openSite({ tasks: { check: {} } });
+  await site.begin("restart db --after check --leader a");
+  await site.until(() => site.listRunning().length === 0);
+  await site.until(() => site.commands().some((line) => line.endsWith(" start")));
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.pass(15_000);
+  const readLeader = async () => (await site.session.call("GetResume", { run: "db.1" })).options?.leader;
+  expect(await readLeader()).toBe("a");
+  await site.carryOut("start db");
+  expect(await readLeader()).toBeFalsy();
 });

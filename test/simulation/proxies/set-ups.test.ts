@@ -2,10 +2,12 @@
  * Rolls behind proxies that cannot be drained, paused or routed, from the start or from the middle of the run on.
  * @module-tag long
  */
+
 import { expect, test, vi } from "vitest";
 import type { ProxyObstacle } from "../../../shared/definition/schema/proxy-schema.ts";
 import { listReleasedDigests, readReleasedDefinition } from "../../../shared/products/released-definitions.ts";
 import { openProxiedSite } from "../../released/proxied-site.ts";
+import { judgeAttendance } from "../judge/attendance.ts";
 import { dice } from "../kernel/dice.ts";
 import { Operator } from "../operator.ts";
 import { loadProduct } from "../products/all.ts";
@@ -191,4 +193,18 @@ test("a stepwise roll puts each node back in the balancer before it asks about t
   }
   expect(operator.run?.life).toMatchObject({ how: "done" });
   expect(drained).toEqual([[], [], []]);
+});
+
+test("a stepwise restart asks before its replicas start, although the pooler's resume has no answer", async () => {
+  const { stage, host, operator, desk, start } = await openSite();
+  stage.witness.onEvent.add((_log, _n, event) => {
+    if (event.type === "proxy-command-issued" && event.action === "resume") host.switchOff();
+  });
+  await start("restart", [], "step");
+  for (let pauses = 0; pauses < 8; pauses += 1) {
+    await desk.until(() => operator.run?.life.is !== "running");
+    if (operator.run?.life.is === "paused") await operator.ask({ do: "resume", who: "ann", accept: [] });
+  }
+  judgeAttendance(stage.witness);
+  expect([host.isOff, stage.witness.faults]).toEqual([true, []]);
 });
