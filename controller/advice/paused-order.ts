@@ -1,20 +1,69 @@
 /** What stands in the way of a paused order, so that resuming it would only lead to the next pause. Pure. */
 
+import { isLarge } from "../../shared/cluster/cluster.ts";
 import { isVerbAmong, type Verb } from "../../shared/verbs.ts";
 import { isRun, listRuns, type Order, type RunStep } from "../orders/order.ts";
-import { isHostOrder } from "../orders/order-events.ts";
+import { isHostOrder, type OrderPauseRule } from "../orders/order-events.ts";
 import { listRisenLeftOut } from "../orders/policies/windows.ts";
 import { isSettled, listDue, listInState } from "../orders/steps.ts";
 import { CANNOT_FINISH } from "../plan/checks/unreachable-gates.ts";
 import type { Refusal } from "../plan/plan-types.ts";
-import { listHostDrains, listUnfinished, omitOpenWork } from "../plan/unfinished/unfinished.ts";
+import { findHostDrain, listHostDrains, listUnfinished, omitOpenWork } from "../plan/unfinished/unfinished.ts";
 import { isWantedDown, NO_OPTIONS } from "./bring-back.ts";
 import { chooseFirst, listMissing, listNextSteps, offerReturn, offerStart } from "./choose-next.ts";
 import { type ClusterNow, type FleetState, findJob } from "./fleet-state.ts";
 import type { Judge, NextStep } from "./next-step.ts";
 
+export type Hindrance =
+  /** The order cannot go on as planned. `isOver`: nothing is left to resume either. */
+  | { readonly do: "end"; readonly why: string; readonly isOver?: true }
+  /** Somebody else's paused run is in the way. */
+  | { readonly do: "answer"; readonly run: string }
+  | { readonly do: "prepare"; readonly step: NextStep };
+
+/** The planner's rules: for the order's own step, and for any request in a fleet. */
+export interface OrderJudges {
+  readonly judgeStep: (step: RunStep) => readonly Refusal[];
+  readonly createJudge: (fleet: FleetState) => Judge;
+}
+
+/** These pass with time, or with the resume itself. */
+const PASSING_RULES: readonly OrderPauseRule[] = ["asked", "window", "cluster-changed", "run-open", "still-starting"];
+
+/** Undefined if a resume is the way on. The checks that make plans come last. */
+export function findHindrance(fleet: FleetState, order: Order, judges: OrderJudges): Hindrance | undefined {
+  if (order.life.is !== "paused") return undefined;
+  const paused = order.steps[order.life.step ?? -1];
+  const clusters = order.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
+  if (isSuperseded(order, clusters)) return { do: "end", why: "its hosts have returned since", isOver: true };
+  const holder =
+    paused?.kind === "run" && fleet.readCluster(paused.cluster)?.runs.find(({ life }) => life.is === "paused");
+  if (holder && holder.order?.id !== order.id) return { do: "answer", run: holder.id };
+  const overtaken = explainOvertaken(fleet, order);
+  if (overtaken) return { do: "end", why: overtaken };
+  const small = clusters.filter(({ cluster }) => !isLarge(cluster));
+  const step = order.life.rule !== "asked" && findPrerequisite(order, small, judges.createJudge(fleet));
+  if (step) return { do: "prepare", step };
+  const refusal = findDeadEnd(fleet, order, judges);
+  if (refusal) return { do: "end", why: `its next step would be refused (${refusal.rule})` };
+  return isRefusedAgain(order) ? { do: "end", why: "resuming it has not helped" } : undefined;
+}
+
+/** A drain that has begun, and of which no host is drained any more. */
+function isSuperseded(order: Order, clusters: readonly ClusterNow[]): boolean {
+  const isDrained = (host: string): boolean => clusters.some((now) => findHostDrain(now, host));
+  return order.verb === "drain" && listRuns(order).length > 0 && !order.options.hosts?.some(isDrained);
+}
+
+/** The same run could not begin, for the same reason as before the last resume. */
+function isRefusedAgain({ life, steps, resumedFrom }: Order): boolean {
+  if (life.is !== "paused" || life.rule !== resumedFrom?.rule || life.step !== resumedFrom.step) return false;
+  const step = steps[life.step ?? -1];
+  return step?.kind === "run" && step.state === "ahead" && !PASSING_RULES.includes(life.rule);
+}
+
 /** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
-export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {
+function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {
   const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
   const { rule = "", step: index = null } = order.life.is === "paused" ? order.life : {};
   const paused = order.steps[index ?? -1];
@@ -44,12 +93,7 @@ export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], 
 /**
  * The refusal that the order's next run would meet, if ending the order opens a way on, or leaves nothing to do. Otherwise the order may as well wait for the repair.
  */
-export function findDeadEnd(
-  fleet: FleetState,
-  order: Order,
-  judgeStep: (step: RunStep) => readonly Refusal[],
-  createJudge: (fleet: FleetState) => Judge,
-): Refusal | undefined {
+function findDeadEnd(fleet: FleetState, order: Order, { judgeStep, createJudge }: OrderJudges): Refusal | undefined {
   const next = [...listInState(order, "broken"), ...listDue(order)].filter(isRun);
   for (const step of next) {
     const [refusal] = judgeStep(step);
@@ -72,7 +116,7 @@ function imagineEnded(fleet: FleetState, order: Order): FleetState {
 }
 
 /** Why the order cannot go on as it was planned, because of what other jobs have done since. */
-export function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
+function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
   const blocking = findBlockingJob(fleet, order);
   if (blocking) return `the unfinished ${blocking} prevents its start`;
   const [risen] = listRisenLeftOut(order);

@@ -8,7 +8,7 @@ import { listNextSteps } from "../../advice/choose-next.ts";
 import type { ClusterNow, FleetState } from "../../advice/fleet-state.ts";
 import { judgeRequest, judgeStep } from "../../advice/judge-request.ts";
 import type { Judge, NextStep } from "../../advice/next-step.ts";
-import { findDeadEnd, findPrerequisite } from "../../advice/paused-order.ts";
+import { findHindrance, type Hindrance } from "../../advice/paused-order.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { isPower, type Order } from "../../orders/order.ts";
@@ -152,25 +152,13 @@ function describeSituation(
   ]);
 }
 
-/** What must be done before a paused order can go on. */
-export function adviseOnOrder(orchestrator: OrchestratorApi, order: Order, wallMs: number): NextStep | undefined {
+/** What must happen instead of the resume of a paused order, or before it. */
+export function adviseOnOrder(orchestrator: OrchestratorApi, order: Order, wallMs: number): Hindrance | undefined {
   const fleet = readFleetState(orchestrator);
-  const small = order.clusters
-    .flatMap((name) => fleet.readCluster(name) ?? [])
-    .filter(({ cluster }) => !isLarge(cluster));
-  return findPrerequisite(order, small, createJudge(fleet, wallMs));
-}
-
-/** Why a paused order should be ended rather than resumed. */
-export function explainDeadEnd(orchestrator: OrchestratorApi, order: Order, wallMs: number): string | undefined {
-  const fleet = readFleetState(orchestrator);
-  const refusal = findDeadEnd(
-    fleet,
-    order,
-    (step) => judgeSafely(() => judgeStep(fleet, order, step, wallMs)),
-    (imagined) => createJudge(imagined, wallMs),
-  );
-  return refusal && `its next step would be refused (${refusal.rule})`;
+  return findHindrance(fleet, order, {
+    judgeStep: (step) => judgeSafely(() => judgeStep(fleet, order, step, wallMs)),
+    createJudge: (imagined) => createJudge(imagined, wallMs),
+  });
 }
 
 function nextStepView({ command, says, needs, risk = "", request }: NextStep): NextStepInput {

@@ -5,15 +5,15 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ChoiceInput } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import { explainOvertaken } from "../../advice/paused-order.ts";
+import type { Hindrance } from "../../advice/paused-order.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { OrderLife, OrderStep, RunStep } from "../../orders/order.ts";
-import { findCommand, isPower, listRuns, type Order } from "../../orders/order.ts";
-import { isHostOrder, type OrderPauseRule } from "../../orders/order-events.ts";
+import { findCommand, isPower, type Order } from "../../orders/order.ts";
+import { isHostOrder } from "../../orders/order-events.ts";
 import { mayCutPower } from "../../orders/steps.ts";
 import { selectRunFlags } from "../../plan/repeat-request.ts";
 import { askFor } from "../../run/base/choice.ts";
-import { adviseOn, adviseOnOrder, explainDeadEnd, readFleetState } from "./next-steps.ts";
+import { adviseOn, adviseOnOrder } from "./next-steps.ts";
 
 type Pause = Extract<OrderLife, { is: "paused" }>;
 
@@ -135,71 +135,28 @@ export function addOrderAdvice(
     return { ...shown, next: [...(next ?? [])] };
   }
   if (!shown.pause) return shown;
-  const choices = rankChoices(orchestrator, order, shown.pause.choices ?? [], wallMs);
+  const choices = rankChoices(order, shown.pause.choices ?? [], adviseOnOrder(orchestrator, order, wallMs));
   return { ...shown, pause: { ...shown.pause, choices } };
 }
 
 /** Puts something else first if a resume would only lead to the next pause. */
-function rankChoices(
-  orchestrator: OrchestratorApi,
-  order: Order,
-  choices: ChoiceInput[],
-  wallMs: number,
-): ChoiceInput[] {
-  const offerEnd = (why: string, follows: string): ChoiceInput => ({
-    does: `end the order, because ${why}`,
-    ...askFor({ do: "abort", target: order.id }),
-    follows,
-  });
-  const putEndFirst = (why: string): ChoiceInput[] => [
-    offerEnd(why, "no node is touched; the abort suggests what to run next, and the order can be resumed later"),
-    ...choices.filter(({ asks }) => asks !== "abort"),
-  ];
-  if (isSuperseded(orchestrator, order)) return [offerEnd("its hosts have returned since", "no node is touched")];
-  const holder = findPausedHolder(orchestrator, order);
-  if (holder)
-    return [
-      {
-        does: `first continue or end ${holder}, which is in the way`,
-        command: `muster why ${holder}`,
-        follows: "then resume the order",
-      },
-      ...choices,
-    ];
-  const overtaken = explainOvertaken(readFleetState(orchestrator), order);
-  if (overtaken) return putEndFirst(overtaken);
-  const wasAsked = order.life.is === "paused" && order.life.rule === "asked";
-  const first = wasAsked ? undefined : adviseOnOrder(orchestrator, order, wallMs);
-  if (first) {
-    const follows = sanitize([first.says, first.risk, "Then resume the order"].filter(Boolean).join(". "));
-    return [{ does: "first start the nodes that are down", command: first.command, follows }, ...choices];
+function rankChoices({ id }: Order, choices: ChoiceInput[], hindrance: Hindrance | undefined): ChoiceInput[] {
+  if (!hindrance) return choices;
+  switch (hindrance.do) {
+    case "end": {
+      const end = { does: `end the order, because ${hindrance.why}`, ...askFor({ do: "abort", target: id }) };
+      if (hindrance.isOver) return [{ ...end, follows: "no node is touched" }];
+      const follows = "no node is touched; the abort suggests what to run next, and the order can be resumed later";
+      return [{ ...end, follows }, ...choices.filter(({ asks }) => asks !== "abort")];
+    }
+    case "answer": {
+      const does = `first continue or end ${hindrance.run}, which is in the way`;
+      return [{ does, command: `muster why ${hindrance.run}`, follows: "then resume the order" }, ...choices];
+    }
+    case "prepare": {
+      const { command, says, risk } = hindrance.step;
+      const follows = sanitize([says, risk, "Then resume the order"].filter(Boolean).join(". "));
+      return [{ does: "first start the nodes that are down", command, follows }, ...choices];
+    }
   }
-  const deadEnd = explainDeadEnd(orchestrator, order, wallMs);
-  if (deadEnd) return putEndFirst(deadEnd);
-  return isRefusedAgain(order) ? putEndFirst("resuming it has not helped") : choices;
-}
-
-/** These pass with time, or with the resume itself. */
-const PASSING_RULES: readonly OrderPauseRule[] = ["asked", "window", "cluster-changed", "run-open", "still-starting"];
-
-/** The same run could not begin, for the same reason as before the last resume. */
-function isRefusedAgain({ life, steps, resumedFrom }: Order): boolean {
-  if (life.is !== "paused" || life.rule !== resumedFrom?.rule || life.step !== resumedFrom.step) return false;
-  const step = steps[life.step ?? -1];
-  return step?.kind === "run" && step.state === "ahead" && !PASSING_RULES.includes(life.rule);
-}
-
-/** Somebody else's paused run in the cluster of the step that could not begin. */
-function findPausedHolder(orchestrator: OrchestratorApi, { id, life, steps }: Order): string | undefined {
-  const step = life.is === "paused" ? steps[life.step ?? -1] : undefined;
-  const [open] = step?.kind === "run" ? orchestrator.openRuns(step.cluster) : [];
-  return open?.run.life.is === "paused" && open.run.order?.id !== id ? open.run.id : undefined;
-}
-
-/** A drain that has begun, and of which no host is drained any more. */
-function isSuperseded(orchestrator: OrchestratorApi, order: Order): boolean {
-  const drained = orchestrator.drainedHosts("");
-  return (
-    order.verb === "drain" && listRuns(order).length > 0 && !order.options.hosts?.some((host) => drained.has(host))
-  );
 }

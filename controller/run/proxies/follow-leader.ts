@@ -25,6 +25,8 @@ const BETWEEN_PAUSES_MS = 1_000;
 const LEADER_WITHIN_MS = 15_000;
 /** A leader that still takes writes so long after its command has ended was not interrupted by it. */
 const NOTICED_WITHIN_MS = 3_000;
+/** A command that has succeeded may still take effect, and would then fail the clients that were let through. */
+const TAKES_EFFECT_WITHIN_MS = 10_000;
 
 export const findLeaderNode = (run: Run): string | undefined => Object.values(run.bound)[0]?.node;
 
@@ -123,7 +125,9 @@ function findWritingLeader(turn: ProxyTurn, old: string, step: Step): string | n
   if (!binding) return null;
   const isDown = (node: string): boolean =>
     run.plan.without.includes(node) || run.achieved.get(node)?.condition === goalOf(definition, "stop");
-  const mayBeOld = isOver(step) || (step.is === "ended" && turn.hasWaited(`ended/${step.command}`, NOTICED_WITHIN_MS));
+  const isUnderWay = step.is === "ended" && step.ended.outcome === "exited" && step.ended.code === 0;
+  const limitMs = isUnderWay ? TAKES_EFFECT_WITHIN_MS : NOTICED_WITHIN_MS;
+  const mayBeOld = isOver(step) || (step.is === "ended" && turn.hasWaited(`ended/${step.command}`, limitMs));
   const able = candidates(run.cluster, binding).filter((one) => !isDown(one.name) && (mayBeOld || one.name !== old));
   if (able.length === 0) return null;
   for (const { name: node } of able)

@@ -208,3 +208,19 @@ test("a stepwise restart asks before its replicas start, although the pooler's r
   judgeAttendance(stage.witness);
   expect([host.isOff, stage.witness.faults]).toEqual([true, []]);
 });
+
+test("clients stay held while a hand-over that has succeeded takes a few seconds to show", async () => {
+  const { stage, proxies, start, settle } = await openSite();
+  const run = stage.world.run.bind(stage.world);
+  let wasHeld = false;
+  stage.world.run = async (node, action, argv) => {
+    if (action !== "hand-over") return await run(node, action, argv);
+    stage.clock.after(5_000, () => {
+      wasHeld = proxies.isPaused;
+      void run(node, action, argv);
+    });
+    return 0;
+  };
+  await start();
+  expect([await settle(), wasHeld]).toMatchObject([{ how: "done" }, true]);
+});

@@ -45,6 +45,8 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   if (site.main.nodes.every(site.world.isRunning)) return undefined;
   const [, wrapped = ""] = /(?:[Pp]asses when:?|continue once) (.*(?:\n {5,}\S.*)*)/.exec(screen) ?? [];
   const condition = wrapped.replace(/\s+/g, " ");
+  // Nothing is lost: that node was only left out.
+  if (condition.startsWith("the start includes")) return undefined;
   const hasFault = (fault: string): boolean => world.world.faults.some((one) => one.name === fault);
   const leader = /--leader ([a-z]\w*)/.exec(condition)?.[1];
   const override = /--override (leader-\S+?)[.,;)]?(?:\s|$)/.exec(screen)?.[1];
