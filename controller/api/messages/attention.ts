@@ -32,7 +32,7 @@ import { bindingNow } from "./bindings-message.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
 import { reportFallen } from "./fallen-cluster.ts";
 import { isExpectedDown } from "./hosts-message.ts";
-import { findAdvice } from "./next-steps.ts";
+import { findAdvice, foreseeRefusal } from "./next-steps.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
 import { isOnItsWayUp } from "./starting-nodes.ts";
 import { reportMixedVersions, reportUnfinished } from "./unfinished-alarms.ts";
@@ -169,7 +169,10 @@ function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wa
     const hosts = isRollHalf(verb) ? wants.options.hosts : undefined;
     const what = clusters.length === 1 && !hosts ? verb : `${verb} ${(hosts ?? clusters).join(", ")}`;
     const message = `${who} asks to ${what}, and a second person must approve it within ${inOneUnit(untilMs - wallMs)}`;
-    return { reason: "approval-waiting", message, command: `muster approve ${id}` };
+    const refusal = foreseeRefusal(orchestrator, wants, wallMs);
+    if (!refusal) return { reason: "approval-waiting", message, command: `muster approve ${id}` };
+    const why = `It would be refused now: ${refusal.message.replace(/\.$/, "")}`;
+    return { reason: "approval-waiting", message: `${message}. ${why}`, command: `muster decline ${id}` };
   });
 }
 

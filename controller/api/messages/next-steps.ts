@@ -12,6 +12,7 @@ import { findHindrance, type Hindrance } from "../../advice/paused-order.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { isPower, type Order } from "../../orders/order.ts";
+import { hasDeadline, type OrderScope } from "../../orders/plans/scope.ts";
 import type { Refusal } from "../../plan/plan-types.ts";
 import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { isCausedBy } from "../../run/model/pause-reasons.ts";
@@ -159,6 +160,19 @@ export function adviseOnOrder(orchestrator: OrchestratorApi, order: Order, wallM
     judgeStep: (step) => judgeSafely(() => judgeStep(fleet, order, step, wallMs)),
     createJudge: (imagined) => createJudge(imagined, wallMs),
   });
+}
+
+/** What would refuse this request now. An order that waits by itself is refused by nothing, and a large cluster is not planned. */
+export function foreseeRefusal(
+  orchestrator: OrchestratorApi,
+  request: OrderScope,
+  wallMs: number,
+): Refusal | undefined {
+  const fleet = readFleetState(orchestrator);
+  const isSmall = fleet.clusters.every(({ cluster }) => !request.clusters.includes(cluster.name) || !isLarge(cluster));
+  const waits = hasDeadline(request.options) || request.options.inWindow;
+  if (!isSmall || waits || getNodeTable(orchestrator).isUpdatedInBackground) return undefined;
+  return createJudge(fleet, wallMs)(request)[0];
 }
 
 function nextStepView({ command, says, needs, risk = "", request }: NextStep): NextStepInput {

@@ -103,20 +103,20 @@ export function refuseUnreachableGates(
   if (request.verb !== "return" && request.verb !== "roll") return [];
   const acted = listPhaseNodes(phases);
   const stopped = nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
-  const staying = [...new Set([...stopped, ...listDrainedNodes(request)])].filter((node) => !acted.has(node));
-  if (staying.length === 0) return [];
-  return listUnreachableGates({ ...request, waived: request.options.without }, phases, staying).flatMap(
-    ({ name, requirement, missing }) => {
-      if (judged.includes(name) || request.options.overrides.includes(name)) return [];
-      return {
-        rule: CANNOT_FINISH,
-        message: `the run would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
-        passesWhen: `${listNames(missing)} ${missing.length === 1 ? "has" : "have"} been started`,
-        override: CANNOT_FINISH,
-        risk: "does the earlier phases, and then pauses there",
-      };
-    },
-  );
+  const drained = listDrainedNodes(request);
+  const staying = [...new Set([...stopped, ...drained])].filter((node) => !acted.has(node));
+  if (staying.length + drained.length === 0) return [];
+  const site = { ...request, waived: request.options.without };
+  return listUnreachableGates(site, phases, staying, drained).flatMap(({ name, requirement, missing }) => {
+    if (judged.includes(name) || request.options.overrides.includes(name)) return [];
+    return {
+      rule: CANNOT_FINISH,
+      message: `the run would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
+      passesWhen: `${listNames(missing)} ${missing.length === 1 ? "has" : "have"} been started`,
+      override: CANNOT_FINISH,
+      risk: "does the earlier phases, and then pauses there",
+    };
+  });
 }
 
 interface GateSite extends Pick<PlanRequest, "cluster" | "definition"> {
@@ -131,18 +131,20 @@ interface UnreachableGate {
   readonly missing: readonly string[];
 }
 
-/** The requirements of these phases that cannot hold while these nodes stay down. */
+/** The requirements of these phases that cannot hold while these nodes stay down. `drained`: those count as down even once they run. */
 export function listUnreachableGates(
   site: GateSite,
   phases: readonly PlannedPhase[],
   staying: readonly string[],
+  drained: readonly string[] = [],
 ): UnreachableGate[] {
   const listNeeds = ({ enough = [], requires = [] }: PlannedPhase): string[] => [...enough, ...requires];
   return [...new Set(phases.flatMap(listNeeds))].flatMap((name) => {
     const requirement = site.definition.requirements[name];
     if (!requirement) return [];
     const waiting = phases.filter((phase) => listNeeds(phase).includes(name));
-    const missing = listMissingNodes(site, requirement, waiting, staying);
+    const down = requirement.needsRunning ? staying : [...new Set([...staying, ...drained])];
+    const missing = listMissingNodes(site, requirement, waiting, down);
     return missing.length > 0 ? { name, requirement, missing } : [];
   });
 }

@@ -137,3 +137,22 @@ test("the resume of a restart does not name its leader again after somebody has 
   await site.carryOut("start db");
   expect(await readLeader()).toBeFalsy();
 });
+
+test("an approval is not advised once its request would be refused", async () => {
+  const site = await openSite();
+  await site.apply(`${site.stage.scene.text}approval: true\n`);
+  await site.muster("roll db --nodes a --yes --detach");
+  expect(readAdvice((await site.muster("status")).out)).toMatch(/^approve /);
+  await site.cutPower(["b", "c"], 60_000);
+  expect((await site.muster("status")).out).toMatch(/would be refused now[\s\S]*muster decline /);
+});
+
+test("no roll is resumed whose later turn needs a drained node, although the roll itself starts that node", async () => {
+  const site = await openSite();
+  site.failTask(2);
+  await site.carryOut("roll db --while-down change");
+  await site.exits(0, "abort db");
+  await site.carryOut("host drain c");
+  const { verb } = await site.session.call("GetResume", { run: "db.1", overrides: ["host-drained"] });
+  expect(verb).toBe("start");
+});

@@ -50,7 +50,8 @@ export const COMMON_EXCUSES = {
     ceiling: 0.02,
   },
   "file-was-stale": {
-    reason: "A person's cluster file lacked that node. No node ran that lists the members, or the stop had a deadline.",
+    reason:
+      "A person's cluster file lacked that node. No node ran that lists the members, the stop had a deadline, or no file put that cluster on the drained host.",
     ceiling: 0.15,
   },
   "bad-change-crashed": {

@@ -36,12 +36,14 @@ export class PowerCauses {
   readonly #unnoticed = new Set<string>();
   /** Nodes whose last start has failed, or met a fault of the product. */
   readonly #failed = new Map<string, ExcuseName>();
+  /** The runs that start a cluster. */
+  readonly #starts = new Set<string>();
   /** By cluster that this outage must start: the nodes that were down before it. */
   readonly #owed = new Map<string, readonly string[]>();
 
   constructor(world: HostRecord) {
     this.#world = world;
-    world.stage.witness.onEvent.add((_log, _n, event) => this.#takeRunEvent(event));
+    world.stage.witness.onEvent.add((log, _n, event) => this.#takeRunEvent(log, event));
     world.stage.witness.onUpsEvent.add((event) => this.#takeUpsEvent(event));
   }
 
@@ -97,12 +99,13 @@ export class PowerCauses {
     return (this.#roseMs.get(node) ?? Number.NEGATIVE_INFINITY) > orderedMs ? "booted-during-stop" : null;
   }
 
-  #takeRunEvent(event: RunEvent): void {
+  #takeRunEvent(log: string, event: RunEvent): void {
+    if (event.type === "run-created" && event.plan.verb === "start") this.#starts.add(log);
     if (event.type !== "command-ended") return;
     const [, , node = "", action] = event.id.split("/");
     const { ended } = event;
     const isHarmless = ["void", "refused"].includes(ended.outcome) || (ended.outcome === "exited" && ended.code === 0);
-    if (/^(start|vouch|bootstrap|join)/.test(action ?? "") && !isHarmless)
+    if ((this.#starts.has(log) || /^(start|vouch|bootstrap|join)/.test(action ?? "")) && !isHarmless)
       this.#failed.set(node, "start-command-failed");
   }
 

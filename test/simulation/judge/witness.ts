@@ -366,8 +366,12 @@ export class Witness {
   #judgeOutcome(id: string, outcome: string): void {
     if ((outcome === "void" || outcome === "refused") && this.#started.has(id))
       this.fault(`outcome: ${id} is said to be ${outcome}, and it was started`);
-    if ((outcome === "exited" || outcome === "signalled") && !this.#started.has(id))
-      this.fault(`outcome: ${id} is said to have ${outcome}, and it was never started`);
+    if ((outcome !== "exited" && outcome !== "signalled") || this.#started.has(id)) return;
+    const cause = `outcome: ${id} is said to have ${outcome}, and it was never started`;
+    const [run = "", , node = "", action] = id.split("/");
+    // A new boot id is the result of a reboot, also if a crash came between its record and its start.
+    if (action === "reboot" && this.#taken.has(id)) this.excuse("command-interrupted", { node, run, cause });
+    else this.fault(cause);
   }
 }
 

@@ -102,7 +102,8 @@ class Person {
     const mayHaveClosed = (wasInWindow && !site.isInWindow()) || result.screen.includes("may outlast the window");
     const hasWindowClosed = mayHaveClosed && /REFUSED by 1 rule.*\n {2}window /.test(result.screen);
     // An approval lapses if the plan has changed since the request.
-    if (hasWindowClosed || /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "")) return "";
+    const hasLapsed = result.exit === 130 && /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "");
+    if (hasWindowClosed || hasLapsed) return "";
     if (result.exit !== 0 && result.exit !== 130)
       site.fault(`refused advice: muster ${advice}\n${screen}\n${result.screen}`);
     // With `--detach`, a resume ends after its first stage.

@@ -8,6 +8,8 @@ export function judgeNeeds(site: StormSite, needed: string): void {
   const own = world.clusters.find(({ name }) => name === needed)?.nodes ?? [];
   const whole = new Map<string, number>();
   const drains = new Map<string, number>();
+  /** By run: the nodes of the first cluster that its file had then. */
+  const declared = new Map<string, string[]>();
   /** Orders that stop the whole first cluster, whose nodes a boot may start again meanwhile. */
   const outages = new Set<string>();
   stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.options.outage?.length && outages.add(log));
@@ -16,12 +18,20 @@ export function judgeNeeds(site: StormSite, needed: string): void {
   stage.witness.onEvent.add((log, _n, event) => {
     if (event.type !== "run-created" || hurried.has(event.order?.id ?? "")) return;
     if (event.plan.verb === "drain" && !outages.has(event.order?.id ?? "")) drains.set(log, stage.clock.nowMs);
+    const known = site.office?.clusters().find(({ cluster }) => cluster.name === main.name);
+    if (known)
+      declared.set(
+        log,
+        known.cluster.nodes.map(({ name }) => name),
+      );
     if (["stop", "start"].includes(event.plan.verb)) whole.set(log, stage.clock.nowMs);
   });
   world.onCommand.add(({ host, node, kind, log }) => {
     if (kind !== "stop" || !own.includes(node ?? "") || site.calmSinceMs > (drains.get(log ?? "") ?? -1)) return;
     const beside = world.listNodesOn(host).filter((one) => main.nodes.includes(one) && world.isRunning(one));
-    if (beside.length > 0) site.fault(`needs: ${node} was drained before ${beside}, on the same host`);
+    const cause = `needs: ${node} was drained before ${beside}, on the same host`;
+    if (beside.some((one) => declared.get(log ?? "")?.includes(one) ?? true)) site.fault(cause);
+    else for (const one of beside) stage.witness.excuse("file-was-stale", { node: one, run: log, cause });
   });
   world.onCommand.add(({ node, kind, log }) => {
     if (!node || site.calmSinceMs > (whole.get(log ?? "") ?? -1)) return;
