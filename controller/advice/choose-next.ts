@@ -7,6 +7,7 @@ import { isResting } from "../orders/occupancy.ts";
 import { listRuns } from "../orders/order.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { PATCH_JOB } from "../plan/drain/drained-nodes.ts";
+import { canDrain } from "../plan/drain/roll-halves.ts";
 import { partsOf } from "../plan/phases/phases.ts";
 import type { DrainedHost, PlannedNode } from "../plan/plan-types.ts";
 import { hasHadTask, type TaskChange } from "../plan/unfinished/changes.ts";
@@ -66,6 +67,7 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
     // A return also waits for the other clusters on its host to be whole.
     ...listNeighboursOnDrains(fleet, now).map((other) => offerStart(other, listWork(fleet, other)[0])),
     ...listHostDrains(now).map(offerReturn),
+    ...[now, ...listNeighboursOnDrains(fleet, now)].map(offerStartBeforeReturn),
     // A trial that was only interrupted matters if it holds what is left of a job.
     ...listClustersOf(fleet, now, resumes).map((one) => offerNewTrial(one, "Gives")),
   ];
@@ -295,6 +297,16 @@ export function offerStart(now: ClusterNow, latest: Work | undefined): Candidate
       const first = request.verb === "start" ? "Brings" : "Stops the nodes that run without a leader, and brings";
       return `${first} back ${listNames(nodes.map(({ node }) => node))}`;
     },
+  };
+}
+
+/** A product without a roll has no return for a single node. Its host returns once a start has brought that node back. */
+function offerStartBeforeReturn(now: ClusterNow): Candidate {
+  const down = now.nodes.filter(({ host, isNow }) => isNow === "stopped" && findHostDrain(now, host));
+  const isWanted = down.length > 0 && !canDrain(now.definition) && now.nodes.some(({ isNow }) => isNow === "up");
+  return {
+    requests: isWanted ? listStarts(now).slice(0, 1) : [],
+    describe: () => `Brings back ${listNames(down.map(({ node }) => node))}, so that the host can return`,
   };
 }
 

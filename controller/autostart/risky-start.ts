@@ -19,9 +19,10 @@ export function refuseRiskyStart(
 ): Refusal[] {
   const isMissing = ({ node, isDrained }: NodeView): boolean => {
     if (Object.hasOwn(record.nodes, node) && !isDrained) return true;
-    // It went down together with the others, so nothing has failed over from it.
+    // It went down together with the others, or before its drain could stop it. So nothing has failed over from it.
     const drain = findHostDrain(known, findNode(known.cluster, node)?.host ?? "");
-    if (drain?.clusters[known.cluster.name]?.hadFallen && !hasLeftCluster(known, node)) return true;
+    const { hadFallen = false, down = false } = drain?.clusters[known.cluster.name] ?? {};
+    if (drain && (hadFallen || !down) && !hasLeftCluster(known, node)) return true;
     const { wanted, isUnsettled = false } = readIntent(intents, node);
     return (wanted === "up" || isUnsettled) && !hasLeftCluster(known, node);
   };

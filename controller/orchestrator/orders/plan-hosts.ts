@@ -236,6 +236,7 @@ async function previewCluster(
     hosts: [...new Set(ordered.map(({ host }) => host))],
     leaderHost: plan.trials?.[leader] ? null : (findNode(cluster, leader)?.host ?? null),
     hostsOnTrial: Object.keys(plan.trials ?? {}).flatMap((node) => findNode(cluster, node)?.host ?? []),
+    hostsDown: plan.nodes.flatMap(({ host, isNow }) => (isNow === "stopped" ? host : [])),
     isNoticed: (rolling?.warns.length ?? 0) > 0,
   };
   const resumesOutage = scope.options.resumes && outage.includes(cluster.name);

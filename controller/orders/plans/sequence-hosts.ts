@@ -27,6 +27,8 @@ export interface PatchedCluster {
   readonly leaderHost: string | null;
   /** Those of the nodes with an open trial. */
   readonly hostsOnTrial?: readonly string[];
+  /** Those of stopped nodes, without which the cluster may not spare another. */
+  readonly hostsDown?: readonly string[];
   /** Its roll warns of an effect on clients, so a second change of leader costs more than elsewhere. */
   readonly isNoticed: boolean;
   /** Of an outage: each host's place in the start. */
@@ -229,7 +231,7 @@ function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: 
   });
 }
 
-/** Hosts on trial go first. Leaders go last, and very last that of the cluster closest to the clients: it changes its leader only once. */
+/** Hosts on trial go first, then those of stopped nodes. Leaders go last, and very last that of the cluster closest to the clients: it changes its leader only once. */
 function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: ClustersByHost): string[] {
   const byNotice = clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)).map(({ cluster }) => cluster);
   const weights = new Map(sortDependentsFirst(byNotice, needs).map((cluster, i) => [cluster, clusters.length - i]));
@@ -241,11 +243,19 @@ function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: 
       leads,
       isBegun: Number(begunHosts?.has(host) ?? false),
       isOnTrial: Number(here.some(({ hostsOnTrial }) => hostsOnTrial?.includes(host))),
+      isDown: Number(here.some(({ mode, hostsDown }) => mode === "roll" && hostsDown?.includes(host))),
       place: Math.max(...here.map((one) => one.hosts.indexOf(host))),
     };
   });
   return ranked
-    .sort((a, b) => b.isBegun - a.isBegun || b.isOnTrial - a.isOnTrial || a.leads - b.leads || a.place - b.place)
+    .sort(
+      (a, b) =>
+        b.isBegun - a.isBegun ||
+        b.isOnTrial - a.isOnTrial ||
+        b.isDown - a.isDown ||
+        a.leads - b.leads ||
+        a.place - b.place,
+    )
     .map(({ host }) => host);
 }
 

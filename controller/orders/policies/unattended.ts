@@ -29,7 +29,7 @@ const MOST_POWER_REPEATS = 2;
 const FIRST_HEARTBEAT_MS = 30_000;
 
 export const UNATTENDED_POLICY: Partial<Policy> = {
-  decisions: [powerOnAgain, decideDeadline, abortOtherOrders, cutWaitsShort, answerRuns, makeWay],
+  decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherOrders, cutWaitsShort, answerRuns, makeWay],
 };
 
 /** The nodes that autostart has chosen are right only for the facts of that moment. It chooses again once its order has ended. */
@@ -49,6 +49,16 @@ function endIfOutdated(order: Order, { findAutostartChange, findOpenRun }: Situa
   if (run?.order?.id !== order.id) return [append(endOrder(order, "failed", `Given up, because ${reason}`))];
   if (run.life.is === "aborting" || (run.life.is === "paused" && isCausedBy(run.life, "person"))) return [];
   return [{ do: "ask-run", run: run.id, request: { do: "abort", who: order.who, reason } }];
+}
+
+/** A person's stop may have waited in line before the start. What that person has stopped stays stopped. */
+function giveUpIfStopped({ verb, life, steps, startedAtMs }: Order, { findLastRun }: Situation): OrderEffect[] {
+  const ahead = verb === "start" && life.is === "running" ? steps.filter(isRun) : [];
+  return ahead.flatMap(({ state, cluster, index }) => {
+    const last = state === "ahead" ? findLastRun(cluster) : null;
+    if (last?.verb !== "stop" || last.isUnattended || last.startedAtMs < startedAtMs) return [];
+    return append({ type: "order-gave-up", step: index, reason: `${last.who} has stopped it since, in ${last.id}` });
+  });
 }
 
 /** The power may fail again unnoticed during a start. Each step reads its device first, and switches only a host that is off. */

@@ -31,7 +31,9 @@ export function refuseStartWithoutManager(
     options.without.includes(name) || (isOfSome && !options.nodes?.includes(name));
   // A node that is left out is not probed. While another is up, it may well run.
   const isDown = (name: string, host: string): boolean =>
-    nodes.some(({ node, isNow }) => node === name && isNow === "stopped") ||
+    nodes.some(
+      ({ node, isNow }) => node === name && (isNow === "stopped" || (verb === "return" && isNow === "unknown")),
+    ) ||
     (verb !== "return" && nodes.every(({ isNow }) => isNow !== "up")) ||
     findHostDrain(request, host)?.clusters[cluster.name]?.down === true;
   const managing = Object.values(definition.actions).flatMap(({ via }) =>

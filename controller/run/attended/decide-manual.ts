@@ -2,6 +2,7 @@
  * Turns the decision of a run into that of a manual run: a command is shown instead of sent, for as long as the run would send it, until
  * its effect is seen or a person confirms it. No decision that leaves here issues a command. Pure.
  */
+
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { sameValue } from "../../../shared/state/same-value.ts";
@@ -17,6 +18,7 @@ import { mayRestartAtOnce } from "../model/run-turns.ts";
 import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
 import { evaluateNode, readExpression } from "../nodes/evaluate-node.ts";
 import { readInstance } from "../nodes/read-instance.ts";
+import { readNodeState } from "../turns/replan-turns.ts";
 import { findRestart } from "./find-restart.ts";
 import { findOutOfTurn } from "./out-of-turn.ts";
 import { listWatchedProbes } from "./watched-probes.ts";
@@ -150,7 +152,12 @@ function withdrawCommands(
     const { verdict, ageMs } = evaluateNode(run, input, command.node, wasIn);
     return verdict.holds !== "yes" || (ageMs ?? 0) > objectedFor;
   });
-  const mayPause = isDue && (!mayHaveRun || input.now - sinceMs >= IN_TRANSIT_MS * input.speed);
+  // A node that is seen between two states has as long as in an automatic run.
+  const limits = doubted.map(({ command: { node, phase } }) =>
+    readNodeState(run, input, node, 0) === "partial" ? (run.phases[phase]?.plan.withinMs ?? 0) : 0,
+  );
+  const transitMs = Math.max(IN_TRANSIT_MS * input.speed, ...limits);
+  const mayPause = isDue && (!mayHaveRun || input.now - sinceMs >= transitMs);
   const reason = hasChanged ? "The command has changed." : describeObjection(own);
   const shown = doubted.filter(({ isWithdrawn }) => !isWithdrawn);
   const withdrawn = isDue ? shown.map(({ command: { id } }) => append({ type: "command-withdrawn", id, reason })) : [];

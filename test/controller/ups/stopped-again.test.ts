@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { reportFallen } from "../../../controller/api/messages/fallen-cluster.ts";
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import type { Situation } from "../../../controller/orders/policies/policy.ts";
-import { listSilentNodes } from "../../../controller/orders/policies/unattended.ts";
+import { listSilentNodes, UNATTENDED_POLICY } from "../../../controller/orders/policies/unattended.ts";
 import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
 import { NODES, openSite } from "./site.ts";
 
@@ -107,4 +107,15 @@ test("a cluster that the UPS has left stopped is reported when the UPS no longer
     return reportFallen(orchestrator as never, current as never).map(({ reason }) => reason);
   };
   expect([report([{ reason: "ups-not-started" }]), report([])]).toEqual([[], ["cluster-stopped"]]);
+});
+
+test("a start gives up a cluster that a person has stopped since it was ordered", () => {
+  const steps = [{ kind: "run", verb: "start", state: "ahead", cluster: "db", index: 0, waiting: null }];
+  const order = { verb: "start", life: { is: "running" }, startedAtMs: 10, steps };
+  const decide = (stop: object) => {
+    const situation = { findLastRun: () => ({ verb: "stop", startedAtMs: 20, ...stop }), findOpenRun: () => null };
+    return UNATTENDED_POLICY.decisions?.flatMap((one) => one(order as never, situation as never));
+  };
+  expect(decide({})).toMatchObject([{ event: { type: "order-gave-up", step: 0 } }]);
+  expect([decide({ startedAtMs: 5 }), decide({ isUnattended: true })]).toEqual([[], []]);
 });

@@ -49,12 +49,7 @@ test("a patch that left out a stopped node includes it, if only its copy can set
   await site.begin("patch db --outage db --hosts e1 --reboot never --without e2");
   await site.until(() => site.commands().includes("host patch"));
   await site.cutPower(undefined, 60_000);
-  const { controller } = site.fleet;
-  controller.stop();
-  site.stage.witness.noteRestore();
-  controller.restore = { id: "r1", who: "ann", takenMs: 0, epoch: 1 };
-  controller.start();
-  await site.stage.pass(40_000);
+  await site.restore();
   expect((await site.muster("status db")).out).toContain("now including e2");
 });
 

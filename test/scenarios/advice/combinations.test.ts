@@ -72,12 +72,7 @@ test("a leaf that was detached when the controller was restored is attached by o
   const site = await openHistorySite({ product: "singlestore" });
   await site.begin("roll db --nodes l1");
   await site.until(() => site.commands().includes("l1 stop-node"));
-  const { controller } = site.fleet;
-  controller.stop();
-  site.stage.witness.noteRestore();
-  controller.restore = { id: "r1", who: "ann", takenMs: 0, epoch: 1 };
-  controller.start();
-  await site.stage.pass(40_000);
+  await site.restore();
   await site.carryOut("start db");
   await site.exits(0, "status --check");
 });

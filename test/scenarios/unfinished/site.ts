@@ -106,6 +106,15 @@ export async function attachSite(fleet: ReturnType<typeof wrapStage>, written: R
     failTask(count: number) {
       tasks.perform = () => Number(tasks.begun.length === count);
     },
+    /** From a backup that has every event. */
+    async restore() {
+      const { controller } = fleet;
+      controller.stop();
+      stage.witness.noteRestore();
+      controller.restore = { id: "r1", who: "ann", takenMs: 0, epoch: 1 };
+      controller.start();
+      await stage.pass(40_000);
+    },
     async cutPower(hosts = [...stage.hosts.keys()], thenMs = 180_000) {
       for (const host of hosts) stage.hosts.get(host)?.losePower();
       await cli.pass(thenMs);

@@ -41,6 +41,9 @@ export const proxies: Feature = {
             own.reload();
           },
         },
+        calm() {
+          own.transactionUntilMs = 0;
+        },
         judgeEnd() {
           const left = own.listDrained().filter((server) => world.isRunning(server.split("/")[1] ?? ""));
           if (left.length === 0) return;
