@@ -160,8 +160,8 @@ function needsCommand(run: Run, input: DecisionInput, node: string): boolean {
   const plan = currentPhase(run)?.phase.plan;
   if (!plan || plan.until === null) return true;
   const state = readNodeState(run, input, node, 0);
-  if (isStartAction(input.definition, plan.action, plan.until))
-    return state === "stopped" || run.trials[node]?.is === "failed";
+  const isOfStart = isStartAction(input.definition, plan.action, plan.until);
+  if (isOfStart && (state === "stopped" || run.trials[node]?.is === "failed")) return true;
   const wasCutOff = hasFailed(findStep(run, node)) || hasRebooted(run, input, node);
   const hasHadNoEffect = wasCutOff
     ? state === "up" || state === "stopped"

@@ -306,7 +306,9 @@ function endRun(run: Run, event: Extract<RunEvent, { type: "run-ended" }>): Run 
 
 function notePause(run: Run, { rule, node }: Extract<RunEvent, { type: "paused" }>): NonNullable<Run["lastPause"]> {
   // The commands that a person has typed meanwhile do nothing for a node that is out of turn.
-  const commandMs = rule === "out-of-turn" ? 0 : run.waited.issuedAtMs;
+  const issuedAtMs = rule === "out-of-turn" ? null : run.waited.issuedAtMs;
+  // From the run's beginning, which moves with it when the clock is set.
+  const commandMs = issuedAtMs === null ? "" : issuedAtMs - run.startedAtMs;
   const place = [rule, node, run.phases.findIndex(({ state }) => state !== "done"), commandMs].join(" ");
   return { place, isRepeated: place === run.lastPause?.place };
 }

@@ -151,3 +151,12 @@ test("no roll is resumed whose later turn needs a drained node, although the rol
   const { verb } = await site.session.call("GetResume", { run: "db.1", overrides: ["host-drained"] });
   expect(verb).toBe("start");
 });
+
+test("a command of a start that has failed on a node that is up is answered with a retry", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.carryOut("stop db");
+  const run = site.stage.world.run.bind(site.stage.world);
+  site.stage.world.run = async (node, action, argv) => (action === "start-lat" ? 1 : await run(node, action, argv));
+  await site.carryOut("start db");
+  expect(readAdvice((await site.muster("why db")).out)).toBe("retry db.2 l1");
+});
