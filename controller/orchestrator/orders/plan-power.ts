@@ -170,7 +170,7 @@ function reviewPowerOn(
 ): Review {
   const program = context.power.devices.programOf(host);
   const step = { host, clusters, ...(agent && { boot: agent.boot }), ...(program && { argv: [program] }) };
-  if (agent) return { step, refused: [], warnings: ["on already"] };
+  if (agent) return { step, refused: [], warnings: [describeHostOn(context, planned, host)] };
   const others = listOthers(planned, clusters);
   const warnings = others.length > 0 ? [`also carries nodes of ${listed(others)}, which may start at boot`] : [];
   const refused = options.unattended ? [] : refuseUnapproved(context, others, "start");
@@ -185,6 +185,19 @@ function reviewPowerOn(
       risk: "waits for you to switch it on",
     });
   return { step, refused, warnings };
+}
+
+/** Hosts are powered on in the order of the start, so that enabled units keep it. A host that does not boot breaks that. */
+function describeHostOn({ clusters }: OrderContext, { plans }: PlannedOrder, host: string): string {
+  const isAtRisk = ({ cluster, nodes }: Plan): boolean => {
+    const { start } = clusters.known.get(cluster)?.definition.procedures ?? {};
+    const isStoppedHere = nodes.some((one) => one.host === host && one.isNow === "stopped");
+    return (
+      isStoppedHere && nodes.some(({ isNow }) => isNow === "unknown") && !(start && "adopts" in start && start.adopts)
+    );
+  };
+  const risk = ", with a stopped node. An enabled unit on another host may start its own node before that one";
+  return `on already${plans.some(isAtRisk) ? risk : ""}`;
 }
 
 const listOthers = ({ plans }: PlannedOrder, clusters: readonly string[]) =>

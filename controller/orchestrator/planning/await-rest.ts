@@ -16,7 +16,7 @@ export async function awaitRest(
   observeNodes: () => Promise<readonly PlannedNode[]>,
 ): Promise<void> {
   const isHurried = options.unattended || options.withinMs !== undefined || options.checks === "skip";
-  if (isHurried || last?.life.is !== "ended" || last.life.how !== "aborted" || last.pauses > 0) return;
+  if (isHurried || last?.life.is !== "ended" || last.life.how !== "aborted") return;
   const sinceMs = Math.abs(clock.wall() - last.life.atMs);
   const untilMs = clock.now() + RESTS_WITHIN_MS - sinceMs;
   while (clock.now() < untilMs && (await observeNodes()).some(({ isNow }) => isNow === "partial"))

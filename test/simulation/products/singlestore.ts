@@ -154,7 +154,13 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
         return "leaf-crashed";
       const bootedMs = this.#bootedMs.get(metadata.master) ?? -1;
       const isLeftAlone = (node: string): boolean => (this.witness?.findDecision(node)?.atMs ?? -1) < bootedMs;
-      if (hasUnits && isLeftAlone(metadata.master) && isLeftAlone(harm.node))
+      // Its start may have come too late for a master that was up before Muster could act.
+      const wasStarted = this.begun.findLast(({ node }) => node === harm.node)?.command.includes("start-node");
+      if (
+        hasUnits &&
+        isLeftAlone(metadata.master) &&
+        (isLeftAlone(harm.node) || (wasStarted && harm.atMs - bootedMs < MASTER_BACK_MS))
+      )
         return isInRun ? "started-by-unit" : "unit-came-first";
     }
     const looping = faults.filter(({ name, node }) => name === "crash-loop" && nodes[node]?.supervised);

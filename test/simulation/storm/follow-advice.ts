@@ -104,6 +104,9 @@ class Person {
     // An approval lapses if the plan has changed since the request.
     const hasLapsed = result.exit === 130 && /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "");
     if (hasWindowClosed || hasLapsed) return "";
+    // Units that start at boot have changed the cluster since that screen.
+    if (result.exit === REFUSED && / {2}starting {2}/.test(screen) && site.main.nodes.some(site.world.startsAtBoot))
+      return await this.#wait(screen);
     if (result.exit !== 0 && result.exit !== 130)
       site.fault(`refused advice: muster ${advice}\n${screen}\n${result.screen}`);
     // With `--detach`, a resume ends after its first stage.
@@ -115,7 +118,7 @@ class Person {
     // Nothing disturbs the site any more, so a new plan may pause only to ask for an override.
     for (const id of begun.filter((one) => isPaused(site, one))) {
       const after = (await site.read(`why ${id}`)).screen;
-      const run = site.office?.openRuns(null).find((one) => one.run.id === id)?.run;
+      const run = site.office?.openRuns(null).find((one) => [one.run.id, one.run.order?.id].includes(id))?.run;
       if (
         run?.plan.tasks?.some(({ moment }) => moment === "byTask") &&
         !run.cluster.nodes.every(({ name }) => site.world.isRunning(name))

@@ -46,3 +46,12 @@ test("the next host stays off until a node that has started at boot is up", asyn
   expect(switched).toEqual(["c1", "e2", "e1"]);
   expect(harms()).toEqual([]);
 });
+
+test("the plan warns of a host that is on, whose node cannot start at boot before the others", async () => {
+  const { fleet, desk } = await stopAndSwitchOff();
+  fleet.host("c1").switchOn(1_000);
+  await fleet.pass(60_000);
+  const options = { overrides: [], without: [], leader: null, powerOn: true };
+  const planned = await desk.call((office) => office.orders.plan(["bi"], "start", options));
+  expect(JSON.stringify(planned)).toContain("c1: on already, with a stopped node. An enabled unit");
+});
