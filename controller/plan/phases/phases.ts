@@ -2,6 +2,7 @@
  * Builds the phases of a part for a cluster. Phases without nodes are dropped. Each node gets an action once per part:
  * in the first phase that names it on start, in the last on stop.
  */
+import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import { isCheckAction } from "../../../shared/definition/procedures.ts";
 import type { Definition, PhaseDefinition } from "../../../shared/definition/schema.ts";
@@ -51,9 +52,18 @@ export function buildPhases(
     const until = goalOf(snapshot.definition, phase);
     const shows = (name: string) => first && !isCheckAction(phase.do) && showsGoal(snapshot, name, until);
     const already = nodes.filter(shows);
-    const acting = nodes.filter((name) => !already.includes(name));
+    const left = nodes.filter((name) => !already.includes(name));
+    const isOneByOne = part === "start" && first && !isCheckAction(phase.do) && !phase.mode.startsWith("parallel");
+    const acting = isOneByOne ? putStartingFirst(snapshot, left) : left;
     return phasesWithHooks(snapshot, request.probing, phase, { part, nodes: acting, already }, first);
   });
+}
+
+/** A node that an earlier run has started must be up before the next one begins. */
+function putStartingFirst(snapshot: ClusterSnapshot, names: readonly string[]): string[] {
+  const isStarting = (name: string): boolean =>
+    ["moving", "partial"].includes(nodeStateNow(snapshot, nodeNamed(snapshot.cluster, name)).isNow);
+  return [...names.filter(isStarting), ...names.filter((name) => !isStarting(name))];
 }
 
 function membersOf(

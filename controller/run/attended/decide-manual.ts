@@ -154,7 +154,7 @@ function withdrawCommands(
   });
   // A node that is seen between two states has as long as in an automatic run.
   const limits = doubted.map(({ command: { node, phase } }) =>
-    readNodeState(run, input, node, 0) === "partial" ? (run.phases[phase]?.plan.withinMs ?? 0) : 0,
+    ["moving", "partial"].includes(readNodeState(run, input, node, 0)) ? (run.phases[phase]?.plan.withinMs ?? 0) : 0,
   );
   const transitMs = Math.max(IN_TRANSIT_MS * input.speed, ...limits);
   const mayPause = isDue && (!mayHaveRun || input.now - sinceMs >= transitMs);

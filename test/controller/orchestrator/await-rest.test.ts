@@ -3,7 +3,10 @@ import { awaitRest } from "../../../controller/orchestrator/planning/await-rest.
 
 test("a plan waits for a stopping node also if the aborted run had paused before its command", async () => {
   let nowMs = 0;
-  const clock = { now: () => nowMs, wall: () => nowMs, sleep: async (ms: number) => void (nowMs += ms) };
+  const sleep = async (ms: number) => {
+    nowMs += ms;
+  };
+  const clock = { now: () => nowMs, wall: () => nowMs, sleep };
   const last = { pauses: 1, life: { is: "ended", how: "aborted", atMs: 0 } };
   const observe = async () => [{ isNow: nowMs < 3_000 ? "partial" : "stopped" }];
   await awaitRest(clock as never, last as never, { overrides: [], without: [], leader: null }, observe as never);

@@ -127,7 +127,8 @@ function begun(
   const { owing } = phase.plan;
   const debtors = new Set(run.debts.flatMap((debt) => (isDebtOf(debt, owing) ? [debt.node] : [])));
   const owes = (name: string) => owing === undefined || debtors.has(name);
-  const nodes = run.cluster.nodes.map((n) => n.name).filter((name) => names.has(name) && owes(name));
+  const declared = run.cluster.nodes.map((n) => n.name).filter((name) => names.has(name) && owes(name));
+  const nodes = plan.part === "start" && plan.mode === "serial" ? keepPlannedOrder(declared, plan.nodes) : declared;
   const listed = phaseItems(run, input, phase, index, nodes);
   if (listed.is === "waiting") return listed.decision;
   const sentence =
@@ -149,6 +150,13 @@ function begun(
   const values = listed.values ? { values: listed.values } : {};
   events.push({ type: "phase-began", phase: index, nodes, bound, ...values, ...recordFirstCopies(run, input, phase) });
   return { sentence, timers: input.timers, effects: events.map((event) => ({ do: "append", event })) };
+}
+
+/** The plan puts a node first that is still starting. The nodes that need no command keep their places. */
+function keepPlannedOrder(nodes: readonly string[], planned: readonly string[]): string[] {
+  const [included, acted] = [new Set(nodes), new Set(planned)];
+  const queue = planned.values().filter((node) => included.has(node));
+  return nodes.map((node) => (acted.has(node) ? (queue.next().value ?? node) : node));
 }
 
 /** Already recorded by a controller that died right after. */

@@ -1,0 +1,31 @@
+/** A node is still on its way when the next decision is made. */
+
+import { expect, test } from "vitest";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
+import { findShownCommands, splitTypedLine } from "../../support/typed-commands.ts";
+import { modelFleet } from "../drain/virtual-cli.ts";
+import { attachSite } from "../unfinished/site.ts";
+
+test("a start that goes one by one first waits for the node that is still joining", async () => {
+  const nodes = { a: ["member"], b: ["member"], c: ["member"] };
+  const site = await attachSite(modelFleet(loadBundled("galera"), writeCluster("db", "galera", nodes)), {});
+  for (const node of ["b", "c"]) await site.byHand(node, "stop");
+  await site.pass(20_000);
+  site.stage.world.setFault?.("c", "never-reaches", true);
+  await site.byHand("c", "start");
+  await site.begin("start db");
+  await site.pass(60_000);
+  expect(site.commands()).toEqual([]);
+});
+
+test("a manual run waits as long as an automatic one for a node that is stopping", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  site.simulation.hosts.fault("m1:stop-hangs");
+  await site.begin("stop db --manual --set snapshot=false");
+  await site.pass(5_000);
+  const [shown] = findShownCommands((await site.muster("why db")).out);
+  void site.stage.world.run("m1", "stop-node", splitTypedLine(shown?.line ?? ""));
+  await site.pass(90_000);
+  expect([site.listRunning().includes("m1"), site.office().openRuns("db")[0]?.run.life.is]).toEqual([true, "running"]);
+});
