@@ -11,6 +11,7 @@ import { addTaskJob } from "../orders/plans/order-tasks.ts";
 import {
   listHandledClusters,
   listNodesOn,
+  listOutageHosts,
   type OrderScope,
   omitPower,
   resolveScope,
@@ -20,6 +21,7 @@ import { applyOverrides } from "../plan/checks/overrides.ts";
 import { plan } from "../plan/create-plan.ts";
 import { canDrain } from "../plan/drain/roll-halves.ts";
 import type { PlanOptions, Refusal } from "../plan/plan-types.ts";
+import { refuseTrialsInOutage } from "../plan/rollout/trials.ts";
 import { resolvePlanOptions, withRunOptions } from "../plan/run-options.ts";
 import { refuseCanary } from "../plan/tasks/add-tasks.ts";
 import { refuseUnfitUndo } from "../plan/tasks/undo-refusals.ts";
@@ -42,7 +44,9 @@ export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: num
     if (!now || (scope.options.powerOn && isOff)) return [];
     const { verb, options } = selectRun(scope, now);
     const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, listHandledClusters(scope)), options.overrides);
-    return [...judgeRun(now, verb, options, wallMs), ...ofNeeds.refused];
+    const outageHosts = verb === "roll" ? listOutageHosts(scope, fleet.clusters) : [];
+    const late = refuseTrialsInOutage({ ...now, verb, options }, outageHosts);
+    return [...judgeRun(now, verb, options, wallMs), ...late, ...ofNeeds.refused];
   });
 }
 

@@ -8,7 +8,7 @@ import { isSettled } from "../orders/steps.ts";
 import { startsLeaderFirst } from "../plan/drain/drained-nodes.ts";
 import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
 import { listUndoable } from "../plan/unfinished/changes.ts";
-import { findStartHold } from "../plan/unfinished/unfinished.ts";
+import { findStartHold, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { addLeaderlessWays, keepRestrictions, listStarts, NO_OPTIONS } from "./bring-back.ts";
 import {
   type ClusterNow,
@@ -83,8 +83,11 @@ function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined
 
 function continueUndo(now: ClusterNow, work: Work): Stage[] {
   const job = findJob(work);
-  const given = isOrder(work) ? work.options : work.left?.options;
-  if (!given || isDone(work)) return [];
+  // A node that the undo has left out cannot start before it is undone too.
+  const isHalfChanged = listUnfinished(now, { kind: "half-changed" }).some((one) => one.job === job);
+  const unfinished = isOrder(work) ? work.options : work.left?.options;
+  const given = isDone(work) ? isHalfChanged && NO_OPTIONS : unfinished;
+  if (!given) return [];
   const { without: _, ...attendance } = keepRestrictions(given);
   const options = { ...keepRestrictions(given), resumes: job };
   const isStartDue = !wasStartedSince(now, work);

@@ -46,8 +46,9 @@ function findUnfinishedOutage(orchestrator: OrchestratorApi, cluster: string): s
   const run = findLastDecisiveRun(orchestrator.runs(cluster));
   const work = run?.order ? orchestrator.orders.find(run.order.id) : run;
   const isUnfinished = work?.life.is === "ended" && work.life.how !== "done";
-  // A patch leaves a cluster stopped that it has found so, but the start of its outage finds every cluster stopped.
-  const wasToReturn =
-    work?.verb === "restart" || (work?.verb === "patch" && (run?.verb === "start" || !run?.foundStopped));
+  // A patch has no start for a cluster that it leaves stopped.
+  const hasStart =
+    work && "steps" in work && work.steps.some((step) => step.verb === "start" && step.cluster === cluster);
+  const wasToReturn = work?.verb === "restart" || (work?.verb === "patch" && (hasStart || !run?.foundStopped));
   return isUnfinished && wasToReturn ? work.id : undefined;
 }

@@ -13,6 +13,7 @@ import {
   digestPlan,
   listHandledClusters,
   listNodesOn,
+  listOutageHosts,
   type OrderScope,
   type PlannedOrder,
   selectRunOptions,
@@ -32,6 +33,7 @@ import { findTask, runsAction } from "../../plan/phase-kinds.ts";
 import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolveRollout } from "../../plan/rollout/rollout.ts";
 import { addSoaks } from "../../plan/rollout/soak-phases.ts";
+import { refuseTrialsInOutage, TRIAL_FAILED } from "../../plan/rollout/trials.ts";
 import { findMoment, listPhaseNodes } from "../../plan/tasks/task-phases.ts";
 import { HOST_BUSY } from "../../plan/unfinished/judge-unfinished.ts";
 import { nameJob } from "../../run/model/evolve-changes.ts";
@@ -266,7 +268,10 @@ async function previewCluster(
     const offer = plan.refused.some(({ rule }) => !isBootCheck(rule))
       ? [`If ${cluster.name} cannot spare a host, ${flag} stops, patches and starts it.`]
       : [];
-    return { ...about, mode: "roll", plan: { ...plan, notes: [...plan.notes, ...offer] } };
+    const request = { cluster, verb, options, facts: context.facts(cluster.name) } as const;
+    const late = refuseTrialsInOutage(request, listOutageHosts(scope, context.clusters.all()));
+    const refused = [...plan.refused, ...late.filter(() => plan.refused.every(({ rule }) => rule !== TRIAL_FAILED))];
+    return { ...about, mode: "roll", plan: { ...plan, refused, notes: [...plan.notes, ...offer] } };
   }
   const refusal = {
     rule: "cannot-roll",

@@ -234,3 +234,12 @@ function findNodes(cluster: Cluster, typed: readonly string[]): Cluster["nodes"]
   const names = typed.map((name) => resolveNodeName(cluster, name));
   return cluster.nodes.filter(({ name }) => names.includes(name));
 }
+
+/** The hosts that a patch takes in the outage of a cluster. */
+export function listOutageHosts(
+  { verb, options }: OrderScope,
+  clusters: readonly { readonly cluster: Cluster }[],
+): string[] {
+  const stopped = clusters.filter(({ cluster }) => verb === "patch" && options.outage?.includes(cluster.name));
+  return options.hosts?.filter((host) => stopped.some(({ cluster }) => listNodesOn(cluster, [host]).length > 0)) ?? [];
+}

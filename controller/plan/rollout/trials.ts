@@ -3,7 +3,7 @@ import { findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { describeVerb, type Verb } from "../../../shared/verbs.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
-import { listTrials } from "../unfinished/unfinished.ts";
+import { findHostDrain, listTrials } from "../unfinished/unfinished.ts";
 import type { Trial, Trials } from "./rollout-types.ts";
 
 export const TRIAL_FAILED = "trial-failed";
@@ -56,11 +56,26 @@ export function refuseOpenTrials(request: TrialRequest, phases: readonly Planned
   );
   return Object.entries(open)
     .filter(([node]) => isWaivedBy(options.overrides, node) || (first >= 0 && !tried.has(node)))
-    .map(([node, trial]) => ({
-      rule: TRIAL_FAILED,
-      message: describeTrial(node, trial),
-      passesWhen: `it has passed a new trial (${formatNewTrial(cluster.name, Object.keys(open))})`,
-      override: `${TRIAL_FAILED}:${node}`,
-      risk: "lets a change that may be bad reach the other nodes",
-    }));
+    .map(([node, trial]) => refuseTrial(cluster.name, open, node, trial));
 }
+
+/** The hosts of another cluster's outage go in the order of its start, so a node on trial cannot go first there. `outageHosts`: those that are patched. */
+export function refuseTrialsInOutage(request: TrialRequest, outageHosts: readonly string[]): Refusal[] {
+  const { cluster } = request;
+  const open = listOpenTrials(request);
+  const inOutage = cluster.nodes.filter(({ host }) => outageHosts.includes(host));
+  if (inOutage.every(({ name }) => Object.hasOwn(open, name))) return [];
+  // A resumed patch begins with the host that it has left drained.
+  const late = inOutage.filter(
+    ({ name, host }) => listNodesOnTrial(request).includes(name) && !findHostDrain(request, host),
+  );
+  return late.flatMap(({ name }) => (open[name] ? refuseTrial(cluster.name, open, name, open[name]) : []));
+}
+
+const refuseTrial = (cluster: string, open: Trials, node: string, trial: Trial): Refusal => ({
+  rule: TRIAL_FAILED,
+  message: describeTrial(node, trial),
+  passesWhen: `it has passed a new trial (${formatNewTrial(cluster, Object.keys(open))})`,
+  override: `${TRIAL_FAILED}:${node}`,
+  risk: "lets a change that may be bad reach the other nodes",
+});

@@ -25,7 +25,10 @@ export function listUndoRequests(
   const changes = [...new Set(undoable.map(({ change }) => change))];
   const up = nodes.flatMap(({ node, isNow }) => (isNow === "up" ? node : []));
   const leftOut = new Set(changes.flatMap(({ without }) => without));
-  const without = nodes.flatMap(({ node }) => (leftOut.has(node) && !up.includes(node) ? node : []));
+  const away = nodes.flatMap(({ node }) => (leftOut.has(node) && !up.includes(node) ? node : []));
+  // An earlier undo may have left out the only nodes that still have the change.
+  const isOnlyAway = undoable.every(({ node }) => away.includes(node));
+  const without = away.filter((name) => !(isOnlyAway && undoable.some(({ node }) => node === name)));
   const options = { overrides: [], leader: null, without, undo: job };
   const restart = { verb: "restart", options } as const;
   const needsOutage = changes.some(

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
-import { openSharedSite } from "../unfinished/site.ts";
+import { openSharedSite, openSite } from "../unfinished/site.ts";
 
 test("autostart starts no master without a leaf whose drain was lost before its first command", async () => {
   const site = await openHistorySite({ product: "singlestore", autostart: true });
@@ -39,4 +39,39 @@ test("a patch begins with the host of a stopped node, although a neighbour leads
   await site.wait(site.world.run(`keys-${leader}`, "stop"));
   await site.pass(30_000);
   expect(await site.exits(0, "plan patch db keys --reboot never")).toMatch(new RegExp(`^1 +${leader} `, "m"));
+});
+
+test("a resumed outage patch that is aborted again still raises its alarm", async () => {
+  const site = await openSharedSite();
+  const abortDuring = async (line: string, command: string): Promise<void> => {
+    const before = site.ran.length;
+    await site.begin(line);
+    await site.until(() => site.ran.slice(before).some((one) => one.startsWith(command)));
+    await site.exits(0, `abort ${site.office().orders.all()[0]?.id}`);
+    await site.pass(30_000);
+    for (const { host } of site.office().drainedHosts("").values()) await site.carryOut(`host return ${host}`);
+    await site.pass(15_000);
+  };
+  await abortDuring("patch db keys --outage db --reboot never", "stop keys-");
+  await abortDuring("resume order.1", "stop keys-");
+  expect(await site.exits(1, "status --check")).toContain("has ended unfinished");
+});
+
+test("an outage patch is refused while a neighbour's node on a later host is on trial", async () => {
+  const site = await openSharedSite();
+  await site.begin("roll keys --nodes keys-c --soak 1m");
+  await site.until(() => site.ran.includes("start keys-c"));
+  await site.exits(0, "abort keys");
+  await site.pass(30_000);
+  expect(await site.exits(3, "plan patch db keys --outage db --reboot never")).toContain("trial-failed");
+});
+
+test("an undo that has left out its half-changed node is continued for that node", async () => {
+  const site = await openSite();
+  site.failTask(2);
+  await site.carryOut("patch db --reboot never --while-down change");
+  for (const work of ["db", "order.1"]) await site.exits(0, `abort ${work}`);
+  const [{ host = "" } = {}] = site.office().drainedHosts("").values();
+  await site.carryOut(`restart db --undo order.1 --without ${host}`);
+  expect((await site.session.call("GetResume", { run: "order.1" })).options?.undo).toBe("order.1");
 });
