@@ -126,7 +126,7 @@ export type OrderEventBody =
         | "window-order-created"
         | "deadline-order-created"
         | "power-order-created";
-      /** If it waits for windows: by cluster, a digest of what its steps were derived from. */
+      /** If it waits for windows, or leaves nodes out: by cluster, a digest of what its steps were derived from. */
       readonly digests?: Readonly<Record<string, string>>;
       readonly order: string;
       readonly deadline?: Deadline;

@@ -140,7 +140,7 @@ export class Orders implements OrderApi {
       ...(steps.some(({ asks }) => asks) && { type: "asking-order-created" }),
       ...((hasTasks(about.options) || (verb === "patch" && about.options.byGroup)) && { type: "task-order-created" }),
       ...(switchesPower(about.options) && { type: "power-order-created" }),
-      ...(waits && {
+      ...((waits || (about.options.without.length > 0 && !plan.deadline)) && {
         digests: digestClusters(
           { verb, options: about.options, units: listUnits(readSteps(steps)) },
           orderRegistry.readSituation(),

@@ -9,6 +9,7 @@ import { ACTIONS_FOR } from "../../orders/plans/sequence-hosts.ts";
 import { applyShortcuts, isTimeShort } from "../../orders/policies/deadline.ts";
 import { repeatStops } from "../../orders/policies/hosts.ts";
 import { listSilentNodes } from "../../orders/policies/unattended.ts";
+import { listNewlyRunning } from "../../orders/policies/windows.ts";
 import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
 import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
@@ -76,6 +77,11 @@ function chooseOptions(context: OrderContext, order: Order, step: RunStep): Plan
   if (verb === "stop" && order.verb !== "stop") {
     const isRepeated = order.steps.some(({ unit, repeats }) => unit === step.unit && repeats > 0);
     options = { ...options, checks: isRepeated ? "skip" : "refuse" };
+  }
+  if (verb === "stop" && options.without.length > 0) {
+    // In the middle of an outage nobody is asked. The start leaves such a node out again.
+    const risen = listNewlyRunning(order, [clusters.get(cluster).cluster], orderRegistry.readSituation());
+    options = { ...options, without: options.without.filter((node) => !risen.includes(node)) };
   }
   if (deadline)
     options = applyShortcuts(options, deadline.clusters[cluster], isTimeShort(order, deadline, step, clock.wall()));

@@ -93,9 +93,9 @@ function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | nu
     const reason = `${changed.name} ${what} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }
-  const risen = listLeftOutRunning(order, clusters, situation).find(({ key }) => !order.digests?.[key]);
+  const [risen] = listNewlyRunning(order, clusters, situation);
   if (risen) {
-    const reason = `${risen.node} was left out while it was down, and runs now. A resume goes on around it; to include it, abort and ask again`;
+    const reason = `${risen} was left out while it was down, and runs now. A resume goes on around it; to include it, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }
   const verdict = judgeUnit(order, unit, situation);
@@ -211,6 +211,12 @@ export const listRisenLeftOut = ({ clusters, options, digests, firstDigests }: O
     clusters
       .map((name) => nameLeftOutKey(name, node))
       .some((key) => firstDigests && !firstDigests[key] && digests?.[key]),
+  );
+
+/** The left-out nodes that run, although they were down when a person last agreed to the order. */
+export const listNewlyRunning = (order: Order, clusters: readonly Cluster[], situation: Situation): string[] =>
+  listLeftOutRunning(order, clusters, situation).flatMap(({ node, key }) =>
+    order.digests && !order.digests[key] ? node : [],
   );
 
 /** A stop that goes around a running node breaks the vendor's order. `key`: its entry among the digests. */

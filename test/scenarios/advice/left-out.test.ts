@@ -47,3 +47,15 @@ test("an interrupted undo first pays what its job owes, if every node is up", as
   await site.pass(30_000);
   expect((await site.muster("status db")).out).toContain("with the start of db, then the undo");
 });
+
+test("the repeated stop of an outage includes a left-out node that a boot has started", async () => {
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true });
+  await site.carryOut("host drain l1");
+  await site.begin("patch db --outage db --hosts s1 --reboot never --without l1");
+  await site.exits(0, "pause order.2");
+  await site.settle();
+  await site.cutPower();
+  await site.exits(0, "resume order.2");
+  await site.settle();
+  expect([site.patched, site.simulation.hosts.harms]).toEqual([["s1"], []]);
+});

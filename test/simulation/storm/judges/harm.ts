@@ -19,7 +19,7 @@ interface SeenRun {
   readonly atMs: number;
   /** The nodes that a person has left out or drained. */
   readonly away: readonly string[];
-  /** The leaves that were detached, or had failed over before they were left out. */
+  /** The leaves that were detached, or were left out and were the master of no partition. */
   readonly detached: readonly string[];
   /** Of a stop with a deadline: the shortcuts that its plan has named. */
   readonly shortcuts: readonly string[] | undefined;
@@ -66,6 +66,8 @@ export class HarmJudge {
     const isOfMaster = main.world instanceof SingleStoreHosts && cluster === main.name;
     const listers = isOfMaster ? [(main.world as SingleStoreHosts).world.metadata.master] : real;
     const isSpared = (node: string): boolean => plan.without.includes(node);
+    const mastersPartition = (node: string): boolean =>
+      (main.world as SingleStoreHosts).world.metadata.partitions.some(({ master }) => master === node);
     // The plan of a return does not list the other drained hosts.
     const isOnOtherDrain = (node: string): boolean =>
       plan.verb === "return" && !options?.nodes?.includes(node) && !!office?.drainedHosts("").has(world.findHost(node));
@@ -73,7 +75,7 @@ export class HarmJudge {
       ...{ log, cluster, atMs: stage.clock.nowMs },
       away: [...plan.without, ...(plan.drained ?? []), ...real.filter(isOnOtherDrain)],
       detached: leaves.flatMap(([node, { state }]) =>
-        state === "detached" || (state === "offline" && isSpared(node)) ? node : [],
+        state === "detached" || ((state === "offline" || !mastersPartition(node)) && isSpared(node)) ? node : [],
       ),
       shortcuts: this.#deadlines.get(order?.id ?? "")?.clusters[cluster]?.shortcuts.map(({ name }) => name),
       undeclared: real.filter((name) => !plan.nodes.some(({ node }) => node === name)),
