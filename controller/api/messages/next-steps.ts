@@ -149,7 +149,7 @@ function describeSituation(
     nodes.map(({ isNow }) => isNow),
     unfinished.map((one) => [one.kind, one.job, one.nodes.length, one.kind === "open-work" && one.work.isIdle]),
     [autostart?.state, open?.run.life.is, orchestrator.results(cluster.name)],
-    steps[0]?.clusters?.map((name) => orchestrator.results(name)),
+    [...(steps[0]?.clusters ?? []), ...(cluster.needs ?? [])].map((name) => orchestrator.results(name)),
   ]);
 }
 

@@ -59,3 +59,14 @@ test("the repeated stop of an outage includes a left-out node that a boot has st
   await site.settle();
   expect([site.patched, site.simulation.hosts.harms]).toEqual([["s1"], []]);
 });
+
+test("the advice of a status does not outlast the stop of a needed cluster", async () => {
+  const site = await openSharedSite({}, ["keys"]);
+  for (const host of ["a", "b", "c"]) await site.wait(site.world.run(`db-${host}`, "stop"));
+  await site.pass(40_000);
+  await site.begin("stop keys");
+  await site.until(() => site.ran.filter((line) => line.startsWith("stop keys")).length === 3);
+  await site.muster("status");
+  await site.settle();
+  expect(readAdvice((await site.muster("status")).out)).toBe("start keys");
+});

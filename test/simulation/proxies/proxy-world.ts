@@ -195,7 +195,7 @@ export class ProxyWorld {
 
   #leadsToLeader(): boolean {
     const [first, ...others] = this.#listRouted();
-    return others.length === 0 && this.#passes("primary", first?.name ?? "");
+    return first !== undefined && others.length === 0 && this.#passes("primary", first.name);
   }
 
   #resume(): void {

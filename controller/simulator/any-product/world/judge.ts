@@ -74,10 +74,15 @@ function judgeRoll(scene: Scene, node: string, action: string): void {
   const { definition } = world.setup;
   const goal = definition.actions[action]?.goal;
   // Starting a node again that has gone down since its turn takes nothing away.
-  if (goal && partOf(definition, goal) === "start" && hostOf(world, node).commands > 1 && !isUp(world, node)) return;
-  const away = Object.keys(world.hosts).find(
-    (other) => other !== node && hostOf(world, other).commands > 0 && !isUp(world, other),
-  );
+  const isStart = goal !== undefined && partOf(definition, goal) === "start" && !isUp(world, node);
+  if (isStart && hostOf(world, node).commands > 1) return;
+  const isAway = (other: string): boolean => {
+    const { commands, doing } = hostOf(world, other);
+    // Nor does ending a turn while such a node is down.
+    const hasFallen = isStart && commands > 1 && doing === null;
+    return other !== node && commands > 0 && !isUp(world, other) && !hasFallen;
+  };
+  const away = Object.keys(world.hosts).find(isAway);
   if (away !== undefined) harm(scene, "two-at-once", node, `${action} began on ${node} while ${away} was not back`);
 }
 
