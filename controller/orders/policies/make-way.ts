@@ -1,7 +1,7 @@
 /** A stop with a deadline waits for other work until its last moment. Then it takes the cluster, and leaves running commands alone. Pure. */
 
 import { takesDown } from "../../plan/checks/stop-checks.ts";
-import { issuesCommands } from "../../plan/phase-kinds.ts";
+import { findTask, issuesCommands } from "../../plan/phase-kinds.ts";
 import { isCausedBy } from "../../run/model/pause-reasons.ts";
 import { currentPhase, type Run } from "../../run/model/run.ts";
 import { findHolder } from "../occupancy.ts";
@@ -18,7 +18,11 @@ export function makeWay(order: Order, situation: Situation): OrderEffect[] {
   if (!deadline || verb !== "stop" || life.is !== "running") return [];
   const due = steps
     .filter(isRun)
-    .filter(({ state, cluster }) => state === "ahead" && situation.wallMs >= findLastMoment(order, deadline, cluster));
+    .filter(({ state }) => state === "ahead")
+    .filter(
+      ({ cluster }) =>
+        situation.wallMs >= findLastMoment(order, deadline, cluster) || awaitsOnlyTask(order, cluster, situation),
+    );
   return due.flatMap(({ cluster }): OrderEffect[] => {
     const reason = `${id} must stop ${cluster} by its deadline`;
     const held = findHolder(situation.openOrders, cluster);
@@ -53,6 +57,16 @@ export function cutWaitsShort(order: Order, { findOpenRun, wallMs }: Situation):
     const reason = `"${plan.name}" has not ended, and the deadline is near`;
     return append({ type: "order-repeated", step: index, anew: [run.id], reason });
   });
+}
+
+/** No node runs that the task could need, and the clusters behind this one would wait on a battery. */
+function awaitsOnlyTask({ options }: Order, cluster: string, { findOpenRun, isRunning }: Situation): boolean {
+  const run = options.unattended ? findOpenRun(cluster) : null;
+  const plan = run && currentPhase(run)?.phase.plan;
+  return (
+    findTask(plan ?? undefined)?.moment === "whileDown" &&
+    !run?.cluster.nodes.some(({ name }) => isRunning(cluster, name))
+  );
 }
 
 /** The wall time at which the stop, and all that follows it, just fits. Half of the time is kept for a stop that was never measured. */

@@ -86,7 +86,14 @@ function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | nu
     [order.digests, order.firstDigests].some(
       (known) => known?.[cluster.name] === digestCluster(cluster, order.verb, situation),
     );
-  const changed = clusters.find((one) => !isAgreed(one));
+  // A stop of a cluster that was stopped already changes no digest.
+  const wasStoppedSince = ({ name }: Cluster): boolean => {
+    const last = order.verb === "restart" ? situation.findLastRun(name) : null;
+    return (
+      last?.verb === "stop" && !last.isUnattended && last.startedAtMs > Math.max(order.startedAtMs, order.resumedAtMs)
+    );
+  };
+  const changed = clusters.find((one) => !isAgreed(one) || wasStoppedSince(one));
   if (changed) {
     const what =
       order.verb === "restart" ? "was stopped or started, or its file has changed" : "has had its cluster file changed";

@@ -6,6 +6,7 @@ import { attentionNow } from "../../../controller/api/messages/status-message.ts
 import type { Situation } from "../../../controller/orders/policies/policy.ts";
 import { listSilentNodes, UNATTENDED_POLICY } from "../../../controller/orders/policies/unattended.ts";
 import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
+import { SiteTasks } from "../../simulation/hosts/site-tasks.ts";
 import { NODES, openSite } from "./site.ts";
 
 async function expectAlarmAfterOutage(site: Awaited<ReturnType<typeof openSite>>): Promise<void> {
@@ -118,4 +119,14 @@ test("a start gives up a cluster that a person has stopped since it was ordered"
   };
   expect(decide({})).toMatchObject([{ event: { type: "order-gave-up", step: 0 } }]);
   expect([decide({ startedAtMs: 5 }), decide({ isUnattended: true })]).toEqual([[], []]);
+});
+
+test("the stop does not wait for a task on a cluster whose nodes are all stopped", async () => {
+  const site = await openSite();
+  const tasks = new SiteTasks(site.stage, { change: {} });
+  tasks.perform = () => new Promise(() => {});
+  expect(await site.desk.start(["app", "db"], { whileDown: "change" }, "restart")).toEqual([]);
+  await site.until(() => tasks.begun.length === 1);
+  await site.hold("OB LB", 60);
+  expect(site.running()).toEqual([]);
 });

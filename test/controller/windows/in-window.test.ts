@@ -228,3 +228,13 @@ test("a roll of several clusters begins none of them after its window has closed
   expect((await fleet.read()).pause?.rule).toBe("window");
   expect([fleet.ran.length, fleet.isWhole()]).toEqual([6, true]);
 });
+
+test("a restart that waits for its window pauses after a later stop, also of a cluster that was stopped already", async () => {
+  const fleet = await openFleet(STORE);
+  await fleet.run("stop", NOW, "flood");
+  await fleet.order("restart", WAIT);
+  await fleet.read();
+  await fleet.run("stop", NOW, "still flooded");
+  fleet.setTime("01T22:00");
+  expect((await fleet.read()).pause?.rule).toBe("cluster-changed");
+});
