@@ -2,9 +2,11 @@
  * Judges the nodes that a person skipped as a plan judges `--without`: by the requirements that need them and the rules
  * about left-out nodes. A risk with `confirm` refuses in the same way. Pure.
  */
+
 import type { Definition, RiskDefinition, RuleDefinition } from "../../../shared/definition/schema.ts";
 import { evaluateRule } from "../../plan/checks/evaluate-rule.ts";
 import { membersOf, neverHolds } from "../../plan/checks/requirement.ts";
+import { goalOf } from "../../plan/node-states.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import { select } from "../../plan/phases/select.ts";
 import type { Refusal } from "../../plan/plan-types.ts";
@@ -13,6 +15,7 @@ import { isOnDeadHost } from "../model/evolve-host-dead.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { isOver, listBoundNodes, type Run, type RunPhase } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
+import { evaluateNode } from "../nodes/evaluate-node.ts";
 import { appliesNow, type NeededProbes, neededProbes, ruleInput } from "./rule-input.ts";
 
 export interface SkipRefusal extends Refusal {
@@ -30,6 +33,7 @@ export function judgeSkips(run: Run, input: DecisionInput, phase: RunPhase): Ski
   if (skipped.length === 0) return [];
   return [
     ...skipped.flatMap((node) => refuseByRisks(run, input.definition, phase, node)),
+    ...skipped.flatMap((node) => refuseWithoutFirst(run, input, phase, node)),
     ...refuseByRequirements(run, input.definition, phase),
     ...refuseByRules(run, input, phase),
   ]
@@ -86,6 +90,18 @@ function refuseByRisks(run: Run, definition: Definition, phase: RunPhase, node: 
   return findSkipRisks(run, definition, phase, node)
     .filter(([, { confirm }]) => confirm)
     .map(([rule, { says }]) => refuse(rule, node, `${node} was skipped: ${says.replaceAll("{node}", node)}`));
+}
+
+/** The node that was to start first is down again, so an older copy would lead. That takes a new plan, which compares the copies. */
+function refuseWithoutFirst(run: Run, input: DecisionInput, phase: RunPhase, node: string): SkipRefusal[] {
+  const stopped = goalOf(input.definition, "stop");
+  const wasFirst = run.phases.some(
+    ({ plan, skips }) => plan.part === "start" && skips?.has(node) && plan.on !== "all" && plan.on.is !== undefined,
+  );
+  if (!wasFirst || stopped === null || phase.plan.part !== "start" || isOnDeadHost(run, node)) return [];
+  if (evaluateNode(run, input, node, stopped, 0).verdict.holds !== "yes") return [];
+  const message = `${node} was skipped and is stopped, so a copy that lacks its last writes would take the lead`;
+  return [{ ...refuse("first-skipped", node, message), override: null }];
 }
 
 /** Only requirements that the skip would pass silently. One that cannot hold any more pauses the run by itself. */

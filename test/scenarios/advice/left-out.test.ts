@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
-import { openSharedSite } from "../unfinished/site.ts";
+import { openSharedSite, openSite } from "../unfinished/site.ts";
 
 test("autostart starts no master without a leaf whose host was drained after a blackout", async () => {
   const site = await openHistorySite({ product: "singlestore", autostart: true });
@@ -69,4 +69,18 @@ test("the advice of a status does not outlast the stop of a needed cluster", asy
   await site.muster("status");
   await site.settle();
   expect(readAdvice((await site.muster("status")).out)).toBe("start keys");
+});
+
+test("no replica starts after a skip of the leader that a reboot has taken down again", async () => {
+  const site = await openSite();
+  await site.carryOut("stop db");
+  await site.begin("start db");
+  await site.until(() => site.commands().some((line) => line.endsWith(" start")));
+  const [leader] = site.commands().at(-1)?.split(" ") ?? [];
+  await site.pass(700);
+  await site.cutPower(undefined, 90_000);
+  expect((await site.muster("why db")).out).not.toContain("muster skip");
+  await site.exits(0, `skip db ${leader} --reason test`);
+  await site.settle();
+  expect([site.listRunning(), readAdvice((await site.muster("why db")).out)]).toEqual([[], "abort db.2"]);
 });

@@ -54,6 +54,8 @@ export class SiteWorld implements ProductWorld {
   readonly #needsReboot = new Set<string>();
   /** The tasks and patches that run now. */
   readonly #busy = new Set<{ readonly host: string; readonly boots: number; readonly isTyped: boolean }>();
+  /** Those whose unit has vanished, so that no agent sees them any more. */
+  readonly #unseen = new WeakSet<object>();
   #stage!: Stage;
 
   constructor(clusters: readonly SiteCluster[]) {
@@ -62,6 +64,11 @@ export class SiteWorld implements ProductWorld {
 
   join(stage: Stage): void {
     this.#stage = stage;
+    stage.witness.onEvent.add((_log, _n, event) => {
+      if (event.type !== "command-ended" || event.ended.outcome !== "interrupted") return;
+      const host = this.findHost(event.id.split("/")[2] ?? "");
+      for (const one of this.#busy) if (one.host === host) this.#unseen.add(one);
+    });
     for (const cluster of this.clusters) {
       cluster.world.witness = stage.witness;
       announceRuns(stage, cluster);
@@ -198,8 +205,9 @@ export class SiteWorld implements ProductWorld {
   judgeIdle(host: string, violation: string): void {
     const { witness } = this.#stage;
     const running = [...this.#busy].filter((one) => one.host === host && this.#isSameBoot(one));
-    if (running.some(({ isTyped }) => !isTyped)) witness.fault(violation);
-    else if (running.length > 0) witness.excuse("typed-by-person", { node: host, run: null, cause: violation });
+    const excuse = running.some(({ isTyped }) => isTyped) ? "typed-by-person" : "command-interrupted";
+    if (running.some((one) => !one.isTyped && !this.#unseen.has(one))) witness.fault(violation);
+    else if (running.length > 0) witness.excuse(excuse, { node: host, run: null, cause: violation });
   }
 
   /** Of the command that begins right now. Undefined if a person has typed it. */
