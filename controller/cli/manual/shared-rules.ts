@@ -17,6 +17,7 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "definition-invalid": "The product's definition or the cluster file has errors.",
   "drained-by-other": "The host was drained for another job, which has not returned it.",
   "group-unknown": "`--by-group` needs the group of each node, and one is unknown.",
+  "first-skipped": "The node that must start first was skipped, and is stopped. Abort, and plan the start again.",
   "host-busy": "A task, patch or other command of earlier work still runs on the host.",
   "host-drained": "A node would be started on a host that is drained.",
   "host-shared": "Another cluster has a node on a host that would reboot or lose its power.",

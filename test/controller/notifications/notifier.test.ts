@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { pino } from "pino";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { z } from "zod";
+import { NO_OPTIONS } from "../../../controller/advice/bring-back.ts";
 import type { Approval, ApprovalLife } from "../../../controller/approvals/approval.ts";
 import { LASTS_MS } from "../../../controller/notifications/notices.ts";
 import { Notifier } from "../../../controller/notifications/notifier.ts";
@@ -162,7 +163,7 @@ test("a paused run: each service gets a body that it takes, with a link to the r
 
 /** What the three services get when `who` asks for an approval. */
 async function askApproval(who: string, reason: string) {
-  const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who, reason, ticket: "", options: {} };
+  const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who, reason, ticket: "", options: NO_OPTIONS };
   const approval = { id: "9f3a2c11", wants, askedAtMs: WALL, untilMs: WALL + 1, life: { is: "waiting" } };
   orchestrator.approvals = { ...noApprovals, all: () => [approval as unknown as Approval] };
   await arrivals(leader({ oncall: PAGERDUTY(), ...CHATS() }), 3);

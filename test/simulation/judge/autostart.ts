@@ -48,6 +48,8 @@ export class AutostartJudge {
   readonly #verbs = new Map<string, string>();
   /** The UPS has aborted a person's stop, and finishes it. */
   #isStopContinued = false;
+  /** The last try to put a server back into a balancer has met a fault. */
+  #hasFailedUndrain = false;
   /** The nodes that an open patch or an unfinished drain holds. They may stay down, or be started after a blackout. */
   readonly #lent = new Set<string>();
   /** Their hosts count as drained, also after autostart has started them for a blackout. */
@@ -128,7 +130,7 @@ export class AutostartJudge {
   /** Every wanted node runs, so an alarm needs another cause. */
   #judgeAlarms(alarms: readonly Alarm[], held: readonly string[], said: string): void {
     const { witness } = this.#stage;
-    const owes = (this.#stage.world.switchedOff?.().length ?? 0) > 0;
+    const owes = (this.#stage.world.switchedOff?.().length ?? 0) > 0 || this.#hasFailedUndrain;
     const fitting = held.length > 0 ? OF_HELD_NODES : this.#returns.size > 0 ? ["host-drained"] : [];
     if (alarms.every(({ reason = "" }) => fitting.includes(reason) || (reason === "debt" && owes))) return;
     // A server may run, and wait in vain for a node that stays down.
@@ -145,6 +147,8 @@ export class AutostartJudge {
 
   #takeEvent(log: string, event: RunEvent): void {
     if (!log.startsWith(`${this.#stage.scene.cluster}.`)) return;
+    if (event.type === "proxy-command-ended" && event.id.includes("/undrain/"))
+      this.#hasFailedUndrain = event.ended.outcome !== "exited" || event.ended.code !== 0;
     if (event.type === "skipped") this.#takenOver.set(event.node, log);
     if (event.type === "abort-asked") this.#takeAbort(log, event.who);
     if (event.type === "command-issued" && this.#ofPeople.has(log)) {
