@@ -17,7 +17,7 @@ export interface NodeIntent {
   readonly sinceMs: number;
   /** The run or order that has taken the node down, or may at any moment; or the UPS. */
   readonly heldBy?: string;
-  /** A run has ended without the result of its command. The cluster may still count on it. */
+  /** Muster has lost track of it, as when its command has no known result. The cluster may still count on it. */
   readonly isUnsettled?: true;
   /** Only with autostart: the boot in which it last ran, or was to be started. Without it, no reboot starts the node. */
   readonly ranIn?: WantedNode;
@@ -73,7 +73,7 @@ export function forgetRunning(records: WantedRecords, cluster: string): void {
   const record = records.get(cluster);
   if (!record) return;
   const forget = ({ ranIn: _, ...intent }: NodeIntent): NodeIntent =>
-    intent.wanted === "up" ? { ...intent, wanted: "unknown" } : intent;
+    intent.wanted === "up" ? { ...intent, wanted: "unknown", isUnsettled: true } : intent;
   records.set(cluster, { ...changeNodes(record, Object.keys(record.nodes), forget), tried: null });
 }
 

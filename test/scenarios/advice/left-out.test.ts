@@ -84,3 +84,14 @@ test("no replica starts after a skip of the leader that a reboot has taken down 
   await site.settle();
   expect([site.listRunning(), readAdvice((await site.muster("why db")).out)]).toEqual([[], "abort db.2"]);
 });
+
+test("autostart starts no master without a leaf that it has not seen since a restore", async () => {
+  const site = await openHistorySite({ product: "singlestore", autostart: true });
+  site.simulation.delivers = ({ node }) => node !== "l2";
+  await site.restore();
+  for (const host of site.stage.hosts.values()) host.switchOff();
+  site.simulation.delivers = () => true;
+  for (const host of site.stage.hosts.values()) host.switchOn(5_000);
+  await site.pass(180_000);
+  expect(site.listRunning()).not.toContain("m1");
+});

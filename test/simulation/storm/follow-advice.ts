@@ -104,9 +104,8 @@ class Person {
     // An approval lapses if the plan has changed since the request.
     const hasLapsed = result.exit === 130 && /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "");
     if (hasWindowClosed || hasLapsed) return "";
-    // Units that start at boot have changed the cluster since that screen.
-    if (result.exit === REFUSED && / {2}starting {2}/.test(screen) && site.main.nodes.some(site.world.startsAtBoot))
-      return await this.#wait(screen);
+    // Units that start by themselves have changed the cluster since that screen.
+    if (result.exit === REFUSED && / {2}starting {2}/.test(screen)) return await this.#wait(screen);
     if (result.exit !== 0 && result.exit !== 130)
       site.fault(`refused advice: muster ${advice}\n${screen}\n${result.screen}`);
     // With `--detach`, a resume ends after its first stage.
