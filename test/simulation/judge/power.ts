@@ -32,6 +32,8 @@ export class PowerJudge {
   /** Nothing but the power has failed, so nothing excuses giving up. */
   isCalm = true;
   hasPowerFailed = false;
+  /** The stop takes minutes, and the battery seconds. The clusters behind it cannot wait for it. */
+  isTooSlow = false;
   /** Clusters that a person has stopped. */
   readonly idle = new Set<string>();
   readonly causes: PowerCauses;
@@ -220,7 +222,12 @@ export class PowerJudge {
       const isAtStake = (order.verb === "stop" ? this.#listRunning : this.#listDown)(cluster).length > 0;
       if (event.type === "order-gave-up") this.#givenUp.add(cluster);
       if (this.#crashed.has(cluster) && /^(no-leader|leader-)/.test(event.reason)) this.#leaderless.add(cluster);
-      else if (isAtStake && this.isCalm && this.#cutMs < order.atMs)
+      else if (
+        isAtStake &&
+        this.isCalm &&
+        this.#cutMs < order.atMs &&
+        !(this.isTooSlow && event.type === "order-overtook")
+      )
         this.#fault(`calm: ${log} did not wait for ${cluster}: ${event.reason}`);
     }
     if (event.type !== "order-ended") return;

@@ -32,6 +32,7 @@ export class PowerEpisode {
     const [site, rack, dice, judge] = [this.#site, this.#rack, this.#dice, this.#judge];
     const { name } = site.main;
     let cuts = 0;
+    judge.isTooSlow = !hasTime && site.stage.scene.isRealTime === true;
     rack.onLogout = () => judge.judgeLogout();
     rack.onCut = () => judge.judgeCut(hasTime && cuts === 1);
     if (dice.chance(0.3) && !site.main.nodes.some(site.world.startsAtBoot) && (await site.begin(`stop ${name}`))) {
