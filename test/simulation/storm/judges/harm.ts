@@ -126,6 +126,8 @@ export class HarmJudge {
     const isKnown = stage.nats.losses === 0 && stage.witness.restoredMs === null;
     // An agent reports a crash with its next heartbeat.
     await this.#site.pass(40_000);
+    // Autostart may have begun meanwhile, and needs no person.
+    await this.#site.settle();
     const status = await this.#site.read("status --check");
     const isOff = (node: string): boolean => !world.isRunning(node) || (isKnown && world.switchedOff().includes(node));
     if (status.exit === 0 && unexplained.some(isOff))
