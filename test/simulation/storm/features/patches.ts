@@ -5,6 +5,7 @@ import { REBOOT_POLICIES } from "../../../../shared/plan-options.ts";
 import type { Dice } from "../../kernel/dice.ts";
 import { AnyHosts } from "../../products/any-product.ts";
 import { type Feature, withoutSetup } from "../feature.ts";
+import { judgeDrainedHosts } from "../judges/drains.ts";
 import { judgeHostCommands } from "../judges/hosts.ts";
 import { judgeMajorities } from "../judges/majority.ts";
 import { judgePatches } from "../judges/patches.ts";
@@ -34,6 +35,7 @@ export const patches: Feature = {
     world.onCommand.add(({ action }) => action === "patch" && noteActive());
     judgeHostCommands(site);
     judgePatches(site);
+    judgeDrainedHosts(site);
     judgeMajorities(site);
     for (const host of setupDice.chance(0.3) ? stage.hosts.keys() : []) {
       if (setupDice.chance(0.8)) world.tellsOfUpdates.add(host);

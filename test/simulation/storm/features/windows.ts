@@ -1,6 +1,7 @@
 /** Daily maintenance windows around a clock change. */
 
 import { addToClusterFile, type Feature } from "../feature.ts";
+import { judgeRestBetweenWindows } from "../judges/windows.ts";
 import { drawWindows } from "./draw-windows.ts";
 
 const BOUND_VERBS = ["stop", "restart", "roll", "quiesce", "drain", "patch"];
@@ -29,6 +30,7 @@ export const windows: Feature = {
         setWall(next ? next.opensMs + besideMs : readWall());
       };
       setWall(beginsMs);
+      judgeRestBetweenWindows(site);
       site.isInWindow = () => isOpen(readWall());
       const begun = new Set<string>();
       let isRemoved = false;

@@ -1,5 +1,6 @@
 /** Judges promise 13 by what the hosts ran: nothing unfinished is forgotten, and no server starts on half-changed data. */
 
+import type { PlannedTask } from "../../../../controller/plan/tasks/task-types.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { Dice } from "../../kernel/dice.ts";
 import type { StormSite } from "../storm-site.ts";
@@ -16,10 +17,13 @@ export class TaskJudge {
   readonly #jobs = new Map<string, Set<string>>();
   /** Runs in which a person has overridden a rule about tasks. */
   readonly #waived = new Set<string>();
+  /** By change: the nodes for which it was asked, except those that a person has skipped. */
+  readonly #targets = new Map<string, Set<string>>();
 
   constructor(site: StormSite) {
     const { stage, world } = site;
     this.#site = site;
+    this.#followTargets();
     stage.witness.onEvent.add((log, _n, event) => {
       if ("accept" in event && event.accept.some((rule) => /^(task|undo|change)/.test(rule))) this.#waived.add(log);
       if (event.type === "run-created" && event.plan.tasks?.length && !event.options?.undo && !event.options?.resumes) {
@@ -82,10 +86,40 @@ export class TaskJudge {
     for (const [node, action] of wasClosed ? [] : this.#halfChanged)
       this.#site.fault(`forgotten: the status is green, and ${action} has not succeeded on ${node}`);
     this.#halfChanged.clear();
+    for (const [name, nodes] of wasClosed ? [] : this.#targets) this.#judgeSpread(name, [...nodes]);
+    this.#targets.clear();
     // A host reports its holds with its heartbeat.
     const listHolds = (): string[] => [...this.#site.stage.hosts.values()].flatMap(({ units }) => units.holds.list());
     if (!(await this.#site.passUntil(() => listHolds().length === 0, 90_000)))
       this.#site.fault(`hold: the status is green, and ${listHolds()} was never lifted`);
+  }
+
+  #followTargets(): void {
+    const { witness } = this.#site.stage;
+    witness.onOrderEvent.add((event) => {
+      if ("steps" in event) this.#noteTargets(event.steps.flatMap(({ tasks = [] }) => tasks));
+      if (event.type === "order-skipped") this.#targets.clear();
+    });
+    witness.onEvent.add((_log, _n, event) => {
+      if (event.type === "run-created") this.#noteTargets(event.plan.tasks ?? []);
+      if (event.type === "skipped") for (const nodes of this.#targets.values()) nodes.delete(event.node);
+    });
+  }
+
+  #noteTargets(tasks: readonly PlannedTask[]): void {
+    for (const { name, commands } of tasks.filter((task) => task.name.startsWith("change"))) {
+      const nodes = commands.flatMap((command) => command.nodes);
+      this.#targets.set(name, new Set([...(this.#targets.get(name) ?? []), ...nodes]));
+    }
+  }
+
+  /** In each cluster, a change is on all of its nodes or on none. */
+  #judgeSpread(name: string, targets: readonly string[]): void {
+    for (const nodes of Map.groupBy(targets, this.#site.world.findCluster).values()) {
+      const lacking = nodes.filter((node) => !this.#changes.get(node)?.includes(name));
+      if (lacking.length > 0 && lacking.length < nodes.length)
+        this.#site.fault(`forgotten: the status is green, and of ${nodes}, ${lacking} lack ${name}`);
+    }
   }
 
   #noteSuccess(id: string): void {

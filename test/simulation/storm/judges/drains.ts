@@ -1,0 +1,36 @@
+/** A drained host belongs to the job that drained it: until its return, Muster starts, patches and reboots nothing there. */
+
+import type { StormSite } from "../storm-site.ts";
+
+const DRAIN_RULES = /^(host-drained|drained-by-other)/;
+
+export function judgeDrainedHosts({ stage, world, fault }: StormSite): void {
+  /** By order: the hosts that it drains. */
+  const drains = new Map<string, readonly string[]>();
+  /** By host: the order whose caller was told that it may reboot the host at any moment. */
+  const lent = new Map<string, string>();
+  /** Runs and orders in which a person has overridden a drain. */
+  const waived = new Set<string>();
+  const noteOverrides = (log: string, rules: readonly string[]): void => {
+    if (rules.some((rule) => DRAIN_RULES.test(rule))) waived.add(log);
+  };
+  stage.witness.onOrderEvent.add((event, log) => {
+    if ("steps" in event) {
+      const hosts = event.steps.flatMap(({ host }) => host ?? []);
+      noteOverrides(log, event.options.overrides);
+      if (event.verb === "drain") drains.set(log, hosts);
+      if (event.verb === "return") for (const host of hosts) lent.delete(host);
+    }
+    if (event.type === "order-ended" && event.how === "done")
+      for (const host of drains.get(log) ?? []) lent.set(host, log);
+  });
+  stage.witness.onEvent.add((log, _n, event) => {
+    if (event.type === "run-created") noteOverrides(log, event.plan.overrides ?? []);
+    if (event.type === "resumed") noteOverrides(log, event.accept);
+  });
+  world.onCommand.add(({ host, action, kind, log }) => {
+    const isIntrusive = kind === "start" || action === "patch" || action === "reboot";
+    if (isIntrusive && log && lent.has(host) && !waived.has(log))
+      fault(`drain: ${log} ran ${action} on ${host}, which ${lent.get(host)} has drained`);
+  });
+}
