@@ -139,7 +139,9 @@ export class ProxyTurn {
     const tries = this.listTries(target, action).filter((one) => identify(one.parameters) === identify(parameters));
     if (tries.length >= TRIES) return false;
     const last = tries.at(-1);
-    if (last && !hasSucceeded(last) && !this.hasWaited(`retry/${last.id}`, RETRY_AFTER_MS)) {
+    // No client waits for an undrain, so its tries can outlast the restart of a balancer.
+    const delayMs = RETRY_AFTER_MS * (action === "undrain" ? 2 ** (tries.length - 1) : 1);
+    if (last && !hasSucceeded(last) && !this.hasWaited(`retry/${last.id}`, delayMs)) {
       this.says.push(`Trying again in a moment: ${describeResult(last)}.`);
       return true;
     }

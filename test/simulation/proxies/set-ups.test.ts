@@ -224,3 +224,19 @@ test("clients stay held while a hand-over that has succeeded takes a few seconds
   await start();
   expect([await settle(), wasHeld]).toMatchObject([{ how: "done" }, true]);
 });
+
+test("a node is put back although the balancer refuses that for the last 12 s of a roll", async () => {
+  const { proxies, stage, operator, ...site } = await openSite();
+  const run = proxies.run.bind(proxies);
+  let refusesUntilMs: number | undefined;
+  vi.spyOn(proxies, "run").mockImplementation(async (action, argv) => {
+    const isLast = site.countCommands("/start/") === 3 && operator.open?.run.phases.at(-1)?.state !== "ahead";
+    if (action === "undrain" && isLast) refusesUntilMs ??= stage.clock.nowMs + 12_000;
+    const isRefused = action === "undrain" && site.countCommands("/start/") === 3;
+    return isRefused && stage.clock.nowMs < (refusesUntilMs ?? Number.POSITIVE_INFINITY) ? 1 : await run(action, argv);
+  });
+  await site.start();
+  expect(await site.settle()).toMatchObject({ how: "done" });
+  expect(refusesUntilMs).toBeDefined();
+  expect(proxies.listDrained()).toEqual([]);
+});
