@@ -22,8 +22,8 @@ export interface RequirementInput {
   readonly waived?: readonly string[];
   /** Nodes that may go down at any moment, such as drained ones: they never help a requirement to hold. */
   readonly down?: readonly string[];
-  /** A person allowed what the requirement's `allBut` describes. */
-  readonly relaxed: boolean;
+  /** A person allowed what the requirement's `allBut` describes: for any nodes, or only for those in `without`. */
+  readonly relaxed: boolean | "for-left-out";
   readonly boundNodes: BoundNodes;
   readonly evaluate: (node: string, condition: string) => ConditionOnNode;
 }
@@ -166,7 +166,8 @@ export function countNeeded(
   // Skipped nodes are not waited for. Nodes that the plan leaves out still count, unless the planned ones are enough.
   const gone = members.filter((name) => waived.includes(name) || (enough === "planned" && without.includes(name)));
   const width = (option: string | undefined) => (option === undefined ? 0 : Number(cluster.options[option] ?? 0));
-  const missing = width(lessBy) + (relaxed ? width(allBut) : 0);
+  const spared = relaxed === "for-left-out" ? members.filter((name) => without.includes(name)) : members;
+  const missing = width(lessBy) + (relaxed ? Math.min(width(allBut), spared.length) : 0);
   return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
 }
 

@@ -67,7 +67,7 @@ function listCounted(input: RunbookInput, names: readonly string[], acted: reado
       boundNodes,
       self,
       without,
-      relaxed: overrides.includes(name),
+      relaxed: overrides.includes(name) && (self === null ? ("for-left-out" as const) : true),
     };
     const isOwn = requirement.self === "only";
     const declared = membersOf(question, requirement).filter(

@@ -68,7 +68,9 @@ export function observedRequirement(run: Run, input: DecisionInput, name: string
     boundNodes,
     evaluate: evaluateCondition,
   };
-  const asked = { ...question, relaxed: isOverridden(run, name, null) };
+  // A gate still waits for every node that the run itself starts.
+  const isForLeftOut = self === null && plan.overrides?.includes(name);
+  const asked = { ...question, relaxed: isForLeftOut ? ("for-left-out" as const) : isOverridden(run, name, null) };
   return { ...judgeCrossing(asked, requirement, evaluateRequirement(asked, requirement)), probeRequests };
 }
 

@@ -151,6 +151,12 @@ describe("without a node", () => {
     clean(scene);
   });
 
+  test("that override does not let a Loader start before a slow Foundation node of the plan", async () => {
+    const scene = ocientScene({ text: OC_PROD, start: "stopped", faults: ["f-2:slow-ready=90"] });
+    expect(await done(scene, "start", { overrides: ["foundation-ready"] })).toMatch(/^UP/);
+    clean(scene);
+  });
+
   test("a Loader: LAT is started when the Loaders of the plan are ready", async () => {
     const scene = ocientScene({ text: OC_PROD, start: "stopped", faults: ["l-2:dead-host"] });
     expect(await done(scene, "start", { without: ["l-2"] })).toMatch(/^UP without l-2/);
