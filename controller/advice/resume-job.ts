@@ -92,7 +92,8 @@ function continueUndo(now: ClusterNow, work: Work): Stage[] {
   const options = { ...keepRestrictions(given), resumes: job };
   const isStartDue = !wasStartedSince(now, work);
   const starts = isStartDue ? listStarts(now, options) : [];
-  if (listUndoable(now.facts.changes, job).length === 0) {
+  const undoable = listUndoable(now.facts.changes, job);
+  if (undoable.length === 0) {
     // A node that nobody sees may still be down from the undo.
     const isOpen = isStartDue && starts.length === 0 && now.nodes.some(({ isNow }) => isNow === "unknown");
     return isOpen ? [{ verb: "start", clusters: [now.cluster.name], options }] : starts;
@@ -106,9 +107,12 @@ function continueUndo(now: ClusterNow, work: Work): Stage[] {
     clusters: [now.cluster.name],
     options: { ...undo.options, ...attendance, ...(given.noCanary && { noCanary: true }) },
   }));
-  // Where every node is up, a start only pays what is owed, such as the rebalancing that the next turn needs.
-  const debts = now.nodes.every(({ isNow }) => isNow === "up") ? listStarts(now, options) : [];
-  return [...addAfterwards(debts, "the undo"), ...undos, ...addAfterwards(starts, "the undo")];
+  // The next turn needs what is owed, such as a rebalancing, and the nodes that the undo itself will not bring back.
+  const isLeftAlone = (node: string): boolean =>
+    requests[0].verb === "roll" && !undoable.some((one) => one.node === node);
+  const beginsWithStart = now.nodes.every(({ node, isNow }) => isNow === "up" || isLeftAlone(node));
+  const firstStarts = beginsWithStart ? listStarts(now, options) : [];
+  return [...addAfterwards(firstStarts, "the undo"), ...undos, ...addAfterwards(starts, "the undo")];
 }
 
 /** A roll, and a restart of clusters that do not need each other, have a run of their own verb for each cluster. */

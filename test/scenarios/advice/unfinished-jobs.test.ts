@@ -216,3 +216,17 @@ test("autostart starts no master without a leaf whose stop has no known result",
   await site.cutPower(["c1"], 120_000);
   expect([site.stage.world.harms, site.listRunning().includes("m1")]).toEqual([[], false]);
 });
+
+test("a resumed undo first attaches the leaf that it has already undone", async () => {
+  const site = await openSite({ product: "singlestore", tasks: { change: { undo: ["/opt/undo"] } } });
+  await site.carryOut("roll db --while-down change");
+  const before = site.commands().length;
+  await site.begin("roll db --undo db.1");
+  await site.until(() => site.commands().slice(before).join().includes("start-node"));
+  await abortAll(site);
+  await site.pass(30_000);
+  expect(await site.exits(0, "resume db --dry-run")).toMatch(/^START db/m);
+  await site.carryOut("resume db");
+  await site.carryOut("resume db");
+  await site.exits(0, "status --check");
+});
