@@ -44,6 +44,8 @@ export interface ClusterView {
   })[];
   /** The requirements that a start relaxes for nodes that stay down. The definition limits how many may be missing. */
   readonly allowances?: readonly string[];
+  /** The clusters that it needs, directly or not, and that are stopped. */
+  readonly missingNeeds?: readonly string[];
   /** Newest first. */
   readonly runs: readonly RunOutline[];
   /** The verb of the order or run that a person has under way there. */

@@ -169,7 +169,9 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
     .flatMap(({ name, nodes }) => (clusterState(nodes.filter(({ isDrained }) => !isDrained)) === "up" ? [] : name));
   if (down.length === 0) return alarms;
   const message = `not started after the power cut: ${listed(down)}`;
-  return [...alarms, raise("ups-not-started", message, `muster plan start ${down.join(" ")}`)];
+  const needed = clusters.flatMap((view) => (down.includes(view.name) && view.missingNeeds) || []);
+  const command = `muster plan start ${[...new Set([...needed, ...down])].join(" ")}`;
+  return [...alarms, raise("ups-not-started", message, command)];
 }
 
 const raise = (reason: UpsAlarm, message: string, command = "muster ups") => ({

@@ -137,14 +137,14 @@ export class OrderRegistry implements OpenWork {
       isBeginning,
       rightsOf: fleet ? (who) => rightsOfActor(fleet.members.all, who) : null,
       findLastRun: (cluster) => this.#dependencies.runs.last(cluster),
-      isRunning: (name, nodeName) => {
+      observeNode: (name, nodeName) => {
         const known = clusters.known.get(name);
         const node = known && findNode(known.cluster, nodeName);
-        if (!known || !node) return false;
+        if (!known || !node) return "unknown";
         const { cluster, definition } = known;
         const readObservation = latestObservations(observations, name, clock.now(), definition);
         const { isNow } = nodeStateNow({ cluster, definition, readObservation, baseline: {} }, node);
-        return isNow !== "stopped" && isNow !== "unknown";
+        return isNow === "stopped" || isNow === "unknown" ? isNow : "running";
       },
       isTakenDown: (cluster) => Boolean(store.state.facts.get(cluster)?.takenDown),
       findAutostartChange: (name) => {

@@ -13,11 +13,12 @@ import { isNeededAtStart } from "../../autostart/risky-start.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
+import { allNeedsOf, needsOf } from "../../orders/needs.ts";
 import type { Order } from "../../orders/order.ts";
 import { estimateStop } from "../../orders/plans/estimate-stop.ts";
 import { isSettled } from "../../orders/steps.ts";
 import { type PowerObstacle, warnOfObstacles } from "../../plan/hosts-down/host-power.ts";
-import { nodeStateNow } from "../../plan/node-states.ts";
+import { clusterState, nodeStateNow } from "../../plan/node-states.ts";
 import type { Facts } from "../../plan/plan-types.ts";
 import { findHostDrain, findStartHold } from "../../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
@@ -292,13 +293,22 @@ export class UpsExecutor implements UpsApi {
     const intent = isOutage ? "restart" : (open?.verb ?? null);
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
+    const listMissingNeeds = () => this.#listMissingNeeds(name);
     return {
       ...{ name, runs, intent, allowances },
+      get missingNeeds() {
+        return listMissingNeeds();
+      },
       // Only an outage needs them, and every status would pay for them.
       get nodes() {
         return viewNodes();
       },
     };
+  }
+
+  #listMissingNeeds(name: string): string[] {
+    const needs = needsOf([...this.#dependencies.clusters.known.values()].map(({ cluster }) => cluster));
+    return [...allNeedsOf(needs, name)].filter((one) => clusterState(this.#viewNodes(one, undefined)) === "stopped");
   }
 
   #viewNodes(name: string, last: RunOutline | undefined): ClusterView["nodes"] {

@@ -60,13 +60,11 @@ export function cutWaitsShort(order: Order, { findOpenRun, wallMs }: Situation):
 }
 
 /** No node runs that the task could need, and the clusters behind this one would wait on a battery. */
-function awaitsOnlyTask({ options }: Order, cluster: string, { findOpenRun, isRunning }: Situation): boolean {
+function awaitsOnlyTask({ options }: Order, cluster: string, { findOpenRun, observeNode }: Situation): boolean {
   const run = options.unattended ? findOpenRun(cluster) : null;
   const plan = run && currentPhase(run)?.phase.plan;
-  return (
-    findTask(plan ?? undefined)?.moment === "whileDown" &&
-    !run?.cluster.nodes.some(({ name }) => isRunning(cluster, name))
-  );
+  if (!run || findTask(plan ?? undefined)?.moment !== "whileDown") return false;
+  return run.cluster.nodes.every(({ name }) => observeNode(cluster, name) === "stopped");
 }
 
 /** The wall time at which the stop, and all that follows it, just fits. Half of the time is kept for a stop that was never measured. */

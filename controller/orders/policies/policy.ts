@@ -47,8 +47,8 @@ export interface Situation extends OpenWork {
   /** By a name in the journal. Null where there are no members. */
   readonly rightsOf: ((who: string) => Rights | null) | null;
   readonly findLastRun: (cluster: string) => RunOutline | null;
-  /** Whether the node is seen to run, even in part. */
-  readonly isRunning: (cluster: string, node: string) => boolean;
+  /** `running` also if the node runs only in part. */
+  readonly observeNode: (cluster: string, node: string) => "running" | "stopped" | "unknown";
   readonly isTakenDown: (cluster: string) => boolean;
   /** Why autostart's order for this cluster must not go on; null if it may. */
   readonly findAutostartChange: (cluster: string) => string | null;

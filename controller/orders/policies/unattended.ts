@@ -179,7 +179,7 @@ function mustYield(
 
 /** None if all are silent. `wasAsked`: a new leader has not heard every agent before it has probed them. */
 export function listSilentNodes(
-  { clusters, findPresence, isRunning }: Situation,
+  { clusters, findPresence, observeNode }: Situation,
   cluster: string,
   wasAsked: boolean,
 ): string[] {
@@ -187,6 +187,6 @@ export function listSilentNodes(
   const isUnheard = (host: string): boolean =>
     findPresence(host) === "silent" || (wasAsked && findPresence(host) === "never-seen");
   // After a boot, an agent may answer calls before its first heartbeat has arrived.
-  const silent = nodes.filter(({ name, host }) => isUnheard(host) && !isRunning(cluster, name));
+  const silent = nodes.filter(({ name, host }) => isUnheard(host) && observeNode(cluster, name) !== "running");
   return silent.length < nodes.length ? silent.map(({ name }) => name) : [];
 }

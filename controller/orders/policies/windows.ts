@@ -230,11 +230,11 @@ export const listNewlyRunning = (order: Order, clusters: readonly Cluster[], sit
 function listLeftOutRunning(
   { verb, options }: Pick<Order, "verb" | "options">,
   clusters: readonly Cluster[],
-  { isRunning }: Situation,
+  { observeNode }: Situation,
 ): { node: string; key: string }[] {
   const leftOut = verb === "stop" || verb === "restart" || options.outage?.length ? options.without : [];
   return clusters.flatMap(({ name }) =>
-    leftOut.flatMap((node) => (isRunning(name, node) ? { node, key: nameLeftOutKey(name, node) } : [])),
+    leftOut.flatMap((node) => (observeNode(name, node) === "running" ? { node, key: nameLeftOutKey(name, node) } : [])),
   );
 }
 

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { reportFallen } from "../../../controller/api/messages/fallen-cluster.ts";
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
+import { makeWay } from "../../../controller/orders/policies/make-way.ts";
 import type { Situation } from "../../../controller/orders/policies/policy.ts";
 import { listSilentNodes, UNATTENDED_POLICY } from "../../../controller/orders/policies/unattended.ts";
 import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
@@ -58,7 +59,7 @@ test("a node that is seen running is not left out, although no heartbeat of its 
   const situation = {
     clusters: new Map([["db", { cluster: { nodes } }]]),
     findPresence: (host: string) => (host === "a" ? "present" : "never-seen"),
-    isRunning: (_cluster: string, node: string) => node !== "db-c",
+    observeNode: (_cluster: string, node: string) => (node === "db-c" ? "unknown" : "running"),
   };
   expect(listSilentNodes(situation as unknown as Situation, "db", true)).toEqual(["db-c"]);
 });
@@ -129,4 +130,30 @@ test("the stop does not wait for a task on a cluster whose nodes are all stopped
   await site.until(() => tasks.begun.length === 1);
   await site.hold("OB LB", 60);
   expect(site.running()).toEqual([]);
+});
+
+test("the stop waits for a task until its last moment, while a node of that cluster is unseen", async () => {
+  const site = await openSite();
+  const tasks = new SiteTasks(site.stage, { change: {} });
+  tasks.perform = () => new Promise(() => {});
+  expect(await site.desk.start(["app", "db"], { whileDown: "change" }, "restart")).toEqual([]);
+  await site.until(() => tasks.begun.length === 1);
+  const { run } = site.office().openRuns(null)[0] ?? expect.unreachable();
+  const order = {
+    ...{ id: "order.9", verb: "stop", life: { is: "running" }, options: { unattended: true }, forgotten: new Set() },
+    deadline: { atMs: 600_000, clusters: {} },
+    steps: [{ kind: "run", state: "ahead", cluster: run.cluster.name }],
+  };
+  const decide = (state: string, wallMs: number) =>
+    makeWay(order as never, { wallMs, openOrders: [], findOpenRun: () => run, observeNode: () => state } as never);
+  const abort = [{ request: { do: "abort" } }];
+  expect([decide("stopped", 0), decide("unknown", 0), decide("unknown", 590_000)]).toMatchObject([abort, [], abort]);
+});
+
+test("the advice for a cluster that was not started includes a stopped one that it needs", async () => {
+  const site = await openSite();
+  await site.order(["db"], { overrides: ["needed-by"] }, "stop");
+  await site.reach("OB LB", "stopped");
+  await site.reach("OL", "idle");
+  expect(site.ups().alarms).toMatchObject([{ reason: "ups-not-started", command: "muster plan start db app" }]);
 });
