@@ -233,3 +233,12 @@ export const notACandidate = (name: string, given: string, able: readonly string
   passesWhen: `--leader names one of ${able.join(", ")}`,
   override: null,
 });
+
+/** `survivor`: the declared node with the newest copy, if that is known. */
+export const refuseUndeclared = (name: string, { node }: BindingFact, survivor = "NODE"): Refusal => ({
+  rule: `${name}-left-out`,
+  message: `${node} was ${name} and is not a declared node, so its copy was not read; one that may lack its last writes would take its place`,
+  passesWhen: `the cluster file has ${node} under nodes again (muster apply -f FILE), or, if it is gone for good, --leader names another`,
+  override: `--leader ${survivor}`,
+  risk: `loses the last writes, which only ${node} has`,
+});

@@ -3,6 +3,7 @@
  * binding that stays unknown refuses the plan.
  */
 
+import { findNode } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
@@ -12,8 +13,8 @@ import { findProcedureOfPart } from "../phases/turns.ts";
 import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { byCopies, checkCopies, copiesToGoBy, isStopped } from "./binding-by-copies.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
-import { contradicted, notACandidate, silentProbe, unconfirmed } from "./binding-refusals.ts";
-import { type CopyEvidence, findSurvivor, listCopies } from "./first-copy.ts";
+import { contradicted, notACandidate, refuseUndeclared, silentProbe, unconfirmed } from "./binding-refusals.ts";
+import { type CopyEvidence, findSurvivor, hasPassedRecord, listCopies } from "./first-copy.ts";
 import { isChosenInRun, planStartedCopies, refuseRestart } from "./started-copies.ts";
 
 export interface ResolvedBindings {
@@ -37,7 +38,8 @@ export function resolveBindings(
   for (const name of bindingsUsed(request, parts)) {
     const evidence = copiesToGoBy(request, snapshot, name, parts);
     const chosen = resolveOne(request, snapshot, name, parts, evidence);
-    const outcome = evidence && parts.includes("start") ? checkCopies(chosen, evidence, request, snapshot) : chosen;
+    const checked = evidence && parts.includes("start") ? checkCopies(chosen, evidence, request, snapshot) : chosen;
+    const outcome = refuseDropped(request, name, parts, evidence) ?? checked;
     warnings.push(...(outcome.warnings ?? []));
     if (!evidence && parts[0] === "start" && outcome.bound)
       warnings.push(...warnOfOtherFirst(request, name, outcome.bound));
@@ -89,6 +91,23 @@ function resolveOne(
   // Where files show how far a node came, nobody expects a listing of stopped nodes.
   const silent = binding.furthest ? null : silentProbe(binding.probe, able.map(nameOf), request.readObservation);
   return refuse(unconfirmed(name, fact, null, request.wallMs, silent));
+}
+
+/** Refuses a start if the cluster file lacks the node that was bound last, and nobody has given up its writes. */
+function refuseDropped(
+  { cluster, definition, options, facts, readObservation }: PlanRequest,
+  name: string,
+  parts: readonly Part[],
+  evidence: CopyEvidence | null,
+): Outcome | null {
+  const fact = facts.bindings[name];
+  const beginsWithStart = parts[0] === "start" || (evidence !== null && parts.includes("start"));
+  if (!fact || !beginsWithStart || !definition.bindings[name]?.furthest) return null;
+  if (options.leader !== null || findNode(cluster, fact.node) || cluster.retired?.includes(fact.node)) return null;
+  const { is } = resolveBinding(cluster, definition, name, readObservation);
+  if (is === "seen" || is === "unmatched") return null;
+  if (evidence?.copies.read.some(({ node }) => hasPassedRecord(evidence, node))) return null;
+  return refuse(refuseUndeclared(name, fact, evidence ? findSurvivor(evidence)?.node : undefined));
 }
 
 /** Whether a stop with a deadline goes ahead under a leader that the cluster file lacks. Every declared node is then a follower. */

@@ -95,3 +95,18 @@ test("autostart starts no master without a leaf that it has not seen since a res
   await site.pass(180_000);
   expect(site.listRunning()).not.toContain("m1");
 });
+
+test.for(["a stop", "a power cut"])("after %s, a file without the last leader starts no older copy", async (end) => {
+  const site = await openHistorySite({ product: "atscale" });
+  const { text } = site.stage.scene;
+  await site.pass(60_000);
+  await (end === "a stop" ? site.carryOut("stop db") : site.cutPower());
+  await site.apply(text.replace(/^ +e1: .*\n/m, ""));
+  await site.pass(20_000);
+  expect(await site.exits(3, "start db --yes")).toMatch(/leader-left-out +e1 was leader and is not a declared node/);
+  await site.exits(0, "plan start db --leader e2");
+  await site.apply(text);
+  await site.carryOut("start db");
+  await site.exits(0, "status --check");
+  expect(site.stage.world.harms).toEqual([]);
+});
