@@ -17,7 +17,7 @@ export class TaskJudge {
   readonly #jobs = new Map<string, Set<string>>();
   /** Runs in which a person has overridden a rule about tasks. */
   readonly #waived = new Set<string>();
-  /** By change: the nodes for which it was asked, except those that a person has skipped. */
+  /** By change: the nodes for which it was asked, except those that a person has left out or skipped. */
   readonly #targets = new Map<string, Set<string>>();
 
   constructor(site: StormSite) {
@@ -101,15 +101,15 @@ export class TaskJudge {
       if (event.type === "order-skipped") this.#targets.clear();
     });
     witness.onEvent.add((_log, _n, event) => {
-      if (event.type === "run-created") this.#noteTargets(event.plan.tasks ?? []);
+      if (event.type === "run-created") this.#noteTargets(event.plan.tasks ?? [], event.plan.without);
       if (event.type === "skipped") for (const nodes of this.#targets.values()) nodes.delete(event.node);
     });
   }
 
-  #noteTargets(tasks: readonly PlannedTask[]): void {
+  #noteTargets(tasks: readonly PlannedTask[], leftOut: readonly string[] = []): void {
     for (const { name, commands } of tasks.filter((task) => task.name.startsWith("change"))) {
-      const nodes = commands.flatMap((command) => command.nodes);
-      this.#targets.set(name, new Set([...(this.#targets.get(name) ?? []), ...nodes]));
+      const nodes = [...(this.#targets.get(name) ?? []), ...commands.flatMap((command) => command.nodes)];
+      this.#targets.set(name, new Set(nodes.filter((node) => !leftOut.includes(node))));
     }
   }
 
