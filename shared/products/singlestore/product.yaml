@@ -331,6 +331,7 @@ actions:
     endpoint: this-node
     run: ["{nodeTool}", stop-node, *config, --memsql-id, "{memsqlId}", --yes]
     goal: stopped
+    underway: exiting
     source: D1-D2
   snapshot: { endpoint: snapshots, run: ["{snapshotStatement} `{database}`"], source: T }
   sync-replicas: { endpoint: snapshots, run: ["_SYNC_SNAPSHOT `{database}`"], source: T }
@@ -560,6 +561,15 @@ conditions:
         else: '"processes left: " + @programs.map(p, p.name + " (pid " + string(p.pid) + ")").join(" and ")'
         source: "memsqld_safe starts a memsqld that ended [inferred]"
     steady: { looks: 2, apart: 50ms }
+
+  exiting:
+    says: stopped, but memsqld has not ended yet
+    byHand: { nodes: Process State Stopped, processes: memsqld without memsqld_safe }
+    all:
+      - that: '!@running && size(@programs) > 0 && @programs.all(p, p.name == "memsqld")'
+        says: '"memsqld has outlived its stop"'
+        else: '"no memsqld has outlived a stop"'
+        source: "a second stop-node finds nothing to stop [inferred]"
 
   started:
     says: memsqld runs

@@ -27,6 +27,12 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["l1", CRASHED, "no: processes left: memsqld_safe (pid 22002) and memsqld (pid 22003)"],
     ["l1", { ...STOPPED, ...listedAs({ process: "unknown" }) }, "unknown: whether it runs is not known"],
   ],
+  "conditions.exiting": [
+    ["l1", { ...CRASHED, processes: { processes: { name: "memsqld" } } }, "yes"],
+    ["l1", { processes: { processes: { name: "memsqld" } } }, "no: no memsqld has outlived a stop"],
+    ["l1", CRASHED, "no: no memsqld has outlived a stop"],
+    ["l1", STOPPED, "no: no memsqld has outlived a stop"],
+  ],
   "conditions.started conditions.connectable conditions.recovered conditions.attachable conditions.up": [
     ["l1", {}, "yes"],
     ["l1", CRASHED, "no: stopped"],

@@ -5,7 +5,7 @@ import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
 import { findShownCommands, splitTypedLine } from "../../support/typed-commands.ts";
 import { modelFleet } from "../drain/virtual-cli.ts";
-import { attachSite } from "../unfinished/site.ts";
+import { attachSite, openSite } from "../unfinished/site.ts";
 
 test("a start that goes one by one first waits for the node that is still joining", async () => {
   const nodes = { a: ["member"], b: ["member"], c: ["member"] };
@@ -28,4 +28,15 @@ test("a manual run waits as long as an automatic one for a node that is stopping
   void site.stage.world.run("m1", "stop-node", splitTypedLine(shown?.line ?? ""));
   await site.pass(90_000);
   expect([site.listRunning().includes("m1"), site.office().openRuns("db")[0]?.run.life.is]).toEqual([true, "running"]);
+});
+
+test("a leaf whose memsqld has outlived an aborted stop gets no second stop-node", async () => {
+  const site = await openSite({ product: "singlestore", faults: ["l1:stop-lingers"] });
+  const countStops = () => site.commands().filter((line) => /l1 stop-node/.test(line)).length;
+  await site.begin("host drain l1");
+  await site.until(() => countStops() === 1);
+  await site.pass(10_000);
+  await site.restore();
+  await site.carryOut("host drain l1");
+  expect([countStops(), site.listRunning().includes("l1")]).toEqual([1, false]);
 });
