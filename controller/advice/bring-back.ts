@@ -61,12 +61,14 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
   // A manual run uses no proxy. A stepwise one also does nothing unasked.
   const owesOnlyProxies = (node: string): boolean =>
     readState(now, node) === "up" && listUnfinished(now, { kind: "debt", node }).every(({ debt }) => debt.proxy);
-  const isForProxies = options.manual && !hasTasks(options) && missing.every(owesOnlyProxies);
-  const attendance = isForProxies && { manual: false, step: true };
+  const isForProxies = (without: readonly string[]): boolean =>
+    Boolean(options.manual) &&
+    !hasTasks(options) &&
+    missing.every((node) => without.includes(node) || owesOnlyProxies(node));
   return choices.filter(hasEffect).map((without) => ({
     verb: "start",
     clusters: [now.cluster.name],
-    options: { ...options, ...attendance, without },
+    options: { ...options, ...(isForProxies(without) && { manual: false, step: true }), without },
   }));
 }
 

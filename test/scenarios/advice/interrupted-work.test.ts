@@ -32,6 +32,24 @@ test("after a manual run, what is owed to a proxy is paid by a stepwise start", 
   expect(await advise(site)).toBe("start db --step");
 });
 
+test("that start is stepwise also if it leaves a drained host out", async () => {
+  const { stage } = openProxiedSite(
+    (await loadProduct("patroni")).definition,
+    ["haproxy", "pgbouncer"].map(loadBundled),
+  );
+  const site = await attachSite(wrapStage(stage), {});
+  await site.pass(40_000);
+  await site.carryOut("host drain c");
+  await site.carryOut("stop db");
+  await site.begin("start db --without c");
+  await site.until(() => site.commands().filter((line) => /^[ab] start/.test(line)).length === 2);
+  await site.exits(0, "abort db");
+  await site.pass(40_000);
+  await site.carryOut("start db --without c --manual");
+  await site.pass(15_000);
+  expect(await advise(site)).toBe("start db --without c --step");
+});
+
 test("a start that a person has paused is pointed at, although autostart waits for it", async () => {
   const site = await openSite({ autostart: true });
   await site.cutPower(undefined, 0);
