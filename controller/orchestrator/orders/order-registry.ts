@@ -146,6 +146,7 @@ export class OrderRegistry implements OpenWork {
         const { isNow } = nodeStateNow({ cluster, definition, readObservation, baseline: {} }, node);
         return isNow === "stopped" || isNow === "unknown" ? isNow : "running";
       },
+      isShutdownForced: store.state.ups.power?.source === "forced",
       isTakenDown: (cluster) => Boolean(store.state.facts.get(cluster)?.takenDown),
       findAutostartChange: (name) => {
         if (!clusters.known.get(name)?.cluster.autostart) return "autostart is off";

@@ -16,13 +16,11 @@ const HANDOVER_MS = 30_000;
 export function makeWay(order: Order, situation: Situation): OrderEffect[] {
   const { id, verb, deadline, life, who, steps } = order;
   if (!deadline || verb !== "stop" || life.is !== "running") return [];
-  const due = steps
-    .filter(isRun)
-    .filter(({ state }) => state === "ahead")
-    .filter(
-      ({ cluster }) =>
-        situation.wallMs >= findLastMoment(order, deadline, cluster) || awaitsOnlyTask(order, cluster, situation),
-    );
+  const isDue = (cluster: string): boolean =>
+    situation.wallMs >= findLastMoment(order, deadline, cluster) ||
+    (Boolean(order.options.unattended) && situation.isShutdownForced) ||
+    awaitsOnlyTask(order, cluster, situation);
+  const due = steps.filter(isRun).filter(({ state, cluster }) => state === "ahead" && isDue(cluster));
   return due.flatMap(({ cluster }): OrderEffect[] => {
     const reason = `${id} must stop ${cluster} by its deadline`;
     const held = findHolder(situation.openOrders, cluster);

@@ -49,6 +49,8 @@ export interface Situation extends OpenWork {
   readonly findLastRun: (cluster: string) => RunOutline | null;
   /** `running` also if the node runs only in part. */
   readonly observeNode: (cluster: string, node: string) => "running" | "stopped" | "unknown";
+  /** By the UPS. Its stop may then have less time than the deadline says. */
+  readonly isShutdownForced: boolean;
   readonly isTakenDown: (cluster: string) => boolean;
   /** Why autostart's order for this cluster must not go on; null if it may. */
   readonly findAutostartChange: (cluster: string) => string | null;

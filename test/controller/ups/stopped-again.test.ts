@@ -157,3 +157,16 @@ test("the advice for a cluster that was not started includes a stopped one that 
   await site.reach("OL", "idle");
   expect(site.ups().alarms).toMatchObject([{ reason: "ups-not-started", command: "muster plan start db app" }]);
 });
+
+test("a forced shutdown ends the wait for a task that hangs", async () => {
+  const site = await openSite();
+  const tasks = new SiteTasks(site.stage, { change: {} });
+  tasks.perform = () => new Promise(() => {});
+  expect(await site.desk.start(["db"], { whileDown: "change" }, "roll")).toEqual([]);
+  await site.until(() => tasks.begun.length === 1);
+  await site.reach("OB", "stopping");
+  await site.hold("OB", 20);
+  expect(site.running()).toHaveLength(2);
+  await site.hold("FSD OB", 25);
+  expect(site.running()).toEqual([]);
+});
