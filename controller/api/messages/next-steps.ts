@@ -16,6 +16,7 @@ import { hasDeadline, type OrderScope } from "../../orders/plans/scope.ts";
 import type { Refusal } from "../../plan/plan-types.ts";
 import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { isCausedBy } from "../../run/model/pause-reasons.ts";
+import { WINDOW_RULE } from "../../windows/window-rule.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
 import { type CurrentCluster, currentCluster } from "./cluster-state.ts";
 import { encodePlanOptions } from "./plan-options.ts";
@@ -162,7 +163,7 @@ export function adviseOnOrder(orchestrator: OrchestratorApi, order: Order, wallM
   });
 }
 
-/** What would refuse this request now. An order that waits by itself is refused by nothing, and a large cluster is not planned. */
+/** What would refuse this request now. An order with a deadline waits for all but its window, and a large cluster is not planned. */
 export function foreseeRefusal(
   orchestrator: OrchestratorApi,
   request: OrderScope,
@@ -170,9 +171,9 @@ export function foreseeRefusal(
 ): Refusal | undefined {
   const fleet = readFleetState(orchestrator);
   const isSmall = fleet.clusters.every(({ cluster }) => !request.clusters.includes(cluster.name) || !isLarge(cluster));
-  const waits = hasDeadline(request.options) || request.options.inWindow;
-  if (!isSmall || waits || getNodeTable(orchestrator).isUpdatedInBackground) return undefined;
-  return createJudge(fleet, wallMs)(request)[0];
+  if (!isSmall || request.options.inWindow || getNodeTable(orchestrator).isUpdatedInBackground) return undefined;
+  const refused = createJudge(fleet, wallMs)(request);
+  return hasDeadline(request.options) ? refused.find(({ rule }) => rule === WINDOW_RULE) : refused[0];
 }
 
 function nextStepView({ command, says, needs, risk = "", request }: NextStep): NextStepInput {

@@ -142,6 +142,15 @@ test("an approval is not advised once its request would be refused", async () =>
   expect((await site.muster("status")).out).toMatch(/would be refused now[\s\S]*muster decline /);
 });
 
+test("nor is that of a stop with a deadline, once its window has closed", async () => {
+  const site = await openSite();
+  await site.apply(`${site.stage.scene.text}approval: true\nwindows: { zone: UTC, open: ["daily 19:55 for 15m"] }\n`);
+  await site.muster("stop db --within 5m --yes --detach");
+  expect(readAdvice((await site.muster("status")).out)).toMatch(/^approve /);
+  await site.pass(660_000);
+  expect((await site.muster("status")).out).toMatch(/would be refused now[\s\S]*muster decline /);
+});
+
 test("no roll is resumed whose later turn needs a drained node, although the roll itself starts that node", async () => {
   const site = await openSite();
   site.failTask(2);
