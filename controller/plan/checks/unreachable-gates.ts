@@ -107,9 +107,11 @@ export function refuseUnreachableGates(
   const stopped = nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
   const drained = listDrainedNodes(request);
   const staying = [...new Set([...stopped, ...drained])].filter((node) => !acted.has(node));
-  if (staying.length + drained.length === 0) return [];
+  if (stopped.length + drained.length === 0) return [];
   const site = { ...request, waived: request.options.without };
-  return listUnreachableGates(site, phases, staying, drained).flatMap(({ name, requirement, missing }) => {
+  const ofPlan = listUnreachableGates(site, phases, staying, drained);
+  const gates = ofPlan.length > 0 ? ofPlan : listGatesAheadOfTurn(site, phases, stopped);
+  return gates.flatMap(({ name, requirement, missing }) => {
     if (judged.includes(name) || request.options.overrides.includes(name)) return [];
     return {
       rule: CANNOT_FINISH,
@@ -149,6 +151,24 @@ export function listUnreachableGates(
     const missing = listMissingNodes(site, requirement, waiting, down);
     return missing.length > 0 ? { name, requirement, missing } : [];
   });
+}
+
+/** The gates of the first turn that needs a stopped node to run, which only a later turn would start. */
+function listGatesAheadOfTurn(
+  site: GateSite,
+  phases: readonly PlannedPhase[],
+  stopped: readonly string[],
+): UnreachableGate[] {
+  let down = stopped;
+  for (const [turn, own] of Map.groupBy(phases, (phase) => phase.turn)) {
+    if (turn === undefined) continue;
+    const started = listPhaseNodes(own);
+    down = down.filter((node) => !started.has(node));
+    if (down.length === 0) break;
+    const gates = listUnreachableGates(site, own, down).filter(({ requirement }) => requirement.needsRunning);
+    if (gates.length > 0) return gates;
+  }
+  return [];
 }
 
 /** Those of the nodes that stay down without which the requirement cannot hold in these phases. */

@@ -271,3 +271,11 @@ test("an order whose step is refused again after a resume recommends its end", a
   }
   expect((await site.muster("why order.1")).out).toContain("1 end the order, because resuming it has not helped");
 });
+
+test("no roll begins whose first turn waits for a Foundation node that only a later turn starts", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.cutPower(["f1", "f2"], 60_000);
+  const options = { overrides: [], leader: null, without: [], nodes: ["f1", "f2"], resumes: "db.1" };
+  const { refused } = await site.wait(site.office().plan("db", "roll", options));
+  expect(refused).toMatchObject([{ rule: "cannot-finish", passesWhen: "f2 has been started" }]);
+});
