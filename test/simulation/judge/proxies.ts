@@ -91,7 +91,7 @@ export class ProxyJudge {
     });
   }
 
-  /** Whether the next leader is overdue: a node hangs, or none leads because the run was halted or hindered, or a task goes on. */
+  /** Whether the next leader is overdue: a node hangs, or none leads because the run was halted or hindered, or a task or a late command goes on. */
   #lacksLeader(): boolean {
     const { witness, world, scene } = this.#stage;
     if (!world.hasStormFault) return false;
@@ -102,6 +102,8 @@ export class ProxyJudge {
     const wasHindered = Number.isFinite(this.#hinderedMs);
     const last = run?.events().findLast(({ type }) => type === "command-issued" || type === "command-ended");
     const runsTask = last?.type === "command-issued" && /\/(task|undo)\./.test(last.id);
-    return this.#proxies.findLeader() === undefined && (isHalted || wasHindered || runsTask);
+    const isOverdue =
+      last?.type === "command-issued" && world.hasStormFault(last.node, "commands-return-late") === true;
+    return this.#proxies.findLeader() === undefined && (isHalted || wasHindered || runsTask || isOverdue);
   }
 }

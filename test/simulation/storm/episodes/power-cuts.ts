@@ -7,6 +7,7 @@ import type { Dice } from "../../kernel/dice.ts";
 import { AnyHosts } from "../../products/any-product.ts";
 import type { StormSite } from "../storm-site.ts";
 
+const HEARD_WITHIN_MS = 30_000;
 const TURN_MS = 4_000;
 
 export class PowerEpisode {
@@ -53,6 +54,9 @@ export class PowerEpisode {
     for (const feature of site.weather) await feature.calm?.();
     site.world.clearFaults();
     await site.settle();
+    // Autostart may go on where the UPS has given up, once it has heard of the hosts that have just booted.
+    await site.pass(Math.max(0, site.world.bootedMs + HEARD_WITHIN_MS - site.stage.clock.nowMs));
+    for (const feature of site.features) await feature.judgeRest?.();
     if (!site.hasFailed) judge.judgeEnd();
     rack.onLogout = rack.onCut = () => undefined;
   }

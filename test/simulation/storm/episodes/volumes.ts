@@ -43,7 +43,7 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   const { name, world } = site.main;
   if (!(world instanceof AtscaleHosts) || !world.world.store.hasDamagedVolume) return undefined;
   if (site.main.nodes.every(site.world.isRunning)) return undefined;
-  const [, wrapped = ""] = /(?:[Pp]asses when:?|continue once) (.*(?:\n {5,}\S.*)*)/.exec(screen) ?? [];
+  const [, wrapped = ""] = /(?:[Pp]asses when:?|continue once)\s+(.*(?:\n {5,}\S.*)*)/.exec(screen) ?? [];
   const condition = wrapped.replace(/\s+/g, " ");
   // Nothing is lost: that node was only left out.
   if (condition.startsWith("the start includes")) return undefined;
