@@ -1,6 +1,7 @@
 /** What is left of a job, from its runs and orders and from the present state. Pure. */
 
 import { listNames } from "../../shared/document/nearest.ts";
+import { hasTasks } from "../../shared/tasks.ts";
 import { readIntent } from "../autostart/wanted-record.ts";
 import { isRun, type Order } from "../orders/order.ts";
 import { selectRunOptions } from "../orders/plans/scope.ts";
@@ -40,11 +41,28 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string
     order && isClusterByCluster(order)
       ? continueEachCluster(fleet, order)
       : addLeaderlessWays(now, continueWork(fleet, now, last));
+  if (stages.some((stage) => revivesUndoneTasks(fleet, stage, job))) return listUndos(now, job);
   const current = stages.map((stage) => includeReturned(fleet, stage, last?.startedAtMs ?? 0));
   if (current.length > 0) return [...current, ...current.flatMap((stage) => includeCopies(fleet, stage))];
   // A node that was skipped at its task is all that a finished job has left.
   const tasks = listHalfDoneTasks(now, job);
   return tasks.whileDown ? listStarts(now, { ...NO_OPTIONS, ...tasks, resumes: job }) : [];
+}
+
+/** Whether this request of several clusters would run the job's tasks in one where a person has undone them. */
+function revivesUndoneTasks(fleet: FleetState, { clusters, options }: Stage, job: string): boolean {
+  if (options.undo || !hasTasks(options)) return false;
+  return (options.taskClusters ?? clusters).some((name) => {
+    const other = clusters.includes(name) ? fleet.readCluster(name) : undefined;
+    const last = other && findLastWork(fleet, other, job);
+    return last !== undefined && isUndo(last);
+  });
+}
+
+/** The job then continues with its undo in the other clusters. */
+function listUndos(now: ClusterNow, job: string): Stage[] {
+  if (listUndoable(now.facts.changes, job).length === 0) return [];
+  return listUndoRequests(now, job).map((undo) => ({ ...undo, clusters: [now.cluster.name] }));
 }
 
 /** A left-out node that somebody has brought back since would run on while the others stop. */

@@ -230,3 +230,23 @@ test("a resumed undo first attaches the leaf that it has already undone", async 
   await site.carryOut("resume db");
   await site.exits(0, "status --check");
 });
+
+test("the resume of a patch does not run its task again in a cluster where it was undone", async () => {
+  const site = await openSharedSite({ change: { undo: ["/opt/undo"] } });
+  await site.begin("patch db keys --reboot never --while-down change");
+  await site.until(
+    () =>
+      site
+        .office()
+        .orders.all()[0]
+        ?.steps.some(({ verb, state }) => verb === "patch" && state === "open") === true,
+  );
+  await site.exits(0, "abort order.1");
+  await site.pass(30_000);
+  await site.carryOut(`host return ${[...site.office().drainedHosts("").keys()]}`);
+  await site.carryOut("roll db --undo order.1");
+  await site.pass(15_000);
+  expect(await site.exits(0, "resume order.1 --dry-run")).toContain("the undo, by a patch of keys");
+  await site.carryOut("resume order.1");
+  await site.exits(0, "status --check");
+});
