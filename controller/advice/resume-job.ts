@@ -73,7 +73,7 @@ function includeReturned(fleet: FleetState, stage: Stage, sinceMs: number): Stag
       const intent = readIntent(now.wanted, node);
       return readState(now, node) === "up" && intent.wanted === "up" && intent.sinceMs > sinceMs;
     });
-  if (stage.verb !== "stop" && stage.verb !== "restart") return stage;
+  if (stage.verb !== "stop" && stage.verb !== "restart" && !stage.options.outage?.length) return stage;
   return {
     ...stage,
     options: { ...stage.options, without: stage.options.without.filter((node) => !isReturned(node)) },

@@ -207,6 +207,17 @@ test("a resumed restart no longer leaves out a node that has been started since"
   expect(await site.exits(0, "resume db.1 --dry-run")).not.toContain("left out");
 });
 
+test("nor does a resumed outage patch", async () => {
+  const site = await openSite();
+  await site.byHand("c", "stop");
+  await site.pass(10_000);
+  await site.begin("patch db --outage db --hosts a,b --reboot never --without c");
+  await site.until(() => site.commands().length === 1);
+  await abortAll(site);
+  await site.carryOut("start db");
+  expect(await site.exits(0, "resume order.1 --dry-run")).not.toContain("left out");
+});
+
 test("autostart starts no master without a leaf whose stop has no known result", async () => {
   const site = await openHistorySite({ product: "singlestore", autostart: true });
   await site.begin("restart db");
