@@ -18,6 +18,7 @@ export interface ClusterNow extends ClusterFacts {
   readonly wanted: WantedRecord;
   /** Those that an order has switched off, and whose agents have not reported since. */
   readonly hostsOff: readonly string[];
+  readonly isHeard: (host: string) => boolean;
   /** Those that are remembered, newest first. */
   readonly runs: readonly RunOutline[];
 }

@@ -40,8 +40,7 @@ export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: num
   return scope.clusters.flatMap((name) => {
     const now = fleet.readCluster(name);
     // While its hosts are off, a start is planned only once they answer.
-    const isOff = now && (now.hostsOff.length > 0 || now.nodes.some(({ isNow }) => isNow === "unknown"));
-    if (!now || (scope.options.powerOn && isOff)) return [];
+    if (!now || (scope.options.powerOn && mayHaveHostsOff(now))) return [];
     const { verb, options } = selectRun(scope, now);
     const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, listHandledClusters(scope)), options.overrides);
     const outageHosts = verb === "roll" ? listOutageHosts(scope, fleet.clusters) : [];
@@ -49,6 +48,9 @@ export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: num
     return [...judgeRun(now, verb, options, wallMs), ...late, ...ofNeeds.refused];
   });
 }
+
+const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>
+  hostsOff.length > 0 || nodes.some(({ isNow, host }) => isNow === "unknown" && !isHeard(host));
 
 /** What the next run of a paused order would be refused for. The order itself deals with windows. */
 export function judgeStep(fleet: FleetState, order: Order, step: RunStep, wallMs: number): Refusal[] {

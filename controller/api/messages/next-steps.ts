@@ -9,6 +9,7 @@ import type { ClusterNow, FleetState } from "../../advice/fleet-state.ts";
 import { judgeRequest, judgeStep } from "../../advice/judge-request.ts";
 import type { Judge, NextStep } from "../../advice/next-step.ts";
 import { findHindrance, type Hindrance } from "../../advice/paused-order.ts";
+import { agentPresence } from "../../observations/agent-presence.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { isPower, type Order } from "../../orders/order.ts";
@@ -49,6 +50,7 @@ export function readFleetState(orchestrator: OrchestratorApi): FleetState {
       wanted: orchestrator.readWanted(name),
       runs: orchestrator.runs(name),
       hostsOff: listHostsOff(orchestrator, name),
+      isHeard: (host: string) => agentPresence(orchestrator.observations, host, orchestrator.now()).is === "present",
       readObservation: latestObservations(orchestrator.observations, name, orchestrator.now(), definition),
     };
     read.set(name, now);

@@ -1,7 +1,8 @@
 /** Something else happens at the worst moment of a job. */
 
 import { expect, test } from "vitest";
-import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
+import { judgeRequest } from "../../../controller/advice/judge-request.ts";
+import { adviseOn, readFleetState } from "../../../controller/api/messages/next-steps.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { buildSite, hang, openSharedSite, openSite } from "../unfinished/site.ts";
@@ -168,4 +169,20 @@ test("a command of a start that has failed on a node that is up is answered with
   site.stage.world.run = async (node, action, argv) => (action === "start-lat" ? 1 : await run(node, action, argv));
   await site.carryOut("start db");
   expect(readAdvice((await site.muster("why db")).out)).toBe("retry db.2 l1");
+});
+
+test("a start with --power-on is judged although a node is unknown, if its host answers", async () => {
+  const site = await openSite();
+  await site.carryOut("host drain c");
+  const fleet = readFleetState(site.office());
+  const now = fleet.readCluster("db") ?? expect.unreachable();
+  const nodes = now.nodes.map((one) => (one.node === "a" ? { ...one, isNow: "unknown" as const } : one));
+  const options = { overrides: [], without: [], leader: null, powerOn: true };
+  const listRules = (isHeard: typeof now.isHeard) =>
+    judgeRequest(
+      { ...fleet, readCluster: () => ({ ...now, nodes, isHeard }) },
+      { verb: "start", clusters: ["db"], options },
+      0,
+    ).map(({ rule }) => rule);
+  expect([listRules(now.isHeard), listRules(() => false)]).toEqual([["host-drained"], []]);
 });
