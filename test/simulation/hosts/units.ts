@@ -22,6 +22,8 @@ export class SimUnits implements UnitManager {
   away = false;
   /** The next start's reply is lost, after the job was queued (`late`) or before. */
   losesReply: "early" | "late" | null = null;
+  /** Called when the units of running commands vanish. */
+  onForget = (): void => undefined;
   readonly holds = new SimHolds();
   readonly #ports: UnitsPorts;
   readonly #units = new Map<string, Unit>();
@@ -91,6 +93,7 @@ export class SimUnits implements UnitManager {
 
   /** Somebody removes the units of running commands, which continue. */
   forgetRunning(): void {
+    this.onForget();
     for (const [name, { exit }] of this.#units) if (exit === null && this.#units.delete(name)) this.#stir(name);
   }
 

@@ -64,10 +64,13 @@ export class SiteWorld implements ProductWorld {
 
   join(stage: Stage): void {
     this.#stage = stage;
-    stage.witness.onEvent.add((_log, _n, event) => {
-      if (event.type !== "command-ended" || event.ended.outcome !== "interrupted") return;
-      const host = this.findHost(event.id.split("/")[2] ?? "");
+    const loseSight = (host: string): void => {
       for (const one of this.#busy) if (one.host === host) this.#unseen.add(one);
+    };
+    for (const { name, units } of stage.hosts.values()) units.onForget = () => loseSight(name);
+    stage.witness.onEvent.add((_log, _n, event) => {
+      if (event.type === "command-ended" && event.ended.outcome === "interrupted")
+        loseSight(this.findHost(event.id.split("/")[2] ?? ""));
     });
     for (const cluster of this.clusters) {
       cluster.world.witness = stage.witness;
