@@ -127,7 +127,7 @@ function continueUndo(now: ClusterNow, work: Work): Stage[] {
   }));
   // The next turn needs what is owed, such as a rebalancing, and the nodes that the undo itself will not bring back.
   const isLeftAlone = (node: string): boolean =>
-    requests[0].verb === "roll" && !undoable.some((one) => one.node === node);
+    work.verb === "roll" && !undoable.some((one) => one.node === node);
   const beginsWithStart = now.nodes.every(({ node, isNow }) => isNow === "up" || isLeftAlone(node));
   const firstStarts = beginsWithStart ? listStarts(now, options) : [];
   return [...addAfterwards(firstStarts, "the undo"), ...undos, ...addAfterwards(starts, "the undo")];
