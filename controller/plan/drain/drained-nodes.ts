@@ -122,8 +122,11 @@ function refuseOtherJobs(request: PlanRequest): Refusal[] {
 }
 
 /** A drained node has an old copy. It may join a cluster, but only a start may choose who goes first. */
-function refuseLoneStart({ cluster, definition, options }: PlanRequest, nodes: readonly PlannedNode[]): Refusal[] {
-  const others = nodes.filter(({ node }) => !options.nodes?.includes(node));
+function refuseLoneStart(request: PlanRequest, nodes: readonly PlannedNode[]): Refusal[] {
+  const { cluster, definition, options } = request;
+  // A boot may have started a node on another drained host, which is no cluster to join.
+  const isDrained = (host: string): boolean => findHostDrain(request, host)?.clusters[cluster.name]?.down === true;
+  const others = nodes.filter(({ node, host }) => !options.nodes?.includes(node) && !isDrained(host));
   const joinable = startsLeaderFirst(definition) ? ["up"] : ["up", "partial", "moving", "unknown"];
   if (nodes.length === 1 || nodes.some(({ isNow }) => isNow === "up")) return [];
   if (others.some(({ isNow }) => joinable.includes(isNow))) return [];

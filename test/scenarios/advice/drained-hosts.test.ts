@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import type { OcientHosts } from "../../simulation/products/ocient.ts";
 import { openSharedSite, openSite } from "../unfinished/site.ts";
 
 test("autostart starts no master without a leaf whose drain was lost before its first command", async () => {
@@ -74,4 +75,13 @@ test("an undo that has left out its half-changed node is continued for that node
   const [{ host = "" } = {}] = site.office().drainedHosts("").values();
   await site.carryOut(`restart db --undo order.1 --without ${host}`);
   expect((await site.session.call("GetResume", { run: "order.1" })).options?.undo).toBe("order.1");
+});
+
+test("a host does not return to a stopped cluster in which only a drained node has booted", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.carryOut("host drain a2");
+  await site.carryOut("host drain f1");
+  Object.assign((site.stage.world as OcientHosts).world.hosts.f1?.units.rolehostd ?? {}, { enabled: true });
+  await site.cutPower(undefined, 60_000);
+  expect(await site.exits(3, "host return a2 --yes --detach")).toContain("cluster-down");
 });
