@@ -126,8 +126,7 @@ function continueUndo(now: ClusterNow, work: Work): Stage[] {
     options: { ...undo.options, ...attendance, ...(given.noCanary && { noCanary: true }) },
   }));
   // The next turn needs what is owed, such as a rebalancing, and the nodes that the undo itself will not bring back.
-  const isLeftAlone = (node: string): boolean =>
-    work.verb === "roll" && !undoable.some((one) => one.node === node);
+  const isLeftAlone = (node: string): boolean => work.verb === "roll" && !undoable.some((one) => one.node === node);
   const beginsWithStart = now.nodes.every(({ node, isNow }) => isNow === "up" || isLeftAlone(node));
   const firstStarts = beginsWithStart ? listStarts(now, options) : [];
   return [...addAfterwards(firstStarts, "the undo"), ...undos, ...addAfterwards(starts, "the undo")];
