@@ -1,5 +1,6 @@
 /** Judges promise 13 by what the hosts ran: nothing unfinished is forgotten, and no server starts on half-changed data. */
 
+import type { PlannedStep } from "../../../../controller/orders/order-events.ts";
 import type { PlannedTask } from "../../../../controller/plan/tasks/task-types.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { Dice } from "../../kernel/dice.ts";
@@ -19,6 +20,8 @@ export class TaskJudge {
   readonly #waived = new Set<string>();
   /** By change: the nodes for which it was asked, except those that a person has left out or skipped. */
   readonly #targets = new Map<string, Set<string>>();
+  /** "CHANGE NODE" of each step that a person has skipped in an order. Its later runs still list these nodes. */
+  readonly #skipped = new Set<string>();
 
   constructor(site: StormSite) {
     const { stage, world } = site;
@@ -96,14 +99,26 @@ export class TaskJudge {
 
   #followTargets(): void {
     const { witness } = this.#site.stage;
-    witness.onOrderEvent.add((event) => {
-      if ("steps" in event) this.#noteTargets(event.steps.flatMap(({ tasks = [] }) => tasks));
-      if (event.type === "order-skipped") this.#targets.clear();
+    const stepsByOrder = new Map<string, readonly PlannedStep[]>();
+    witness.onOrderEvent.add((event, log) => {
+      if ("steps" in event) {
+        stepsByOrder.set(log, event.steps);
+        this.#noteTargets(event.steps.flatMap(({ tasks = [] }) => tasks));
+      }
+      if (event.type === "order-skipped") this.#noteSkip(stepsByOrder.get(log) ?? [], event.step);
     });
     witness.onEvent.add((_log, _n, event) => {
       if (event.type === "run-created") this.#noteTargets(event.plan.tasks ?? [], event.plan.without);
       if (event.type === "skipped") for (const nodes of this.#targets.values()) nodes.delete(event.node);
     });
+  }
+
+  #noteSkip(steps: readonly PlannedStep[], index: number): void {
+    const { world } = this.#site;
+    const { host, cluster = "" } = steps[index] ?? {};
+    const nodes = host ? world.listNodesOn(host) : world.listNodesOf(cluster);
+    for (const { name } of steps.flatMap(({ tasks = [] }) => tasks))
+      for (const node of nodes) this.#skipped.add(`${name} ${node}`);
   }
 
   #noteTargets(tasks: readonly PlannedTask[], leftOut: readonly string[] = []): void {
@@ -115,7 +130,8 @@ export class TaskJudge {
 
   /** In each cluster, a change is on all of its nodes or on none. */
   #judgeSpread(name: string, targets: readonly string[]): void {
-    for (const nodes of Map.groupBy(targets, this.#site.world.findCluster).values()) {
+    const wanted = targets.filter((node) => !this.#skipped.has(`${name} ${node}`));
+    for (const nodes of Map.groupBy(wanted, this.#site.world.findCluster).values()) {
       const lacking = nodes.filter((node) => !this.#changes.get(node)?.includes(name));
       if (lacking.length > 0 && lacking.length < nodes.length)
         this.#site.fault(`forgotten: the status is green, and of ${nodes}, ${lacking} lack ${name}`);
