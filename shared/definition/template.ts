@@ -97,6 +97,7 @@ export const expandUser = (user: string | undefined, expand: (template: string) 
   user === undefined || readsUnset(user, expand) ? null : expand(user);
 
 const readsUnset = (template: string, expand: (template: string) => string): boolean =>
+  template.includes("{optional_") &&
   [...template.matchAll(PLACEHOLDER)].some(([written, name = ""]) => OPTIONAL.test(name) && expand(written) === "");
 
 /** Expands each field. One that expands to "" is left out, as that is the value of an option that is not set. */
