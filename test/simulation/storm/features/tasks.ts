@@ -32,9 +32,10 @@ export const tasks: Feature = {
     let hanging = new AbortController();
     const perform = async (node: string, action: string): Promise<number> => {
       const fate = fates.shift() ?? "succeeds";
+      const { signal } = hanging;
       if (fate !== "succeeds") site.say(`${action} ${fate} on ${node}`);
       await stage.clock.sleep(TASK_MS);
-      if (fate === "hangs") await stage.clock.sleep(HANG_MS, hanging.signal).catch(() => undefined);
+      if (fate === "hangs") await stage.clock.sleep(HANG_MS, signal).catch(() => undefined);
       const isServing =
         world.findCluster(node).nodes.some(world.isRunning) && site.main.definition.product !== "atscale";
       if (fate === "starts the server" && action.startsWith("task.change") && isServing && world.isStopped(node))
