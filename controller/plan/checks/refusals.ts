@@ -19,7 +19,7 @@ import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../p
 import { rollCallAbout, rollCallCondition } from "../roll-call.ts";
 import { listHostDrains } from "../unfinished/unfinished.ts";
 import { evaluateRule } from "./evaluate-rule.ts";
-import { requirementRefusals } from "./requirement-refusals.ts";
+import { refuseGatesOfLeftOutPhases, requirementRefusals } from "./requirement-refusals.ts";
 import { isInCapture } from "./rule-scope.ts";
 import { refuseEarlyStarts } from "./start-order.ts";
 import { takesDown } from "./stop-checks.ts";
@@ -51,6 +51,7 @@ export function refusals(
       phases.filter((phase) => phase.part === first || phase.enough).filter(isJudgedNow),
       boundNodes,
     ),
+    ...refuseGatesOfLeftOutPhases(request, boundNodes),
     // What the cluster file alone rules out need not wait for its turn.
     ...requirementRefusals(
       { ...request, probing: "none" },

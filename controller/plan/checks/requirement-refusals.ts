@@ -5,12 +5,14 @@
 
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { findNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
 import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
-import type { BoundNodes } from "../phases/select.ts";
+import { partsOf } from "../phases/phases.ts";
+import { type BoundNodes, select } from "../phases/select.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import {
   assume,
@@ -43,6 +45,19 @@ export function requirementRefusals(
   );
   const once = new Map([...counted, ...guards].map((refusal) => [`${refusal.rule} ${refusal.message}`, refusal]));
   return [...once.values()];
+}
+
+/** A plan has no phase whose nodes are all left out, but the later phases of a start still depend on its gate. */
+export function refuseGatesOfLeftOutPhases(request: PlanRequest, boundNodes: BoundNodes): Refusal[] {
+  const { cluster, definition, verb, options } = request;
+  const { start } = definition.procedures;
+  if (!start || !("phases" in start) || !partsOf(definition, verb).includes("start")) return [];
+  const leftOut = start.phases.filter((phase) => {
+    const nodes = isEnabledHere(definition, phase, cluster.options) ? select(cluster, phase.on, boundNodes) : [];
+    return nodes.length > 0 && nodes.every(({ name }) => options.without.includes(name));
+  });
+  const gates = new Set(leftOut.flatMap((phase) => phase.enough ?? []));
+  return [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
 }
 
 /** By node that is stopped or unhealthy now: the last phase of the turn that brings it back. */

@@ -110,3 +110,11 @@ test.for(["a stop", "a power cut"])("after %s, a file without the last leader st
   await site.exits(0, "status --check");
   expect(site.stage.world.harms).toEqual([]);
 });
+
+test.for(["start", "restart"])("a %s of Ocient cannot pass a gate by leaving out all of its nodes", async (verb) => {
+  const site = await openHistorySite({ product: "ocient" });
+  if (verb === "start") await site.carryOut("stop db");
+  expect(await site.exits(3, `plan ${verb} db --without f1,f2`)).toContain(
+    "the plan needs every Foundation node ready",
+  );
+});
