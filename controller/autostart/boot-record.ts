@@ -1,5 +1,5 @@
 import { numberOf } from "../journal/chain.ts";
-import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
+import type { Plan, Refusal } from "../plan/plan-types.ts";
 import { isCausedBy } from "../run/model/pause-reasons.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
 import type { BootEvent, BootRecord, Tries, WantedRecord, WantedRecords } from "./wanted-record.ts";
@@ -94,13 +94,18 @@ export function findChangeSinceTry(
   return null;
 }
 
-/** A node may stop between the try and the plan of its run, and a person may have stopped it. */
-export function refuseStoppedSinceTry({ tried }: BootRecord, nodes: readonly PlannedNode[]): Refusal[] {
+/** Between the try and the plan of its run, a person may stop a node, or add a stopped one to the cluster file. */
+export function refuseStoppedSinceTry({ tried }: BootRecord, { verb, nodes, without }: Plan): Refusal[] {
+  if (!tried) return [];
+  const wasIncluded = (node: string): boolean => Object.hasOwn(tried.boots, node);
   return nodes
-    .filter(({ node, isNow }) => isNow === "stopped" && tried?.boots[node] && !tried.due.includes(node))
+    .filter(({ node, isNow }) => isNow === "stopped" && !tried.due.includes(node))
+    .filter(({ node }) => wasIncluded(node) || (verb === "start" && !without.includes(node)))
     .map(({ node }) => ({
       rule: "stopped-meanwhile",
-      message: `${node} has stopped without a reboot`,
+      message: wasIncluded(node)
+        ? `${node} has stopped without a reboot`
+        : `${node} is stopped, and autostart has not chosen it`,
       passesWhen: "autostart has chosen its nodes again",
       override: null,
     }));

@@ -123,7 +123,7 @@ export class RunStarter {
       const plan = isOfUnit ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };
       const record = approval?.is === "autostart" && selectStartable(readWanted(store.state, name));
-      const refused = record ? refuseStoppedSinceTry(record, plan.nodes) : [];
+      const refused = record ? refuseStoppedSinceTry(record, plan) : [];
       if (refused.length > 0) return { run: null, plan: { ...plan, refused } };
       if (request.pin !== "" && request.pin !== plan.id)
         throw new MusterError(

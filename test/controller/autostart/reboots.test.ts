@@ -145,10 +145,11 @@ test("a node that is stopped by hand between autostart's order and its run stays
 test("a start is refused for a node that had not rebooted when it was ordered", () => {
   const boots = { a: { host: "a", boot: "1" }, b: { host: "b", boot: "2" }, c: { host: "c", boot: "1" } };
   const tried = { type: "autostart-tried", atMs: 0, ignorable: true, boots, due: ["b"] };
-  const nodes = Object.entries({ a: "stopped", b: "stopped", c: "up", leftOut: "stopped" });
-  const planned = nodes.map(([node, isNow]) => ({ node, isNow }));
+  const nodes = Object.entries({ a: "stopped", b: "stopped", c: "up", leftOut: "stopped", added: "stopped" });
+  const planned = { verb: "start", without: ["leftOut"], nodes: nodes.map(([node, isNow]) => ({ node, isNow })) };
   expect(refuseStoppedSinceTry({ nodes: {}, tried } as never, planned as never)).toMatchObject([
     { message: "a has stopped without a reboot" },
+    { message: "added is stopped, and autostart has not chosen it" },
   ]);
 });
 
