@@ -36,6 +36,8 @@ export interface AutostartView {
   readonly run: RunOutline | null;
   /** That run has switched something off, such as a leaf's attachment, and not restored it. */
   readonly hasDebts: boolean;
+  /** A server is still drained in a proxy whose host answers, and a start could try to put it back. */
+  readonly owesProxy: boolean;
   /** The open order that has the cluster. */
   readonly order: { readonly id: string; readonly isOwn: boolean } | null;
   /** A person's open order that would give way after a reboot. */

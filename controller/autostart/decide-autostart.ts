@@ -168,8 +168,8 @@ function findOtherWork(
   // Its nodes may have come up after all. One more start then finishes the phases that are left.
   const mustFinish = isLeftOver && record.tried?.due.length && wanted.every(({ isNow }) => isNow === "up");
   // Enabled units may have started every node, but only a start restores what the interrupted run has switched off.
-  const mustRestore =
-    view.hasDebts && run?.id === view.intents.interrupted && view.nodes.every(({ isNow }) => isNow === "up");
+  const isInterrupted = view.hasDebts && run?.id === view.intents.interrupted;
+  const mustRestore = (isInterrupted || isProxyRetryDue(view)) && view.nodes.every(({ isNow }) => isNow === "up");
   const interruption = decideInterruption(
     view,
     due.filter((one) => explainLimit(one, view.wallMs) === null),
@@ -182,6 +182,12 @@ function findOtherWork(
   return (
     busy && { waitsFor: `the end of ${busy.id}`, ...(!order?.isOwn && !open?.isUnattended && { waitsForPerson: true }) }
   );
+}
+
+/** A start waits for no proxy, and after a blackout the proxy's host may be the last to boot. */
+function isProxyRetryDue({ owesProxy, run, wallMs }: AutostartView): boolean {
+  if (!owesProxy || !run?.isUnattended || run.verb !== "start" || run.life.is !== "ended") return false;
+  return run.life.how === "done" && Math.abs(wallMs - run.life.atMs) >= BETWEEN_TRIES_MS;
 }
 
 function findWait(
@@ -274,7 +280,7 @@ export function listAllowances(
 }
 
 function explainStart(started: readonly Wanted[]): string {
-  if (started.length === 0) return "every node is up, and the last run has not finished";
+  if (started.length === 0) return "every node is up, and the last run has left work unfinished";
   const rebooted = started.filter(({ known }) => known.boot !== START_OWED);
   return rebooted.length > 0
     ? `${nameHosts(rebooted)} rebooted`

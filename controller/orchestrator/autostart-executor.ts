@@ -50,6 +50,8 @@ const PLAN_AGAIN_MS = 2_000;
 const LONGEST_PLAN_AGAIN_MS = 60_000;
 /** After this an order gives up a start that is refused or paused, and the cluster is free for a person. A running start goes on. */
 const START_WITHIN_MS = 30_000;
+/** Starts in a row that only put servers back into a proxy. After them, the alarm for the debt stays. */
+const MOST_PROXY_RETRIES = 3;
 
 interface AutostartDependencies extends NodeAssignmentDependencies {
   readonly store: EventStore;
@@ -95,6 +97,8 @@ interface Memory {
   } | null;
   stuckSinceMs: number | null;
   probedAtMs: number;
+  /** Starts that had no node to bring back, since the last one that had. */
+  idleStarts: number;
   /** The start that is being planned or ordered. */
   attempt: { readonly without: readonly string[]; isOrdering: boolean } | null;
   said: string;
@@ -238,6 +242,8 @@ export class AutostartExecutor implements AutostartApi {
     const boots = view.nodes.flatMap(({ node, host, boot }) =>
       boot !== null && view.record.nodes[node] && !without.includes(node) ? [[node, { host, boot }] as const] : [],
     );
+    const memory = this.#remember(name);
+    memory.idleStarts = due.length === 0 ? memory.idleStarts + 1 : 0;
     await this.#write(name, { type: "autostart-tried", boots: Object.fromEntries(boots), due });
     await startUnattended(orders, {
       ...{ verb, clusters: [name], who: AUTOSTART_ACTOR, reason },
@@ -254,7 +260,7 @@ export class AutostartExecutor implements AutostartApi {
 
   #remember(name: string): Memory {
     const memory = this.#memories.get(name) ?? {
-      ...{ states: new Map(), refusal: null, stuckSinceMs: null },
+      ...{ states: new Map(), refusal: null, stuckSinceMs: null, idleStarts: 0 },
       ...{ probedAtMs: Number.NEGATIVE_INFINITY, attempt: null, said: "" },
     };
     this.#memories.set(name, memory);
@@ -264,7 +270,7 @@ export class AutostartExecutor implements AutostartApi {
   #view(known: KnownCluster): AutostartView {
     const { store, runs, orders, ups, facts, clock } = this.#dependencies;
     const { name, needs } = known.cluster;
-    const { refusal, stuckSinceMs } = this.#remember(name);
+    const { refusal, stuckSinceMs, idleStarts } = this.#remember(name);
     const [run, held, own] = [runs.last(name), orders.holding(name), facts(name)];
     const hasYielded = held?.order.life.is === "paused" && mayYield(held.order);
     const order = held && !held.rests && !hasYielded ? held.order : null;
@@ -283,6 +289,7 @@ export class AutostartExecutor implements AutostartApi {
       nodes: this.#viewNodes(known, { run, record, personsOrder }, own),
       run,
       hasDebts: own.debts.some((debt) => debt.run === run?.id),
+      owesProxy: idleStarts < MOST_PROXY_RETRIES && this.#owesPresentProxy(known, own),
       order: order && { id: order.id, isOwn: order.approval?.is === "autostart" && order.life.is === "running" },
       get power() {
         return ups.findStartObstacle(name);
@@ -297,6 +304,12 @@ export class AutostartExecutor implements AutostartApi {
       stuckForMs: stuckSinceMs === null ? 0 : clock.now() - stuckSinceMs,
       wallMs: clock.wall(),
     };
+  }
+
+  #owesPresentProxy({ cluster }: KnownCluster, { debts }: Facts): boolean {
+    const { observations, clock } = this.#dependencies;
+    const owed = cluster.proxies?.filter(({ name }) => debts.some(({ proxy }) => proxy?.name === name)) ?? [];
+    return owed.some(({ host }) => agentPresence(observations, host, clock.now()).is === "present");
   }
 
   #viewNodes(

@@ -240,3 +240,36 @@ test("a node is put back although the balancer refuses that for the last 12 s of
   expect(refusesUntilMs).toBeDefined();
   expect(proxies.listDrained()).toEqual([]);
 });
+
+/** A blackout in the middle of a roll. The proxies' host stays off until autostart has finished. */
+async function startBeforeProxies() {
+  const site = await openSite();
+  const { stage, desk, proxies } = site;
+  await stage.pass(40_000);
+  await site.start();
+  await desk.until(() => site.countCommands("/stop/") === 1);
+  for (const [name, host] of stage.hosts) host.losePower(name === PROXY_HOST ? 400_000 : 5_000);
+  await stage.pass(390_000);
+  expect([site.countCommands("/start/"), proxies.listDrained().length]).toEqual([3, 1]);
+  const passWithHeartbeats = async (count: number) => {
+    for (let beat = 0; beat < count; beat += 1) {
+      for (const host of stage.hosts.values()) host.beat();
+      await stage.pass(30_000);
+    }
+  };
+  return { ...site, passWithHeartbeats };
+}
+
+test("autostart puts a server back into a balancer that boots after the cluster", async () => {
+  const { proxies, passWithHeartbeats } = await startBeforeProxies();
+  await passWithHeartbeats(4);
+  expect(proxies.listDrained()).toEqual([]);
+});
+
+test("autostart gives up on a balancer that keeps refusing", async () => {
+  const { stage, proxies, passWithHeartbeats } = await startBeforeProxies();
+  const runs = stage.witness.logs.all().length;
+  vi.spyOn(proxies, "run").mockResolvedValue(1);
+  await passWithHeartbeats(30);
+  expect(stage.witness.logs.all().length - runs).toBe(3);
+});
