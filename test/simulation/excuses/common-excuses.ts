@@ -45,6 +45,10 @@ export const COMMON_EXCUSES = {
     reason: "The hand-over failed or was interrupted, and the definition lets the leader stop without it.",
     ceiling: 0.03,
   },
+  "advice-overtaken": {
+    reason: "After that screen, the window closed, the approval lapsed, or a node went on starting or stopping.",
+    ceiling: 0.02,
+  },
   "typed-by-person": {
     reason: "A person had typed that host's task in a manual run, so no agent could see that it still ran.",
     ceiling: 0.02,

@@ -23,6 +23,10 @@ export const PROXY_EXCUSES = {
     reason: "That node lost power between its probe and its return to the balancer.",
     ceiling: 0.01,
   },
+  "undrain-failed": {
+    reason: "The balancer refused every try to put that server back. The alarm for the debt was raised.",
+    ceiling: 0.01,
+  },
   "drain-of-lost-run": {
     reason: "NATS lost the whole run that drained the server. The next plan warns of that.",
     ceiling: 0.01,

@@ -130,12 +130,15 @@ export class AutostartJudge {
   /** Every wanted node runs, so an alarm needs another cause. */
   #judgeAlarms(alarms: readonly Alarm[], held: readonly string[], said: string): void {
     const { witness } = this.#stage;
-    const owes = (this.#stage.world.switchedOff?.().length ?? 0) > 0 || this.#hasFailedUndrain;
+    const owes = (this.#stage.world.switchedOff?.().length ?? 0) > 0;
     const fitting = held.length > 0 ? OF_HELD_NODES : this.#returns.size > 0 ? ["host-drained"] : [];
-    if (alarms.every(({ reason = "" }) => fitting.includes(reason) || (reason === "debt" && owes))) return;
+    const unexplained = alarms.filter(({ reason = "" }) => !fitting.includes(reason) && !(reason === "debt" && owes));
+    if (unexplained.length === 0) return;
     // A server may run, and wait in vain for a node that stays down.
     const lacking = findLackingRole(this.#stage, held);
     if (lacking) witness.excuse(lacking.name, { node: this.#stage.scene.cluster, run: null, cause: lacking.cause });
+    else if (this.#hasFailedUndrain && unexplained.every(({ reason }) => reason === "debt"))
+      witness.excuse("undrain-failed", { node: "lb", run: null, cause: said });
     else witness.fault(`liveness: every wanted node runs; held: ${held}; alarms: ${said}`);
   }
 

@@ -98,14 +98,17 @@ class Person {
     this.helps.push(...[...advice.matchAll(/--override ([\w-]+)/g)].map(([, rule]) => `override ${rule}`));
     const before = listWork(site);
     const wasInWindow = site.isInWindow();
+    const wasOnItsWay = showsMovingNode(site, screen);
     const result = await site.type(completeAdvice(advice), advice.startsWith("approve") ? "bob" : "ann");
     const mayHaveClosed = (wasInWindow && !site.isInWindow()) || result.screen.includes("may outlast the window");
     const hasWindowClosed = mayHaveClosed && /REFUSED by 1 rule.*\n {2}window /.test(result.screen);
     // An approval lapses if the plan has changed since the request.
     const hasLapsed = result.exit === 130 && /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "");
-    if (hasWindowClosed || hasLapsed) return "";
-    // Units that start by themselves have changed the cluster since that screen.
-    if (result.exit === REFUSED && / {2}starting {2}/.test(screen)) return await this.#wait(screen);
+    const hasMoved = result.exit === REFUSED && wasOnItsWay;
+    if (hasWindowClosed || hasLapsed || hasMoved) {
+      site.stage.witness.excuse("advice-overtaken", { node: site.main.name, run: null, cause: advice });
+      return hasWindowClosed || hasLapsed ? "" : await this.#wait(screen);
+    }
     if (result.exit !== 0 && result.exit !== 130)
       site.fault(`refused advice: muster ${advice}\n${screen}\n${result.screen}`);
     // With `--detach`, a resume ends after its first stage.
@@ -135,6 +138,15 @@ class Person {
     await this.#site.pass(WAIT_MS);
     return "";
   }
+}
+
+/** A node starts by itself, or has not yet finished a recent start or stop. The next plan may see it in another state. */
+function showsMovingNode({ stage: { witness, clock } }: StormSite, screen: string): boolean {
+  const isUnfinished = ({ id, atMs }: (typeof witness.starts)[number]): boolean => {
+    const [, , node, action = ""] = id.split("/");
+    return clock.nowMs - atMs < WAIT_MS && /^(start|stop)/.test(action) && screen.includes(`${node} is only partly up`);
+  };
+  return / {2}starting {2}/.test(screen) || witness.starts.some(isUnfinished);
 }
 
 /** The window has closed after some of the work was done. */
