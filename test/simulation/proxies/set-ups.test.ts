@@ -268,8 +268,8 @@ test("autostart puts a server back into a balancer that boots after the cluster"
 
 test("autostart gives up on a balancer that keeps refusing", async () => {
   const { stage, proxies, passWithHeartbeats } = await startBeforeProxies();
-  const runs = stage.witness.logs.all().length;
   vi.spyOn(proxies, "run").mockResolvedValue(1);
   await passWithHeartbeats(30);
-  expect(stage.witness.logs.all().length - runs).toBe(3);
+  // The roll, the start, and three more tries.
+  expect(stage.witness.logs.all()).toHaveLength(5);
 });
