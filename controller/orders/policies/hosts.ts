@@ -9,7 +9,7 @@ import type { OrderEventBody } from "../order-events.ts";
 import { nameStep } from "../order-events.ts";
 import { listLeftOut } from "../plans/order-tasks.ts";
 import { listDue, listInState, nameSubject } from "../steps.ts";
-import { append, describeOpen, type OrderEffect, type Policy } from "./policy.ts";
+import { append, describeOpen, type OrderEffect, type Policy, type Situation } from "./policy.ts";
 import { WINDOW_POLICY } from "./windows.ts";
 
 /** Bounds how many hosts a bad patch reaches before its first failure pauses the order. */
@@ -27,6 +27,7 @@ export const BOOT_POLICY: Partial<Policy> = {
 };
 
 export const DRAIN_POLICY: Partial<Policy> = {
+  decisions: [repeatUndoneDrains, ...(WINDOW_POLICY.decisions ?? [])],
   // Whoever waits for a drain takes its end as leave to reboot.
   skip: ({ id }) => {
     throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${id}`);
@@ -34,7 +35,7 @@ export const DRAIN_POLICY: Partial<Policy> = {
 };
 
 export const PATCH_POLICY: Partial<Policy> = {
-  decisions: [skipLeftOutHosts, ...(WINDOW_POLICY.decisions ?? [])],
+  decisions: [skipLeftOutHosts, repeatUndoneDrains, ...(WINDOW_POLICY.decisions ?? [])],
   admit: (order, due, isBeginning) => admitUnits(order, admitCommands(order, due, isBeginning), isBeginning),
   findHold: (order, step, situation) =>
     findRepeatedStop(order, step) ?? WINDOW_POLICY.findHold?.(order, step, situation) ?? null,
@@ -43,6 +44,20 @@ export const PATCH_POLICY: Partial<Policy> = {
   describeAbort: (order) => `; ${summarizePatch(order)}${describeOpen(order)}`,
   conclude: (order) => [listInState(order, "broken").length > 0 ? "failed" : "done", summarizePatch(order)],
 };
+
+/** While the order was paused, another run may have started a node that it had drained. A patch also checks that before each command. */
+function repeatUndoneDrains(order: Order, { findLastRun, observeNode }: Situation): OrderEffect[] {
+  const drains = order.life.is === "running" ? order.steps.filter(isRun).filter(({ verb }) => verb === "drain") : [];
+  const unfinishedHosts = new Set(drains.flatMap(({ state, host }) => (state === "ahead" ? host : [])));
+  return drains.flatMap(({ state, host, cluster, nodes = [], work, index }) => {
+    if (state !== "done" || !work || (order.verb === "patch" && !unfinishedHosts.has(host))) return [];
+    const last = findLastRun(cluster);
+    if (!last || last.order?.id === order.id) return [];
+    const risen = nodes.filter((node) => observeNode(cluster, node) !== "stopped");
+    const reason = `${last.id} may have started ${listed(risen)} since the drain`;
+    return risen.length > 0 ? append({ type: "order-repeated", step: index, anew: [work.id], reason }) : [];
+  });
+}
 
 /** No further host begins while a run waits for a person. */
 function admitUnits(

@@ -85,3 +85,21 @@ test("a host does not return to a stopped cluster in which only a drained node h
   await site.cutPower(undefined, 60_000);
   expect(await site.exits(3, "host return a2 --yes --detach")).toContain("cluster-down");
 });
+
+test.for([
+  ["host drain b", "stop db-b"],
+  ["host drain b", "stop keys-b"],
+  ["patch db keys --hosts b --reboot never", "stop db-b"],
+])("%s, paused at %s, first stops a node again that was started meanwhile", async ([line = "", pausedAt = ""]) => {
+  const site = await openSharedSite({}, ["keys"]);
+  await site.begin(line);
+  await site.until(() => site.ran.includes(pausedAt));
+  await site.exits(0, "pause order.1");
+  await site.settle();
+  await site.carryOut("start db --override host-drained");
+  const before = site.ran.length;
+  await site.muster("resume order.1 --detach");
+  await site.settle();
+  expect(site.ran[before]).toBe("stop db-b");
+  expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
+});
