@@ -36,17 +36,18 @@ export const DEFERRED = [
   "test/console/",
   "test/screens/screens.test.ts",
   "test/fuzz/",
-  "test/scenarios/safeguards/options-by-verb.test.ts",
-  "test/scenarios/advice/",
-  "test/simulation/histories/",
-  "test/simulation/storm/",
-  "test/scenarios/tasks/",
-  "test/scenarios/unfinished/",
-  "test/simulation/drift/",
-  "test/simulation/crash-points.test.ts",
   "test/lab/agent.test.ts",
   "test/lab/transient-units.test.ts",
-  "test/security/lock-outs.test.ts",
+  // Whole systems
+  "test/scenarios/",
+  "test/simulation/",
+  "test/security/",
+  "test/released/",
+  "test/controller/autostart/",
+  "test/controller/ups/",
+  "test/controller/run/ocient/halfway.test.ts",
+  "test/controller/run/singlestore/halfway.test.ts",
+  "test/agent/api/agent.test.ts",
 ];
 
 /** Undefined where all tests run, or the files that were named. */
