@@ -9,6 +9,7 @@ import {
   forgetRunning,
   NO_WANTED_RECORD,
   oweStart,
+  readIntent,
   selectStartable,
 } from "./wanted-record.ts";
 
@@ -43,7 +44,8 @@ function evolveRecord(record: WantedRecord, event: BootEvent, newestRun: number)
       });
     }
     case "nodes-seen": {
-      const seen = changeNodes(record, event.afterRun < newestRun ? [] : Object.keys(event.up), (intent, node) => {
+      const risen = event.afterRun < newestRun ? [] : Object.keys(event.up);
+      const seen = changeNodes(unsettleStops(record, risen), risen, (intent, node) => {
         const [now, heldBy] = [event.up[node], findHoldingWork(intent)];
         const tries = event.stable.includes(node) ? undefined : intent.ranIn?.tries;
         const { who, sinceMs } = intent.wanted === "up" ? intent : observed;
@@ -60,6 +62,16 @@ function evolveRecord(record: WantedRecord, event: BootEvent, newestRun: number)
       );
     }
   }
+}
+
+/** If a node runs although a stop wanted it down, so may the other nodes of that stop: it was aborted, or somebody has undone it by hand. */
+function unsettleStops(record: WantedRecord, risen: readonly string[]): WantedRecord {
+  const isDown = (node: string): boolean => readIntent(record, node).wanted === "down";
+  const stopTimes = new Set(risen.filter(isDown).map((node) => readIntent(record, node).sinceMs));
+  if (stopTimes.size === 0) return record;
+  return changeNodes(record, Object.keys(record.nodes).filter(isDown), (intent) =>
+    stopTimes.has(intent.sinceMs) ? { ...intent, isUnsettled: true } : intent,
+  );
 }
 
 export const countTry = (before: Tries | undefined, boot: string, atMs: number): Tries =>

@@ -141,7 +141,8 @@ function beginRun(record: WantedRecord, change: RunChange): WantedRecord {
   const leftOut = new Set(plan.without);
   return changeNodes({ ...record, tried: null }, listNodes(run), (intent, node) => {
     if (!leftOut.has(node)) return want(intent, node);
-    return intent.wanted === "down" ? intent : { wanted: "unknown", who, sinceMs };
+    const { isUnsettled: _, ...settled } = intent;
+    return intent.wanted === "down" ? settled : { wanted: "unknown", who, sinceMs };
   });
 }
 
@@ -199,7 +200,7 @@ function abandonRun(record: WantedRecord, change: RunChange, keepsWanted: boolea
   const givenUp = keepsWanted && !run.options?.manual ? unsettled : [...held, ...run.issued.keys()];
   const giveUp = (node: string): NodeIntent => ({
     ...{ wanted: "unknown", who: run.who, sinceMs: run.lastAtMs },
-    ...(unsettled.includes(node) && { isUnsettled: true }),
+    ...(!run.plan.without.includes(node) && { isUnsettled: true }),
   });
   const rest = changeNodes(record, givenUp, (intent, node) => (intent.wanted === "down" ? intent : giveUp(node)));
   // After a person's abort, a node that is stopped stays so, unless its host has rebooted since it ran.

@@ -32,7 +32,7 @@ export interface WantedRecord extends Omit<BootRecord, "nodes"> {
 /** By cluster. */
 export type WantedRecords = Map<string, WantedRecord>;
 export const NO_WANTED_RECORD: WantedRecord = { nodes: {}, tried: null };
-const NEVER_SEEN: NodeIntent = { wanted: "unknown", who: "", sinceMs: 0 };
+const NEVER_SEEN: NodeIntent = { wanted: "unknown", who: "", sinceMs: 0, isUnsettled: true };
 
 export const readIntent = ({ nodes }: WantedRecord, node: string): NodeIntent =>
   (Object.hasOwn(nodes, node) && nodes[node]) || NEVER_SEEN;

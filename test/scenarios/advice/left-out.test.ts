@@ -118,3 +118,21 @@ test.for(["start", "restart"])("a %s of Ocient cannot pass a gate by leaving out
     "the plan needs every Foundation node ready",
   );
 });
+
+test.for(["stop db --step", "restart db --manual", "autostart"])(
+  "autostart starts no master without a leaf that it has not seen since: %s",
+  async (line) => {
+    const isJob = line !== "autostart";
+    const site = await openHistorySite({ product: "singlestore", autostart: isJob });
+    if (isJob) await site.begin(line);
+    await site.pass(5_000);
+    site.stage.hosts.get("l2")?.process.freeze();
+    await site.pass(100_000);
+    if (isJob) await site.exits(0, "abort db");
+    else await site.apply(`${site.stage.scene.text}autostart: true\n`);
+    await site.pass(40_000);
+    await site.cutPower();
+    expect(site.listRunning()).not.toContain("m1");
+    expect((await site.muster("why db")).out).toContain("in a start without l2");
+  },
+);
