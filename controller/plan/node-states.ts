@@ -28,6 +28,13 @@ export interface ClusterSnapshot {
 export const nodeStateNow = (snapshot: ClusterSnapshot, node: ClusterNode): PlannedNode =>
   judgeNode(snapshot, node).state;
 
+/** For whoever must stop it: a node that is seen not to be stopped runs in part, even if its health is unknown. */
+export function readStateForStop(snapshot: ClusterSnapshot, node: ClusterNode): PlannedNode["isNow"] {
+  const { isNow } = nodeStateNow(snapshot, node);
+  if (isNow !== "unknown") return isNow;
+  return isSeenFalse(evaluateState(snapshot, node, goalOf(snapshot.definition, "stop"))) ? "partial" : "unknown";
+}
+
 /** `by`: the condition whose evidence and age are the node's. */
 export function judgeNode(
   snapshot: ClusterSnapshot,

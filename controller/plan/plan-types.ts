@@ -315,7 +315,15 @@ export interface PlannedBinding {
   readonly node: string;
   readonly identity: string | null;
   readonly detail: string;
-  readonly standing: "seen" | "confirmed-at-stop" | "remembered" | "given" | "only" | "furthest" | "provisional";
+  readonly standing:
+    | "seen"
+    | "confirmed-at-stop"
+    | "remembered"
+    | "given"
+    | "only"
+    | "furthest"
+    | "provisional"
+    | "not-needed";
   readonly by: readonly string[];
   readonly ageMs: number | null;
   /** By node, for display: how the listing describes each candidate. Missing in older logs, like `about`. */

@@ -22,7 +22,7 @@ import { isOrderId, ORDER } from "../../orders/order-events.ts";
 import { readOrderNumber, traceHost } from "../../orders/past-orders.ts";
 import type { Situation } from "../../orders/policies/policy.ts";
 import { selectPolicy } from "../../orders/policies/select-policy.ts";
-import { nodeStateNow } from "../../plan/node-states.ts";
+import { readStateForStop } from "../../plan/node-states.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
@@ -143,7 +143,7 @@ export class OrderRegistry implements OpenWork {
         if (!known || !node) return "unknown";
         const { cluster, definition } = known;
         const readObservation = latestObservations(observations, name, clock.now(), definition);
-        const { isNow } = nodeStateNow({ cluster, definition, readObservation, baseline: {} }, node);
+        const isNow = readStateForStop({ cluster, definition, readObservation, baseline: {} }, node);
         return isNow === "stopped" || isNow === "unknown" ? isNow : "running";
       },
       isShutdownForced: store.state.ups.power?.source === "forced",

@@ -18,7 +18,7 @@ import type { Order } from "../../orders/order.ts";
 import { estimateStop } from "../../orders/plans/estimate-stop.ts";
 import { isSettled } from "../../orders/steps.ts";
 import { type PowerObstacle, warnOfObstacles } from "../../plan/hosts-down/host-power.ts";
-import { clusterState, nodeStateNow } from "../../plan/node-states.ts";
+import { clusterState, readStateForStop } from "../../plan/node-states.ts";
 import type { Facts } from "../../plan/plan-types.ts";
 import { findHostDrain, findStartHold } from "../../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
@@ -328,7 +328,7 @@ export class UpsExecutor implements UpsApi {
     return cluster.nodes.map((node) => {
       const isNow = isLost(node)
         ? "unknown"
-        : nodeStateNow({ cluster, definition, readObservation, baseline }, node).isNow;
+        : readStateForStop({ cluster, definition, readObservation, baseline }, node);
       const hold = findStartHold(recorded, node.name);
       return {
         node: node.name,

@@ -70,7 +70,7 @@ function resolveOne(
     return refuse(notACandidate(name, options.leader, able.map(nameOf)));
   if (seen.is === "seen") return seenNow(name, seen, fact, options.leader);
   if (isLedFromOutside(request.verb, options, seen))
-    return accept({ ...unseen, node: "an undeclared member", standing: "given" });
+    return accept({ ...unseen, node: "an undeclared member", standing: "not-needed" });
   if (isChosenInRun(request, name, parts, seen)) return planStartedCopies(request, name, parts, able.map(nameOf));
   const [only] = able;
   if (only && able.length === 1) return accept({ ...unseen, node: only.name, standing: "only" });
@@ -81,6 +81,10 @@ function resolveOne(
   }
   if (parts[0] === "stop") {
     const running = able.filter((node) => !isStopped(snapshot, node));
+    if (running.length === 1 && seen.is === "unknown" && isUrgentStop(request.verb, options)) {
+      const note = `The ${name} is unknown. No order depends on it, because every candidate except ${running[0]?.name} is stopped`;
+      return { ...accept({ ...unseen, node: "not known", standing: "not-needed" }), notes: [note] };
+    }
     if (request.probing === "none" || running.length > 0) return refuse(contradicted(name, seen, false));
     // No node is bound and none will be stopped. A restart that begins here is a start, and needs what a start needs.
     if (!parts.includes("start")) return fact ? accept(fromFact(fact)) : { bound: null, refused: [], notes: [] };
@@ -115,7 +119,10 @@ export const isLedFromOutside = (
   verb: Verb,
   options: Pick<PlanOptions, "checks"> | null | undefined,
   seen: ObservedBinding,
-): boolean => seen.is === "unmatched" && verb === "stop" && options?.checks === "skip";
+): boolean => seen.is === "unmatched" && isUrgentStop(verb, options);
+
+const isUrgentStop = (verb: Verb, options: Pick<PlanOptions, "checks"> | null | undefined): boolean =>
+  verb === "stop" && options?.checks === "skip";
 
 const refuseContradiction = (name: string, seen: Exclude<ObservedBinding, { is: "seen" }>): Refusal[] =>
   seen.is === "unknown" ? [] : [contradicted(name, seen, true)];

@@ -261,3 +261,22 @@ test("the resume of a patch does not run its task again in a cluster where it wa
   await site.carryOut("resume order.1");
   await site.exits(0, "status --check");
 });
+
+test("the UPS stops an engine that runs alone after a finished stop, although its health is unknown", async () => {
+  let upsd: SimUpsd | undefined;
+  const site = await openHistorySite({
+    product: "atscale",
+    prepare(stage) {
+      upsd = new SimUpsd(stage.controllers, { onBatteryFor: "20s" });
+    },
+  });
+  await site.exits(0, "ups arm --reason test");
+  await site.carryOut("stop db --without e2");
+  await site.pass(60_000);
+  expect(site.listRunning()).toEqual(["e2"]);
+  expect(await site.exits(0, "plan stop db --within 5m")).not.toContain("--leader");
+  Object.assign(upsd ?? {}, { status: "OB", runtimeSeconds: 900 });
+  await site.pass(120_000);
+  expect(site.listRunning()).toEqual([]);
+  expect(await site.exits(0, "plan start db")).toContain("e2 is taken for leader");
+});

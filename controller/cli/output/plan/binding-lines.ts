@@ -37,6 +37,7 @@ const SAID: Readonly<Record<string, string>> = {
   "confirmed-at-stop": "remembered, confirmed by the last stop",
   earlier: "until its turn in this run; muster status shows the present one",
   given: "set by --leader",
+  "not-needed": "the order of this stop does not depend on it",
   only: "the only candidate",
   furthest: "has the newest data",
   provisional: "provisional: a start takes the newest copy once the servers run",

@@ -216,9 +216,9 @@ const wasSeen = (run: Run, bound: { readonly binding: string; readonly node: str
   return planned?.standing === "seen" || planned?.node !== bound.node;
 };
 
-/** No listing showed who is bound when the plan was made: a person named the node, or the copies did. */
+/** No listing showed who is bound when the plan was made: a person named the node, the copies did, or none is needed. */
 const isUnlisted = (run: Run, binding: string) =>
-  ["given", "furthest", "provisional"].includes(run.plan.bindings[binding]?.standing ?? "");
+  ["given", "furthest", "provisional", "not-needed"].includes(run.plan.bindings[binding]?.standing ?? "");
 
 /** The nodes stopped by themselves after the plan. Another one may have taken over meanwhile without a record. */
 const isUnconfirmed = (run: Run, binding: string) =>
