@@ -81,11 +81,8 @@ function resolveOne(
   }
   if (parts[0] === "stop") {
     const running = able.filter((node) => !isStopped(snapshot, node));
-    if (running.length === 1 && seen.is === "unknown" && isUrgentStop(request.verb, options)) {
-      const note = `The ${name} is unknown. No order depends on it, because every candidate except ${running[0]?.name} is stopped`;
-      return { ...accept({ ...unseen, node: "not known", standing: "not-needed" }), notes: [note] };
-    }
-    if (request.probing === "none" || running.length > 0) return refuse(contradicted(name, seen, false));
+    if (request.probing === "none" || running.length > 0)
+      return resolveUnlistedStop(request, name, seen, running.map(nameOf));
     // No node is bound and none will be stopped. A restart that begins here is a start, and needs what a start needs.
     if (!parts.includes("start")) return fact ? accept(fromFact(fact)) : { bound: null, refused: [], notes: [] };
   }
@@ -95,6 +92,19 @@ function resolveOne(
   // Where files show how far a node came, nobody expects a listing of stopped nodes.
   const silent = binding.furthest ? null : silentProbe(binding.probe, able.map(nameOf), request.readObservation);
   return refuse(unconfirmed(name, fact, null, request.wallMs, silent));
+}
+
+/** Without the bound node, the order of a stop is unknown. A single running candidate has no order, so a stop with a deadline goes ahead. */
+function resolveUnlistedStop(
+  { verb, options }: PlanRequest,
+  name: string,
+  seen: Exclude<ObservedBinding, { is: "seen" }>,
+  running: readonly string[],
+): Outcome {
+  if (running.length !== 1 || seen.is !== "unknown" || !isUrgentStop(verb, options))
+    return refuse(contradicted(name, seen, false));
+  const note = `The ${name} is unknown, but every candidate except ${running[0]} is stopped`;
+  return { ...accept({ ...unseen, node: "not known", standing: "not-needed" }), notes: [note] };
 }
 
 /** Refuses a start if the cluster file lacks the node that was bound last, and nobody has given up its writes. */
