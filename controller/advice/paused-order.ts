@@ -6,12 +6,13 @@ import { isRun, listRuns, type Order, type RunStep } from "../orders/order.ts";
 import { isHostOrder, type OrderPauseRule } from "../orders/order-events.ts";
 import { listRisenLeftOut } from "../orders/policies/windows.ts";
 import { isSettled, listDue, listInState } from "../orders/steps.ts";
+import { findUnplannedNode } from "../orders/unplanned-nodes.ts";
 import { CANNOT_FINISH } from "../plan/checks/unreachable-gates.ts";
 import type { Refusal } from "../plan/plan-types.ts";
 import { findHostDrain, listHostDrains, listUnfinished, omitOpenWork } from "../plan/unfinished/unfinished.ts";
 import { isWantedDown, NO_OPTIONS } from "./bring-back.ts";
 import { chooseFirst, listMissing, listNextSteps, offerReturn, offerStart } from "./choose-next.ts";
-import { type ClusterNow, type FleetState, findJob } from "./fleet-state.ts";
+import { type ClusterNow, type FleetState, findJob, readState } from "./fleet-state.ts";
 import type { Judge, NextStep } from "./next-step.ts";
 
 export type Hindrance =
@@ -119,6 +120,12 @@ function imagineEnded(fleet: FleetState, order: Order): FleetState {
 function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
   const blocking = findBlockingJob(fleet, order);
   if (blocking) return `the unfinished ${blocking} prevents its start`;
+  const declared = fleet.clusters.map(({ cluster }) => cluster);
+  const unplanned = findUnplannedNode(order, declared, (cluster, node) => {
+    const now = fleet.readCluster(cluster);
+    return now !== undefined && readState(now, node) === "stopped";
+  });
+  if (unplanned) return unplanned.why;
   const [risen] = listRisenLeftOut(order);
   if (risen && listRuns(order).length === 0) return `it leaves out ${risen}, which runs again`;
   const isRolling = (cluster: string): boolean =>

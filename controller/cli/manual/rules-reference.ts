@@ -45,7 +45,7 @@ const RUN_PAUSES: Readonly<Record<keyof typeof PAUSE_REASONS, string>> = {
 };
 
 const ORDER_PAUSES: Readonly<Record<string, string>> = {
-  "cluster-changed": "A cluster or its file has changed while the order waited for its window.",
+  "cluster-changed": "A cluster or its file has changed since the order was planned.",
   "command-overdue": "A patch or another command of a host has taken longer than its timeout.",
   "host-down": "A host has not come back after its reboot or power-on.",
   "predecessor-failed": "A step of the order has failed, so those after it wait.",

@@ -9,7 +9,8 @@ import type { OrderEventBody } from "../order-events.ts";
 import { nameStep } from "../order-events.ts";
 import { listLeftOut } from "../plans/order-tasks.ts";
 import { listDue, listInState, nameSubject } from "../steps.ts";
-import { append, describeOpen, type OrderEffect, type Policy, type Situation } from "./policy.ts";
+import { findUnplannedNode } from "../unplanned-nodes.ts";
+import { append, describeOpen, type OrderEffect, type Policy, pauseAt, type Situation } from "./policy.ts";
 import { WINDOW_POLICY } from "./windows.ts";
 
 /** Bounds how many hosts a bad patch reaches before its first failure pauses the order. */
@@ -27,7 +28,7 @@ export const BOOT_POLICY: Partial<Policy> = {
 };
 
 export const DRAIN_POLICY: Partial<Policy> = {
-  decisions: [repeatUndoneDrains, ...(WINDOW_POLICY.decisions ?? [])],
+  decisions: [repeatUndoneDrains, ...(WINDOW_POLICY.decisions ?? []), pauseForUnplannedNode],
   // Whoever waits for a drain takes its end as leave to reboot.
   skip: ({ id }) => {
     throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${id}`);
@@ -35,7 +36,7 @@ export const DRAIN_POLICY: Partial<Policy> = {
 };
 
 export const PATCH_POLICY: Partial<Policy> = {
-  decisions: [skipLeftOutHosts, repeatUndoneDrains, ...(WINDOW_POLICY.decisions ?? [])],
+  decisions: [skipLeftOutHosts, repeatUndoneDrains, ...(WINDOW_POLICY.decisions ?? []), pauseForUnplannedNode],
   admit: (order, due, isBeginning) => admitUnits(order, admitCommands(order, due, isBeginning), isBeginning),
   findHold: (order, step, situation) =>
     findRepeatedStop(order, step) ?? WINDOW_POLICY.findHold?.(order, step, situation) ?? null,
@@ -57,6 +58,13 @@ function repeatUndoneDrains(order: Order, { findLastRun, observeNode }: Situatio
     const reason = `${last.id} may have started ${listed(risen)} since the drain`;
     return risen.length > 0 ? append({ type: "order-repeated", step: index, anew: [work.id], reason }) : [];
   });
+}
+
+function pauseForUnplannedNode(order: Order, { clusters, observeNode }: Situation): OrderEffect[] {
+  if (order.life.is !== "running") return [];
+  const declared = [...clusters.values()].map(({ cluster }) => cluster);
+  const found = findUnplannedNode(order, declared, (cluster, node) => observeNode(cluster, node) === "stopped");
+  return found ? [append(pauseAt(order, found.step, { rule: "cluster-changed", why: found.why }))] : [];
 }
 
 /** No further host begins while a run waits for a person. */

@@ -2,8 +2,10 @@
 
 import { expect, test } from "vitest";
 import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
+import { writeSharedCluster } from "../../simulation/cases/shared-hosts.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import type { OcientHosts } from "../../simulation/products/ocient.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { openSharedSite, openSite } from "../unfinished/site.ts";
 
 test("autostart starts no master without a leaf whose drain was lost before its first command", async () => {
@@ -103,3 +105,21 @@ test.for([
   expect(site.ran[before]).toBe("stop db-b");
   expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
 });
+
+test.for(["host drain c", "patch keys --hosts c --reboot never"])(
+  "%s is planned again if a cluster file has put another node on the host",
+  async (line) => {
+    const site = await openSharedSite({});
+    const declare = (hosts: string[]) => site.apply(writeSharedCluster({ name: "db", product: "patroni", hosts }));
+    await declare(["a", "b"]);
+    await site.begin(line);
+    await site.until(() => site.ran.includes("stop keys-c"));
+    await declare(["a", "b", "c"]);
+    await site.settle();
+    expect(readAdvice((await site.muster("why order.1")).out)).toBe("abort order.1");
+    await site.exits(0, "abort order.1");
+    await site.carryOut("resume order.1");
+    expect(site.ran).toContain("stop db-c");
+    expect(site.office().orders.find("order.2")?.life).toMatchObject({ how: "done" });
+  },
+);
