@@ -52,7 +52,7 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "site-check": "A site check is unknown to the controller, or does not pass.",
   "start-evidence": "Muster could not confirm the next start of a node that it is about to stop.",
   "starts-at-boot": "Hosts would reboot in no order, but a unit has been enabled since the plan.",
-  "still-starting": "A node that started at boot is not up yet, or its host is still shutting down.",
+  "still-starting": "A node that started at boot is not up yet, or its host has just booted or is still shutting down.",
   "stopped-meanwhile": "A node has stopped without a reboot, so autostart leaves it stopped.",
   "task-of-other-cluster": "The task's `clusters` in `agent.yaml` do not include this cluster.",
   "task-unfinished": "A task has failed or was interrupted, and its half-changed node would be started.",

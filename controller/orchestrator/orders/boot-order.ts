@@ -1,8 +1,10 @@
 /** Finds out whether the hosts of an outage must reboot in the order of a start, and whether the next one may. Changes nothing. */
 
-import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { type Cluster, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { listBootUnits } from "../../../shared/definition/boot-setup.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { OWN_START_MS } from "../../autostart/autostart-view.ts";
+import { findObservedBoot } from "../../observations/observation-store.ts";
 import type { CommandStep, Order } from "../../orders/order.ts";
 import { isRun } from "../../orders/order.ts";
 import type { BootGate } from "../../orders/order-events.ts";
@@ -29,6 +31,20 @@ export async function areUnitsDisabled(
   const own = [...new Set(nodes.map(({ host }) => host))];
   const states = await Promise.all(own.map((host) => readUnitStates(context, cluster.name, host)));
   return states.every((some) => some.length > 0 && some.every((state) => state === "disabled"));
+}
+
+/** After a boot during the order, the agent may answer before a unit starts its node. `probedMs`: when the probes of its nodes began. */
+export function refuseFreshBoot(context: OrderContext, order: Order, host: string, probedMs: number): Refusal[] {
+  const { clusters, observations, clock } = context;
+  const orderedMs = clock.now() - (clock.wall() - order.startedAtMs);
+  const boots = clusters
+    .all()
+    .flatMap(({ cluster }) =>
+      listNodesOn(cluster, host).flatMap(({ name }) => findObservedBoot(observations, cluster.name, name) ?? []),
+    );
+  if (boots.every(({ sinceMs }) => sinceMs <= orderedMs || probedMs - sinceMs >= OWN_START_MS)) return [];
+  const message = `${host} may have just booted, so a unit may still start its nodes`;
+  return [refuse(STILL_STARTING, message, `they stay stopped for ${OWN_START_MS / 1_000} s`)];
 }
 
 /** Right before a reboot. */

@@ -19,7 +19,7 @@ import { outcomeOf } from "../../run/log/command-entry.ts";
 import { refuseUnreadClusters } from "../planning/reboot-check.ts";
 import type { Attempt } from "./begin-step.ts";
 import { refuse } from "./begin-step.ts";
-import { checkBootOrder } from "./boot-order.ts";
+import { checkBootOrder, refuseFreshBoot } from "./boot-order.ts";
 import type { OrderContext } from "./inspect-hosts.ts";
 import { inspectHost, refuseOwnMajority } from "./inspect-hosts.ts";
 
@@ -45,6 +45,7 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
               ),
             ],
     };
+  const probedMs = context.clock.now();
   const running = isQuestion(action) ? [] : await findRunningNodes(context, order, step);
   if (running.length > 0 && running.every(({ isInOrder }) => isInOrder)) {
     const message = `${running.map(({ node }) => node).join(", ")} started at boot, and is not up yet`;
@@ -61,7 +62,8 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
       ? { refused: [], event }
       : { refused: [refuse("not-stopped", message, "it is seen stopped, and nothing starts it again")] };
   }
-  const ofBoot = await checkBootOrder(context, order, step);
+  const ofFreshBoot = isQuestion(action) ? [] : refuseFreshBoot(context, order, host, probedMs);
+  const ofBoot = [...ofFreshBoot, ...(await checkBootOrder(context, order, step))];
   if (ofBoot.length > 0) return { refused: ofBoot };
   const { id, attempt } = nameAttempt(order, step, action);
   const { argv, withinMs } = command;

@@ -123,3 +123,19 @@ test.for(["host drain c", "patch keys --hosts c --reboot never"])(
     expect(site.office().orders.find("order.2")?.life).toMatchObject({ how: "done" });
   },
 );
+
+test("a patch waits for a unit that starts its node some seconds after an unplanned boot", async () => {
+  const site = await openSharedSite({}, ["keys"]);
+  await site.begin("patch db keys --hosts b --reboot never");
+  await site.until(() => site.ran.includes("stop keys-b"));
+  await site.exits(0, "pause order.1");
+  await site.settle();
+  site.stage.hosts.get("b")?.losePower(5_000);
+  await site.pass(7_000);
+  const before = site.ran.length;
+  await site.muster("resume order.1 --detach");
+  await site.pass(8_000);
+  site.world.startByHand("keys-b");
+  await site.settle();
+  expect(site.ran.slice(before, before + 2)).toEqual(["stop keys-b", "patch b"]);
+});
