@@ -1,6 +1,5 @@
 /** Plays one script: a history of jobs and disturbances, after which a person follows the advice. Every judge runs. */
 
-import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { GrantedExcuse } from "../excuses/catalogue.ts";
 import { judgeAttendance } from "../judge/attendance.ts";
@@ -177,7 +176,7 @@ class Storm {
     await site.calm();
     await site.settle();
     for (const feature of site.features) if (!site.hasFailed) await feature.judgeRest?.();
-    if (site.office) site.tracker.noteAlarms(attentionNow(site.office, 0));
+    site.tracker.noteAlarms(site.readAlarms());
   }
 
   /** A run first, then its order. */

@@ -1,7 +1,9 @@
 /** The site of one storm, with the real command line in front of it. */
 
+import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import type { Order } from "../../../controller/orders/order.ts";
 import { GO_AHEAD } from "../../../controller/run/model/run.ts";
+import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import { openCli } from "../../scenarios/drain/virtual-cli.ts";
 import type { Storm } from "../blows.ts";
 import { type Flaws, sound } from "../bugs/flaws.ts";
@@ -118,6 +120,12 @@ export class StormSite implements Storm {
 
   async applyFiles(): Promise<void> {
     for (const { scene } of this.layout.clusters) await this.operator.apply(scene.text);
+  }
+
+  /** By the leader's clock, because the next status repeats the advice that is chosen here. */
+  readAlarms(): AttentionInput[] {
+    const { leader } = this.stage;
+    return leader?.office ? attentionNow(leader.office, leader.process.clock.wall()) : [];
   }
 
   fault = (text: string): void => this.stage.witness.fault(text);

@@ -1,6 +1,5 @@
 /** Hosts reboot after or during a person's work, and nobody answers. Autostart must bring back what ran, and only that. */
 
-import { attentionNow } from "../../../../controller/api/messages/status-message.ts";
 import { AutostartJudge } from "../../judge/autostart.ts";
 import type { Dice } from "../../kernel/dice.ts";
 import type { ClusterStage } from "../../stage.ts";
@@ -138,9 +137,9 @@ export class RebootEpisode {
     const { office, main, world, stage } = this.#site;
     if (!office) return;
     // A trial that a reboot has cut short is a person's to repeat.
-    const alarms = attentionNow(office, 0).filter(
-      ({ cluster, reason }) => cluster === main.name && !reason?.startsWith("trial-"),
-    );
+    const alarms = this.#site
+      .readAlarms()
+      .filter(({ cluster, reason }) => cluster === main.name && !reason?.startsWith("trial-"));
     const order = office.orders.all().find(({ life, options }) => life.is !== "ended" && !options.unattended);
     const [open] = office.openRuns(main.name);
     const needed = world.clusters.find(({ name }) => this.#site.needs.includes(name));

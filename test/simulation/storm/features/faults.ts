@@ -1,6 +1,5 @@
 /** Faults of the power, the products, the network, the disks and the controllers. */
 
-import { attentionNow } from "../../../../controller/api/messages/status-message.ts";
 import { CALM, clear, drawWeather, ROUGH } from "../../blows.ts";
 import type { Dice } from "../../kernel/dice.ts";
 import { OcientHosts } from "../../products/ocient.ts";
@@ -115,9 +114,7 @@ async function applyLostFiles(site: StormSite): Promise<void> {
       [...nodes.values()].some(({ cluster }) => cluster === name),
     );
     const isReported = (): boolean =>
-      (site.office ? attentionNow(site.office, 0) : []).some(
-        (one) => one.reason === "cluster-missing" && one.cluster === name,
-      );
+      site.readAlarms().some((one) => one.reason === "cluster-missing" && one.cluster === name);
     if (isKnown && !(await site.passUntil(() => isReported() || !isLost(name), ALARM_WITHIN_MS)))
       site.fault(`silence: the file of ${name} is lost, and nobody is told`);
     stage.witness.excuse("file-applied-again", { node: name, run: null, cause: "the leader has no file of it" });
