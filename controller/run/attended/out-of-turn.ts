@@ -60,8 +60,11 @@ function hasDroppedWork(run: Run, input: DecisionInput, node: string): boolean {
 /** Without the nodes whose turn it is, and those of which the run knows no state. */
 export function listExpectedStates(run: Run, definition: Definition): ReadonlyMap<string, Expected> {
   const states = new Map<string, Expected>();
-  for (const { node, isNow } of run.plan.nodes)
-    if (isNow !== "unknown" && isNow !== "moving") states.set(node, isNow === "stopped" ? "stopped" : "running");
+  for (const { node, isNow } of run.plan.nodes) {
+    // A start loses nothing if a node that was only partly up ends before its turn.
+    const isRunning = isNow === "up" || (isNow === "partial" && run.plan.verb !== "start");
+    if (isRunning || isNow === "stopped") states.set(node, isRunning ? "running" : "stopped");
+  }
   const shown = new Set(listPending(run).map(({ command }) => command.node));
   for (const [index, phase] of run.phases.slice(0, (currentPhase(run)?.index ?? run.phases.length) + 1).entries()) {
     applyPhase(states, definition, phase, shown);

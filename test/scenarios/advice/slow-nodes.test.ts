@@ -40,3 +40,17 @@ test("a leaf whose memsqld has outlived an aborted stop gets no second stop-node
   await site.carryOut("host drain l1");
   expect([countStops(), site.listRunning().includes("l1")]).toEqual([1, false]);
 });
+
+test("a manual start goes on if a node that was only partly up has ended", async () => {
+  const site = await openSite({ product: "singlestore", faults: ["c1:stop-lingers"] });
+  await site.begin("roll db --nodes c1");
+  await site.until(() => site.commands().includes("c1 stop-node"));
+  await site.pass(10_000);
+  await site.exits(0, "abort db");
+  await site.settle();
+  expect(await site.begin("start db --manual --override stray-process")).toContain("c1 partial");
+  await site.pass(70_000);
+  const { out } = await site.muster("why db");
+  expect(out).not.toContain("out of turn");
+  expect(findShownCommands(out)[0]?.line).toContain("start-node");
+});
