@@ -326,6 +326,8 @@ actions:
     # memsqld inherits its limits from this command, and sites set them in limits.conf.
     limits: true
     goal: started
+    # For the phases that wait until an aggregator is connectable.
+    underway: started
     source: U1-U3
   stop-node:
     endpoint: this-node

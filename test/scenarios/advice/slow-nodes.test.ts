@@ -54,3 +54,19 @@ test("a manual start goes on if a node that was only partly up has ended", async
   expect(out).not.toContain("out of turn");
   expect(findShownCommands(out)[0]?.line).toContain("start-node");
 });
+
+test.for(["m1", "c1"])("%s, which runs and accepts no connections yet, gets no second start-node", async (node) => {
+  const site = await openSite({ product: "singlestore" });
+  const countStarts = () => site.commands().filter((line) => line === `${node} start-node`).length;
+  await site.carryOut("stop db");
+  site.stage.world.setFault?.(node, "not-connectable", true);
+  await site.begin("start db");
+  await site.until(() => countStarts() === 1);
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.begin("start db");
+  await site.pass(30_000);
+  site.stage.world.clearFaults?.();
+  await site.settle();
+  expect([countStarts(), site.office().runs("db")[0]?.life]).toMatchObject([1, { how: "done" }]);
+});
