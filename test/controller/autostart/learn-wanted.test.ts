@@ -11,7 +11,7 @@ function listStartable(events: readonly object[], changes: object = {}): string[
   const intents = NODES.map((host) => [host, { wanted: "up", who: "", sinceMs: 0, ranIn: { host, boot: "1" } }]);
   const records = new Map([["oc", { nodes: Object.fromEntries(intents), tried: null }]]);
   const cluster = { name: "oc", nodes: NODES.map((name) => ({ name, host: name })) };
-  const plan = { verb: "roll", phases: [] };
+  const plan = { verb: "roll", phases: [], without: [] };
   const run = { id: "oc.1", cluster, plan, approval: null, order: null, phases: [], issued: new Map(), ...changes };
   for (const event of events)
     learnWantedFromRun(records, {
