@@ -32,7 +32,7 @@ export default defineConfig({
     maxWorkers: 4,
     sequence: { sequencer: LongestFirst },
     // Limits against hanging, not measures: a busy machine may be many times slower than a quiet one.
-    testTimeout: 120_000,
+    testTimeout: 300_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
     // Of the tests' own processes: what only a daemon that they start runs is not counted.
