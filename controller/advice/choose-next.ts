@@ -300,10 +300,14 @@ export function offerStart(now: ClusterNow, latest: Work | undefined): Candidate
   };
 }
 
-/** A product without a roll has no return for a single node. Its host returns once a start has brought that node back. */
+/**
+ * A product without a roll has no return for a single node, and the returns of several hosts may each need the other first. The hosts then
+ * return once a start has brought their nodes back.
+ */
 function offerStartBeforeReturn(now: ClusterNow): Candidate {
   const down = now.nodes.filter(({ host, isNow }) => isNow === "stopped" && findHostDrain(now, host));
-  const isWanted = down.length > 0 && !canDrain(now.definition) && now.nodes.some(({ isNow }) => isNow === "up");
+  const mayNeedStart = !canDrain(now.definition) || new Set(down.map(({ host }) => host)).size > 1;
+  const isWanted = down.length > 0 && mayNeedStart && now.nodes.some(({ isNow }) => isNow === "up");
   return {
     requests: isWanted ? listStarts(now).slice(0, 1) : [],
     describe: () => `Brings back ${listNames(down.map(({ node }) => node))}, so that the host can return`,

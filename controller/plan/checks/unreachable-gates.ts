@@ -35,7 +35,8 @@ export function refuseStartWithoutManager(
       ({ node, isNow }) => node === name && (isNow === "stopped" || (verb === "return" && isNow === "unknown")),
     ) ||
     (verb !== "return" && nodes.every(({ isNow }) => isNow !== "up")) ||
-    findHostDrain(request, host)?.clusters[cluster.name]?.down === true;
+    (findHostDrain(request, host)?.clusters[cluster.name]?.down === true &&
+      !nodes.some(({ node, isNow }) => node === name && isNow === "up"));
   const managing = Object.values(definition.actions).flatMap(({ via }) =>
     via && definition.roles[via]?.max === 1 ? via : [],
   );

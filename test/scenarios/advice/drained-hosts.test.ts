@@ -139,3 +139,15 @@ test("a patch waits for a unit that starts its node some seconds after an unplan
   await site.settle();
   expect(site.ran.slice(before, before + 2)).toEqual(["stop keys-b", "patch b"]);
 });
+
+test("a start is advised if the returns of a master and a leaf each need the other first", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.carryOut("host drain m1");
+  await site.cutPower(["l2"], 60_000);
+  await site.carryOut("host drain l2");
+  await site.pass(30_000);
+  const advice = adviseOn(site.office(), "db", 0)[0]?.command?.replace("muster ", "") ?? "";
+  expect(advice).toMatch(/^start db --override host-drained/);
+  for (const line of [advice, "host return l2", "host return m1"]) await site.carryOut(line);
+  await site.exits(0, "status --check");
+});
