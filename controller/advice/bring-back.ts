@@ -11,7 +11,7 @@ import { select } from "../plan/phases/select.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
 import { listUnfinished } from "../plan/unfinished/unfinished.ts";
-import { type ClusterNow, readState } from "./fleet-state.ts";
+import { type ClusterNow, type FleetState, readState } from "./fleet-state.ts";
 
 export const NO_OPTIONS: PlanOptions = { overrides: [], without: [], leader: null };
 
@@ -77,18 +77,23 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
  * writes. Started around them, an older copy could be elected.
  */
 export function addLeaderlessWays<Request extends OrderScope>(
-  now: ClusterNow,
+  fleet: FleetState,
   requests: readonly Request[],
 ): Request[] {
-  const [remembered] = Object.values(now.facts.bindings);
-  const isHalfUp = now.nodes.some(({ isNow }) => isNow !== "stopped") && now.nodes.some(({ isNow }) => isNow !== "up");
-  if (!now.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp) return [...requests];
-  const ways = requests
-    .filter(({ verb, clusters }) => clusters.length === 1 && isVerbAmong(verb, ["stop", "start", "restart", "patch"]))
-    .map((request) => ({
+  const ways = requests.flatMap((request) => {
+    const { verb, clusters, options } = request;
+    const isFitting = clusters.length === 1 && isVerbAmong(verb, ["stop", "start", "restart", "patch"]);
+    const now = isFitting ? fleet.readCluster(clusters[0] ?? "") : undefined;
+    const [remembered] = Object.values(now?.facts.bindings ?? {});
+    if (!now?.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp(now)) return [];
+    return {
       ...request,
-      verb: request.verb === "start" ? "restart" : request.verb,
-      options: { ...request.options, leader: remembered.node, set: { ...request.options.set, [LEADERLESS]: true } },
-    }));
+      verb: verb === "start" ? "restart" : verb,
+      options: { ...options, leader: remembered.node, set: { ...options.set, [LEADERLESS]: true } },
+    };
+  });
   return [...requests, ...ways];
 }
+
+const isHalfUp = ({ nodes }: ClusterNow): boolean =>
+  nodes.some(({ isNow }) => isNow !== "stopped") && nodes.some(({ isNow }) => isNow !== "up");

@@ -39,8 +39,16 @@ import { canUndoElsewhere, offerAcceptance, offerReversal, offerUndo, readOption
 /** Waiving these is a matter of timing. Any other override may cost data, so it is named with its risk, and never made the command. */
 const ADVISABLE_OVERRIDES: readonly string[] = ["host-drained", "drained-by-other", WINDOW_RULE];
 
-/** The way on first, then the ways back. Empty if there is nothing to do. Without a judge, only a plan is advised. */
-export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge | null): NextStep[] {
+/**
+ * The way on first, then the ways back. Empty if there is nothing to do. Without a judge, only a plan is advised.
+ * `asked`: the clusters whose advice is being chosen already, so that two which block each other end the search.
+ */
+export function listNextSteps(
+  fleet: FleetState,
+  now: ClusterNow,
+  judge: Judge | null,
+  asked: readonly string[] = [now.cluster.name],
+): NextStep[] {
   const waiting = findWait(fleet, now);
   if (waiting) return [waiting];
   const [latest] = listWork(fleet, now);
@@ -63,9 +71,9 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
   const forward = [
     ...resumes,
     ...(hasFailedTrial ? [offerNewTrial(now, "Once the cause is removed, gives")] : []),
-    offerStart(now, latest),
+    offerStart(fleet, now, latest),
     // A return also waits for the other clusters on its host to be whole.
-    ...listNeighboursOnDrains(fleet, now).map((other) => offerStart(other, listWork(fleet, other)[0])),
+    ...listNeighboursOnDrains(fleet, now).map((other) => offerStart(fleet, other, listWork(fleet, other)[0])),
     ...listHostDrains(now).map(offerReturn),
     ...[now, ...listNeighboursOnDrains(fleet, now)].map(offerStartBeforeReturn),
     // A trial that was only interrupted matters if it holds what is left of a job.
@@ -80,8 +88,8 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
     offerReversal(now, latest),
   ];
   const best = chooseFirst([...forward, ...offerNeeded(fleet, now, forward, judge)], judge);
-  const ofNeeded = best?.request && best.needs === "repair" && findStepOfNeeded(fleet, now, best.request, judge);
-  if (ofNeeded) return [ofNeeded];
+  const ofBlocker = best?.request && best.needs === "repair" && findStepOfBlocker(fleet, best.request, judge, asked);
+  if (ofBlocker) return [ofBlocker];
   // An undo under a newer change may never fit again, since that need not have an undo.
   const isBuried = best?.request && best.needs === "repair" && judge(best.request)[0]?.rule === "newer-change";
   const first = best && !isBuried ? best : (offerAcceptance(now) ?? best);
@@ -100,13 +108,21 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
   return first ? [first, ...others.filter(({ command }) => command !== first.command)] : [];
 }
 
-/** A needed cluster that no start brings back has its own way on, such as the resume of its job. */
-function findStepOfNeeded(fleet: FleetState, now: ClusterNow, request: OrderScope, judge: Judge): NextStep | undefined {
-  if (!judge(request).some(({ rule }) => rule === "needs-down")) return undefined;
-  const needed = (now.cluster.needs ?? []).flatMap((name) => fleet.readCluster(name) ?? []);
-  // Without its own needs, so that a cycle in the files ends here.
-  const steps = needed.map((one) => listNextSteps(fleet, { ...one, cluster: { ...one.cluster, needs: [] } }, judge)[0]);
-  return steps.find((step) => step && step.needs !== "repair");
+/** Another cluster that refuses the request, or that it needs, has its own way on, such as the resume of its job. */
+function findStepOfBlocker(
+  fleet: FleetState,
+  request: OrderScope,
+  judge: Judge,
+  asked: readonly string[],
+): NextStep | undefined {
+  const names = judge(request).flatMap(({ rule, cluster = "" }) =>
+    rule === "needs-down" ? (fleet.readCluster(cluster)?.cluster.needs ?? []) : cluster,
+  );
+  const blockers = [...new Set(names)].filter((name) => !asked.includes(name));
+  return blockers
+    .flatMap((name) => fleet.readCluster(name) ?? [])
+    .map((other) => listNextSteps(fleet, other, judge, [...asked, ...blockers])[0])
+    .find((step) => step && step.needs !== "repair");
 }
 
 /** The clusters that these candidates concern, this one first. Empty if they have no request. */
@@ -278,7 +294,7 @@ function offerNewTrial(now: ClusterNow, opening: string): Candidate {
 export const listMissing = (now: ClusterNow): PlannedNode[] =>
   now.nodes.filter(({ node, host }) => !isBack(now, node) && !findHostDrain(now, host));
 
-export function offerStart(now: ClusterNow, latest: Work | undefined): Candidate {
+export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | undefined): Candidate {
   const missing = listMissing(now);
   const isStopped = now.nodes.every(({ node, isNow }) => isNow === "stopped" && isWantedDown(now, node));
   // An unfinished change on a stopped cluster still needs a way on.
@@ -291,7 +307,7 @@ export function offerStart(now: ClusterNow, latest: Work | undefined): Candidate
     ...(latest && "isManual" in latest && { manual: true }),
   };
   return {
-    requests: isWanted ? addLeaderlessWays(now, listStarts(now, options)) : [],
+    requests: isWanted ? addLeaderlessWays(fleet, listStarts(now, options)) : [],
     describe: (request) => {
       const nodes = missing.filter(({ node }) => !request.options.without.includes(node));
       const first = request.verb === "start" ? "Brings" : "Stops the nodes that run without a leader, and brings";

@@ -28,9 +28,10 @@ import { refuseUnfitUndo } from "../plan/tasks/undo-refusals.ts";
 import { narrowToUndo } from "../plan/tasks/wanted-tasks.ts";
 import { applyWindowRule, WINDOW_RULE } from "../windows/window-rule.ts";
 import { type ClusterNow, type FleetState, findJob, readState } from "./fleet-state.ts";
+import type { Judge } from "./next-step.ts";
 
 /** Throws MusterError if the request does not fit the fleet. */
-export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: number): Refusal[] {
+export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: number): ReturnType<Judge> {
   const scope = isHostOrder(request.verb) ? resolveScope(request, fleet.clusters) : request;
   const resumed = scope.options.inWindow
     ? fleet.orders.find((one) => findJob(one) === scope.options.resumes)
@@ -45,7 +46,10 @@ export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: num
     const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, listHandledClusters(scope)), options.overrides);
     const outageHosts = verb === "roll" ? listOutageHosts(scope, fleet.clusters) : [];
     const late = refuseTrialsInOutage({ ...now, verb, options }, outageHosts);
-    return [...judgeRun(now, verb, options, wallMs), ...late, ...ofNeeds.refused];
+    return [...judgeRun(now, verb, options, wallMs), ...late, ...ofNeeds.refused].map((one) => ({
+      ...one,
+      cluster: name,
+    }));
   });
 }
 

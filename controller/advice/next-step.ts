@@ -16,8 +16,8 @@ export interface NextStep {
   readonly request?: OrderScope;
 }
 
-/** The refusals that a request would meet now. */
-export type Judge = (request: OrderScope) => readonly Refusal[];
+/** The refusals that a request would meet now. `cluster`: the one whose plan has the refusal. */
+export type Judge = (request: OrderScope) => readonly (Refusal & { readonly cluster?: string })[];
 
 export interface Candidate {
   /** Best first. */

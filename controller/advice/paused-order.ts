@@ -43,7 +43,7 @@ export function findHindrance(fleet: FleetState, order: Order, judges: OrderJudg
   const overtaken = explainOvertaken(fleet, order);
   if (overtaken) return { do: "end", why: overtaken };
   const small = clusters.filter(({ cluster }) => !isLarge(cluster));
-  const step = order.life.rule !== "asked" && findPrerequisite(order, small, judges.createJudge(fleet));
+  const step = order.life.rule !== "asked" && findPrerequisite(fleet, order, small, judges.createJudge(fleet));
   if (step) return { do: "prepare", step };
   const refusal = findDeadEnd(fleet, order, judges);
   if (refusal) return { do: "end", why: `its next step would be refused (${refusal.rule})` };
@@ -64,7 +64,12 @@ function isRefusedAgain({ life, steps, resumedFrom }: Order): boolean {
 }
 
 /** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
-function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {
+function findPrerequisite(
+  fleet: FleetState,
+  order: Order,
+  clusters: readonly ClusterNow[],
+  judge: Judge,
+): NextStep | undefined {
   const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
   const { rule = "", step: index = null } = order.life.is === "paused" ? order.life : {};
   const paused = order.steps[index ?? -1];
@@ -87,7 +92,10 @@ function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: 
       now.runs.every(({ life }) => life.is === "ended") &&
       listMissing(now).some(({ node }) => needsEveryNode || !isWantedDown(now, node)),
   );
-  const step = chooseFirst([...foreignDrains.map(offerReturn), ...fallen.map((now) => offerStart(now, order))], judge);
+  const step = chooseFirst(
+    [...foreignDrains.map(offerReturn), ...fallen.map((now) => offerStart(fleet, now, order))],
+    judge,
+  );
   return step?.needs === "repair" ? undefined : step;
 }
 

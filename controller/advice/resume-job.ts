@@ -40,7 +40,7 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string
   const stages =
     order && isClusterByCluster(order)
       ? continueEachCluster(fleet, order)
-      : addLeaderlessWays(now, continueWork(fleet, now, last));
+      : addLeaderlessWays(fleet, continueWork(fleet, now, last));
   if (stages.some((stage) => revivesUndoneTasks(fleet, stage, job))) return listUndos(now, job);
   const current = stages.map((stage) => includeReturned(fleet, stage, last?.startedAtMs ?? 0));
   if (current.length > 0) return [...current, ...current.flatMap((stage) => includeCopies(fleet, stage))];
@@ -145,7 +145,7 @@ function continueEachCluster(fleet: FleetState, first: Order): Stage[] {
     const last = now && findLastWork(fleet, now, first.id);
     if (!now || !last) return [];
     const stages = isOrder(last) ? continueSteps(now, last) : continueWork(fleet, now, last);
-    return stages.length > 0 ? { name, stages: addLeaderlessWays(now, stages) } : [];
+    return stages.length > 0 ? { name, stages: addLeaderlessWays(fleet, stages) } : [];
   });
   if (!next || later.length === 0) return next?.stages ?? [];
   return addAfterwards(next.stages, `the ${first.verb} of ${listNames(later.map(({ name }) => name))}`);

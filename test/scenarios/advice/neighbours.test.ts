@@ -1,0 +1,48 @@
+/** Two clusters on the same hosts, where the way on for one leads through the other. */
+
+import { expect, test } from "vitest";
+import { dice } from "../../simulation/kernel/dice.ts";
+import { buildGenericScene, modelDefinition } from "../../simulation/products/any-product.ts";
+import { product as atscale } from "../../simulation/products/atscale.ts";
+import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
+import { Tracker } from "../../simulation/storm/coverage.ts";
+import type { Layout } from "../../simulation/storm/feature.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
+import { StormSite } from "../../simulation/storm/storm-site.ts";
+import { wrapStage } from "../drain/virtual-cli.ts";
+import { attachSite } from "../unfinished/site.ts";
+
+/** AtScale `bi` on its own simulator, and an etcd `keys` on three of its hosts. */
+async function openSiteWithAtscale() {
+  const etcd = modelDefinition(loadBundled("etcd"));
+  const nodes = Object.fromEntries(["c1", "e1", "e2"].map((host) => [`keys-${host}`, { roles: ["member"], host }]));
+  const scene = buildGenericScene(etcd.definition, writeCluster("keys", "etcd", nodes), dice(1), "roll", 6, true);
+  const clusters: Layout["clusters"] = [
+    { model: atscale, scene: atscale.measured },
+    { model: etcd, scene },
+  ];
+  const storm = new StormSite(
+    atscale,
+    { clusters, otherProducts: [], needs: [], controllers: 1 },
+    dice(1),
+    new Tracker(),
+    {},
+  );
+  await storm.open();
+  return await attachSite(wrapStage(storm.stage), { change: {}, other: {} });
+}
+
+test("a patch that waits for another job of its neighbour points to that job", async () => {
+  const site = await openSiteWithAtscale();
+  site.failTask(3);
+  await site.carryOut("patch bi keys --reboot never --outage bi --while-down change");
+  await site.exits(0, "abort bi.1");
+  await site.pass(5_000);
+  site.failTask(4);
+  await site.carryOut("roll keys --nodes keys-c1 --while-down other --no-canary");
+  for (const work of ["keys.1", "order.1"]) await site.exits(0, `abort ${work}`);
+  await site.pass(5_000);
+  await site.carryOut("start bi --without e2");
+  expect(await site.exits(3, "resume order.1 --dry-run")).toContain("task-unfinished");
+  expect(readAdvice((await site.muster("why bi")).out)).toBe("resume keys");
+});
