@@ -33,16 +33,14 @@ export async function areUnitsDisabled(
   return states.every((some) => some.length > 0 && some.every((state) => state === "disabled"));
 }
 
-/** After a boot during the order, the agent may answer before a unit starts its node. `probedMs`: when the probes of its nodes began. */
-export function refuseFreshBoot(context: OrderContext, order: Order, host: string, probedMs: number): Refusal[] {
-  const { clusters, observations, clock } = context;
-  const orderedMs = clock.now() - (clock.wall() - order.startedAtMs);
+/** After a boot, the agent may answer before a unit starts its node. `probedMs`: when the probes of its nodes began. */
+export function refuseFreshBoot({ clusters, observations }: OrderContext, host: string, probedMs: number): Refusal[] {
   const boots = clusters
     .all()
     .flatMap(({ cluster }) =>
       listNodesOn(cluster, host).flatMap(({ name }) => findObservedBoot(observations, cluster.name, name) ?? []),
     );
-  if (boots.every(({ sinceMs }) => sinceMs <= orderedMs || probedMs - sinceMs >= OWN_START_MS)) return [];
+  if (boots.every(({ sinceMs }) => probedMs - sinceMs >= OWN_START_MS)) return [];
   const message = `${host} may have just booted, so a unit may still start its nodes`;
   return [refuse(STILL_STARTING, message, `they stay stopped for ${OWN_START_MS / 1_000} s`)];
 }

@@ -62,7 +62,7 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
       ? { refused: [], event }
       : { refused: [refuse("not-stopped", message, "it is seen stopped, and nothing starts it again")] };
   }
-  const ofFreshBoot = isQuestion(action) ? [] : refuseFreshBoot(context, order, host, probedMs);
+  const ofFreshBoot = isQuestion(action) ? [] : refuseFreshBoot(context, host, probedMs);
   const ofBoot = [...ofFreshBoot, ...(await checkBootOrder(context, order, step))];
   if (ofBoot.length > 0) return { refused: ofBoot };
   const { id, attempt } = nameAttempt(order, step, action);

@@ -151,3 +151,15 @@ test("a start is advised if the returns of a master and a leaf each need the oth
   for (const line of [advice, "host return l2", "host return m1"]) await site.carryOut(line);
   await site.exits(0, "status --check");
 });
+
+test("a patch also waits for the unit of a host that has booted just before the order", async () => {
+  const site = await openSharedSite();
+  await site.pass(30_000);
+  site.stage.hosts.get("b")?.losePower(5_000);
+  await site.pass(8_000);
+  await site.begin("patch db keys --hosts b --reboot never");
+  await site.pass(8_000);
+  site.world.startByHand("keys-b");
+  await site.settle();
+  expect(site.ran.slice(0, 2)).toEqual(["stop keys-b", "patch b"]);
+});
