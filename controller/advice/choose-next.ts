@@ -18,6 +18,7 @@ import {
   listHostDrains,
   listTrials,
   listUnfinished,
+  type Unfinished,
 } from "../plan/unfinished/unfinished.ts";
 import { WINDOW_RULE } from "../windows/window-rule.ts";
 import { addLeaderlessWays, isBack, isWantedDown, keepRestrictions, listStarts, NO_OPTIONS } from "./bring-back.ts";
@@ -90,9 +91,7 @@ export function listNextSteps(
   const best = chooseFirst([...forward, ...offerNeeded(fleet, now, forward, judge)], judge);
   const ofBlocker = best?.request && best.needs === "repair" && findStepOfBlocker(fleet, best.request, judge, asked);
   if (ofBlocker) return [ofBlocker];
-  // An undo under a newer change may never fit again, since that need not have an undo.
-  const isBuried = best?.request && best.needs === "repair" && judge(best.request)[0]?.rule === "newer-change";
-  const first = best && !isBuried ? best : (offerAcceptance(now) ?? best);
+  const first = offerAcceptance(now, findStrandedChange(fleet, now, best, judge)) ?? best;
   if (first && !first.request?.options.powerOn && now.hostsOff.length > 0)
     return [{ command: "muster hosts", says: `First switch on ${listNames(now.hostsOff)}`, needs: "repair" }];
   // Work that is open in another cluster of the request, or in one that it needs, comes first.
@@ -106,6 +105,24 @@ export function listNextSteps(
   if (ofNeighbour) return [ofNeighbour];
   const others = first ? backward.flatMap((candidate) => findAccepted(candidate, judge) ?? []) : [];
   return first ? [first, ...others.filter(({ command }) => command !== first.command)] : [];
+}
+
+/** A change that no command can finish, and that stands in the way of the best step. */
+function findStrandedChange(
+  fleet: FleetState,
+  now: ClusterNow,
+  best: NextStep | undefined,
+  judge: Judge,
+): Unfinished | undefined {
+  const changes = listUnfinished(now).filter(isUnfinishedChange);
+  const rules = best?.request && best.needs === "repair" ? judge(best.request).map(({ rule }) => rule) : [];
+  // An undo under a newer change may never fit again, since that need not have an undo.
+  if (!best || rules[0] === "newer-change") return changes[0];
+  if (!rules.includes("task-unfinished")) return undefined;
+  // Such as a job that the journal has lost.
+  return changes.find(
+    ({ kind, job }) => kind === "half-changed" && listResumeStages(fleet, now, findJobOf(fleet, job)).length === 0,
+  );
 }
 
 /** Another cluster that refuses the request, or that it needs, has its own way on, such as the resume of its job. */

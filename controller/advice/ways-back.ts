@@ -7,7 +7,7 @@ import type { PlanOptions } from "../plan/plan-types.ts";
 import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
 import { listUndoable } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
-import { isUnfinishedChange, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import type { Unfinished } from "../plan/unfinished/unfinished.ts";
 import { keepRestrictions, NO_OPTIONS } from "./bring-back.ts";
 import { type ClusterNow, type FleetState, findJob, isDone, isOrder, type Work } from "./fleet-state.ts";
 import type { Candidate, Judge, NextStep } from "./next-step.ts";
@@ -51,8 +51,7 @@ export function offerReversal(now: ClusterNow, latest: Work | undefined): Candid
 }
 
 /** For a change whose job can no longer be continued. */
-export function offerAcceptance(now: ClusterNow): NextStep | undefined {
-  const change = listUnfinished(now).find(isUnfinishedChange);
+export function offerAcceptance(now: ClusterNow, change: Unfinished | undefined): NextStep | undefined {
   return (
     change && {
       command: formatSteering({ do: "accept-change", target: now.cluster.name, job: change.job }),

@@ -13,11 +13,12 @@ import { agentPresence } from "../observations/agent-presence.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { listOpenCommands } from "../orders/order.ts";
 import type { Facts } from "../plan/plan-types.ts";
-import type { RunningCommand } from "../plan/unfinished/changes.ts";
+import { listAttempts, type RunningCommand } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import { isHoldNeeded } from "../plan/unfinished/needed-holds.ts";
 import { isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "../plan/unfinished/unfinished.ts";
 import type { FactEvent } from "../run/model/facts.ts";
+import type { Run } from "../run/model/run.ts";
 import { listMissingHolds } from "../run/tasks/shared-holds.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
@@ -39,9 +40,35 @@ export class ChangeKeeper {
   readonly #dependencies: ChangeKeeperDependencies;
   /** The commands whose agents are being asked. */
   readonly #asking = new Set<string>();
+  /** By cluster: the ended runs that its agents still remember. */
+  readonly #unclosed = new Map<string, Run[]>();
 
   constructor(dependencies: ChangeKeeperDependencies) {
     this.#dependencies = dependencies;
+  }
+
+  /**
+   * Tells the agents of an ended run that they may delete its ledger entries. Returns at once. An agent that is away keeps them, which does
+   * no harm. Those of an aborted change stay until the next run ends, because a restored journal may lack that change.
+   */
+  closeRun(run: Run): void {
+    const { agents, facts, log } = this.#dependencies;
+    const { name } = run.cluster;
+    const ended = [...(this.#unclosed.get(name) ?? []), run];
+    const isAbortedChange =
+      run.life.is === "ended" &&
+      run.life.how === "aborted" &&
+      listAttempts(facts(name).changes).some(({ attempt }) => attempt.command.startsWith(`${run.id}/`));
+    // Only closing keeps a command that is still on its way from starting.
+    const hasOpenCommand =
+      facts(name).commands?.some(({ job }) => job === run.id) || run.proxies?.commands.some((one) => !one.ended);
+    const isKept = isAbortedChange && !hasOpenCommand;
+    this.#unclosed.set(name, isKept ? ended : []);
+    for (const { id, cluster } of isKept ? [] : ended)
+      for (const host of new Set([...cluster.nodes, ...(cluster.proxies ?? [])].map((one) => one.host)))
+        agents.closeRun(host, id).catch((err: unknown) => {
+          log.warn({ host, run: id, err }, "cannot tell an agent that the run is closed");
+        });
   }
 
   /** Asks for the results of the commands that no run or order follows any more. Returns at once. */

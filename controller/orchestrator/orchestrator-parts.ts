@@ -22,7 +22,6 @@ import { EventStore } from "../store/event-store.ts";
 import { Approvals, approvalCheck } from "./approvals.ts";
 import { AutostartExecutor } from "./autostart-executor.ts";
 import { ChangeKeeper } from "./change-keeper.ts";
-import { closeRun } from "./execution/command-deliveries.ts";
 import { ExecutorRegistry } from "./execution/executor-registry.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
@@ -189,7 +188,7 @@ export function connectParts(given: OrchestratorDependencies) {
     // Only the roll call: hosts that were just taken down should run no programs of the product, and the next heartbeat
     // is seconds away.
     assignNodes(shared, run.cluster.name, { probes: [ROLL_CALL_PROBE] });
-    closeRun(dependencies, run);
+    changes.closeRun(run);
     executor.turn();
     announce();
   });

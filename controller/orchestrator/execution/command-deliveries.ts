@@ -1,11 +1,9 @@
 /** The commands of one run that are being delivered to agents, and the results that came back. */
 
 import type { Clock } from "../../../shared/clock.ts";
-import type { Logger } from "../../../shared/log.ts";
 import { trace } from "../../../shared/trace.ts";
 import type { Agents } from "../../agents/agents.ts";
 import type { Outcome, settle } from "../../agents/command-delivery.ts";
-import type { Run } from "../../run/model/run.ts";
 
 export interface CommandDeliveriesDependencies {
   readonly agents: Agents;
@@ -91,22 +89,5 @@ export class CommandDeliveries {
     this.#open.delete(id);
     this.#away.delete(id);
     this.#dependencies.onChange();
-  }
-}
-
-export interface CloseRunDependencies {
-  readonly agents: Pick<Agents, "closeRun">;
-  readonly log: Logger;
-}
-
-/**
- * Tells the agents of a finished run that they may delete its ledger entries.
- * Returns at once. An agent that is away keeps its entries, which does no harm.
- */
-export function closeRun({ agents, log }: CloseRunDependencies, run: Run): void {
-  for (const host of new Set([...run.cluster.nodes, ...(run.cluster.proxies ?? [])].map(({ host }) => host))) {
-    agents.closeRun(host, run.id).catch((error: unknown) => {
-      log.warn({ host, run: run.id, err: error }, "cannot tell an agent that the run is closed");
-    });
   }
 }

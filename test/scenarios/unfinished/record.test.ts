@@ -1,6 +1,10 @@
 /** A change stays on record until it is done, undone or accepted. */
 
 import { expect, test } from "vitest";
+import { listNextSteps } from "../../../controller/advice/choose-next.ts";
+import type { ClusterNow } from "../../../controller/advice/fleet-state.ts";
+import { judgeRequest } from "../../../controller/advice/judge-request.ts";
+import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
 import { addLostRuns } from "../../../controller/orchestrator/run-registry.ts";
 import { noFacts } from "../../../controller/plan/plan-types.ts";
 import { listUnfinished } from "../../../controller/plan/unfinished/unfinished.ts";
@@ -92,7 +96,7 @@ test("a task that is open at a restore counts as unfinished, and can be undone",
   await site.exits(0, "status --check");
 });
 
-test("a task that only the hosts' ledgers know holds its node", async () => {
+test("a task that only the hosts' ledgers know holds its node, until a person closes it", async () => {
   const site = await openSite();
   site.failTask(1);
   await site.carryOut("roll db --while-down change");
@@ -101,6 +105,32 @@ test("a task that only the hosts' ledgers know holds its node", async () => {
   const { agents } = site.office().observations;
   const facts = addLostRuns(noFacts, known, { id: agents.get("b")?.heartbeat.journal ?? "", newest: 0 }, agents);
   expect(listUnfinished({ ...known, facts }, { effect: "holdsStart" })).toMatchObject([{ job: "db.1", nodes: ["b"] }]);
+
+  const whole = readFleetState(site.office());
+  const now = { ...(whole.readCluster("db") as ClusterNow), facts, runs: [] };
+  const fleet = { ...whole, readCluster: () => now };
+  const [next] = listNextSteps(fleet, now, (request) => judgeRequest(fleet, request, 0));
+  expect(next).toMatchObject({
+    command: expect.stringContaining("--accept db.1"),
+    says: expect.stringContaining("by hand first"),
+  });
+});
+
+test("the hosts remember an aborted change for a journal that lacks it, until the next run ends", async () => {
+  const site = await openSite();
+  const listEntries = async () => {
+    await site.pass(40_000);
+    const known = site.office().cluster("db");
+    const { agents } = site.office().observations;
+    const facts = addLostRuns(noFacts, known, { id: agents.get("b")?.heartbeat.journal ?? "", newest: 0 }, agents);
+    return listUnfinished({ ...known, facts }, { kind: "half-changed" });
+  };
+  await site.begin("roll db --while-down change --no-canary");
+  await site.until(() => site.commands().includes("b start"));
+  await site.exits(0, "abort db.1");
+  expect(await listEntries()).toMatchObject([{ job: "db.1", nodes: ["b"] }]);
+  await site.carryOut("resume db");
+  expect(await listEntries()).toEqual([]);
 });
 
 test.for([
