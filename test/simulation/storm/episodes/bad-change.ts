@@ -54,6 +54,7 @@ export class BadChangeEpisode {
     if (!node) return;
     site.say(`the change on ${node} ${this.#kind}`);
     const repair = await this.#breakChange(node);
+    if (!repair) return;
     const allowed = [...this.#reached].slice(0, this.#kind === "crashes during another's pause" ? 2 : 1);
     if (allowed.length === 1 && dice.chance(0.2)) await site.pass(dice.below(10_000)).then(() => this.#abortAll());
     await site.settle();
@@ -68,8 +69,8 @@ export class BadChangeEpisode {
     repair();
   }
 
-  /** Returns the repair. */
-  async #breakChange(node: string): Promise<() => void> {
+  /** Returns the repair. Null if nothing was broken, because the work took no second node. */
+  async #breakChange(node: string): Promise<(() => void) | null> {
     const [site, model] = [this.#site, this.#model];
     const inject = (fault: string) => {
       model.fault(fault);
@@ -88,7 +89,7 @@ export class BadChangeEpisode {
         return inject(`${node}:command-fails`);
       case "crashes during another's pause": {
         const second = await this.#awaitDown(2);
-        if (!second) return () => undefined;
+        if (!second) return null;
         const repairSecond = inject(`${second}:command-fails`);
         await site.settle();
         Object.assign(model.world.hosts[node] ?? {}, { starts: 99 });
