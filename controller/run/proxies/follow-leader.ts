@@ -174,9 +174,14 @@ function routeServers(
   const { name } = target.proxy;
   const fail = (why: string): Route => ({ target, reason: `${name} does not lead to ${leader}: ${why}` });
   const own = servers.filter(({ node }) => node !== null);
-  // A check that was under way may still count against the leader: that is no reason to tell the proxy again.
-  const wasTold = turn.listCommands(target, "route").some((one) => one.phase >= phase && hasSucceeded(one));
-  const from = own.filter(({ node, health }) => node !== leader && (wasTold ? health === "up" : health !== "down"));
+  const routes = turn.listCommands(target, "route").filter((one) => one.phase >= phase && hasSucceeded(one));
+  const wasTold = routes.length > 0;
+  // A check that was under way may still count against a route: that is no reason to repeat it. A reload revives the other servers too.
+  const wasSetDown = (id: string): boolean =>
+    routes.some(({ parameters }) => parameters.from?.split(",").includes(id) ?? true);
+  const from = own.filter(
+    ({ id, node, health }) => node !== leader && (wasSetDown(id) ? health === "up" : health !== "down"),
+  );
   const to = own.filter(
     ({ node, health, excluded }) => node === leader && !excluded && (wasTold ? health === "down" : health !== "up"),
   );

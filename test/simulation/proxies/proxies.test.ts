@@ -73,3 +73,11 @@ test("a switchover that could not be sent during its pause waits for another pau
   expect(stage.witness.starts.filter(({ id }) => id.includes("/hand-over/"))).toHaveLength(1);
   expect(proxies.pauses).toBe(2);
 });
+
+test("a balancer that is reloaded just before its route is told again, before clients are let through", async () => {
+  const { stage, proxies } = await rollUntilPause();
+  await stage.clock.until(() => stage.witness.starts.some(({ id }) => id.includes("/lb/route/")), 60_000);
+  proxies.reload();
+  expect(await stage.clock.until(() => !proxies.isPaused, 5_000)).toBe(true);
+  expect(proxies.delays).toEqual([]);
+});
