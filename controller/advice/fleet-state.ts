@@ -42,9 +42,14 @@ export const findJob = (work: Work): string =>
 
 export const isDone = ({ life }: Work): boolean => life.is === "ended" && life.how === "done";
 
-/** Passes over what changes nothing on a stopped cluster: the return of a host, and a stop of the UPS. `runs`: newest first. */
-export const findLastDecisiveRun = (runs: readonly RunOutline[]): RunOutline | undefined =>
-  runs.find(({ verb, foundStopped, byUps }) => !foundStopped || (verb !== "return" && !(byUps && verb === "stop")));
+/** The last run that says whether the cluster is to be up. `runs`: newest first. */
+export const findLastDecisiveRun = (runs: readonly RunOutline[]): RunOutline | undefined => runs.find(isDecisive);
+
+/** A quiesce concerns single nodes. On a stopped cluster, work on a host changes nothing, and neither does a stop of the UPS. */
+function isDecisive({ verb, foundStopped, byUps }: RunOutline): boolean {
+  if (verb === "quiesce") return false;
+  return !foundStopped || !(verb === "drain" || verb === "return" || (byUps && verb === "stop"));
+}
 
 /** What people have asked of a cluster, newest first. An order stands for its runs. */
 export function listWork({ orders }: FleetState, { cluster, runs }: ClusterNow): Work[] {

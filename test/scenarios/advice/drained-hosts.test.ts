@@ -163,3 +163,17 @@ test("a patch also waits for the unit of a host that has booted just before the 
   await site.settle();
   expect(site.ran.slice(0, 2)).toEqual(["stop keys-b", "patch b"]);
 });
+
+test.for([["quiesce db s1"], ["host drain s1", "host return s1"]])(
+  "a cluster that an aborted outage has left stopped keeps its alarm after %s",
+  async (lines) => {
+    const site = await openHistorySite({ product: "ocient" });
+    await site.begin("patch db --outage db --reboot never");
+    await site.until(() => site.commands().length > 0);
+    await site.exits(0, "abort order.1");
+    await site.settle();
+    for (const line of lines) await site.carryOut(line);
+    await site.pass(30_000);
+    expect(readAdvice(await site.exits(1, "status --check"))).toBe("resume order.1");
+  },
+);
