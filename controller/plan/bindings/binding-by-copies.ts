@@ -17,6 +17,7 @@ import {
   anotherDatabase,
   behind,
   contradicted,
+  findLikelyNewer,
   refuseDiverged,
   refuseRunning,
   unconfirmed,
@@ -145,7 +146,8 @@ export function byCopies(question: Question): Outcome {
   const contradiction = seen.is === "unknown" ? [] : [contradicted(name, seen, given !== null, advised)];
   if (given !== null) {
     const bound: PlannedBinding = { ...unseen, node: given, standing: "given", ...remembered(fact, given) };
-    return { bound: shown(bound, copies), refused: [...behind(name, given, copies), ...contradiction], notes: [] };
+    const ofCopies = behind(name, given, copies, findLikelyNewer(copies, given, fact));
+    return { bound: shown(bound, copies), refused: [...ofCopies, ...contradiction], notes: [] };
   }
   const [contradicting] = contradiction;
   const far = furthest(copies);

@@ -5,6 +5,7 @@ import {
   betterThan,
   type Copies,
   type Copy,
+  comparePositions,
   describeCopies,
   differentCopy,
   findDiverged,
@@ -160,15 +161,25 @@ export function refuseDiverged(name: string, copies: Copies): Refusal | null {
   };
 }
 
+/** After a crash, a disk shows only a lower bound. The copy to prefer then holds the writer's last record, or is the last leader's and ahead. */
+export function findLikelyNewer(copies: Copies, node: string, fact: BindingFact | undefined): Copy | undefined {
+  const [mine, advised] = [node, advisedOf(copies, fact)].map((one) => copies.read.find((copy) => copy.node === one));
+  if (!mine || !advised) return undefined;
+  const far = furthest(copies);
+  if (far.is === "decided") return far.nodes.includes(node) ? undefined : advised;
+  return advised.node === fact?.node && comparePositions(advised.by, mine.by) > 0 ? advised : undefined;
+}
+
 /** Why this node must not be bound first, as far as the copies show. */
-export function behind(name: string, node: string, copies: Copies): Refusal[] {
+export function behind(name: string, node: string, copies: Copies, likelyNewer?: Copy): Refusal[] {
   const says = (which: string) => copies.read.find((copy) => copy.node === which)?.says ?? "not read";
-  const better = betterThan(copies, node);
+  const proven = betterThan(copies, node);
+  const better = proven ?? likelyNewer;
   if (better)
     return [
       {
         rule: `${name}-behind`,
-        message: `${better.node} is ahead of ${node}: ${better.node} ${better.says}; ${node} ${says(node)}`,
+        message: `${better.node} ${proven ? "is" : "may be"} ahead of ${node}: ${better.node} ${better.says}; ${node} ${says(node)}`,
         passesWhen: `the newest copy is named: --leader ${better.node}`,
         override: `${name}-behind:${better.node}`,
         risk: `may lose rows that only ${better.node} has`,

@@ -72,6 +72,21 @@ describe("after a power loss", () => {
     expect(planned("start", world, { options: options({ leader: "bi-03" }) }).refused).toEqual([]);
   });
 
+  test.for([
+    ["was leader last", {}, remembered("seen")],
+    ["holds the writer's last record", { shutdownEnd: 0x9000 }, {}],
+  ] as const)("a crashed replica is not named first unasked, beside one that is further and %s", ([, end, known]) => {
+    const world = disks(
+      { ...control(3, "in archive recovery", 0x9000), ...end },
+      control(3, "in archive recovery", 0x5000),
+    );
+    const name = (leader: string) => planned("start", world, { ...known, options: options({ leader }) }).refused;
+    expect(name("bi-03")).toMatchObject([
+      { override: "leader-behind:bi-02", message: expect.stringContaining("may be ahead") },
+    ]);
+    expect(name("bi-02")).toEqual([]);
+  });
+
   test("a control file that cannot be read leaves the decision to a person, without advice based on the other copy alone", () => {
     const denied = new Unseen("pg_controldata: Permission denied", "unknown");
     const world = disks(denied, control(3, "in archive recovery", 0x9000));
