@@ -47,6 +47,10 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   const condition = wrapped.replace(/\s+/g, " ");
   // Nothing is lost: that node was only left out.
   if (condition.startsWith("the start includes")) return undefined;
+  // A pause keeps its reason after the repair. Whoever has just mounted the volume knows that its data are not lost.
+  const givenUp = /the data of (.+?) are lost for good/.exec(condition)?.[1]?.split(", ") ?? [];
+  const damaged = world.world.faults.flatMap((one) => (one.name.startsWith("volume-") ? one.node : []));
+  if (givenUp.some((node) => !damaged.includes(node))) return undefined;
   const hasFault = (fault: string): boolean => world.world.faults.some((one) => one.name === fault);
   const leader = /--leader ([a-z]\w*)/.exec(condition)?.[1];
   const override = /--override (leader-\S+?)[.,;)]?(?:\s|$)/.exec(screen)?.[1];
