@@ -54,9 +54,9 @@ export function hasLeftCluster(known: KnownFacts, node: string): boolean {
   const drain = findHostDrain(known, findNode(known.cluster, node)?.host ?? "");
   // Its return may have attached it again, although the debt is paid only at the end.
   if (drain?.verb === "return") return false;
-  // A debt may only be assumed, where the journal could lack a command. Then it proves nothing.
-  const isProven = ({ was, run }: Debt): boolean =>
-    was !== "" && run === (drain?.clusters[known.cluster.name]?.run ?? run);
+  // A debt may only be assumed, where the journal could lack a command, or its command may have failed. Then it proves nothing.
+  const isProven = ({ was, run, unconfirmed }: Debt): boolean =>
+    was !== "" && !unconfirmed && run === (drain?.clusters[known.cluster.name]?.run ?? run);
   const owed = roll && "phases" in roll ? roll.phases.map((phase) => actions[phase.do]?.owes?.what) : [];
   // The drain of a stopped node has told the cluster nothing, and owes nothing.
   return listUnfinished(known, { kind: "debt", node }).some(

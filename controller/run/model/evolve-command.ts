@@ -80,7 +80,17 @@ export function commandEnded(run: Run, event: Extract<RunEvent, { type: "command
       : wentWell && more
         ? { is: "ahead", attempt: attempt + 1, item: item + 1 }
         : { is: "ended", attempt, command: event.id, ended: event.ended, tail: event.tail, ...itemOf(before) };
-  return { ...withStep(run, command.phase, command.node, step, edit), open, floor: event.token };
+  const debts = wentWell ? confirmDebts(run.debts, command.node, command.action) : run.debts;
+  return { ...withStep(run, command.phase, command.node, step, edit), open, debts, floor: event.token };
+}
+
+function confirmDebts(debts: Run["debts"], node: string, action: string): Run["debts"] {
+  const caused = debts.filter((debt) => debt.node === node && debt.unconfirmed === action);
+  if (caused.length === 0) return debts;
+  return debts.map((debt) => {
+    const { unconfirmed: _, ...confirmed } = debt;
+    return caused.includes(debt) ? confirmed : debt;
+  });
 }
 
 /** The index of the value that the node's command is about. Absent if there is only one command. */

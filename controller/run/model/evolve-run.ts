@@ -122,11 +122,9 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
     case "remembered":
       return { ...next, remembered: { ...run.remembered, [event.binding]: { ...boundOnly(event), atMs: event.atMs } } };
     case "debt-owed": {
-      const { node, what, was, paidBy, proxy } = event;
-      return {
-        ...next,
-        debts: [...run.debts, { node, what, was, paidBy, ...(proxy && { proxy }), run: run.id, atMs: event.atMs }],
-      };
+      const { node, what, was, paidBy, proxy, unconfirmed } = event;
+      const debt = { node, what, was, paidBy, ...(proxy && { proxy }), ...(unconfirmed && { unconfirmed }) };
+      return { ...next, debts: [...run.debts, { ...debt, run: run.id, atMs: event.atMs }] };
     }
     case "proxy-command-issued":
     case "proxy-command-ended":

@@ -235,6 +235,7 @@ export type RunEventBody =
       readonly what: string;
       readonly was: string;
       readonly paidBy: string;
+      readonly unconfirmed?: string;
       readonly proxy?: NonNullable<Debt["proxy"]>;
     }
   | {

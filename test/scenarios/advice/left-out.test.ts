@@ -136,3 +136,14 @@ test.for(["stop db --step", "restart db --manual", "autostart"])(
     expect((await site.muster("why db")).out).toContain("in a start without l2");
   },
 );
+
+test("autostart starts no master without a leaf that a blackout has stopped before its detach", async () => {
+  const site = await openHistorySite({ product: "singlestore", autostart: true });
+  site.failTask(1);
+  await site.carryOut("roll db --nodes l1 --while-down change --no-canary --step");
+  await site.cutPower(undefined, 500);
+  await site.muster("resume db.1 --yes --detach");
+  await site.pass(240_000);
+  expect(site.tasks.begun).toHaveLength(1);
+  expect(site.listRunning()).not.toContain("m1");
+});

@@ -142,7 +142,7 @@ function owing(run: Run, input: DecisionInput, node: string, action: string, val
   const owes = unrecorded(run, input, node, action, value);
   if (!owes) return [];
   const was = owes.was === undefined ? "" : observedValue(run, input, node, owes.was);
-  return [{ type: "debt-owed", node, what: owes.what, was, paidBy: owes.paidBy }];
+  return [{ type: "debt-owed", node, what: owes.what, was, paidBy: owes.paidBy, unconfirmed: action }];
 }
 
 /**
@@ -152,7 +152,8 @@ function owing(run: Run, input: DecisionInput, node: string, action: string, val
 export function owedAlready(run: Run, input: DecisionInput, phase: RunPhase, node: string): UnstampedEvent[] {
   const owes = unrecorded(run, input, node, phase.plan.action);
   const was = phase.plan.wasOn?.[node];
-  return owes && was !== undefined ? [{ type: "debt-owed", node, what: owes.what, was, paidBy: owes.paidBy }] : [];
+  if (!owes || was === undefined) return [];
+  return [{ type: "debt-owed", node, what: owes.what, was, paidBy: owes.paidBy, unconfirmed: phase.plan.action }];
 }
 
 /** A debt of a step that has not begun according to the journal, although its host reports having started the command. */
