@@ -309,6 +309,8 @@ export class RunExecutor {
   }
 
   async #takeResults(): Promise<void> {
+    // A result may arrive while the end is being written. The log is closed then, and the next run names the hash of its end.
+    if (this.run.life.is === "ended") return;
     const results = this.#deliveries.takeResults();
     const typeOf = (id: string) => (isProxyCommand(this.#run.current, id) ? "proxy-command-ended" : "command-ended");
     await this.#run.append(results.map((result) => ({ type: typeOf(result.id), ...result })));

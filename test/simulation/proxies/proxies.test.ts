@@ -81,3 +81,20 @@ test("a balancer that is reloaded just before its route is told again, before cl
   expect(await stage.clock.until(() => !proxies.isPaused, 5_000)).toBe(true);
   expect(proxies.delays).toEqual([]);
 });
+
+test("a result that arrives while the end of its run is written is not added to the closed log", async () => {
+  const { stage, proxies } = await rollUntilPause();
+  const types: string[] = [];
+  const ending = Promise.withResolvers<void>();
+  const run = proxies.run.bind(proxies);
+  proxies.run = (action, argv) => (action === "undrain" ? ending.promise.then(() => 0) : run(action, argv));
+  stage.witness.onEvent.add((_log, _n, { type }) => {
+    types.push(type);
+    if (type !== "run-ended") return;
+    stage.nats.led = false;
+    ending.resolve();
+    stage.clock.after(3_000, () => Object.assign(stage.nats, { led: true }));
+  });
+  await stage.pass(90_000);
+  expect(types.at(-1)).toBe("run-ended");
+});
