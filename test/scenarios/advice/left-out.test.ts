@@ -147,3 +147,12 @@ test("autostart starts no master without a leaf that a blackout has stopped befo
   expect(site.tasks.begun).toHaveLength(1);
   expect(site.listRunning()).not.toContain("m1");
 });
+
+test("a stop needs no leader once every node is stopped that it does not leave out, and confirms none", async () => {
+  const site = await openSite();
+  await site.carryOut("host drain b");
+  await site.cutPower();
+  await site.carryOut("stop db --without b");
+  expect(site.office().runs("db")[0]).toMatchObject({ verb: "stop", life: { how: "done" } });
+  expect(site.office().facts("db").bindings.leader?.standing).not.toBe("confirmed-at-stop");
+});
