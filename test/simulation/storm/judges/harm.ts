@@ -127,6 +127,9 @@ export class HarmJudge {
     // An agent reports a crash with its next heartbeat.
     await this.#site.pass(40_000);
     // Autostart may have begun meanwhile, and needs no person.
+    const isAutostartWaiting = (): boolean =>
+      world.clusters.some(({ name }) => this.#site.office?.autostart.describe(name)?.state === "waiting");
+    await this.#site.passUntil(() => !this.#site.isMoving() && !isAutostartWaiting(), 120_000);
     await this.#site.settle();
     const status = await this.#site.read("status --check");
     const isOff = (node: string): boolean => !world.isRunning(node) || (isKnown && world.switchedOff().includes(node));
