@@ -89,7 +89,7 @@ export const emptyObservations = (listener = "", speed = 1): ObservationStore =>
 export function recordObservation(observations: ObservationStore, received: ReceivedObservation): boolean {
   const key = observationKey(received.observation.cluster, received.observation.node, received.observation.probe);
   const known = observations.observations.get(key);
-  if (known && !supersedes(received, known)) return false;
+  if (known && !supersedes(observations, received, known)) return false;
   observations.observations.set(key, withUnknown(sharing(ownToken(observations, received), known), known));
   observations.bytes += (received.size ?? 0) - (known?.size ?? 0);
   count(observations, received, known ? 0 : 1);
@@ -307,11 +307,14 @@ function withUnknown(fresh: ReceivedObservation, known: ReceivedObservation | un
 }
 
 /** Within one agent instance the sequence number decides, between two the later arrival. Live beats retained. */
-function supersedes(fresh: ReceivedObservation, known: ReceivedObservation): boolean {
+function supersedes({ agents }: ObservationStore, fresh: ReceivedObservation, known: ReceivedObservation): boolean {
   if (fresh.retained !== known.retained) return known.retained;
   const [a, b] = [fresh.observation, known.observation];
   if (a.boot === b.boot && a.start === b.start) return a.sequence > b.sequence;
-  return fresh.receivedAt >= known.receivedAt;
+  // A message may outlive its sender. The host's clock alone does not tell, because a boot may have set it back.
+  const current = agents.get(a.host)?.heartbeat;
+  const isOfPredecessor = current?.boot === b.boot && current.start === b.start && a.atMs < b.atMs;
+  return !isOfPredecessor && fresh.receivedAt >= known.receivedAt;
 }
 
 function silence({ agents }: ObservationStore, host: string, now: number): string {
