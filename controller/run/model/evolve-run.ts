@@ -115,7 +115,12 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
         command,
         ...(event.remarks ? { remarks: event.remarks } : {}),
       };
-      return achieve(withStep(next, event.phase, event.node, seen, edit), event.phase, event.node, edit);
+      return achieve(
+        withStep(markKept(next, event, edit), event.phase, event.node, seen, edit),
+        event.phase,
+        event.node,
+        edit,
+      );
     }
     case "phase-ended":
       return leaveCanary(run, endPhase(next, event));
@@ -182,6 +187,11 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
       // Of a newer version. A controller does not lead then, and shows the run without it.
       return next;
   }
+}
+
+/** The baseline of a run stays as planned, so the run itself reads what a condition keeps as marks. Those of a command take precedence. */
+function markKept(run: Run, { node, keeps }: Extract<RunEvent, { type: "step-seen" }>, edit: EditMap): Run {
+  return keeps ? { ...run, marks: edit(run.marks).set(node, { ...keeps, ...run.marks.get(node) }) } : run;
 }
 
 /** A phase begins with another node than the planned one where the run itself compares the copies. */

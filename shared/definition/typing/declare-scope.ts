@@ -26,7 +26,10 @@ export function declareScope(definition: DefinitionFile, place: Place, row: Shap
     option: z.object(Object.fromEntries(options)),
     baseline: byName(listBaselines(definition), z.unknown()),
     mark: byName(
-      Object.values(definition.actions).flatMap(({ marks }) => Object.keys(marks)),
+      [
+        ...Object.values(definition.actions).flatMap(({ marks }) => Object.keys(marks)),
+        ...Object.values(definition.conditions).flatMap(({ keeps = {} }) => Object.keys(keeps)),
+      ],
       z.unknown(),
     ),
     row: z.unknown(),

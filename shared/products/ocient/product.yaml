@@ -196,6 +196,8 @@ values:
     has(mark.logLine) && @readyLine != mark.logLine)
   process: 'string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic'
   seenReadyBefore: has(baseline.process) && baseline.process == @process
+  # The ready line may be rotated away while the run goes on.
+  seenReadyInRun: has(mark.process) && mark.process == @process
   grace: durationSeconds(option.readyLogGrace)
   # Both times are read as written on the host. A log in another time zone falls outside the life of the process, and proves nothing.
   readyAfter: >-
@@ -442,12 +444,13 @@ conditions:
         that:
           cases:
             - when: "@startedByMuster"
-              then: log.exists && @loggedSinceMark
+              then: (log.exists && @loggedSinceMark) || @seenReadyInRun
             - { when: "@seenReadyBefore", then: "true" }
           otherwise: "@age != null && (@age >= @grace || @loggedSinceStart)"
         says:
           cases:
-            - { when: "@startedByMuster", then: '"ready line in its log"' }
+            - when: "@startedByMuster"
+              then: 'log.lastAt != null ? "ready line in its log" : "seen ready by Muster, the same process since"'
             - { when: "@seenReadyBefore", then: '"seen ready by Muster, the same process since"' }
             - { when: "@age < @grace", then: '"ready line in its log"' }
           otherwise: '"running since before the first check"'

@@ -186,3 +186,12 @@ test("a start with --power-on is judged although a node is unknown, if its host 
     ).map(({ rule }) => rule);
   expect([listRules(now.isHeard), listRules(() => false)]).toEqual([["host-drained"], []]);
 });
+
+test("an Ocient node stays ready when its log is rotated later in the same run", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.begin("restart db");
+  await site.until(() => site.commands().includes("l1 start-rolehostd"));
+  site.simulation.hosts.fault("f1:log-rotated");
+  await site.settle();
+  expect(site.office().runs("db")[0]?.life).toMatchObject({ how: "done" });
+});
