@@ -118,6 +118,11 @@ function findStrandedChange(
   const rules = best?.request && best.needs === "repair" ? judge(best.request).map(({ rule }) => rule) : [];
   // An undo under a newer change may never fit again, since that need not have an undo.
   if (!best || rules[0] === "newer-change") return changes[0];
+  // A tool may run again only on a whole cluster, and no node starts until it has.
+  const states = new Set(now.nodes.map(({ isNow }) => isNow));
+  const isHalfUp = states.size === 2 && states.has("up") && states.has("stopped");
+  if (best.request?.options.byTask && isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule)))
+    return changes.find((one) => one.kind === "half-changed" && one.change.scope === "cluster");
   if (!rules.includes("task-unfinished")) return undefined;
   // Such as a job that the journal has lost.
   return changes.find(

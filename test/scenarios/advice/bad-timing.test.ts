@@ -195,3 +195,14 @@ test("an Ocient node stays ready when its log is rotated later in the same run",
   await site.settle();
   expect(site.office().runs("db")[0]?.life).toMatchObject({ how: "done" });
 });
+
+test("a failed tool that cannot run again beside a fallen leaf is to be finished by hand, and then accepted", async () => {
+  const site = await openHistorySite({ product: "singlestore", tasks: { upgrade: { once: true } } });
+  site.failTask(1);
+  await site.carryOut("restart db --by-task upgrade");
+  await site.exits(0, "abort db.1");
+  await site.cutPower(["l1"]);
+  expect(await site.exits(3, "resume db --dry-run")).toContain("not-online");
+  expect(await site.exits(3, "plan start db")).toContain("task-unfinished");
+  expect(await site.exits(1, "status --check")).toMatch(/--accept db\.1.*by\s+hand\s+first/s);
+});

@@ -95,6 +95,7 @@ export const tasks: Feature = {
         hanging.abort();
         hanging = new AbortController();
       },
+      workByHand: async (screen) => judge.finishByHand(screen),
       judgeEnd: () => judge.judgeEnd(),
     };
   }),
