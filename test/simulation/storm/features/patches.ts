@@ -9,6 +9,7 @@ import { judgeDrainedHosts } from "../judges/drains.ts";
 import { judgeHostCommands } from "../judges/hosts.ts";
 import { judgeMajorities } from "../judges/majority.ts";
 import { judgePatches } from "../judges/patches.ts";
+import type { StormSite } from "../storm-site.ts";
 import { drawSome } from "./jobs.ts";
 
 export const patches: Feature = {
@@ -76,9 +77,26 @@ export const patches: Feature = {
           startsNext = true;
         },
       },
+      workByHand: followLostReboots(site),
       calm() {
         [failsNext, startsNext] = [false, false];
       },
     };
   }),
 };
+
+/** Muster repeats no reboot whose start is in doubt. Where it really never began, the person does what the pause asks. */
+function followLostReboots({ stage, pass }: StormSite): (screen: string) => Promise<string | undefined> {
+  const issued = new Map<string, string>();
+  stage.witness.onOrderEvent.add((event) => {
+    if (event.type === "host-command-issued" && event.action === "reboot") issued.set(event.host, event.id);
+  });
+  return async (screen) => {
+    const [, host = ""] = /reboot (\S+): its agent has not answered[^:]*reboot\s+it\s+yourself/.exec(screen) ?? [];
+    if (!issued.has(host) || stage.witness.starts.some(({ id }) => id === issued.get(host))) return undefined;
+    issued.delete(host);
+    stage.hosts.get(host)?.losePower();
+    await pass(60_000);
+    return "by hand: a reboot that never began";
+  };
+}
