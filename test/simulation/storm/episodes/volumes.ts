@@ -48,7 +48,7 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   // Nothing is lost: that node was only left out.
   if (condition.startsWith("the start includes")) return undefined;
   // A pause keeps its reason after the repair. Whoever has just mounted the volume knows that its data are not lost.
-  const givenUp = /the data of (.+?) are lost for good/.exec(condition)?.[1]?.split(", ") ?? [];
+  const givenUp = /writes that only (.+?) had are then lost/.exec(condition)?.[1]?.split(/, | or /) ?? [];
   const damaged = world.world.faults.flatMap((one) => (one.name.startsWith("volume-") ? one.node : []));
   if (givenUp.some((node) => !damaged.includes(node))) return undefined;
   const hasFault = (fault: string): boolean => world.world.faults.some((one) => one.name === fault);
@@ -58,6 +58,10 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   const startAgain = async (flags: string): Promise<void> => {
     hasStarted = true;
     if (site.office?.openRuns(name).length) await site.type(`abort ${name}`).then(() => site.settle());
+    const order = site.office?.orders
+      .all()
+      .find(({ clusters, life }) => clusters.includes(name) && life.is === "paused");
+    if (order) await site.type(`abort ${order.id}`);
     const { screen: answer } = await site.type(`start ${name} ${flags} --yes --detach`);
     // Another volume may be damaged too.
     if (hasFault("volume-foreign") && answer.includes("leader-identity")) world.removeForeignData();
