@@ -46,6 +46,8 @@ export interface ClusterView {
   readonly allowances?: readonly string[];
   /** The clusters that it needs, directly or not, and that are stopped. */
   readonly missingNeeds?: readonly string[];
+  /** Only if its definition can stop nodes that run without a leader. */
+  readonly lastLeader?: string | undefined;
   /** Newest first. */
   readonly runs: readonly RunOutline[];
   /** The verb of the order or run that a person has under way there. */
@@ -71,6 +73,8 @@ export type UpsAction =
       readonly without: readonly string[];
       readonly overrides: readonly string[];
       readonly withinMs: number;
+      /** Of a stop that only clears the way for the start. No host is powered off. */
+      readonly lastLeader?: string;
       readonly reason: string;
     };
 
@@ -209,7 +213,15 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 
 function continueStart(site: Site, outage: Outage): UpsAction | null {
   // By its runs: an order also lists the clusters that only share a host which it powers on.
-  const starts = site.orders.filter((one) => isOfPhase(one, outage)).flatMap(({ steps }) => steps.filter(isRun));
+  const { start: made = [], stop: stops = [] } = Object.groupBy(
+    site.orders.filter((one) => isOfPhase(one, outage)),
+    ({ verb }) => verb,
+  );
+  if (listOpenOrders(stops).length > 0) return null;
+  // A start that could not begin before such a stop is ordered again.
+  const starts = made.flatMap((one) =>
+    one.steps.filter(isRun).filter(({ runs }) => runs.length > 0 || readNumber(one) > readNumber(stops[0])),
+  );
   const ordered = new Set(starts.map(({ cluster }) => cluster));
   const owed = listOwed(site);
   const left = owed.filter((view) => view.nodes.length > 0 && !ordered.has(view.name) && !findLackingNode(view));
@@ -226,6 +238,8 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     return { do: "start", ...about, overrides, withinMs: START_WITHIN_MS, reason: "mains power is back" };
   }
   if (listOpenOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
+  const [stop] = owed.filter(({ name }) => ordered.has(name)).flatMap((view) => stopSurvivors(view, stops) ?? []);
+  if (stop) return stop;
   const { started = [], failed = [] } = Object.groupBy(owed, ({ runs, nodes, without }) =>
     // It may have lost its power again while other clusters were waited for.
     nodes.every(({ node, isNow }) => isNow === "up" || without.includes(node)) &&
@@ -250,6 +264,20 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     started: started.map(({ name }) => name),
     failed: failed.map(({ name }) => name),
   });
+}
+
+/** Once, for nodes that the stop could not reach, and that now refuse the start. The definition refuses it while any node takes writes. */
+function stopSurvivors(
+  { name, nodes, runs, lastLeader, without }: ClusterView & Pick<StoppedCluster, "without">,
+  stops: readonly Order[],
+): UpsAction | null {
+  const last = runs.find(isWhole);
+  const hasSurvivors = last?.verb === "stop" && last.unverified?.some((one) => !without.includes(one));
+  if (!lastLeader || !hasSurvivors || stops.some(({ clusters }) => clusters.includes(name))) return null;
+  const states = nodes.flatMap(({ node, isNow }) => (without.includes(node) ? [] : isNow));
+  if (states.includes("unknown") || states.every((state) => state === "stopped")) return null;
+  const reason = "mains power is back, and nodes that the stop did not reach must stop before the start";
+  return { do: "stop", clusters: [name], without, overrides: [], withinMs: BLIND_STOP_MS, lastLeader, reason };
 }
 
 /** A node that stays down, and without which a start would fail over, have nothing to do, or only wait for its deadline. */

@@ -1,5 +1,6 @@
 /** Begins a step that is a run. Before the first step of a unit, the whole unit is checked. */
 
+import { LEADERLESS, needsLeaderlessStop } from "../../autostart/leaderless-stop.ts";
 import { hasBegun, waitsForWindows } from "../../orders/occupancy.ts";
 import type { Order, RunStep } from "../../orders/order.ts";
 import { isRun, listRuns, pickSteps } from "../../orders/order.ts";
@@ -48,6 +49,17 @@ export async function attemptRun(
     pin: "",
     order: { id, step: index },
   });
+  const waitedMs = step.waiting ? Math.abs(context.clock.wall() - step.waiting.sinceMs) : 0;
+  // Waiting would not help. The UPS stops those nodes, and orders the start again.
+  if (
+    order.approval?.is === "armed" &&
+    verb === "start" &&
+    needsLeaderlessStop(context.clusters.get(cluster).definition, plan, waitedMs)
+  )
+    return {
+      refused: [],
+      event: { type: "order-gave-up", step: index, reason: "some of its nodes run without a leader" },
+    };
   return isPatch ? reviewPatchRefusals(order, step, plan.refused) : { refused: plan.refused };
 }
 
@@ -85,8 +97,8 @@ function chooseOptions(context: OrderContext, order: Order, step: RunStep): Plan
   }
   if (deadline)
     options = applyShortcuts(options, deadline.clusters[cluster], isTimeShort(order, deadline, step, clock.wall()));
-  // Never in a start: the silent node may hold the newest data.
-  if (deadline && order.options.unattended && verb === "stop" && order.approval?.is !== "autostart") {
+  // Never in a start, or on the way to one: the silent node may hold the newest data.
+  if (deadline && order.options.unattended && verb === "stop" && !options.set?.[LEADERLESS]) {
     const silent = listSilentNodes(orderRegistry.readSituation(), cluster, waiting !== null);
     options = { ...options, without: [...new Set([...silent, ...(step.without ?? [])])] };
   }

@@ -9,6 +9,7 @@ import { describeError } from "../../../shared/text.ts";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { Agents } from "../../agents/agents.ts";
 import type { PowerSetup } from "../../agents/power-devices.ts";
+import { LEADERLESS } from "../../autostart/leaderless-stop.ts";
 import { isNeededAtStart } from "../../autostart/risky-start.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
@@ -201,13 +202,18 @@ export class UpsExecutor implements UpsApi {
       await orders.request(action.order, { do: "abort", who: UPS_ACTOR, reason: action.reason });
       return;
     }
-    const { do: verb, clusters, without, overrides, withinMs, reason } = action;
+    const { do: verb, clusters, without, overrides, withinMs, lastLeader, reason } = action;
     const power =
       ups?.config.powerOff &&
       (verb === "stop" ? { powerOff: true, keepOn: this.#listKeptOn(clusters) } : { powerOn: true });
     await startUnattended(orders, {
       ...{ verb, clusters, reason, who: UPS_ACTOR },
-      options: { overrides, without, withinMs, ...power },
+      options: {
+        overrides,
+        without,
+        withinMs,
+        ...(lastLeader ? { leader: lastLeader, set: { [LEADERLESS]: true } } : power),
+      },
       approval: { is: "armed", who: store.state.ups.arming?.who ?? "" },
     });
   }
@@ -283,7 +289,7 @@ export class UpsExecutor implements UpsApi {
       held?.order.life.is === "running" && !held.rests && { ...held.order, byUps: isByUps(held.order) },
       runs[0],
     ].filter((one) => !!one);
-    const { requirements = {} } = this.#dependencies.clusters.known.get(name)?.definition ?? {};
+    const { requirements = {}, options = {} } = this.#dependencies.clusters.known.get(name)?.definition ?? {};
     const allowances = Object.entries(requirements).flatMap(([rule, { allBut, overridable }]) =>
       allBut && !overridable ? rule : [],
     );
@@ -294,8 +300,9 @@ export class UpsExecutor implements UpsApi {
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
     const listMissingNeeds = () => this.#listMissingNeeds(name);
+    const [bound] = Object.values(this.#dependencies.store.state.facts.get(name)?.bindings ?? {});
     return {
-      ...{ name, runs, intent, allowances },
+      ...{ name, runs, intent, allowances, lastLeader: options[LEADERLESS]?.perRun ? bound?.node : undefined },
       get missingNeeds() {
         return listMissingNeeds();
       },
