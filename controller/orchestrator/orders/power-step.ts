@@ -102,6 +102,14 @@ export async function attemptPowerOn(context: OrderContext, order: Order, step: 
   if (agent?.boot === boot)
     return refuseStep(STILL_STARTING, `it is still shutting down (${last?.id})`, "it has gone down");
   if (agent) return conclude(step, "done", "on", "on already: its agent answers");
+  const repeated = order.steps.find(
+    (one) =>
+      (step.after.includes(one.index) || step.leaderHosts?.includes(one.host ?? "")) &&
+      one.verb === "power-on" &&
+      one.index < step.index &&
+      (one.state === "ahead" || one.state === "open"),
+  );
+  if (repeated) return refuseStep(STILL_STARTING, `${repeated.host} is being powered on again`, "its agent answers");
   const isMissing = (name: string) =>
     order.steps.filter(isPower).find((one) => one.host === name)?.known?.power !== "on";
   // A person who skips that host has decided.
@@ -113,13 +121,8 @@ export async function attemptPowerOn(context: OrderContext, order: Order, step: 
       "unconfirmed",
       `not powered on: without ${missing}, an older copy could take the lead at boot`,
     );
-  const starting = await listStarting(context, order, step);
-  if (starting.length > 0)
-    return refuseStep(
-      STILL_STARTING,
-      `${starting.join(", ")} started at boot, and is not up yet`,
-      "it is up, or stopped",
-    );
+  const starting = await describeStarting(context, order, step);
+  if (starting.length > 0) return refuseStep(STILL_STARTING, starting.join("; "), "it is up, or stopped");
   const program = power.devices.programOf(host);
   const device = await power.devices.call(host, "status");
   const isOff = device.is === "off";
@@ -136,8 +139,8 @@ export async function attemptPowerOn(context: OrderContext, order: Order, step: 
   });
 }
 
-/** Nodes on earlier hosts, of products that must start in order even at boot. */
-async function listStarting(
+/** Describes the unsettled nodes on earlier hosts, of products that must start in order even at boot. */
+async function describeStarting(
   { clusters, planner }: OrderContext,
   order: Order,
   { host, after }: PowerStep,
@@ -151,7 +154,12 @@ async function listStarting(
   });
   return (await Promise.all(found))
     .flat()
-    .flatMap(({ node, isNow }) => (isNow === "up" || isNow === "stopped" ? [] : node));
+    .filter(({ isNow }) => isNow !== "up" && isNow !== "stopped")
+    .map(({ node, isNow }) =>
+      isNow === "unknown"
+        ? `unknown whether ${node} is starting at boot`
+        : `${node} started at boot, and is not up yet`,
+    );
 }
 
 const refuseStep = (...refusal: Parameters<typeof refuse>): Attempt => ({ refused: [refuse(...refusal)] });

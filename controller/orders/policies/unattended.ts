@@ -66,8 +66,13 @@ function powerOnAgain({ life, steps }: Order, { findPresence, findOpenRun, wallM
   const ofPower = steps.filter(isPower).filter(({ verb }) => verb === "power-on");
   const repeats = ofPower.reduce((sum, step) => sum + step.repeats, 0);
   if (life.is !== "running" || repeats >= MOST_POWER_REPEATS) return [];
+  // A later host is switched on only once the earlier ones are seen.
+  const awaitsPower = (cluster: string): boolean =>
+    ofPower.some(({ state, clusters }) => state === "ahead" && clusters.includes(cluster));
   const isHeldUp = ({ state, waiting, cluster }: RunStep): boolean =>
-    state === "ahead" ? waiting !== null : state === "open" && findOpenRun(cluster)?.life.is === "paused";
+    state === "ahead"
+      ? waiting !== null || awaitsPower(cluster)
+      : state === "open" && findOpenRun(cluster)?.life.is === "paused";
   const heldUp = steps.filter(isRun).filter(isHeldUp);
   const silent = ofPower.filter(({ state, work, host, clusters }) => {
     const endedMs = state === "done" && work?.life.is === "ended" ? work.life.atMs : wallMs;

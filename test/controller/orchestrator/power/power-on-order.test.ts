@@ -55,3 +55,18 @@ test("the plan warns of a host that is on, whose node cannot start at boot befor
   const planned = await desk.call((office) => office.orders.plan(["bi"], "start", options));
   expect(JSON.stringify(planned)).toContain("c1: on already, with a stopped node. An enabled unit");
 });
+
+test("hosts that go off again while a later one waits for them are powered on again, and it follows", async () => {
+  const { fleet, hosts, desk, switched, harms } = await stopAndSwitchOff();
+  await desk.start(["bi"], { powerOn: true, unattended: true, withinMs: 3_600_000 }, "start");
+  await desk.until(() => fleet.host("c1").powered);
+  void hosts.run("c1", "start");
+  await desk.until(() => fleet.host("e2").powered);
+  void hosts.run("e2", "start");
+  await fleet.pass(15_000);
+  fleet.host("e2").switchOff();
+  await fleet.pass(240_000);
+  expect(switched).toEqual(["c1", "e2", "e2", "e1"]);
+  expect(await desk.settle()).toMatch(/^Up: bi/);
+  expect(harms()).toEqual([]);
+});
