@@ -60,8 +60,7 @@ export class ChangeKeeper {
       run.life.how === "aborted" &&
       listAttempts(facts(name).changes).some(({ attempt }) => attempt.command.startsWith(`${run.id}/`));
     // Only closing keeps a command that is still on its way from starting.
-    const hasOpenCommand =
-      facts(name).commands?.some(({ job }) => job === run.id) || run.proxies?.commands.some((one) => !one.ended);
+    const hasOpenCommand = run.open.size > 0 || run.proxies?.commands.some((one) => !one.ended);
     const isKept = isAbortedChange && !hasOpenCommand;
     this.#unclosed.set(name, isKept ? ended : []);
     for (const { id, cluster } of isKept ? [] : ended)

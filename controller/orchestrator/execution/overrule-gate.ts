@@ -3,7 +3,7 @@ import { LIMITS } from "../../../shared/limits.ts";
 import { findShutGate, isOverruling } from "../../run/attended/person-word.ts";
 import type { DecisionInput } from "../../run/base/decision.ts";
 import { freshTimers } from "../../run/base/timers.ts";
-import { aboutNode } from "../../run/nodes/evaluate-node.ts";
+import { aboutNode, readMarks } from "../../run/nodes/evaluate-node.ts";
 import type { OperatorRequest } from "../../run/operator-request.ts";
 import type { RunRecord } from "../orchestrator-api.ts";
 import type { Planner } from "../planning/planner.ts";
@@ -26,7 +26,7 @@ export async function prepareOverruling(
   });
   const recorded = {
     baseline: run.plan.baseline[gate.node] ?? {},
-    marks: run.marks.get(gate.node) ?? {},
+    marks: readMarks(run, gate.node),
     about: aboutNode(run, gate.node),
   };
   return { do: "overrule", who: request.who, ...gate, recorded, answers: Object.fromEntries(answers) };

@@ -116,7 +116,7 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
         ...(event.remarks ? { remarks: event.remarks } : {}),
       };
       return achieve(
-        withStep(markKept(next, event, edit), event.phase, event.node, seen, edit),
+        withStep(noteKept(next, event, edit), event.phase, event.node, seen, edit),
         event.phase,
         event.node,
         edit,
@@ -189,9 +189,8 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
   }
 }
 
-/** The baseline of a run stays as planned, so the run itself reads what a condition keeps as marks. Those of a command take precedence. */
-function markKept(run: Run, { node, keeps }: Extract<RunEvent, { type: "step-seen" }>, edit: EditMap): Run {
-  return keeps ? { ...run, marks: edit(run.marks).set(node, { ...keeps, ...run.marks.get(node) }) } : run;
+function noteKept(run: Run, { node, keeps }: Extract<RunEvent, { type: "step-seen" }>, edit: EditMap): Run {
+  return keeps ? { ...run, kept: edit(run.kept ?? new Map()).set(node, { ...run.kept?.get(node), ...keeps }) } : run;
 }
 
 /** A phase begins with another node than the planned one where the run itself compares the copies. */

@@ -241,6 +241,8 @@ export interface Run {
   readonly achieved: ReadonlyMap<string, Achieved>;
   /** By node: values recorded right before its last command, for conditions to compare. */
   readonly marks: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+  /** By node: what its conditions have kept in this run. The plan's baseline does not have that yet. */
+  readonly kept?: Run["marks"];
   /** By node: its last command, and when it was issued according to the journal. */
   readonly issued: ReadonlyMap<string, { readonly action: string; readonly atMs: number }>;
   /** By node: the boot of its host in which the run last verified it or gave it a command. Missing in older logs. */

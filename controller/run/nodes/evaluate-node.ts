@@ -161,9 +161,20 @@ function conditionInput(run: Run, input: DecisionInput, node: ClusterNode, floor
     node,
     readObservation: currentObservations(run, input, floor),
     baseline: run.plan.baseline[node.name] ?? {},
-    marks: run.marks.get(node.name) ?? {},
+    marks: readMarks(run, node.name),
   };
 }
+
+type Marks = Readonly<Record<string, unknown>>;
+
+/** What an expression reads as `mark`. */
+export function readMarks(run: Run, node: string): Marks {
+  const [kept, marks] = [run.kept?.get(node), run.marks.get(node)];
+  return kept && marks ? joinMarks(kept, marks) : (marks ?? kept ?? {});
+}
+
+/** The same object each time, because evaluations are cached by it. */
+const joinMarks = memoizeLast((kept: Marks, marks: Marks): Marks => ({ ...kept, ...marks }));
 
 /** The fields of `node` that only a run knows. */
 export function aboutNode(run: Run, name: string): Readonly<Record<string, unknown>> {
