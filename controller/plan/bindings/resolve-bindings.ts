@@ -81,8 +81,9 @@ function resolveOne(
   }
   if (parts[0] === "stop") {
     const running = able.filter((node) => !isStopped(snapshot, node));
-    // A stop has no order to keep among nodes that it leaves out.
-    const isOrdered = running.some((node) => parts.includes("start") || !options.without.includes(node.name));
+    // A stop has no order to keep among nodes that it leaves out. An outage must still know its leader, for the start that follows.
+    const isOutage = parts.includes("start") || options.ofHost || options.ofRestart;
+    const isOrdered = running.some((node) => isOutage || !options.without.includes(node.name));
     if (request.probing === "none" || isOrdered) return resolveUnlistedStop(request, name, seen, running.map(nameOf));
     // No node is bound and none will be stopped. A restart that begins here is a start, and needs what a start needs.
     if (!parts.includes("start")) return fact ? accept(fromFact(fact)) : { bound: null, refused: [], notes: [] };
