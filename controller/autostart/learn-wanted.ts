@@ -14,6 +14,7 @@ import { findTurn, listRunTurns } from "../run/model/run-turns.ts";
 import type { UpsEvent, UpsState } from "../ups/ups-state.ts";
 import { UPS_ACTOR } from "../ups/ups-state.ts";
 import { countStarts } from "./boot-record.ts";
+import { LEADERLESS } from "./leaderless-stop.ts";
 import type { NodeIntent, WantedRecord, WantedRecords } from "./wanted-record.ts";
 import {
   changeNodes,
@@ -219,7 +220,7 @@ export function learnWantedFromOrder(
   event: OrderEvent,
   { outage }: UpsState,
 ): void {
-  const { id, verb, options, clusters, approval, who } = order;
+  const { id, verb, options, clusters, who } = order;
   const isReboot = event.type === "host-command-issued" && event.action === "reboot";
   if (!isReboot && event.type !== "order-ended") return;
   for (const cluster of clusters) {
@@ -231,8 +232,8 @@ export function learnWantedFromOrder(
     };
     records.set(cluster, changeNodes(record, listHeldBy(record, id), change));
   }
-  // A person who aborts an unattended start takes its clusters. The UPS aborts one only for a stop.
-  const isUnattendedStart = options.unattended && (verb === "start" || approval?.is === "autostart");
+  // A person who aborts an unattended start, or the stop before it, takes its clusters. The UPS aborts one only for a stop.
+  const isUnattendedStart = options.unattended && (verb === "start" || options.set?.[LEADERLESS]);
   if (event.type === "order-ended" && event.how === "aborted" && isUnattendedStart && outage?.phase !== "stopping")
     for (const cluster of clusters) forgetRunning(records, cluster);
 }

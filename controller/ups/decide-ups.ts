@@ -218,9 +218,13 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     ({ verb }) => verb,
   );
   if (listOpenOrders(stops).length > 0) return null;
-  // A start that could not begin before such a stop is ordered again.
+  const aborted = new Set([...made, ...stops].flatMap((one) => (hasEnded(one, "aborted") ? one.clusters : [])));
+  // A start that could not begin before such a stop is ordered again, unless a person has aborted either.
+  const lastStop = readNumber(stops.find((one) => hasEnded(one, "done")));
   const starts = made.flatMap((one) =>
-    one.steps.filter(isRun).filter(({ runs }) => runs.length > 0 || readNumber(one) > readNumber(stops[0])),
+    one.steps
+      .filter(isRun)
+      .filter(({ cluster, runs }) => runs.length > 0 || aborted.has(cluster) || readNumber(one) > lastStop),
   );
   const ordered = new Set(starts.map(({ cluster }) => cluster));
   const owed = listOwed(site);
@@ -238,7 +242,9 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     return { do: "start", ...about, overrides, withinMs: START_WITHIN_MS, reason: "mains power is back" };
   }
   if (listOpenOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
-  const [stop] = owed.filter(({ name }) => ordered.has(name)).flatMap((view) => stopSurvivors(view, stops) ?? []);
+  const [stop] = owed
+    .filter(({ name }) => ordered.has(name) && !aborted.has(name))
+    .flatMap((view) => stopSurvivors(view, stops) ?? []);
   if (stop) return stop;
   const { started = [], failed = [] } = Object.groupBy(owed, ({ runs, nodes, without }) =>
     // It may have lost its power again while other clusters were waited for.

@@ -8,13 +8,14 @@ import type { DescribeResponse } from "../../../shared/wire/generated/muster/age
 import type { Redundancy } from "../../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Agents } from "../../agents/agents.ts";
 import type { PowerReading, PowerSetup } from "../../agents/power-devices.ts";
+import { LEADERLESS } from "../../autostart/leaderless-stop.ts";
 import type { FleetIdentity } from "../../identity/fleet-identity.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { isRun, listOpenCommands, type Order } from "../../orders/order.ts";
 import { listOrderHosts } from "../../orders/results.ts";
 import { listHostPower } from "../../orders/steps.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
-import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import { describeComingStart, type PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { Facts, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { listHostDrains } from "../../plan/unfinished/unfinished.ts";
 import { refuseMajorityLoss } from "../../replication/judge-redundancy.ts";
@@ -131,17 +132,19 @@ export async function refusePowerOff(
 const HURRIED_CHECK_MS = 4_000;
 
 /** After the last step of a stop or a drain. A host that was shut down was judged right before that. */
-export function checkOrderHosts(context: OrderContext, order: Order): Promise<PowerObstacle[]> {
+export async function checkOrderHosts(context: OrderContext, order: Order): Promise<PowerObstacle[]> {
   const { verb, options, deadline, clusters, steps } = order;
   const down = new Set(
     listHostPower(order).flatMap(({ host, power, stopped }) => (stopped || power === "off" ? host : [])),
   );
   const hosts = listOrderHosts(order, context.clusters.all());
+  if (options.unattended && options.set?.[LEADERLESS])
+    return clusters.flatMap((cluster) => hosts.map((host) => describeComingStart(cluster, host)));
   const isHurried = deadline || listOpenCommands(order).length > 0;
   const finished = steps.filter(isRun).filter(({ state, work }) => state === "done" && !work?.unverified?.length);
   // Unless time is short, the clusters of a stop are probed again: the first may have stopped hours ago.
   const stopped = new Set(isHurried || options.hosts ? finished.map(({ cluster }) => cluster) : []);
-  return checkHostPower(context, {
+  return await checkHostPower(context, {
     hosts: hosts.filter((host) => !down.has(host)),
     wholeClusters: verb === "stop" ? clusters : [],
     findState: (cluster) => (stopped.has(cluster) ? "stopped" : undefined),

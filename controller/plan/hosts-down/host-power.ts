@@ -139,6 +139,15 @@ export const describeUndeclaredMember = (cluster: string, { name, host = name }:
   remedy: `add it to the cluster file, apply that, and run ${formatVerb("stop", cluster)}`,
 });
 
+/** After a stop by which autostart or the UPS only clears the way. */
+export const describeComingStart = (cluster: string, host: string): PowerObstacle => ({
+  host,
+  rule: "run-open",
+  cluster,
+  what: `${cluster} is about to be started`,
+  remedy: `muster status ${cluster}`,
+});
+
 export const describeObstacle = ({ what, host }: PowerObstacle): string => `${what} on ${host}`;
 
 const MAX_CAUSES_SHOWN = 5;
