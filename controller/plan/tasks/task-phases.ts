@@ -150,7 +150,9 @@ export function replaceByTask(
     source: "",
   };
   const nodes = [...listPhaseNodes(phases)];
-  const lastChecks = phases.slice(phases.findLastIndex(issuesCommands) + 1).filter((phase) => phase.until !== until);
+  // The tool does not restore what an earlier run has switched off. That is left to the next start.
+  const own = phases.filter(({ owing }) => owing === undefined);
+  const lastChecks = own.slice(own.findLastIndex(issuesCommands) + 1).filter((phase) => phase.until !== until);
   return [
     ...phases.filter(({ kind }) => kind === "roll-call"),
     buildTaskPhase(task, { part: "stop" }),

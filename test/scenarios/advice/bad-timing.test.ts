@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { judgeRequest } from "../../../controller/advice/judge-request.ts";
 import { adviseOn, readFleetState } from "../../../controller/api/messages/next-steps.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import type { OcientHosts } from "../../simulation/products/ocient.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { buildSite, hang, openSharedSite, openSite } from "../unfinished/site.ts";
 
@@ -205,4 +206,17 @@ test("a failed tool that cannot run again beside a fallen leaf is to be finished
   expect(await site.exits(3, "resume db --dry-run")).toContain("not-online");
   expect(await site.exits(3, "plan start db")).toContain("task-unfinished");
   expect(await site.exits(1, "status --check")).toMatch(/--accept db\.1.*by\s+hand\s+first/s);
+});
+
+test("a tool's restart does not wait for pipelines that an earlier run has stopped, and a start resumes them", async () => {
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true, tasks: { upgrade: { once: true } } });
+  const { pipelines } = (site.simulation.hosts as OcientHosts).world;
+  pipelines.push({ database: "shop", name: "orders", state: "RUNNING", node: "l1" });
+  await site.carryOut("stop db");
+  await site.cutPower();
+  const plan = await site.exits(0, "plan restart db --by-task upgrade --no-canary -o json");
+  expect(plan).not.toContain("Pipelines running");
+  expect(readAdvice(await site.exits(1, "status --check"))).toBe("start db");
+  await site.carryOut("start db");
+  expect(pipelines).toMatchObject([{ state: "RUNNING" }]);
 });
