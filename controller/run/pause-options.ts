@@ -1,5 +1,6 @@
 /** What a person can do about a paused run: each option with its exact command and its consequences. Pure. */
 
+import { findNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
@@ -17,6 +18,7 @@ import { freshTimers } from "./base/timers.ts";
 import { joinCosts, listAcceptCosts, listOngoingCosts, listSkipCosts, type Paused } from "./choice-costs.ts";
 import { hasRebooted } from "./decide/phase/rebooted-hosts.ts";
 import { listRemediesLeft } from "./decide/step/holders.ts";
+import { hostHasClosed } from "./decide/step/issue-command.ts";
 import { differs } from "./model/bound-node.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
@@ -46,6 +48,11 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   // The other choices would read what has just failed.
   if (run.life.rule === "internal-error") return [abort(run, run.life)];
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
+  const closed = findClosedHost(run, input);
+  if (closed) {
+    const does = `end the run: ${closed} has it on record as ended, and runs none of its commands`;
+    return [{ ...abort(run, run.life), does }];
+  }
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
   const isAsked = isCausedBy(run.life, "step", "controller", "roles");
   const usual = ownChoices(run, run.life, input);
@@ -59,6 +66,14 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
       return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
     },
   );
+}
+
+/** The journal has lost the end of the run. Such a host answers every command as interrupted, also that of a retry. */
+function findClosedHost(run: Run, input: DecisionInput): string | undefined {
+  return [...(currentPhase(run)?.phase.steps.values() ?? [])]
+    .flatMap((step) => (step.is === "ended" && step.ended.outcome === "interrupted" ? step.command : []))
+    .flatMap((command) => findNode(run.cluster, getActingNode(command))?.host ?? [])
+    .find((host) => hostHasClosed(run, input, host));
 }
 
 /** Checking again neither starts a node that has gone down since, nor stops one that is back. Unless one retry does, a new plan is the way on. */

@@ -4,6 +4,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { JOURNAL_STREAM } from "../../controller/journal/streams.ts";
 import { Leadership } from "../../controller/orchestrator/leadership.ts";
+import { choicesOf } from "../../controller/run/pause-options.ts";
 import { dice } from "./kernel/dice.ts";
 import { Operator } from "./operator.ts";
 import { product, withBalancer } from "./products/atscale.ts";
@@ -193,6 +194,25 @@ test("an aborted run whose end NATS lost after the hosts had closed it still owe
   await abort();
   const owed = stage.leader?.office?.facts("bi").debts.map(({ node }) => node);
   expect(owed).toEqual(expect.arrayContaining([...(stage.world.switchedOff?.() ?? ["none"])]));
+});
+
+test("no retry is offered on a host that has closed the run, whose end NATS has lost", async () => {
+  const { stage, operator } = await begun(2);
+  await stage.clock.until(() => stage.witness.starts.length === 1, 600_000);
+  await operator.ask({ do: "abort", who: "test", reason: "enough" });
+  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.pass(10_000);
+  stage.leader?.process.freeze();
+  const { length } = stage.nats.all(JOURNAL_STREAM, "muster.journal.bi.1.*");
+  stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, length - 2));
+  await stage.pass(120_000);
+  await operator.ask({ do: "resume", who: "test", accept: [] });
+  await stage.pass(60_000);
+  const { run } = operator.open ?? expect.unreachable();
+  const { observations } = stage.leader?.office ?? expect.unreachable();
+  expect(run.life).toMatchObject({ rule: "command-failed" });
+  const choices = choicesOf(run, stage.model.definition, { observations, now: stage.clock.nowMs });
+  expect(choices.map(({ asks }) => asks)).toEqual(["abort"]);
 });
 
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";

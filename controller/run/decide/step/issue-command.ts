@@ -212,7 +212,7 @@ export function hostHasStarted(run: Run, { observations }: DecisionInput, node: 
 }
 
 /** The run had ended before the journal lost its end, and the agent has deleted its records. */
-function hostHasClosed({ id }: Run, { observations }: DecisionInput, host: string): boolean {
+export function hostHasClosed({ id }: Run, { observations }: DecisionInput, host: string): boolean {
   const runs = observations.agents.get(host)?.heartbeat.runs ?? [];
   return runs.some(
     ({ cluster, newest, started }) => `${cluster}.${newest}` === id && started.every(({ run }) => run !== newest),
