@@ -8,7 +8,7 @@ import type { OrderEvent } from "../orders/order-events.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
 import { issuesCommands } from "../plan/phase-kinds.ts";
 import type { Life, Run } from "../run/model/run.ts";
-import { AUTOSTART_ACTOR } from "../run/model/run.ts";
+import { AUTOSTART_ACTOR, currentPhase } from "../run/model/run.ts";
 import type { IssuedCommand, RunEvent } from "../run/model/run-events.ts";
 import { findTurn, listRunTurns } from "../run/model/run-turns.ts";
 import type { UpsEvent, UpsState } from "../ups/ups-state.ts";
@@ -45,7 +45,7 @@ export function learnWantedFromRun(records: WantedRecords, change: RunChange): v
   // A person who aborts a start, or what Muster does by itself, takes the cluster over.
   if (event.type === "abort-asked" && !isMuster(event.who) && (run.plan.verb === "start" || isStanding(run.approval)))
     forgetRunning(records, name);
-  else if (event.type === "skipped") records.set(name, leaveOut(record, event));
+  else if (event.type === "skipped") records.set(name, leaveOut(record, run, event));
   else
     records.set(
       name,
@@ -59,12 +59,17 @@ const listHeldBy = ({ nodes }: WantedRecord, holder: string): string[] =>
   Object.keys(nodes).filter((node) => nodes[node]?.heldBy === holder);
 const forgetBoot = ({ ranIn: _, ...intent }: NodeIntent): NodeIntent => intent;
 
-function leaveOut(record: WantedRecord, { node, who, atMs }: Extract<RunEvent, { type: "skipped" }>): WantedRecord {
+function leaveOut(
+  record: WantedRecord,
+  run: Run,
+  { node, who, atMs }: Extract<RunEvent, { type: "skipped" }>,
+): WantedRecord {
   const { [node]: _, ...boots } = record.tried?.boots ?? {};
   const tried = record.tried && { ...record.tried, boots };
-  return changeNodes({ ...record, tried }, [node], (intent) =>
-    intent.wanted === "down" ? intent : { wanted: "unknown", who, sinceMs: atMs },
-  );
+  // Only a person who skips a node in a start has accepted what a start without it costs.
+  const isOfStart = currentPhase(run)?.phase.plan.part === "start";
+  const skipped: NodeIntent = { wanted: "unknown", who, sinceMs: atMs, ...(!isOfStart && { isUnsettled: true }) };
+  return changeNodes({ ...record, tried }, [node], (intent) => (intent.wanted === "down" ? intent : skipped));
 }
 
 function followUnattendedRun(record: WantedRecord, { run, event }: RunChange): WantedRecord {

@@ -141,7 +141,7 @@ export interface Debt {
   readonly was: string;
   /** The condition that holds when it is restored. */
   readonly paidBy: string;
-  /** The action that causes it, until that has succeeded on the node. A debt is recorded first, so it proves nothing before. */
+  /** The action that causes it, until that has succeeded on the node, and again once the node is started. The debt then proves nothing. */
   readonly unconfirmed?: string;
   /** Of a drain in a proxy, which is paid when the proxy shows the server in service. */
   readonly proxy?: { readonly name: string; readonly server: string };

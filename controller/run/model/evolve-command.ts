@@ -39,7 +39,16 @@ function stepIssued(run: Run, event: Issued, edit: EditMap): Run {
     skipsJudgedFor: run.phases[phase]?.plan.part,
     issued: edit(run.issued).set(node, { action, atMs: event.atMs }),
     marks: event.marks ? edit(run.marks).set(node, event.marks) : run.marks,
+    debts: unconfirmDebts(run.debts, event),
   };
+}
+
+function unconfirmDebts(debts: Run["debts"], { node, mayRestore }: Issued): Run["debts"] {
+  if (!mayRestore) return debts;
+  return debts.map((debt) => {
+    const unconfirmed = debt.node === node && mayRestore[debt.what];
+    return unconfirmed ? { ...debt, unconfirmed } : debt;
+  });
 }
 
 function remedyIssued(

@@ -19,10 +19,10 @@ export function evolveManual(run: Run, event: ManualEvent & { readonly atMs: num
       const others = listPending(run).filter((one) => one.command.id !== command.id);
       const isRepeated = work.shown.some((one) => one.command.id === command.id);
       // The person may act at any moment, so the node's earlier state is no longer relied on.
-      const { achieved, marks } = commandIssued(run, { ...command, atMs }, (map) => new Map(map));
+      const { achieved, marks, debts } = commandIssued(run, { ...command, atMs }, (map) => new Map(map));
       const shown = [...others, { command, typed, wasIn, isRepeated, isWithdrawn: false }];
       const before = event.instance && { instances: { [command.node]: event.instance, ...work.instances } };
-      return { ...run, achieved, marks, manual: { ...work, shown, ...before } };
+      return { ...run, achieved, marks, debts, manual: { ...work, shown, ...before } };
     }
     case "command-withdrawn":
       return { ...run, ...withdrawShown(run, event.id) };

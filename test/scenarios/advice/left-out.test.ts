@@ -156,3 +156,16 @@ test("a stop needs no leader once every node is stopped that it does not leave o
   expect(site.office().runs("db")[0]).toMatchObject({ verb: "stop", life: { how: "done" } });
   expect(site.office().facts("db").bindings.leader?.standing).not.toBe("confirmed-at-stop");
 });
+
+test("autostart starts no master without a leaf that a roll has skipped after it had attached itself", async () => {
+  const site = await openHistorySite({ product: "singlestore", autostart: true });
+  await site.begin("roll db --nodes l1 --no-canary");
+  await site.until(() => site.commands().includes("l1 start-node"));
+  await site.exits(0, "pause db.1");
+  await site.pass(30_000);
+  await site.cutPower(undefined, 500);
+  await site.exits(0, "skip db.1 l1 --reason test");
+  await site.pass(240_000);
+  expect(site.listRunning()).not.toContain("m1");
+  expect((await site.muster("why db")).out).toContain("in a start without l1");
+});

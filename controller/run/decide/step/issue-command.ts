@@ -3,9 +3,11 @@
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { findActingNode } from "../../../../shared/definition/coordinator.ts";
 import type { ActionDefinition } from "../../../../shared/definition/schema.ts";
+import { isStartAction } from "../../../plan/phases/turns.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../../base/decision.ts";
 import { itemOf } from "../../model/evolve-command.ts";
 import { commandId, currentPhase, type Run, type RunPhase } from "../../model/run.ts";
+import type { IssuedCommand } from "../../model/run-events.ts";
 import { evaluateNode, observedValue, readExpression } from "../../nodes/evaluate-node.ts";
 import { holdersNow } from "./holders.ts";
 
@@ -55,6 +57,7 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
     attempt,
     ...parametersOf(given.values, each && value !== undefined ? { [each.parameter]: value } : {}),
     ...(Object.keys(marks.values).length > 0 ? { marks: marks.values } : {}),
+    ...findRestorable(run, input, phase, node),
   };
   const listing: UnstampedEvent[] = phase.plan.held ? [{ type: "held-listed", phase: index, node, held }] : [];
   const about = value === undefined ? "" : ` ${value}`;
@@ -63,6 +66,22 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
     says: `Running ${action}${about} on ${acting}${acting === node ? "" : ` for ${node}`}.`,
     events: [...(next?.lost ?? []), ...owing(run, input, node, action, value), ...listing, issued],
   };
+}
+
+/** A node that runs again may rejoin by itself, as a detached leaf of SingleStore does. */
+function findRestorable(
+  { debts }: Run,
+  { definition }: DecisionInput,
+  { plan }: RunPhase,
+  node: string,
+): Pick<IssuedCommand, "mayRestore"> {
+  const { roll } = definition.procedures;
+  if (!roll || !("phases" in roll) || !isStartAction(definition, plan.action, plan.until)) return {};
+  const causes = roll.phases.flatMap(({ do: action }) => {
+    const what = definition.actions[action]?.owes?.what;
+    return debts.some((debt) => debt.node === node && debt.what === what && !debt.unconfirmed) ? [[what, action]] : [];
+  });
+  return causes.length > 0 ? { mayRestore: Object.fromEntries(causes) } : {};
 }
 
 interface NextValue {
