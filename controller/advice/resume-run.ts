@@ -155,8 +155,10 @@ function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
   if (needsStop) {
     const starts = listStarts(now, { ...restrictions, ...listHalfDoneTasks(now, job) });
     const down = nodes.filter((node) => readState(now, node) !== "up");
-    // A canary comes back only among nodes that run.
-    const needsOthers = options.canary && down.length > 1 && nodes.some((node) => readState(now, node) !== "stopped");
+    // A canary comes back only among nodes that run, and a tool need not start what it finds stopped.
+    const isToolUntried = options.byTask && listFailedTasks(now, job).length === 0;
+    const isTooFew = isToolUntried ? down.length > 0 : options.canary && down.length > 1;
+    const needsOthers = isTooFew && nodes.some((node) => readState(now, node) !== "stopped");
     const first = addAfterwards(starts, "the restart");
     return needsOthers ? [...first, restart] : [restart, ...first];
   }

@@ -3,7 +3,7 @@
  * still holds.
  */
 import { estimateCallQueueMs } from "../../../shared/cluster/cluster.ts";
-import { isSeenFalse, spokenState } from "../../plan/node-states.ts";
+import { goalOf, isSeenFalse, spokenState } from "../../plan/node-states.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
 import { pause } from "../base/pause-run.ts";
@@ -31,7 +31,7 @@ export function reverify(run: Run, input: DecisionInput): Decision {
   const isOverdue =
     input.now - timers.sinceMs > scaledDeadline(REVERIFY_WITHIN_MS + estimateCallQueueMs(run.cluster), input.speed);
   for (const name of nodesToSee(run, goals)) {
-    for (const goal of listGoals(run, name, goals)) {
+    for (const goal of listGoals(run, input, name, goals)) {
       const evaluation = evaluateNode(run, input, name, goal.condition);
       if (awaitsCurrentNode(run, input, evaluation)) continue;
       const { verdict } = evaluation;
@@ -66,9 +66,13 @@ export function reverify(run: Run, input: DecisionInput): Decision {
   };
 }
 
-function listGoals(run: Run, node: string, ahead: ReadonlyMap<string, Goal>): Goal[] {
+function listGoals(run: Run, { definition }: DecisionInput, node: string, ahead: ReadonlyMap<string, Goal>): Goal[] {
   const achieved = run.achieved.get(node);
   const goal = achieved ?? ahead.get(node);
+  const stopped = goalOf(definition, "stop");
+  // A node may be unable to show its health until the tool has restarted the others.
+  if (goal && !achieved && stopped && run.options?.byTask && run.phases[goal.phase]?.plan.kind === "check")
+    return [{ ...goal, condition: stopped }];
   return [...(goal ? [goal] : []), ...(achieved?.also ? [{ condition: achieved.also, phase: achieved.phase }] : [])];
 }
 

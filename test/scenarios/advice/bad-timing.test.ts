@@ -220,3 +220,24 @@ test("a tool's restart does not wait for pipelines that an earlier run has stopp
   await site.carryOut("start db");
   expect(pipelines).toMatchObject([{ state: "RUNNING" }]);
 });
+
+async function askForToolOnHalfStoppedOcient() {
+  const site = await openHistorySite({ product: "ocient", tasks: { upgrade: { once: true } } });
+  await site.cutPower(["f1", "f2"]);
+  await site.carryOut("restart db --by-task upgrade --no-canary --step");
+  return site;
+}
+
+test("a tool gets its go-ahead although a node cannot show its health before it", async () => {
+  const site = await askForToolOnHalfStoppedOcient();
+  await site.exits(0, "resume db.1");
+  await site.pass(90_000);
+  expect(site.tasks.begun).toHaveLength(1);
+});
+
+test("the resume of a tool that has not run first starts the stopped nodes", async () => {
+  const site = await askForToolOnHalfStoppedOcient();
+  await site.exits(0, "abort db.1");
+  await site.settle();
+  expect(await site.exits(1, "status --check")).toContain("the start of db, then the restart");
+});
