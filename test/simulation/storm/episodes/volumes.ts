@@ -46,7 +46,7 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   const [, wrapped = ""] = /(?:[Pp]asses when:?|continue once)\s+(.*(?:\n {5,}\S.*)*)/.exec(screen) ?? [];
   const condition = wrapped.replace(/\s+/g, " ");
   // Nothing is lost: that node was only left out.
-  if (condition.startsWith("the start includes")) return undefined;
+  if (/^(the start includes|--leader names another)/.test(condition)) return undefined;
   // A pause keeps its reason after the repair. Whoever has just mounted the volume knows that its data are not lost.
   const givenUp = /writes that only (.+?) had are then lost/.exec(condition)?.[1]?.split(/, | or /) ?? [];
   const damaged = world.world.faults.flatMap((one) => (one.name.startsWith("volume-") ? one.node : []));
