@@ -21,6 +21,7 @@ import {
   findHoldingWork,
   forgetRunning,
   isWatched,
+  listHeldBy,
   NO_WANTED_RECORD,
   oweStart,
   readIntent,
@@ -55,8 +56,6 @@ export function learnWantedFromRun(records: WantedRecords, change: RunChange): v
 
 const isMuster = (who: string): boolean => who === AUTOSTART_ACTOR || who === UPS_ACTOR;
 const listNodes = ({ cluster }: Run): string[] => cluster.nodes.map(({ name }) => name);
-const listHeldBy = ({ nodes }: WantedRecord, holder: string): string[] =>
-  Object.keys(nodes).filter((node) => nodes[node]?.heldBy === holder);
 const forgetBoot = ({ ranIn: _, ...intent }: NodeIntent): NodeIntent => intent;
 
 function leaveOut(

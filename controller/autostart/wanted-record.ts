@@ -41,6 +41,9 @@ export const readIntent = ({ nodes }: WantedRecord, node: string): NodeIntent =>
 export const findHoldingWork = ({ heldBy }: NodeIntent): string | undefined =>
   heldBy === UPS_ACTOR ? undefined : heldBy;
 
+export const listHeldBy = ({ nodes }: WantedRecord, holder: string): string[] =>
+  Object.keys(nodes).filter((node) => nodes[node]?.heldBy === holder);
+
 /** Whether autostart would bring this cluster back. */
 export const isWatched = memoizeLast(({ nodes }: WantedRecord): boolean =>
   Object.values(nodes).some(({ ranIn }) => ranIn !== undefined),

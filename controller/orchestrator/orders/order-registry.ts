@@ -5,7 +5,7 @@ import { findNode } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { findChangeSinceTry } from "../../autostart/boot-record.ts";
-import { selectStartable } from "../../autostart/wanted-record.ts";
+import { listHeldBy, selectStartable } from "../../autostart/wanted-record.ts";
 import type { FleetIdentity } from "../../identity/fleet-identity.ts";
 import { rightsOfActor } from "../../identity/members.ts";
 import { numberNext } from "../../journal/chain.ts";
@@ -157,6 +157,10 @@ export class OrderRegistry implements OpenWork {
       findPresence: (host) => agentPresence(observations, host, clock.now()).is,
     };
   }
+
+  /** The nodes that the order has taken down, also those that the cluster file no longer has. */
+  listHeldNodes = (order: string, cluster: string): string[] =>
+    listHeldBy(readWanted(this.#dependencies.store.state, cluster), order);
 
   /** Throws run-open or in-order. */
   mustBeFree(cluster: string, wanting: Wanting): void {

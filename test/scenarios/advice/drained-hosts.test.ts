@@ -177,3 +177,22 @@ test.for([["quiesce db s1"], ["host drain s1", "host return s1"]])(
     expect(readAdvice(await site.exits(1, "status --check"))).toBe("resume order.1");
   },
 );
+
+test.for(["--outage db", "--no-canary"])(
+  "a patch %s does not go on with a host that has left the cluster file",
+  async (flags) => {
+    const site = await openHistorySite({ product: "singlestore" });
+    const { text } = site.stage.scene;
+    await site.begin(`patch db --hosts c1 --reboot never ${flags}`);
+    await site.until(() => site.commands().includes("c1 stop-node"));
+    await site.apply(text.replace(/ {2}c1:.*\n/, ""));
+    await site.settle();
+    expect(site.patched).toEqual([]);
+    expect((await site.muster("why order.1")).out).toContain("no longer has c1 of db");
+    await site.apply(text);
+    await site.exits(0, "resume order.1");
+    await site.settle();
+    expect(site.patched).toEqual(["c1"]);
+    await site.exits(0, "status --check");
+  },
+);
