@@ -3,26 +3,26 @@
  * prove nothing: they are repeated where a node is seen running.
  */
 
-import { type Cluster, findNode } from "../../../shared/cluster/cluster.ts";
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { isQuestion } from "../../../shared/config/patching.ts";
 import { awaitOutcome, awaitReboot } from "../../agents/await-reboot.ts";
 import type { CommandDelivery } from "../../agents/command-delivery.ts";
 import { sendCommand } from "../../agents/command-delivery.ts";
 import type { CommandStep, HostCommand, Order } from "../../orders/order.ts";
-import { isRun, nameAttempt } from "../../orders/order.ts";
+import { nameAttempt } from "../../orders/order.ts";
 import type { OrderEventBody } from "../../orders/order-events.ts";
 import { listLeftOut } from "../../orders/plans/order-tasks.ts";
 import { selectRunOptions } from "../../orders/plans/scope.ts";
 import { repeatStops, STILL_STARTING } from "../../orders/policies/hosts.ts";
-import type { PlannedNode, Refusal } from "../../plan/plan-types.ts";
+import type { PlannedNode } from "../../plan/plan-types.ts";
 import { outcomeOf } from "../../run/log/command-entry.ts";
-import { listed } from "../../run/model/truncate-evidence.ts";
 import { refuseUnreadClusters } from "../planning/reboot-check.ts";
 import type { Attempt } from "./begin-step.ts";
 import { refuse } from "./begin-step.ts";
 import { checkBootOrder, refuseFreshBoot } from "./boot-order.ts";
 import type { OrderContext } from "./inspect-hosts.ts";
 import { inspectHost, refuseOwnMajority } from "./inspect-hosts.ts";
+import { refuseUncheckedHost } from "./removed-nodes.ts";
 
 /** Throws run-open, in-order, and planning errors. */
 export async function attemptCommand(context: OrderContext, order: Order, step: CommandStep): Promise<Attempt> {
@@ -46,7 +46,7 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
               ),
             ],
     };
-  const ofRemoved = isQuestion(action) ? [] : refuseRemovedNodes(context, order, step);
+  const ofRemoved = isQuestion(action) ? [] : refuseUncheckedHost(context, order, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
   const probedMs = context.clock.now();
   const running = isQuestion(action) ? [] : await findRunningNodes(context, order, step);
@@ -74,21 +74,6 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
     refused: [],
     event: { type: "host-command-issued", step: index, id, host, action, attempt, boot: agent.boot, argv, withinMs },
   };
-}
-
-/** No probe reaches a node that has left the cluster file since the plan, and it may run again. */
-function refuseRemovedNodes({ clusters, orderRegistry }: OrderContext, order: Order, step: CommandStep): Refusal[] {
-  const runs = order.steps.filter(isRun).filter(({ unit }) => unit === step.unit);
-  const removed = runs.flatMap(({ cluster: name, nodes = orderRegistry.listHeldNodes(order.id, name) }) => {
-    const cluster = clusters.known.get(name)?.cluster;
-    return nodes.flatMap((node) => (cluster && !findNode(cluster, node) ? `${node} of ${name}` : []));
-  });
-  // A resume may stop nothing, and then holds no node.
-  const isHostRemoved = runs.length > 0 && clusters.listOn(step.host).length === 0;
-  if (removed.length === 0 && !isHostRemoved) return [];
-  const what = removed.length > 0 ? listed([...new Set(removed)]) : step.host;
-  const message = `the cluster file no longer has ${what}, so Muster cannot check what runs there`;
-  return [refuse("not-stopped", message, "the earlier file is applied again")];
 }
 
 async function awaitStagger({ clock, signal }: OrderContext, { steps }: Order, step: CommandStep): Promise<void> {

@@ -18,6 +18,7 @@ import type { RunStarter } from "../execution/run-starter.ts";
 import type { Attempt } from "./begin-step.ts";
 import type { OrderContext } from "./inspect-hosts.ts";
 import { inspectHost } from "./inspect-hosts.ts";
+import { refusePartialStart } from "./removed-nodes.ts";
 
 /** Throws run-open, in-order, and planning errors. */
 export async function attemptRun(
@@ -27,6 +28,8 @@ export async function attemptRun(
   step: RunStep,
 ): Promise<Attempt> {
   const isPatch = order.verb === "patch";
+  const ofRemoved = step.verb === "start" ? refusePartialStart(context, order, step) : [];
+  if (ofRemoved.length > 0) return { refused: ofRemoved };
   const afterWait = await recheckUnit(context, order, step);
   // A stop that is repeated in the middle of an outage finds hosts that the unit itself has drained.
   const isMidway = order.steps.some(({ unit, state, asks }) => unit === step.unit && state === "done" && !asks);

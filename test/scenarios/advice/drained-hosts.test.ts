@@ -196,3 +196,20 @@ test.for(["--outage db", "--no-canary"])(
     await site.exits(0, "status --check");
   },
 );
+
+test("an outage does not start the master without a leaf that has left the cluster file meanwhile", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  const { text } = site.stage.scene;
+  await site.begin("patch db --hosts l2 --reboot never --outage db");
+  await site.until(() => site.stage.witness.starts.some(({ id }) => id.includes("/patch/")));
+  await site.apply(text.replace(/ {2}l2:.*\n/, ""));
+  await site.pass(180_000);
+  expect(site.listRunning()).toEqual([]);
+  await site.apply(text);
+  const { out } = await site.muster("why order.1");
+  expect(readAdvice(out)).toBe("resume order.1");
+  await site.exits(0, "resume order.1");
+  await site.settle();
+  await site.exits(0, "status --check");
+  expect(site.stage.world.harms).toEqual([]);
+});

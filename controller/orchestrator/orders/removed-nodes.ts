@@ -1,0 +1,33 @@
+/** Holds up an order if nodes that it has taken down have left their cluster file since. */
+
+import { findNode } from "../../../shared/cluster/cluster.ts";
+import { type CommandStep, isRun, type Order, type RunStep } from "../../orders/order.ts";
+import type { Refusal } from "../../plan/plan-types.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
+import { refuse } from "./begin-step.ts";
+import type { OrderContext } from "./inspect-hosts.ts";
+
+/** No probe reaches such a node, and it may run again. */
+export function refuseUncheckedHost(context: OrderContext, order: Order, step: CommandStep): Refusal[] {
+  const runs = order.steps.filter(isRun).filter(({ unit }) => unit === step.unit);
+  const removed = new Set(runs.flatMap((run) => listRemovedNodes(context, order, run)));
+  // A resume may stop nothing, and then holds no node.
+  if (removed.size === 0 && runs.length > 0 && context.clusters.listOn(step.host).length === 0) removed.add(step.host);
+  return refuseRemoved([...removed], "Muster cannot check what runs there");
+}
+
+/** Nobody has agreed to a start without such a node, which may cause a failover. */
+export const refusePartialStart = (context: OrderContext, order: Order, step: RunStep): Refusal[] =>
+  refuseRemoved(listRemovedNodes(context, order, step), "the start would not bring back all that was stopped");
+
+function listRemovedNodes({ clusters, orderRegistry }: OrderContext, order: Order, step: RunStep): string[] {
+  const cluster = clusters.known.get(step.cluster)?.cluster;
+  const nodes = step.nodes ?? orderRegistry.listHeldNodes(order.id, step.cluster);
+  return nodes.flatMap((node) => (cluster && !findNode(cluster, node) ? `${node} of ${cluster.name}` : []));
+}
+
+function refuseRemoved(names: readonly string[], consequence: string): Refusal[] {
+  if (names.length === 0) return [];
+  const message = `the cluster file no longer has ${listed(names)}, so ${consequence}`;
+  return [refuse("cluster-changed", message, "the earlier file is applied again")];
+}
