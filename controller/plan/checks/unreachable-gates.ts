@@ -3,7 +3,7 @@
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
-import { listDrainedNodes } from "../drain/drained-nodes.ts";
+import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
 import { select } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
@@ -106,7 +106,8 @@ export function refuseUnreachableGates(
   if (request.verb !== "return" && request.verb !== "roll") return [];
   const acted = listPhaseNodes(phases);
   const stopped = nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
-  const drained = listDrainedNodes(request);
+  // A patch returns each host that it takes, whoever has drained it.
+  const drained = listDrainedNodes(request).filter((node) => request.options.job !== PATCH_JOB || !acted.has(node));
   const staying = [...new Set([...stopped, ...drained])].filter((node) => !acted.has(node));
   if (stopped.length + drained.length === 0) return [];
   const site = { ...request, waived: request.options.without };

@@ -4,9 +4,11 @@ import { expect, test } from "vitest";
 import { adviseOn } from "../../../controller/api/messages/next-steps.ts";
 import { writeSharedCluster } from "../../simulation/cases/shared-hosts.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
 import type { OcientHosts } from "../../simulation/products/ocient.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
-import { openSharedSite, openSite } from "../unfinished/site.ts";
+import { modelFleet } from "../drain/virtual-cli.ts";
+import { attachSite, openSharedSite, openSite } from "../unfinished/site.ts";
 
 test("autostart starts no master without a leaf whose drain was lost before its first command", async () => {
   const site = await openHistorySite({ product: "singlestore", autostart: true });
@@ -212,4 +214,19 @@ test("an outage does not start the master without a leaf that has left the clust
   await site.settle();
   await site.exits(0, "status --check");
   expect(site.stage.world.harms).toEqual([]);
+});
+
+test("the resume of a patch may take back its half changed host from a person's drain, where a turn needs all others", async () => {
+  const nodes = { a: ["member"], b: ["member"], c: ["member"] };
+  const fleet = modelFleet(loadBundled("galera"), writeCluster("db", "galera", nodes));
+  fleet.hosts.runOnHost = async () => 0;
+  const site = await attachSite(fleet, { change: {} });
+  site.failTask(1);
+  await site.carryOut("patch db --reboot never --while-down change");
+  for (const work of ["db.1", "order.1"]) await site.exits(0, `abort ${work}`).then(site.settle);
+  await site.carryOut(`host drain ${Object.keys(nodes).find((node) => !site.listRunning().includes(node))}`);
+  const advice = readAdvice(await site.exits(1, "status --check")) ?? "";
+  expect(advice).toContain("--override drained-by-other");
+  await site.carryOut(advice);
+  await site.exits(0, "status --check");
 });
