@@ -110,13 +110,14 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   const starts = listStarts(now, { ...keepRestrictions(left.options), ...tasks, resumes: job });
   if (rolled.length === 0) return isOnceDue ? starts : [];
 
-  // A node that another job has restarted since no longer needs a restart, and still lacks the task.
+  // A node that another job has restarted since no longer needs a restart, and still lacks the task. Nor does a stopped one, which must come back.
   const { ifNeeded, ...unconditional } = inheritOptions(left.options, job);
-  const isOwedTask = Boolean(ifNeeded) && rolled.some((node) => lacksChange(node) || lacksAfter(node));
-  const isUntouched = !left.hasFinishedTurn && rolled.length === left.turns.length && !isOwedTask;
+  const isOwedTurn =
+    Boolean(ifNeeded) && rolled.some((node) => lacksChange(node) || lacksAfter(node) || !isBack(now, node));
+  const isUntouched = !left.hasFinishedTurn && rolled.length === left.turns.length && !isOwedTurn;
   const options = {
     ...unconditional,
-    ...(ifNeeded && !isOwedTask && { ifNeeded }),
+    ...(ifNeeded && !isOwedTurn && { ifNeeded }),
     ...(!isUntouched && { nodes: rolled }),
   };
   const roll: Stage = { verb: "roll", clusters: [now.cluster.name], options };

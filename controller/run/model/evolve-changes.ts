@@ -1,6 +1,6 @@
 /** Folds the record of changes from the events of a run. Journals of version 0.4 have the same events. Pure. */
 
-import { nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { findNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { isStanding } from "../../approvals/approval.ts";
 import { numberOf } from "../../journal/chain.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
@@ -136,6 +136,7 @@ function openJob(known: TaskChanges, run: Run): TaskChanges {
         : undefined;
     const owed = new Set([
       ...(earlier?.pending ?? []),
+      ...listUndeclaredOwed(known, run, task),
       ...wanted.filter((node) => !hasHadTask(known, job, task, node)),
     ]);
     changes = openChange(changes, {
@@ -152,6 +153,14 @@ function openJob(known: TaskChanges, run: Run): TaskChanges {
     });
   }
   return changes;
+}
+
+/** Nodes that the job still owes the task, or its undo, and that the cluster file lacks. They count again once it has them. */
+function listUndeclaredOwed(known: TaskChanges, run: Run, task: PlannedTask): string[] {
+  const job = nameJob(run);
+  const change = known.find((one) => one.job === job && one.task === task.name);
+  const nodes = task.isUndo ? Object.keys(change?.attempts ?? {}) : (change?.pending ?? []);
+  return nodes.filter((node) => !findNode(run.cluster, node) && !hasHadTask(known, job, task, node));
 }
 
 /** Whoever undoes a job no longer wants the rest of it, and has read which tasks have no undo. */

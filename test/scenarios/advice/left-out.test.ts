@@ -169,3 +169,30 @@ test("autostart starts no master without a leaf that a roll has skipped after it
   expect(site.listRunning()).not.toContain("m1");
   expect((await site.muster("why db")).out).toContain("in a start without l1");
 });
+
+test("a node that the cluster file lacked during an undo is still known to have the change", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  const { text } = site.stage.scene;
+  site.failTask(site.nodes.length);
+  await site.carryOut("restart db --while-down change --no-canary");
+  await site.exits(0, "abort db.1").then(site.settle);
+  await site.apply(text.replace(/ {2}a3:.*\n/, ""));
+  await site.carryOut("restart db --undo db.1");
+  await site.apply(text);
+  await site.pass(30_000);
+  await site.carryOut("start db");
+  const screen = await site.exits(1, "status --check");
+  expect(screen).toMatch(/undo.*a3/);
+});
+
+test("the resume of a roll --if-needed does not pass over a stopped node as needing no restart", async () => {
+  const site = await openSite();
+  await site.begin("roll db --if-needed");
+  await site.until(() => site.commands().some((one) => one.endsWith(" stop")));
+  await site.exits(0, "abort db").then(site.settle);
+  await site.pass(30_000);
+  const { verb, options } = await site.session.call("GetResume", { run: "db.1" });
+  expect([verb, options?.ifNeeded]).toEqual(["roll", false]);
+  await site.carryOut("resume db");
+  await site.exits(0, "status --check");
+});
