@@ -16,12 +16,14 @@ export const PATCH_JOB = "patch";
 const listNamed = ({ cluster, options }: PlanRequest): ClusterNode[] =>
   cluster.nodes.filter(({ name }) => options.nodes?.includes(name));
 
-/** The undo or resume of a patch takes back the hosts that the patch has left drained. */
+/** The undo or resume of a patch takes back those of its hosts that a patch has left drained. */
 function findDrain(request: PlanRequest, host: string): DrainedHost | undefined {
   const { options, verb } = request;
   const drain = findHostDrain(request, host);
   const takesBack = (options.undo || options.resumes) && verb === "roll" && options.job === PATCH_JOB;
-  return takesBack && drain?.job === PATCH_JOB ? undefined : drain;
+  if (!takesBack || drain?.job !== PATCH_JOB) return drain;
+  const isNamed = !options.nodes?.length || listNamed(request).some((node) => node.host === host);
+  return isNamed ? undefined : drain;
 }
 
 /** Those go first. */

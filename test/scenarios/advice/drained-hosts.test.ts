@@ -230,3 +230,23 @@ test("the resume of a patch may take back its half changed host from a person's 
   await site.carryOut(advice);
   await site.exits(0, "status --check");
 });
+
+test("the resume of a patch counts a host as down that another patch has left drained", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.carryOut("stop db");
+  for (const [order, host] of [
+    ["order.1", "l1"],
+    ["order.2", "m1"],
+  ]) {
+    await site.begin(`patch db --hosts ${host} --reboot never`);
+    await site.until(() =>
+      site
+        .office()
+        .drainedHosts("")
+        .has(host ?? ""),
+    );
+    await site.exits(0, `abort ${order}`).then(site.settle);
+  }
+  await site.carryOut("start db --override host-drained");
+  expect(await site.exits(3, "resume order.2 --dry-run")).toContain("master-with-leaf");
+});

@@ -1,9 +1,11 @@
 /** Starts and their advice while a node is left out, held or fallen. */
 
 import { expect, test } from "vitest";
+import { stageSharedHosts } from "../../simulation/cases/patch-desk.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
-import { openSharedSite, openSite } from "../unfinished/site.ts";
+import { wrapStage } from "../drain/virtual-cli.ts";
+import { attachSite, openSharedSite, openSite } from "../unfinished/site.ts";
 
 test("autostart starts no master without a leaf whose host was drained after a blackout", async () => {
   const site = await openHistorySite({ product: "singlestore", autostart: true });
@@ -186,13 +188,20 @@ test("a node that the cluster file lacked during an undo is still known to have 
 });
 
 test("the resume of a roll --if-needed does not pass over a stopped node as needing no restart", async () => {
-  const site = await openSite();
-  await site.begin("roll db --if-needed");
+  const hosts = ["a", "b", "c"];
+  const { world } = await stageSharedHosts([
+    { name: "keys", product: "etcd", hosts },
+    { name: "db", product: "galera", hosts, needs: ["keys"] },
+  ]);
+  const site = await attachSite(wrapStage(world.stage), {});
+  await site.begin("roll db --if-needed --nodes db-b");
   await site.until(() => site.commands().some((one) => one.endsWith(" stop")));
   await site.exits(0, "abort db").then(site.settle);
   await site.pass(30_000);
-  const { verb, options } = await site.session.call("GetResume", { run: "db.1" });
-  expect([verb, options?.ifNeeded]).toEqual(["roll", false]);
+  await site.cutPower(hosts, 60_000);
+  const screen = await site.exits(1, "status --check");
+  expect(readAdvice(screen), screen).toBe("start keys");
+  await site.carryOut("start keys");
   await site.carryOut("resume db");
   await site.exits(0, "status --check");
 });
