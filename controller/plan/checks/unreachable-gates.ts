@@ -167,7 +167,11 @@ function listGatesAheadOfTurn(
     const started = listPhaseNodes(own);
     down = down.filter((node) => !started.has(node));
     if (down.length === 0) break;
-    const gates = listUnreachableGates(site, own, down).filter(({ requirement }) => requirement.needsRunning);
+    // The turn of a stopped node takes nothing down, so no floor holds it up.
+    const takesDown = [...started].some((node) => !stopped.includes(node));
+    const gates = listUnreachableGates(site, own, down).filter(
+      ({ requirement }) => takesDown || requirement.needsRunning,
+    );
     if (gates.length > 0) return gates;
   }
   return [];

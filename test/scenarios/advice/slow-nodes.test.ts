@@ -70,3 +70,17 @@ test.for(["m1", "c1"])("%s, which runs and accepts no connections yet, gets no s
   await site.settle();
   expect([countStarts(), site.office().runs("db")[0]?.life]).toMatchObject([1, { how: "done" }]);
 });
+
+test("an undo whose node on trial needs a stopped node begins with the start of that one", async () => {
+  const nodes = { a: ["member"], b: ["member"], c: ["member"] };
+  const site = await attachSite(modelFleet(loadBundled("galera"), writeCluster("db", "galera", nodes)), { check: {} });
+  await site.carryOut("roll db --after check");
+  site.failTask(4);
+  await site.carryOut("roll db --undo db.1");
+  await site.exits(0, "abort db").then(site.settle);
+  await site.byHand("b", "stop");
+  await site.pass(40_000);
+  expect(await site.exits(3, "plan roll db --undo db.1")).toContain("cannot hold without b");
+  for (const _ of ["the start", "the undo"]) await site.carryOut("resume db");
+  await site.exits(0, "status --check");
+});
