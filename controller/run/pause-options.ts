@@ -3,7 +3,8 @@
 import { findNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
-import { emptyObservations } from "../observations/observation-store.ts";
+import { compareLayout } from "../observations/layout/compare-layout.ts";
+import { emptyObservations, latestObservations } from "../observations/observation-store.ts";
 import { takesDown } from "../plan/checks/stop-checks.ts";
 import { isSeenFalse } from "../plan/node-states.ts";
 import { issuesCommands } from "../plan/phase-kinds.ts";
@@ -99,10 +100,24 @@ function explainEnding(run: Run, input: DecisionInput, stray: StrayNodes, first:
   if (first?.asks === "retry" && failed.length > 1)
     return `end the run; one resume then repeats the command on ${listed(failed)}`;
   if (first?.asks !== "resume" || run.life.is !== "paused") return null;
+  if (isStillDifferent(run, input, run.life))
+    return "end the run: it keeps the cluster file that it began with, which still does not fit";
   const outOfTurn = run.life.rule === OUT_OF_TURN ? listOutOfTurn(run, input) : [];
   if (outOfTurn.length > 1) return `end the run, because ${listed(outOfTurn)} have all changed state out of turn`;
   const hasNotHelped = isCausedBy(run.life, "node", "cluster") && run.lastPause?.isRepeated;
   return hasNotHelped ? "end the run, because checking again has not helped" : null;
+}
+
+/** Whether the difference between the file and the product, for which the run has paused, is still seen. */
+function isStillDifferent(
+  { cluster, plan }: Run,
+  { definition, observations, now }: DecisionInput,
+  pause: Paused,
+): boolean {
+  if (!pause.refusal) return false;
+  const readObservation = latestObservations(observations, cluster.name, now, definition);
+  const { differences } = compareLayout({ cluster, definition, readObservation, baseline: plan.baseline });
+  return differences.some(({ rule, node }) => rule === pause.rule && node === pause.node);
 }
 
 const hasFailed = (step: Step | undefined): boolean =>

@@ -63,3 +63,18 @@ test("a restart is refused while the log that its start would wait for is missin
   expect(await exits(3, "plan restart db")).toMatch(/start-evidence.*does not exist/);
   expect(await exits(0, "plan stop db")).toContain("could not confirm the next start");
 });
+
+test("a run that has paused for a new member recommends its end, until that member is gone", async () => {
+  const { world, exits, muster, pass } = await openDrifting("atscale");
+  const layout = { ...world.layout };
+  await exits(130, "stop db --step --yes --detach");
+  await pass(10_000);
+  world.change({ ...layout, [NEWCOMER]: ["query-engine"] });
+  await pass(40_000);
+  await exits(0, "resume db");
+  await pass(30_000);
+  expect((await muster("why db")).out).toContain("1 end the run: it keeps the cluster file that it began with");
+  world.change(layout);
+  await pass(60_000);
+  expect((await muster("why db")).out).toContain("1 continue once that change is undone");
+});
