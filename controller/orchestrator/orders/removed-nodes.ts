@@ -29,5 +29,5 @@ function listRemovedNodes({ clusters, orderRegistry }: OrderContext, order: Orde
 function refuseRemoved(names: readonly string[], consequence: string): Refusal[] {
   if (names.length === 0) return [];
   const message = `the cluster file no longer has ${listed(names)}, so ${consequence}`;
-  return [refuse("cluster-changed", message, "the earlier file is applied again")];
+  return [refuse("cluster-changed", message, "the earlier file is applied again: muster apply -f FILE")];
 }

@@ -35,7 +35,8 @@ export const staleFile: Feature = {
       calm: applyRightFile,
       async workByHand(screen) {
         // NATS may have lost the right file again.
-        isStale ||= site.stage.nats.losses > 0 && screen.includes("which is not a declared node");
+        const known = site.office?.clusters().find(({ cluster }) => cluster.name === site.main.name);
+        if (known && site.stage.nats.losses > 0) isStale ||= known.cluster.nodes.length < site.main.nodes.length;
         if (!isStale || !screen.includes("muster apply -f")) return undefined;
         await applyRightFile();
         return "by hand: the cluster file is corrected";
