@@ -83,6 +83,9 @@ function findPrerequisite(
   const isInTheWay = (host: string): boolean =>
     order.steps.some((step) => step.host === host) ? rule === "drained-by-other" : isDrainRefused;
   const foreignDrains = drains.filter(({ by, host }) => by !== order.id && isInTheWay(host));
+  // A host that the order has taken over stays drained for the cluster of its outage.
+  const isOutageHeldUp = isDrainRefused && Boolean(order.options.outage?.length);
+  const finishedDrains = drains.filter(({ by, verb }) => isOutageHeldUp && by === order.id && verb === "return");
   const needsEveryNode =
     rule === CANNOT_FINISH || judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
   const fallen = clusters.filter(
@@ -93,7 +96,7 @@ function findPrerequisite(
       listMissing(now).some(({ node }) => needsEveryNode || !isWantedDown(now, node)),
   );
   const step = chooseFirst(
-    [...foreignDrains.map(offerReturn), ...fallen.map((now) => offerStart(fleet, now, order))],
+    [...[...foreignDrains, ...finishedDrains].map(offerReturn), ...fallen.map((now) => offerStart(fleet, now, order))],
     judge,
   );
   return step?.needs === "repair" ? undefined : step;

@@ -225,11 +225,15 @@ function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: 
       group.map(({ cluster }) => cluster),
       layout.needs,
     ).map(({ name }) => name);
-    return [
-      { unit: `outage of ${stopped.join(", ")}`, hosts: [...all].filter((one) => sorted.includes(one)), stopped },
-    ];
+    // Without reboots that order is free, and a neighbour may spare no host before its stopped node is back.
+    const urgent = layout.reboot === "never" ? [...all].filter((one) => hasNodeDown(onHost, one)) : [];
+    const hosts = [...new Set([...urgent, ...all])].filter((one) => sorted.includes(one));
+    return [{ unit: `outage of ${stopped.join(", ")}`, hosts, stopped }];
   });
 }
+
+const hasNodeDown = (onHost: ClustersByHost, host: string): boolean =>
+  onHost.get(host)?.some(({ mode, hostsDown }) => mode === "roll" && hostsDown?.includes(host)) ?? false;
 
 /** Hosts on trial go first, then those of stopped nodes. Leaders go last, and very last that of the cluster closest to the clients: it changes its leader only once. */
 function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: ClustersByHost): string[] {
@@ -243,7 +247,7 @@ function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: 
       leads,
       isBegun: Number(begunHosts?.has(host) ?? false),
       isOnTrial: Number(here.some(({ hostsOnTrial }) => hostsOnTrial?.includes(host))),
-      isDown: Number(here.some(({ mode, hostsDown }) => mode === "roll" && hostsDown?.includes(host))),
+      isDown: Number(hasNodeDown(onHost, host)),
       place: Math.max(...here.map((one) => one.hosts.indexOf(host))),
     };
   });

@@ -250,3 +250,19 @@ test("the resume of a patch counts a host as down that another patch has left dr
   await site.carryOut("start db --override host-drained");
   expect(await site.exits(3, "resume order.2 --dry-run")).toContain("master-with-leaf");
 });
+
+test("an outage that has taken back a person's drained host begins there, and advises its return", async () => {
+  const site = await openSharedSite();
+  site.failTask(3);
+  await site.carryOut("patch db --outage db --reboot never --while-down change --no-canary");
+  for (const work of ["db.1", "order.1"]) await site.exits(0, `abort ${work}`).then(site.settle);
+  await site.carryOut("host drain b --job kernel");
+  await site.carryOut("resume order.1 --override host-drained --override drained-by-other");
+  expect(site.ran.filter((line) => line.startsWith("patch"))).toEqual(["patch b"]);
+  // The agents of this site probe only when asked.
+  await site.muster("plan start db");
+  expect(readAdvice((await site.muster("why order.3")).out)).toBe("host return b");
+  await site.carryOut("host return b");
+  await site.exits(0, "resume order.3").then(site.settle);
+  await site.exits(0, "status --check");
+});
