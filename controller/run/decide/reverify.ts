@@ -4,6 +4,7 @@
  */
 import { estimateCallQueueMs } from "../../../shared/cluster/cluster.ts";
 import { goalOf, isSeenFalse, spokenState } from "../../plan/node-states.ts";
+import { issuesCommands } from "../../plan/phase-kinds.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
 import { pause } from "../base/pause-run.ts";
@@ -70,8 +71,9 @@ function listGoals(run: Run, { definition }: DecisionInput, node: string, ahead:
   const achieved = run.achieved.get(node);
   const goal = achieved ?? ahead.get(node);
   const stopped = goalOf(definition, "stop");
+  const awaiting = goal && !achieved ? run.phases[goal.phase]?.plan : undefined;
   // A node may be unable to show its health until the tool has restarted the others.
-  if (goal && !achieved && stopped && run.options?.byTask && run.phases[goal.phase]?.plan.kind === "check")
+  if (goal && stopped && run.options?.byTask && awaiting && !issuesCommands(awaiting))
     return [{ ...goal, condition: stopped }];
   return [...(goal ? [goal] : []), ...(achieved?.also ? [{ condition: achieved.also, phase: achieved.phase }] : [])];
 }

@@ -68,7 +68,7 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   };
 }
 
-/** A node that runs again may rejoin by itself, as a detached leaf of SingleStore does. */
+/** A node that runs again may rejoin its cluster by itself, although it was detached. */
 function findRestorable(
   { debts }: Run,
   { definition }: DecisionInput,
