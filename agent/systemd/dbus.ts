@@ -2,7 +2,7 @@
  * Talks to systemd over D-Bus: org.freedesktop.systemd1.Manager and the properties of units.
  */
 import { type Message, type MessageBus, type MessageLike, Variant } from "@jellybrick/dbus-next";
-import { describeError } from "../../shared/text.ts";
+import { describeError, quoteForShell } from "../../shared/text.ts";
 import { BusAway, Connection, DAEMON, DBusError, MANAGER, SYSTEMD } from "./connection.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "./manager.ts";
 import { parseVersion } from "./next-start.ts";
@@ -90,18 +90,17 @@ const NO_LIMIT = 0xffff_ffff_ffff_ffffn;
 /** systemd refuses a whole unit for one property that it does not know. All others are in 239. */
 const SINCE = { append: 240, oomPolicy: 243 };
 /** dd sets O_APPEND on the inherited descriptor, which needs no right to the file. Without it, truncating the output would leave a hole. */
-const SET_APPEND = '/bin/dd oflag=append conv=notrunc count=0 status=none; exec "$@"';
+const SET_APPEND = "/bin/dd oflag=append conv=notrunc count=0 status=none </dev/null; ";
 
 /**
  * A oneshot unit that stays after its end, so that its result can be read. Stopping it signals only the main process: a database that the
  * command started must survive.
  */
 function properties(
-  { description, argv: command, user, environment, output }: TransientUnit,
+  { description, argv, user, environment, output }: TransientUnit,
   version: number,
 ): [string, Variant][] {
   const appends = version >= SINCE.append;
-  const argv = output === null || appends ? command : ["/bin/sh", "-c", SET_APPEND, "muster", ...command];
   const optional: [string, Variant][] = [];
   if (user !== null) optional.push(["User", new Variant("s", user)]);
   // Before it had a policy, systemd always continued.
@@ -123,7 +122,7 @@ function properties(
         Object.entries(environment).map(([name, value]) => `${name}=${value}`),
       ),
     ],
-    ["ExecStart", new Variant("a(sasb)", [describeExec(argv)])],
+    ...describeCommand(argv, output !== null && !appends),
     output === null
       ? ["StandardOutput", new Variant("s", "null")]
       : [appends ? "StandardOutputFileToAppend" : "StandardOutputFile", new Variant("s", output)],
@@ -132,14 +131,28 @@ function properties(
   ];
 }
 
-/** Under SELinux, systemd may not execute files of a home or data folder, but env may. env would take a path with = for a variable. */
-function describeExec(argv: readonly string[]): [program: string, argv: string[], mayFail: boolean] {
-  const words = /^(\/usr)?\/s?bin\/|=/.test(argv[0] ?? "") ? [...argv] : ["/usr/bin/env", ...argv];
-  return [words[0] ?? "", words.map(escapeVariables), false];
+const PLAIN_WORD = /^[\w@+=:,./-]+$/;
+
+/**
+ * Only plain words are safe in ExecStart. systemd expands variables there, and a daemon-reload before the unit starts reads it back with
+ * other escapes. Any other command reaches a shell as input data, which systemd stores in base64.
+ */
+function describeCommand(argv: readonly string[], setsAppend: boolean): [string, Variant][] {
+  if (!setsAppend && argv.every((word) => PLAIN_WORD.test(word))) return [describeExec(argv)];
+  const script = `${setsAppend ? SET_APPEND : ""}exec ${argv.map(quoteForShell).join(" ")} </dev/null\n`;
+  return [
+    describeExec(["/usr/bin/env", "/bin/sh", "-s"]),
+    ["StandardInput", new Variant("s", "data")],
+    ["StandardInputData", new Variant("ay", Buffer.from(script))],
+  ];
 }
 
-/** systemd would replace these forms by its own environment. */
-const escapeVariables = (word: string): string => (/^\$|\$[{$]/.test(word) ? word.split("$").join("$$") : word);
+/** Under SELinux, systemd may not execute files of a home or data folder, but env may. env would take a path with = for a variable. */
+function describeExec(argv: readonly string[]): [string, Variant] {
+  const words = /^(\/usr)?\/s?bin\/|=/.test(argv[0] ?? "") ? [...argv] : ["/usr/bin/env", ...argv];
+  const mayFail = false;
+  return ["ExecStart", new Variant("a(sasb)", [[words[0] ?? "", words, mayFail]])];
+}
 
 async function state(bus: Connection, manager: ManagerCall, name: string): Promise<UnitState | null> {
   try {

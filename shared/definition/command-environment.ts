@@ -35,5 +35,5 @@ export function addSecrets(argv: Argv, { secrets }: CommandEnvironment): Argv {
   return ["/bin/sh", "-c", EXPORT_SECRETS, "muster", ...Object.entries(secrets).flat(), "--", ...argv];
 }
 
-/** `export` is a builtin, so it has no argv. No braces after a dollar sign: systemd would expand them. */
+/** `export` is a builtin, so it has no argv. */
 const EXPORT_SECRETS = String.raw`while [ "$1" != -- ]; do s=$(/usr/bin/tr -d '\r' <"$2") || exit 126; export "$1=$s"; shift 2; done; shift; exec "$@"`;

@@ -60,6 +60,16 @@ describeOnRealHosts("a command started over D-Bus", () => {
     );
   });
 
+  test("its arguments are unchanged, also if systemd has reloaded the unit before it starts", async () => {
+    const unit = "muster-arguments.service";
+    const words = [";", "a; b", "$HOME", "$$", `\${HOME}`, "it's", '"', "\\n", "`id`", "%n", "", "a\nb", "é", "*"];
+    const script = 'printf "<%s>" "$@"; readlink /proc/self/fd/0';
+    await lab.run("n1", [process.execPath, RUN_UNIT, unit, "/bin/sh", "-c", script, "sh", ...words]);
+    await lab.run("n1", ["sh", "-c", `systemctl daemon-reload; systemctl restart ${unit} || true`]);
+    const line = `${words.map((word) => `<${word}>`).join("")}/dev/null`;
+    expect(await lab.run("n1", ["cat", `/var/log/${unit}.log`])).toBe(`${line}\n${line}`);
+  });
+
   test("a second one with the same name is refused while the first one's unit exists", async () => {
     await runUnit("muster-twice.service", ["twice", "start-well"]);
     expect((await runUnit("muster-twice.service", ["twice", "start-well"])).reply).toEqual({ reply: "exists" });

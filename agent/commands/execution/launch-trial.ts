@@ -18,8 +18,6 @@ const SHARED_MS = 2_000;
 /** Heartbeats repeat only a failed trial, so that a repair shows without a plan. */
 const REPEAT_FAILED_MS = 60_000;
 const DENIED = 99;
-/** Tried once more: at a daemon-reload, systemd 252 adds backslashes to the arguments of a unit that has yet to start. */
-const SHELL_ERRORS = [2, 127];
 const ASK = `for name; do test -x "$(command -v -- "$name")" || test -x "/bin/$name" || exit ${DENIED}; done`;
 
 interface Trial {
@@ -42,8 +40,7 @@ export function createLaunchTrial(accounts: Accounts, clock: Clock, runInUnit?: 
     const argv = ["/bin/sh", "-c", ASK, `muster-${Object.values(launch).join("-")}`, ...programs] as const;
     const spec = await launchSpec({ ...launch, argv }, dependencies, signal);
     if (!spec.ok) throw new Error(spec.reason);
-    const first = await (runInUnit ?? runAsChild)(spec, signal);
-    const status = runInUnit && SHELL_ERRORS.includes(first) ? await runInUnit(spec, signal) : first;
+    const status = await (runInUnit ?? runAsChild)(spec, signal);
     if (status === 0) return [];
     if (status !== DENIED) throw new Error(`exit status ${status}`);
     if (programs.length === 1) return [...programs];

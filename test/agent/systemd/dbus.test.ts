@@ -12,10 +12,10 @@ import { runTrialUnit } from "../../../agent/systemd/trial-unit.ts";
 import { systemClock } from "../../../shared/clock.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
-/** Each was looked up in v239's src/core/dbus-*.c. */
+/** Each was looked up in v239's src/core/dbus-*.c, except for the input data, which its NEWS dates to 236. */
 const IN_239 =
   `Description Type RemainAfterExit KillMode SendSIGKILL Slice TimeoutStartUSec TasksMax Environment ExecStart User
-StandardOutput StandardError StandardOutputFile`.split(/\s/);
+StandardOutput StandardError StandardOutputFile StandardInput StandardInputData`.split(/\s/);
 const UNIT = { description: "", argv: ["/bin/true"], user: "db", environment: {}, output: "/out" } as const;
 
 function fakeSystemd(version: string, known: readonly string[]) {
@@ -71,9 +71,21 @@ test("on 239, output that was truncated continues at the start of its file", asy
   const { manager, started } = fakeSystemd("239", IN_239);
   await manager.startTransient("a.service", { ...UNIT, argv: ["/bin/sh", "-c", `echo one; : >${output}; echo two`] });
   const [[, argv]] = (started[0]?.ExecStart ?? []) as [[string, string[]]];
-  await execa("sh", ["-c", 'exec "$@" >"$0"', output, ...argv]);
+  await execa("sh", ["-c", 'exec "$@" >"$0"', output, ...argv], { input: started[0]?.StandardInputData as Buffer });
   expect(readFileSync(output, "utf8")).toBe("two\n");
 });
+
+test.each([";", "$HOME", "it's", "a\\b", "%n", "a\nb", ""])(
+  "the argument %j is kept out of ExecStart, and arrives whole",
+  async (word) => {
+    const { manager, started } = fakeSystemd("241", [...IN_239, "StandardOutputFileToAppend"]);
+    await manager.startTransient("a.service", { ...UNIT, argv: ["/bin/echo", word, "end"] });
+    const [[program, argv]] = (started[0]?.ExecStart ?? []) as [[string, string[]]];
+    expect(argv).not.toContain("end");
+    const { stdout } = await execa(program, argv.slice(1), { input: started[0]?.StandardInputData as Buffer });
+    expect(stdout).toBe(`${word} end`);
+  },
+);
 
 function createUnitTrial(manager: ReturnType<typeof systemdManager>, clock: typeof systemClock) {
   const tryLaunch = createLaunchTrial(systemAccounts(), clock, (command, signal) =>

@@ -30,15 +30,3 @@ test("a trial that fails for another reason vouches for no program", async () =>
   const problems = await tryLaunch(OWN_USER, ["/bin/true"], false);
   expect(problems.get("/bin/true")).toContain("a trial command as the agent's user failed (exit status 217)");
 });
-
-test.for([
-  [[2, 0], 0],
-  [[2, 2, 0], 1],
-] as const)(
-  "a trial whose script a daemon-reload may have spoiled is repeated once: %j",
-  async ([statuses, problems]) => {
-    const left: number[] = [...statuses];
-    const tryLaunch = createLaunchTrial(systemAccounts(), new HandClock(), async () => left.shift() ?? 1);
-    expect((await tryLaunch(OWN_USER, ["/bin/true"], false)).size).toBe(problems);
-  },
-);
