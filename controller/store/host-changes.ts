@@ -4,13 +4,14 @@ import { nodeNamed } from "../../shared/cluster/cluster.ts";
 import { isHostAction, isQuestion } from "../../shared/config/patching.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
 import { isStanding } from "../approvals/approval.ts";
-import { isRun, type Order, pickSteps } from "../orders/order.ts";
+import { isRun, listRuns, type Order, pickSteps } from "../orders/order.ts";
 import type { IssuedCommand, OrderEvent } from "../orders/order-events.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
 import type { Facts } from "../plan/plan-types.ts";
 import { listPhaseNodes } from "../plan/tasks/task-phases.ts";
+import { listTaskNodes } from "../plan/tasks/wanted-tasks.ts";
 import type { PatchChange, RunningCommand, TaskChanges } from "../plan/unfinished/changes.ts";
-import { type ChangeEnding, finishJob, mapAttempts } from "../plan/unfinished/update-changes.ts";
+import { type ChangeEnding, dropPending, mapAttempts } from "../plan/unfinished/update-changes.ts";
 import { judgeEnding, nameJob } from "../run/model/evolve-changes.ts";
 import { type FactEvent, updateChanges } from "../run/model/facts.ts";
 import { getActingNode, type Life, type Run } from "../run/model/run.ts";
@@ -33,7 +34,19 @@ export function learnChangesFromOrder(records: Records, order: Order, event: Ord
     for (const step of pickSteps(order, [event.step, ...(event.also ?? [])]))
       if (step.verb === "patch" && step.work?.life.is === "ended") records.patches.delete(step.host);
   } else if (event.type === "order-ended" && event.how === "done")
-    updateTasks(records, order, (changes) => finishJob(changes, nameJob({ ...order, order: null })));
+    updateTasks(records, order, (changes) => finishJob(changes, order));
+}
+
+/** Drops the nodes that a person has skipped. Still owed: a task for the whole cluster, and nodes that the cluster file lacked at the plan. */
+function finishJob(changes: TaskChanges, order: Order): TaskChanges {
+  const job = nameJob({ ...order, order: null });
+  return dropPending(changes, (change, node) => {
+    if (change.job !== job || change.scope !== "node") return false;
+    const run = listRuns(order).find(({ id }) => id === change.run);
+    if (!run) return true;
+    const tasks = order.steps.filter(isRun).flatMap((step) => (step.cluster === run.cluster && step.tasks) || []);
+    return tasks.some((task) => listTaskNodes(task).includes(node));
+  });
 }
 
 function beginCommand(records: Records, order: Order, issued: IssuedCommand): void {

@@ -130,10 +130,6 @@ export const acceptJob = (changes: TaskChanges, job: string, who: string): TaskC
     (change) => change.job === job,
   );
 
-/** A job that has reached its end lacks only the nodes that a person has skipped. A task for the whole cluster is still owed. */
-export const finishJob = (changes: TaskChanges, job: string): TaskChanges =>
-  dropPending(changes, (change) => change.job === job && change.scope === "node");
-
 /** A task that a host's ledger knows, and the journal does not. */
 export interface LostTask extends TaskAction {
   readonly run: string;

@@ -187,6 +187,18 @@ test("a node that the cluster file lacked during an undo is still known to have 
   expect(screen).toMatch(/undo.*a3/);
 });
 
+test("the undo of a patch forgets no node that the cluster file lacks meanwhile", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  const { text } = site.stage.scene;
+  await site.carryOut("patch db --while-down change --no-canary");
+  await site.apply(text.replace(/ {2}c1:.*\n/, ""));
+  await site.pass(30_000);
+  await site.carryOut("patch db --undo order.1 --override undeclared-node --override another-aggregator:m1");
+  await site.apply(text);
+  await site.pass(30_000);
+  expect(await site.exits(1, "status --check")).toMatch(/undo.*c1/);
+});
+
 test("the resume of a roll --if-needed does not pass over a stopped node as needing no restart", async () => {
   const hosts = ["a", "b", "c"];
   const { world } = await stageSharedHosts([
