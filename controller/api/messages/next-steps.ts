@@ -27,6 +27,8 @@ const KEPT_MS = 10_000;
 const MISSED_WITHIN_MS = 120_000;
 
 interface KeptAdvice {
+  /** Every cluster that was read for it. */
+  readonly sources: ReadonlySet<string>;
   readonly key: string;
   readonly atMs: number;
   readonly steps: readonly NextStepInput[];
@@ -35,10 +37,11 @@ interface KeptAdvice {
 /** By the known cluster, which a new file replaces. */
 const kept = new WeakMap<object, KeptAdvice>();
 
-export function readFleetState(orchestrator: OrchestratorApi): FleetState {
+export function readFleetState(orchestrator: OrchestratorApi, onRead?: (cluster: string) => void): FleetState {
   const known = new Map(orchestrator.clusters().map((one) => [one.cluster.name, one]));
   const read = new Map<string, ClusterNow>();
   const readCluster = (name: string): ClusterNow | undefined => {
+    onRead?.(name);
     const one = known.get(name);
     if (!one || read.has(name)) return read.get(name);
     const { cluster, definition } = one;
@@ -93,14 +96,16 @@ function judgeSafely(judge: () => ReturnType<Judge>): ReturnType<Judge> {
 export function adviseOn(orchestrator: OrchestratorApi, name: string, wallMs: number): readonly NextStepInput[] {
   const known = orchestrator.clusters().find(({ cluster }) => cluster.name === name);
   if (!known) return [];
-  const current = currentCluster(orchestrator, known);
-  const steps = chooseSteps(orchestrator, current, wallMs).map(nextStepView);
-  kept.set(known, { key: describeSituation(orchestrator, current, steps), atMs: orchestrator.now(), steps });
+  const sources = new Set([name, ...(known.cluster.needs ?? [])]);
+  const fleet = readFleetState(orchestrator, (source) => sources.add(source));
+  const steps = chooseSteps(orchestrator, fleet, currentCluster(orchestrator, known), wallMs).map(nextStepView);
+  kept.set(known, { sources, key: describeSituation(orchestrator, sources), atMs: orchestrator.now(), steps });
   return steps;
 }
 
 function chooseSteps(
   orchestrator: OrchestratorApi,
+  fleet: FleetState,
   { known, autostart, open }: CurrentCluster,
   wallMs: number,
 ): NextStep[] {
@@ -109,7 +114,6 @@ function chooseSteps(
   const isHeldByPerson = open?.run.life.is === "paused" && isCausedBy(open.run.life, "person");
   if (isComingBack && !isHeldByPerson)
     return [{ command: `muster runs ${name}`, says: `Wait: ${autostart.sentence}`, needs: "wait" }];
-  const fleet = readFleetState(orchestrator);
   const now = fleet.readCluster(name);
   const rebooting = now && findFreshReboot(orchestrator, now, wallMs);
   if (rebooting)
@@ -135,24 +139,23 @@ export function findAdvice(
   const { name } = current.known.cluster;
   const known = kept.get(current.known);
   const isValid = known && orchestrator.now() - known.atMs < KEPT_MS;
-  if (isValid && known.key === describeSituation(orchestrator, current, known.steps)) return known.steps[0];
+  if (isValid && known.key === describeSituation(orchestrator, known.sources)) return known.steps[0];
   if (getNodeTable(orchestrator).isUpdatedInBackground) return { command: `muster why ${name}` };
   return adviseOn(orchestrator, name, wallMs)[0];
 }
 
-/** `steps` may concern other clusters of the same job. */
-function describeSituation(
-  orchestrator: OrchestratorApi,
-  { known, nodes, autostart, open }: CurrentCluster,
-  steps: readonly NextStepInput[],
-): string {
+function describeSituation(orchestrator: OrchestratorApi, sources: ReadonlySet<string>): string {
+  const clusters = orchestrator.clusters().filter(({ cluster }) => sources.has(cluster.name));
+  return clusters.map((known) => describeCluster(orchestrator, currentCluster(orchestrator, known))).join();
+}
+
+function describeCluster(orchestrator: OrchestratorApi, { known, nodes, autostart, open }: CurrentCluster): string {
   const { cluster } = known;
   const unfinished = listUnfinished({ cluster, facts: orchestrator.facts(cluster.name) });
   return JSON.stringify([
     nodes.map(({ isNow }) => isNow),
     unfinished.map((one) => [one.kind, one.job, one.nodes.length, one.kind === "open-work" && one.work.isIdle]),
     [autostart?.state, open?.run.life.is, orchestrator.results(cluster.name)],
-    [...(steps[0]?.clusters ?? []), ...(cluster.needs ?? [])].map((name) => orchestrator.results(name)),
   ]);
 }
 

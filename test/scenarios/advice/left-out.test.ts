@@ -217,3 +217,14 @@ test("the resume of a roll --if-needed does not pass over a stopped node as need
   await site.carryOut("resume db");
   await site.exits(0, "status --check");
 });
+
+test("the advice of a status follows the nodes of another cluster at once", async () => {
+  const site = await openSharedSite({}, ["keys"]);
+  for (const host of ["a", "b", "c"]) await site.wait(site.world.run(`db-${host}`, "stop"));
+  await site.pass(40_000);
+  await site.muster("plan start db");
+  expect(readAdvice((await site.muster("status")).out)).toBe("start db");
+  for (const host of ["a", "b", "c"]) site.world.killed(`keys-${host}`);
+  await site.muster("plan start keys");
+  expect((await site.muster("status")).out).toContain("db reads from keys, which is in an unknown state");
+});
