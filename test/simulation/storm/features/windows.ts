@@ -1,6 +1,7 @@
 /** Daily maintenance windows around a clock change. */
 
 import { addToClusterFile, type Feature } from "../feature.ts";
+import { forgetLostOrders } from "../judges/reused-ids.ts";
 import { judgeRestBetweenWindows } from "../judges/windows.ts";
 import { drawWindows } from "./draw-windows.ts";
 
@@ -35,6 +36,7 @@ export const windows: Feature = {
       const begun = new Set<string>();
       let isRemoved = false;
       const rolls = new Set<string>();
+      forgetLostOrders(stage, rolls);
       stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.verb === "roll" && rolls.add(log));
       stage.witness.onEvent.add((_log, _n, event) => {
         if (event.type !== "run-created" || !event.order || rolls.has(event.order.id)) return;

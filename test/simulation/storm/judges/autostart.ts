@@ -1,6 +1,7 @@
 /** In any history, autostart starts no cluster that a person has stopped. Its episode has a stricter judge. */
 
 import type { StormSite } from "../storm-site.ts";
+import { forgetLostOrders } from "./reused-ids.ts";
 
 /** Autostart waits for the boot itself, and between its tries. */
 const BACK_WITHIN_MS = 600_000;
@@ -16,6 +17,7 @@ export class StoppedClusterJudge {
     this.#site = site;
     const stops = new Map<string, string[]>();
     const ofStops = new Set<string>();
+    forgetLostOrders(stage, ofStops);
     stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.verb === "stop" && ofStops.add(log));
     stage.witness.onEvent.add((log, _n, event) => {
       if (event.type === "run-ended" && event.how === "done")

@@ -1,6 +1,7 @@
 /** A drained host belongs to the job that drained it: until its return, Muster starts, patches and reboots nothing there. */
 
 import type { StormSite } from "../storm-site.ts";
+import { forgetLostOrders } from "./reused-ids.ts";
 
 const DRAIN_RULES = /^(host-drained|drained-by-other)/;
 
@@ -14,6 +15,7 @@ export function judgeDrainedHosts({ stage, world, fault }: StormSite): void {
   const noteOverrides = (log: string, rules: readonly string[]): void => {
     if (rules.some((rule) => DRAIN_RULES.test(rule))) waived.add(log);
   };
+  forgetLostOrders(stage, drains);
   stage.witness.onOrderEvent.add((event, log) => {
     if ("steps" in event) {
       const hosts = event.steps.flatMap(({ host }) => host ?? []);

@@ -1,6 +1,7 @@
 /** A cluster that another needs is stopped after it, and started before it. */
 
 import type { StormSite } from "../storm-site.ts";
+import { forgetLostOrders } from "./reused-ids.ts";
 
 /** Only drains, and a person's whole stops and starts, on a calm site are judged. A stop with a deadline gives up a cluster that holds it up. */
 export function judgeNeeds(site: StormSite, needed: string): void {
@@ -12,8 +13,9 @@ export function judgeNeeds(site: StormSite, needed: string): void {
   const declared = new Map<string, string[]>();
   /** Orders that stop the whole first cluster, whose nodes a boot may start again meanwhile. */
   const outages = new Set<string>();
-  stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.options.outage?.length && outages.add(log));
   const hurried = new Set<string>();
+  forgetLostOrders(stage, outages, hurried);
+  stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.options.outage?.length && outages.add(log));
   stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.deadline && hurried.add(log));
   stage.witness.onEvent.add((log, _n, event) => {
     if (event.type !== "run-created" || hurried.has(event.order?.id ?? "")) return;

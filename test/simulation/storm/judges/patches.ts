@@ -1,6 +1,7 @@
 /** A patch that is done has reached each of its hosts, and none twice. */
 
 import type { StormSite } from "../storm-site.ts";
+import { forgetLostOrders } from "./reused-ids.ts";
 
 interface SeenPatch {
   readonly hosts: readonly (string | undefined)[];
@@ -17,6 +18,7 @@ export function judgePatches({ stage, world, fault }: StormSite): void {
     if (patch?.patched.has(host)) fault(`once: ${log} patches ${host} again`);
     patch?.due.delete(host);
   });
+  forgetLostOrders(stage, patches);
   stage.witness.onOrderEvent.add((event, log) => {
     if ("steps" in event && event.verb === "patch") {
       const isOwed = (host: string): boolean => !(world.current.has(host) && world.tellsOfUpdates.has(host));

@@ -2,6 +2,7 @@
 
 import type { PlannedStep } from "../../../../controller/orders/order-events.ts";
 import type { StormSite } from "../storm-site.ts";
+import { forgetLostOrders } from "./reused-ids.ts";
 
 export function judgeRestBetweenWindows({ stage, world, fault }: StormSite): void {
   /** Of the orders that bring back what they stop. */
@@ -26,6 +27,7 @@ export function judgeRestBetweenWindows({ stage, world, fault }: StormSite): voi
     if (node && kind === "start") stoppedBy.delete(node);
   });
   world.onFall.add((node) => world.isRunning(node) && stoppedBy.delete(node));
+  forgetLostOrders(stage, stepsOf);
   stage.witness.onOrderEvent.add((event, log) => {
     if ("steps" in event && ["patch", "roll", "restart"].includes(event.verb)) stepsOf.set(log, event.steps);
     if (event.type === "order-skipped") giveUp(log);
