@@ -38,6 +38,7 @@ export interface ActiveFeature {
   readonly jobs?: Readonly<Record<string, (dice: Dice, cluster: string) => string | undefined>>;
   /** Adds its flags to any job. */
   readonly addFlags?: (job: Job, dice: Dice) => void;
+  readonly beforeTyping?: (line: string, user: string) => void;
   /** Called after each command line, for a second person or a clock. */
   readonly afterTyping?: (screen: string) => Promise<unknown>;
   /** Requests and faults that may come at any moment. */

@@ -148,6 +148,7 @@ export class StormSite implements Storm {
     const at = this.story.length;
     this.say(`muster ${line.replace(/ --yes( --detach)?$/, "")}`);
     this.#typedMs = this.stage.clock.nowMs;
+    for (const feature of this.features) feature.beforeTyping?.(line, user);
     const typed = await this.read(line, user);
     this.#typedMs = null;
     this.story[at] += [0, 130].includes(typed.exit) ? "" : `    # exit ${typed.exit}`;

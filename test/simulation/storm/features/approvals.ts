@@ -27,7 +27,6 @@ export const approvals: Feature = {
         if (isOfMain && !event.options.unattended) judgeStart(log);
       });
       const answer = async (verb: "approve" | "decline", id: string): Promise<void> => {
-        given += Number(verb === "approve");
         const { exit } = await site.type(`${verb} ${id}${verb === "approve" ? " --yes" : ""}`, "bob");
         if (verb === "approve" && [2, 3].includes(exit)) given = Math.max(0, given - 1);
       };
@@ -47,6 +46,9 @@ export const approvals: Feature = {
       };
       site.stage.clock.after(NOTICED_MS, answerAtLast);
       return {
+        beforeTyping(line, user) {
+          given += Number(user === "bob" && line.startsWith("approve "));
+        },
         async afterTyping(screen) {
           if (isAway || !/muster approve (?!--help)/.test(screen)) return;
           for (const id of await listWaiting()) await answer("approve", id);
