@@ -37,11 +37,12 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
   const isOfOrder = order !== null && run?.order?.id === order.id;
   if (run ? run.isUnattended || run.isManual || !(isOfOrder || YIELDING_VERBS.includes(run.verb)) : !order) return null;
   const isServing = nodes.some(({ isNow }) => isNow === "up");
-  const held = nodes.filter(({ node, isDrained, isReturning, isReleasable }) => {
+  const held = nodes.filter((one) => {
+    const { node, isDrained, isReturning, isReleasable } = one;
     const { wanted, heldBy } = readIntent(intents, node);
     if (wanted !== "up") return false;
     // A cluster that serves can do without a drained node, on whose host somebody may be working.
-    if (isDrained) return isReleasable && (!isServing || isReturning);
+    if (isDrained) return isReleasable && (!isServing || isReturning || (due.length > 0 && isLastOfRole(one, nodes)));
     return heldBy !== undefined && (heldBy === run?.id || (heldBy === order?.id && isReleasable));
   });
   const cause = findCause(view, run, due.filter(isStayingDown), held);
@@ -54,6 +55,10 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
   const owed = held.filter(({ node, isNow }) => isNow !== "up" || readIntent(intents, node).heldBy !== undefined);
   return order && owed.length > 0 ? { do: "release", id: order.id, nodes: owed } : null;
 }
+
+/** It runs although its host counts as drained, and no start can do without it. */
+const isLastOfRole = ({ isNow, roles }: NodeView, nodes: readonly NodeView[]): boolean =>
+  isNow === "partial" && roles.some((role) => nodes.every((other) => other.isDrained || !other.roles.includes(role)));
 
 const isStayingDown = ({ isNow, sinceMs }: NodeView): boolean =>
   isNow === "stopped" || (isNow !== "up" && sinceMs >= OWN_START_MS);

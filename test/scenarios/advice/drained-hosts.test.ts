@@ -266,3 +266,19 @@ test("an outage that has taken back a person's drained host begins there, and ad
   await site.exits(0, "resume order.3").then(site.settle);
   await site.exits(0, "status --check");
 });
+
+test("autostart brings a leaf back to a master that its unfinished drain has left running", async () => {
+  const nodes = {
+    m1: { roles: ["master-aggregator"], id: "AAAAAAAAAA" },
+    c1: ["child-aggregator"],
+    l1: { roles: ["leaf"], host: "m1", port: 3307, id: "BBBBBBBBBB" },
+    l2: ["leaf"],
+  };
+  const site = await openHistorySite({ product: "singlestore", autostart: true, nodes });
+  await site.begin("host drain m1");
+  await site.until(() => site.commands().includes("l1 stop-node"));
+  await site.cutPower(["l2"], 30_000);
+  await site.exits(0, "pause db");
+  await site.pass(120_000);
+  expect(site.listRunning()).toEqual(["m1", "c1", "l2"]);
+});

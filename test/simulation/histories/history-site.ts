@@ -68,6 +68,8 @@ export interface HistorySetup {
   readonly product: Product;
   readonly tasks?: Record<string, object>;
   readonly autostart?: boolean;
+  /** In place of the product's usual ones. */
+  readonly nodes?: Parameters<typeof writeCluster>[2];
   /** Only Ocient: its units usually do. */
   readonly startsAtBoot?: boolean;
   readonly prepare?: (stage: Stage) => void;
@@ -77,10 +79,11 @@ export async function openHistorySite({
   product,
   tasks = { change: {} },
   autostart,
+  nodes = PRODUCTS[product].nodes,
   startsAtBoot = false,
   prepare,
 }: HistorySetup) {
-  const { definition, nodes, options, build } = PRODUCTS[product];
+  const { definition, options, build } = PRODUCTS[product];
   const text = `${writeCluster("db", product, nodes, options)}${autostart ? "autostart: true\n" : ""}`;
   const fleet = new Fleet(
     definition,
