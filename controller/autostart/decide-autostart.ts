@@ -185,8 +185,10 @@ function findOtherWork(
 }
 
 /** A start waits for no proxy, and after a blackout the proxy's host may be the last to boot. */
-function isProxyRetryDue({ owesProxy, run, wallMs }: AutostartView): boolean {
-  if (!owesProxy || !run?.isUnattended || run.verb !== "start" || run.life.is !== "ended") return false;
+function isProxyRetryDue({ owesProxy, run, wallMs, nodes, personsOrder }: AutostartView): boolean {
+  if (!owesProxy || run?.life.is !== "ended" || !isVerbAmong(run.verb, ["start", "restart", "return"])) return false;
+  const isLeftToPerson = run.isManual || run.unverified || personsOrder || nodes.some(({ isDrained }) => isDrained);
+  if (isLeftToPerson && !run.isUnattended) return false;
   return run.life.how === "done" && Math.abs(wallMs - run.life.atMs) >= BETWEEN_TRIES_MS;
 }
 

@@ -151,6 +151,7 @@ export class AutostartExecutor implements AutostartApi {
     const { state, sentence, due, isStuck, start, interruption } = decideAutostart(view);
     memory.stuckSinceMs = isStuck ? (memory.stuckSinceMs ?? clock.now()) : null;
     if (!start) memory.refusal = null;
+    if (view.run?.life.is === "running" && !view.run.isUnattended) memory.idleStarts = 0;
     // Sentences also differ in ages.
     const said = JSON.stringify([
       state,

@@ -266,6 +266,23 @@ test("autostart puts a server back into a balancer that boots after the cluster"
   expect(proxies.listDrained()).toEqual([]);
 });
 
+test("autostart puts back the servers that a person's start had to leave drained, each time", async () => {
+  const { stage, desk, proxies, start, settle } = await openSite();
+  for (let round = 0; round < 4; round += 1) {
+    await start("stop").then(settle);
+    const refusing = vi.spyOn(proxies, "run").mockResolvedValue(1);
+    await start("start");
+    await desk.until(() => stage.leader?.office?.openRuns(null).length === 0);
+    expect(proxies.listDrained()).not.toEqual([]);
+    refusing.mockRestore();
+    for (let beat = 0; beat < 3; beat += 1) {
+      for (const host of stage.hosts.values()) host.beat();
+      await stage.pass(20_000);
+    }
+    expect(proxies.listDrained(), `round ${round}`).toEqual([]);
+  }
+});
+
 test("autostart gives up on a balancer that keeps refusing", async () => {
   const { stage, proxies, passWithHeartbeats } = await startBeforeProxies();
   vi.spyOn(proxies, "run").mockResolvedValue(1);
