@@ -1,5 +1,6 @@
 /** What unfinished changes and running commands mean for a plan. Drains and trials have rules of their own. Pure. */
 
+import { findNode } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { capitalize } from "../../../shared/text.ts";
 import { takesDown } from "../checks/stop-checks.ts";
@@ -9,6 +10,7 @@ import { isChange } from "../rollout/trials.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import type { WantedTask } from "../tasks/task-types.ts";
 import { findRequestedJob, isTaskNode, listWantedTasks } from "../tasks/wanted-tasks.ts";
+import { isUnresolved, listAttempts } from "./changes.ts";
 import { describeUnfinished } from "./describe-unfinished.ts";
 import { findHostDrain, isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "./unfinished.ts";
 
@@ -36,6 +38,7 @@ export function judgeUnfinished(
     if (one.kind === "half-changed") return refuseHalfChanged(request, one, own);
     return one.kind === "half-patched" ? refuseHalfPatched(request, one, own) : [];
   });
+  if (options.byTask) refused.push(...refuseToolBesideLeftOut(request));
   const others = listUnfinished(request).filter(
     ({ job }) => job !== (options.undo || options.resumes) && !isAttended(request, job),
   );
@@ -100,6 +103,22 @@ function refuseHalfChanged(
       risk: "starts the server on whatever the task has left, so finish or undo it by hand first",
     },
   ];
+}
+
+/** A tool knows neither `--without` nor the cluster file, so it also starts the nodes that they leave out. */
+function refuseToolBesideLeftOut({ cluster, facts, options }: PlanRequest): Refusal[] {
+  return listAttempts(facts.changes ?? [])
+    .filter(
+      ({ change, node }) => change.scope === "node" && (options.without.includes(node) || !findNode(cluster, node)),
+    )
+    .filter(({ attempt }) => attempt.wasDown && isUnresolved(attempt))
+    .map(({ change, node }) => ({
+      rule: TASK_UNFINISHED,
+      message: `the task ${options.byTask} may start ${node} although this plan leaves it out, and the task ${change.task} of ${change.job} may be half done there`,
+      passesWhen: `that task is finished on ${node}`,
+      override: findNode(cluster, node) ? `${TASK_UNFINISHED}:${node}` : TASK_UNFINISHED,
+      risk: "lets the tool start the server on whatever the task has left, unless the node is gone for good",
+    }));
 }
 
 /** Whoever returns, patches or starts a drained host has named it, and the plan warns of the patch. */

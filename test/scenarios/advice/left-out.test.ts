@@ -228,3 +228,16 @@ test("the advice of a status follows the nodes of another cluster at once", asyn
   await site.muster("plan start keys");
   expect((await site.muster("status")).out).toContain("db reads from keys, which is in an unknown state");
 });
+
+test("no tool runs beside a half changed node that is left out, or missing from the cluster file", async () => {
+  const site = await openHistorySite({ product: "ocient", tasks: { change: {}, upgrade: { once: true } } });
+  const plan = "plan restart db --by-task upgrade";
+  site.failTask(1);
+  await site.carryOut("restart db --while-down change --no-canary");
+  await site.exits(0, "abort db.1").then(site.settle);
+  expect(await site.exits(3, `${plan} --without a1`)).toContain("may start a1");
+  await site.exits(0, `${plan} --without a1 --override task-unfinished:a1`);
+  await site.apply(site.stage.scene.text.replace(/ {2}a1:.*\n/, ""));
+  expect(await site.exits(3, plan)).toContain("may start a1");
+  await site.exits(0, `${plan} --override task-unfinished`);
+});
