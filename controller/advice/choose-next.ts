@@ -130,16 +130,18 @@ function findStrandedChange(
   );
 }
 
-/** Another cluster that refuses the request, or that it needs, has its own way on, such as the resume of its job. */
+/** Another cluster that refuses the request, or is tied to it by `needs`, has its own way on, such as the resume of its job. */
 function findStepOfBlocker(
   fleet: FleetState,
   request: OrderScope,
   judge: Judge,
   asked: readonly string[],
 ): NextStep | undefined {
-  const names = judge(request).flatMap(({ rule, cluster = "" }) =>
-    rule === "needs-down" ? (fleet.readCluster(cluster)?.cluster.needs ?? []) : cluster,
-  );
+  const names = judge(request).flatMap(({ rule, cluster: name = "" }) => {
+    if (rule === "needs-down") return fleet.readCluster(name)?.cluster.needs ?? [];
+    if (rule !== "needed-by" || request.verb === "stop") return name;
+    return fleet.clusters.flatMap(({ cluster }) => (cluster.needs?.includes(name) ? cluster.name : []));
+  });
   const blockers = [...new Set(names)].filter((name) => !asked.includes(name));
   return blockers
     .flatMap((name) => fleet.readCluster(name) ?? [])

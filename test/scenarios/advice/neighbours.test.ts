@@ -10,7 +10,7 @@ import type { Layout } from "../../simulation/storm/feature.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { StormSite } from "../../simulation/storm/storm-site.ts";
 import { wrapStage } from "../drain/virtual-cli.ts";
-import { attachSite } from "../unfinished/site.ts";
+import { attachSite, openSharedSite } from "../unfinished/site.ts";
 
 /** AtScale `bi` on its own simulator, and an etcd `keys` on three of its hosts. */
 async function openSiteWithAtscale() {
@@ -45,4 +45,17 @@ test("a patch that waits for another job of its neighbour points to that job", a
   await site.carryOut("start bi --without e2");
   expect(await site.exits(3, "resume order.1 --dry-run")).toContain("task-unfinished");
   expect(readAdvice((await site.muster("why bi")).out)).toBe("resume keys");
+});
+
+test("the rest of a joint restart waits for the newer job of the cluster that needs it", async () => {
+  const site = await openSharedSite({ change: {}, other: {} }, ["keys"]);
+  await site.begin("restart db keys --while-down change --no-canary");
+  await site.until(() => site.tasks.begun.length === 4);
+  for (const work of ["order.1", "keys.1"]) await site.exits(0, `abort ${work}`);
+  await site.settle();
+  await site.carryOut("start db keys");
+  site.failTask(site.tasks.begun.length + 1);
+  await site.carryOut("roll db --while-down other");
+  await site.exits(0, "abort db").then(site.settle);
+  expect(readAdvice((await site.muster("status keys")).out)).toBe("resume db");
 });
