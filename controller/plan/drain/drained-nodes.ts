@@ -97,13 +97,15 @@ const listDrains = (request: PlanRequest, nodes: readonly ClusterNode[]): Draine
 
 /** Leaving the node out silently could start an older copy first, so a person chooses. */
 function refuseStarts(request: PlanRequest, acted: ReadonlySet<string>): Refusal[] {
+  // A tool starts every node, whatever the plan leaves out.
+  const { byTask } = request.options;
   return request.cluster.nodes.flatMap(({ name, host }) => {
-    const drain = acted.has(name) && findDrain(request, host);
+    const drain = (byTask || acted.has(name)) && findDrain(request, host);
     if (!drain) return [];
     return {
       rule: "host-drained",
       message: `${name} would be started, but ${describeDrain(drain)}`,
-      passesWhen: `the host has returned, or the node is left out: --without ${name}`,
+      passesWhen: `the host has returned${byTask ? "" : `, or the node is left out: --without ${name}`}`,
       override: `host-drained:${name}`,
       risk: "starts it on a host that may be patched or rebooted at any moment",
     };

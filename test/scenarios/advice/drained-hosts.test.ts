@@ -282,3 +282,10 @@ test("autostart brings a leaf back to a master that its unfinished drain has lef
   await site.pass(120_000);
   expect(site.listRunning()).toEqual(["m1", "c1", "l2"]);
 });
+
+test("no tool runs beside a drained host, even if its node is left out", async () => {
+  const site = await openSite({ tasks: { upgrade: { once: true } } });
+  await site.carryOut("host drain b");
+  expect(await site.exits(3, "plan restart db --by-task upgrade")).not.toContain("left out: --without");
+  expect(await site.exits(3, "plan restart db --by-task upgrade --without b")).toContain("host-drained");
+});
