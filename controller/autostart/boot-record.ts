@@ -57,12 +57,17 @@ function evolveRecord(record: WantedRecord, event: BootEvent, newestRun: number)
           ...(now && { ranIn: { ...now, ...(tries && { tries }) } }),
         };
       });
+      const down: NodeIntent = { wanted: "unknown", ...observed, ...(event.isUnsettled && { isUnsettled: true }) };
       return changeNodes(seen, event.down, (intent) =>
-        intent.wanted === "up" && !findHoldingWork(intent) ? { wanted: "unknown", ...observed } : intent,
+        (intent.wanted === "up" && !findHoldingWork(intent)) || isUnsettledStop(intent) ? down : intent,
       );
     }
   }
 }
+
+/** Nobody has decided about the node: Muster has only seen it run, and the cluster may still count on it. */
+export const isUnsettledStop = ({ wanted, who, sinceMs, heldBy, isUnsettled }: NodeIntent): boolean =>
+  wanted === "unknown" && isUnsettled === true && who === "" && sinceMs > 0 && heldBy === undefined;
 
 /** If a node runs although a stop wanted it down, so may the other nodes of that stop: it was aborted, or somebody has undone it by hand. */
 function unsettleStops(record: WantedRecord, risen: readonly string[]): WantedRecord {

@@ -14,7 +14,7 @@ import type { Run } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
 import { OWN_START_MS } from "./autostart-view.ts";
-import { countTry, readRunNumber } from "./boot-record.ts";
+import { countTry, isUnsettledStop, readRunNumber } from "./boot-record.ts";
 import type { Interruption } from "./interrupt-work.ts";
 import { decideInterruption } from "./interrupt-work.ts";
 import type { BootEventBody, WantedNode } from "./wanted-record.ts";
@@ -87,8 +87,31 @@ export function decideRecord(view: AutostartView): BootEventBody | null {
     const isStopped = node?.boot === boot && node.isNow === "stopped" && node.seenForMs >= STOPPED_FOR_MS;
     return node?.host !== host || isStopped ? name : [];
   });
+  down.push(...listSettled(view));
   if (up.length + down.length === 0) return null;
-  return { type: "nodes-seen", up: Object.fromEntries(up), down, stable, afterRun: readRunNumber(run) };
+  const isUnsettled = down.length > 0 && lacksRunningRole(nodes);
+  return {
+    type: "nodes-seen",
+    up: Object.fromEntries(up),
+    down,
+    ...(isUnsettled && { isUnsettled }),
+    stable,
+    afterRun: readRunNumber(run),
+  };
+}
+
+/** Nodes that were seen to stop while the cluster could not react. By now it has run without them. */
+function listSettled({ nodes, intents }: AutostartView): string[] {
+  const steady = nodes.filter(({ seenForMs }) => seenForMs >= STOPPED_FOR_MS);
+  const stopped = steady.filter(({ node, isNow }) => isNow === "stopped" && isUnsettledStop(readIntent(intents, node)));
+  return stopped.length === 0 || lacksRunningRole(nodes, steady) ? [] : stopped.map(({ node }) => node);
+}
+
+function lacksRunningRole(nodes: readonly NodeView[], counted = nodes): boolean {
+  const running = new Set(
+    counted.flatMap(({ isNow, roles }) => (isNow === "stopped" || isNow === "unknown" ? [] : roles)),
+  );
+  return nodes.some(({ roles }) => roles.some((role) => !running.has(role)));
 }
 
 /**

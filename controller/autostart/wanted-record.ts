@@ -126,6 +126,8 @@ export type BootEventBody =
       readonly type: "nodes-seen";
       readonly up: Readonly<Record<string, HostBoot>>;
       readonly down: readonly string[];
+      /** A required role had no running node, so the cluster may not have reacted to the absence of `down`. */
+      readonly isUnsettled?: true;
       readonly stable: readonly string[];
       readonly afterRun: number;
     }

@@ -241,3 +241,20 @@ test("no tool runs beside a half changed node that is left out, or missing from 
   expect(await site.exits(3, plan)).toContain("may start a1");
   await site.exits(0, `${plan} --override task-unfinished`);
 });
+
+test("autostart starts no master without a leaf that has stopped while the master was down", async () => {
+  const site = await openHistorySite({ product: "singlestore", autostart: true });
+  const runByHand = (node: string, verb: string) =>
+    site.wait(site.stage.world.run(node, verb, ["memsqlctl", verb, "--all", "--yes"]));
+  site.stage.hosts.get("m1")?.losePower(120_000);
+  await site.pass(60_000);
+  await runByHand("l2", "stop-node");
+  await site.pass(180_000);
+  expect(site.listRunning()).toEqual(["c1", "l1"]);
+  expect((await site.muster("why db")).out).toContain("in a start without l2");
+  // Once it has run without the leaf, the failover is over.
+  await runByHand("m1", "start-node");
+  await site.pass(90_000);
+  await site.cutPower(["m1"]);
+  expect(site.listRunning()).toEqual(["m1", "c1", "l1"]);
+});
