@@ -241,3 +241,16 @@ test("the resume of a tool that has not run first starts the stopped nodes", asy
   await site.settle();
   expect(await site.exits(1, "status --check")).toContain("the start of db, then the restart");
 });
+
+test.each(["", " --nodes m1"])("roll%s starts no master after a leaf has fallen during its turn", async (flags) => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.begin(`roll db${flags}`);
+  await site.until(() => !site.listRunning().includes("m1"));
+  await site.cutPower(["m1", "l1"], 90_000);
+  expect(site.listRunning()).toEqual(["c1", "l2"]);
+  expect(readAdvice((await site.muster("why db")).out)).toBe("abort db.1");
+  await site.exits(0, "abort db.1").then(site.settle);
+  await site.carryOut("resume db");
+  await site.exits(0, "status --check");
+  expect(site.stage.world.harms).toEqual([]);
+});
