@@ -9,7 +9,7 @@ import type { Definition, PhaseDefinition } from "../../../shared/definition/sch
 import type { Verb } from "../../../shared/verbs.ts";
 import { buildDrainPhases } from "../drain/drain-phases.ts";
 import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
-import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
+import { type ClusterSnapshot, evaluateState, moving, nodeStateNow } from "../node-states.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import { isDebtOf, type Part, type PlannedPhase, type PlanRequest } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
@@ -53,17 +53,21 @@ export function buildPhases(
     const shows = (name: string) => first && !isCheckAction(phase.do) && showsGoal(snapshot, name, until);
     const already = nodes.filter(shows);
     const left = nodes.filter((name) => !already.includes(name));
-    const isOneByOne = part === "start" && first && !isCheckAction(phase.do) && !phase.mode.startsWith("parallel");
-    const acting = isOneByOne ? putStartingFirst(snapshot, left) : left;
+    const isOneByOne = first && !isCheckAction(phase.do) && !phase.mode.startsWith("parallel");
+    const acting = isOneByOne ? putUnderwayFirst(snapshot, part, left) : left;
     return phasesWithHooks(snapshot, request.probing, phase, { part, nodes: acting, already }, first);
   });
 }
 
-/** A node that an earlier run has started must be up before the next one begins. */
-function putStartingFirst(snapshot: ClusterSnapshot, names: readonly string[]): string[] {
-  const isStarting = (name: string): boolean =>
-    ["moving", "partial"].includes(nodeStateNow(snapshot, nodeNamed(snapshot.cluster, name)).isNow);
-  return [...names.filter(isStarting), ...names.filter((name) => !isStarting(name))];
+/** A node that an earlier run has begun to start or stop must get there before the next one begins. */
+function putUnderwayFirst(snapshot: ClusterSnapshot, part: Part, names: readonly string[]): string[] {
+  const isUnderway = (name: string): boolean => {
+    const node = nodeNamed(snapshot.cluster, name);
+    if (part === "stop") return moving(snapshot, node, part);
+    return part === "start" && ["moving", "partial"].includes(nodeStateNow(snapshot, node).isNow);
+  };
+  const { underway = [], others = [] } = Object.groupBy(names, (name) => (isUnderway(name) ? "underway" : "others"));
+  return [...underway, ...others];
 }
 
 function membersOf(

@@ -254,3 +254,13 @@ test.each(["", " --nodes m1"])("roll%s starts no master after a leaf has fallen 
   await site.exits(0, "status --check");
   expect(site.stage.world.harms).toEqual([]);
 });
+
+test("a stop of one node after the other first waits for a node that is already stopping", async () => {
+  const site = await openSharedSite();
+  const overlapping: string[] = [];
+  void site.world.run("keys-c", "stop");
+  site.world.onCommand = (host) => site.world.isStopped("keys-c") || overlapping.push(host);
+  await site.carryOut("stop keys");
+  expect(overlapping).toEqual([]);
+  expect(site.office().runs("keys")[0]?.life).toMatchObject({ how: "done" });
+});

@@ -128,7 +128,7 @@ function begun(
   const debtors = new Set(run.debts.flatMap((debt) => (isDebtOf(debt, owing) ? [debt.node] : [])));
   const owes = (name: string) => owing === undefined || debtors.has(name);
   const declared = run.cluster.nodes.map((n) => n.name).filter((name) => names.has(name) && owes(name));
-  const nodes = plan.part === "start" && plan.mode === "serial" ? keepPlannedOrder(declared, plan.nodes) : declared;
+  const nodes = plan.part !== "roll" && plan.mode === "serial" ? keepPlannedOrder(declared, plan.nodes) : declared;
   const listed = phaseItems(run, input, phase, index, nodes);
   if (listed.is === "waiting") return listed.decision;
   const sentence =
@@ -152,7 +152,7 @@ function begun(
   return { sentence, timers: input.timers, effects: events.map((event) => ({ do: "append", event })) };
 }
 
-/** The plan puts a node first that is still starting. The nodes that need no command keep their places. */
+/** The plan puts a node first that is still starting or stopping. The nodes that need no command keep their places. */
 function keepPlannedOrder(nodes: readonly string[], planned: readonly string[]): string[] {
   const [included, acted] = [new Set(nodes), new Set(planned)];
   const queue = planned.values().filter((node) => included.has(node));
