@@ -113,7 +113,11 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
   // A task must also reach a host without updates.
   const isAsked = (host: string): boolean => !hasTasks(scope.options) && Boolean(findArgv(host, "has-updates")?.length);
   const { finished, begun } = readProgress(context, scope);
-  const askedHosts = new Set(hosts.filter((host) => isAsked(host) && !begun.has(host)));
+  // The later turns count on these nodes being back, and having passed their trial.
+  const awaited = previews.flatMap(({ mode, hostsDown = [], hostsOnTrial = [] }) =>
+    mode === "roll" ? [...hostsDown, ...hostsOnTrial] : [],
+  );
+  const askedHosts = new Set(hosts.filter((host) => isAsked(host) && !begun.has(host) && !awaited.includes(host)));
   const layout = {
     hosts,
     clusters: previews.map((one) => ({ ...one, isHalfBooted: isHalfBooted(one.plan, hosts, finished) })),

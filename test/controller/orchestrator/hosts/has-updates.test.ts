@@ -21,6 +21,15 @@ test("hosts without updates get no command, and their leader no switchover", asy
   expect(ran).toEqual([]);
 });
 
+test("a host without updates has its turn if the others need its stopped node back", async () => {
+  const { world, desk } = await stageHosts(["h1"]);
+  void world.run("db-h1", "stop");
+  await world.stage.pass(30_000);
+  await desk.start(["db"]);
+  expect(await desk.settle()).toMatch(/^3 of 3 hosts patched/);
+  expect(world.isUp("db-h1")).toBe(true);
+});
+
 test("only the host with updates is drained", async () => {
   const { desk, ran } = await stageHosts(["h1", "h3"]);
   await desk.start(["db"]);
