@@ -44,7 +44,8 @@ function plannedRun(fleet: FleetSession, request: RequestOf<"MakePlan">, plan: P
     id: plan.id,
     document: planDocument(plan),
     refusal: plan.refused.length > 0 ? `${plan.verb} ${plan.cluster} is refused` : null,
-    isNeedless: request.options?.ifNeeded === true && plan.phases.every(isCheck),
+    // Only a run closes the job that it resumes.
+    isNeedless: request.options?.ifNeeded === true && !request.options.resumes && plan.phases.every(isCheck),
     confirmation: plan.cluster,
     changed: "The plan changed since it was shown.",
     called: (id) => `plan ${id}`,

@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { dice } from "../../simulation/kernel/dice.ts";
 import { buildGenericScene, modelDefinition } from "../../simulation/products/any-product.ts";
 import { product as atscale } from "../../simulation/products/atscale.ts";
-import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
+import { loadBundled, type ProductModel, writeCluster } from "../../simulation/products/model.ts";
+import { product as ocient } from "../../simulation/products/ocient.ts";
 import { Tracker } from "../../simulation/storm/coverage.ts";
 import type { Layout } from "../../simulation/storm/feature.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
@@ -12,17 +13,17 @@ import { StormSite } from "../../simulation/storm/storm-site.ts";
 import { wrapStage } from "../drain/virtual-cli.ts";
 import { attachSite, openSharedSite } from "../unfinished/site.ts";
 
-/** AtScale `bi` on its own simulator, and an etcd `keys` on three of its hosts. */
-async function openSiteWithAtscale() {
+/** A product on its own simulator, and an etcd `keys` on three of its hosts. */
+async function openSiteWith(model: ProductModel, hosts: string[]) {
   const etcd = modelDefinition(loadBundled("etcd"));
-  const nodes = Object.fromEntries(["c1", "e1", "e2"].map((host) => [`keys-${host}`, { roles: ["member"], host }]));
+  const nodes = Object.fromEntries(hosts.map((host) => [`keys-${host}`, { roles: ["member"], host }]));
   const scene = buildGenericScene(etcd.definition, writeCluster("keys", "etcd", nodes), dice(1), "roll", 6, true);
   const clusters: Layout["clusters"] = [
-    { model: atscale, scene: atscale.measured },
+    { model, scene: model.measured },
     { model: etcd, scene },
   ];
   const storm = new StormSite(
-    atscale,
+    model,
     { clusters, otherProducts: [], needs: [], controllers: 1 },
     dice(1),
     new Tracker(),
@@ -33,7 +34,7 @@ async function openSiteWithAtscale() {
 }
 
 test("a patch that waits for another job of its neighbour points to that job", async () => {
-  const site = await openSiteWithAtscale();
+  const site = await openSiteWith(atscale, ["c1", "e1", "e2"]);
   site.failTask(3);
   await site.carryOut("patch bi keys --reboot never --outage bi --while-down change");
   await site.exits(0, "abort bi.1");
@@ -58,4 +59,14 @@ test("the rest of a joint restart waits for the newer job of the cluster that ne
   await site.carryOut("roll db --while-down other");
   await site.exits(0, "abort db").then(site.settle);
   expect(readAdvice((await site.muster("status keys")).out)).toBe("resume db");
+});
+
+test("the resume of a roll --if-needed ends its job although no node needs a restart", async () => {
+  const site = await openSiteWith(ocient, ["a1", "a2", "a3"]);
+  await site.apply(`${ocient.measured.text}needs: [keys]\n`);
+  await site.begin("roll keys oc --if-needed");
+  await site.until(() => site.office().openRuns("keys").length > 0);
+  await site.exits(0, "abort order.1").then(site.settle);
+  await site.exits(0, "resume order.1 --yes");
+  expect((await site.muster("resume order.1 --dry-run")).out).not.toContain("ROLL oc");
 });
