@@ -93,7 +93,7 @@ function renderPresent(run: Run, present: Status, wallMs: number, style: TextSty
 function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): string[] {
   const at = numbered(run.phases).find(({ phase }) => phase.state !== "done");
   const where = at ? `, ${at.phase.state === "begun" ? "in" : "before"} phase ${at.number} (${at.name})` : "";
-  const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}${where}`;
+  const title = `PAUSED for ${age(Math.max(0, wallMs - pause.sinceMs))}, since ${timeOfDay(pause.sinceMs)}${where}`;
   const now = describeRunningCommands(
     run.phases.flatMap(({ steps }) => steps),
     run.mode,

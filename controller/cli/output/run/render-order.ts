@@ -118,7 +118,7 @@ function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextS
     .filter(({ state }) => state === "paused")
     .map(({ run }) => `${run} needs a person: muster why ${run}`);
   if (!pause) return runs.flatMap((line) => wrap(line, style.width));
-  const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}`;
+  const title = `PAUSED for ${age(Math.max(0, wallMs - pause.sinceMs))}, since ${timeOfDay(pause.sinceMs)}`;
   return [
     ...wrapInTone(style, "warn", "", title),
     ...wrap(

@@ -101,6 +101,10 @@ describe("a run's line", () => {
 });
 
 describe("explaining a run", () => {
+  it("that was paused by a controller whose clock is ahead shows no negative age", () => {
+    expect(renderExplain(pausedRun(), WALL_MS - 600_000, WIDE)).toContain("PAUSED for 0 s");
+  });
+
   it("that is paused says since when, where, why, what the command printed, and every choice with its command", () => {
     const text = renderExplain(pausedRun(), WALL_MS, WIDE);
     expect(text).toContain("PAUSED for 3 min, since 22:01:11Z, in phase 1 (Query engines)");
