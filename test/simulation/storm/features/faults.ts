@@ -100,6 +100,11 @@ export const networkFaults: Feature = {
       clear(site.stage);
       if (site.stage.nats.losses > 0) await applyLostFiles(site);
     },
+    async workByHand(screen) {
+      if (site.stage.nats.losses === 0 || !screen.includes("the journal has no file of it")) return undefined;
+      await applyLostFiles(site);
+      return "by hand: the cluster file is corrected";
+    },
   })),
 };
 

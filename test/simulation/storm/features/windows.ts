@@ -1,5 +1,6 @@
 /** Daily maintenance windows around a clock change. */
 
+import type { Run } from "../../../../controller/run/model/run.ts";
 import { addToClusterFile, type Feature } from "../feature.ts";
 import { forgetLostOrders } from "../judges/reused-ids.ts";
 import { judgeRestBetweenWindows } from "../judges/windows.ts";
@@ -57,6 +58,8 @@ export const windows: Feature = {
           site.fault(`window: ${log} began at ${new Date(event.atMs).toISOString()}, outside the windows`);
         begun.add(piece);
       });
+      const isPausedElsewhere = ({ run }: { readonly run: Run }): boolean =>
+        run.life.is === "paused" && run.cluster.name !== site.main.name;
       return {
         addFlags({ verb, words }, draw) {
           if (!BOUND_VERBS.includes(verb) || (isOpen(readWall()) && verb !== "patch")) return;
@@ -91,7 +94,8 @@ export const windows: Feature = {
             .flatMap(({ life, steps }) =>
               life.is === "running" ? steps.flatMap(({ waiting }) => waiting?.reason ?? []) : [],
             );
-          const isIdle = site.office?.openRuns(null).length === 0 && ![...stage.hosts.keys()].some(site.world.isBusy);
+          const isIdle =
+            site.office?.openRuns(null).every(isPausedElsewhere) && ![...stage.hosts.keys()].some(site.world.isBusy);
           if (
             isIdle &&
             waits?.some((reason) => reason.startsWith("Waiting for the window")) &&
