@@ -43,6 +43,8 @@ export class EventStore {
   #keeping: Promise<void> = Promise.resolve();
   /** The number of events since the newest snapshot. */
   #uncovered = 0;
+  /** The events behind a gap, at the last replay. */
+  #waiting: WholeJournal["waiting"] = [];
 
   constructor(dependencies: EventStoreDependencies) {
     this.#dependencies = dependencies;
@@ -62,6 +64,7 @@ export class EventStore {
     if (since?.signal.aborted) return;
     this.#state = state;
     this.#uncovered = read.events.length;
+    this.#waiting = read.waiting;
     // It has just been read, and nobody has to wait for it.
     if (this.#needsSnapshot)
       this.#keeping = this.#keep(read, state).catch((err: unknown) =>
@@ -117,6 +120,18 @@ export class EventStore {
     const written = this.#writing.then(() => this.#write(log, event));
     this.#writing = written.catch(() => undefined);
     return written;
+  }
+
+  /**
+   * Fills the gap of a run that this leader has continued, so that its next event comes after those behind the gap. Otherwise a later
+   * write, such as a person's abort, would find its number taken, and cost the lease.
+   */
+  async skipOrphans(run: string, signal: AbortSignal): Promise<void> {
+    for (const n of this.#waiting.flatMap((one) => (one.log === run ? one.n : [])).sort((a, b) => a - b)) {
+      const filler = { type: "orphan", ignorable: true, atMs: this.#state.runs.get(run)?.lastAtMs };
+      while (this.#head(run) + 1 < n) await this.write(run, filler);
+      if (this.#head(run) < n) await this.#follow(run, signal);
+    }
   }
 
   /** Folds an event that is in the journal. `evolved`: the run after it, from the executor that has written it. */

@@ -141,6 +141,23 @@ test("a run whose hosts are further than its journal does not repeat the lost st
   expect([...stage.world.harms, ...stage.witness.faults]).toEqual([]);
 });
 
+test.each([1, 3])("a new leader keeps its lease although a run has an event behind a gap of %i", async (size) => {
+  const { stage, operator } = await startOnGenericModel("etcd", "roll");
+  await stage.clock.until(() => stage.witness.starts.length > 0, 60_000);
+  stage.leader?.process.freeze();
+  const delayed = stage.nats.last(JOURNAL_STREAM, "muster.journal.db.1.*") ?? expect.unreachable();
+  stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, size + 1).filter((one) => one !== delayed.subject));
+  stage.nats.create(JOURNAL_STREAM, delayed.subject, delayed.bytes);
+  await stage.pass(120_000);
+  expect(operator.run?.life).toMatchObject({ how: "done" });
+  expect(
+    stage.witness.logs
+      .of("db.1")
+      .events()
+      .filter(({ type }) => type === "epoch-began"),
+  ).toHaveLength(1);
+});
+
 test("an Ocient node is not taken for stopped on an old listing of ps", async () => {
   const { fleet } = ocientScene({ text: OC_SMALL });
   await fleet.start("stop");

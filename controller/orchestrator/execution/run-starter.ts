@@ -154,6 +154,7 @@ export class RunStarter {
       return;
     }
     await this.#write(lease, run.id, { type: "epoch-began", epoch: lease.epoch, controller: name });
+    await store.skipOrphans(run.id, lease.lost);
     const { product } = run.cluster;
     const [installed] = held.digests(product);
     if (run.life.is === "running" && installed !== undefined && held.find(product, run.digest) === null) {
