@@ -2,7 +2,7 @@ import { numberOf } from "../journal/chain.ts";
 import type { Plan, Refusal } from "../plan/plan-types.ts";
 import { isCausedBy } from "../run/model/pause-reasons.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
-import type { BootEvent, BootRecord, Tries, WantedRecord, WantedRecords } from "./wanted-record.ts";
+import type { BootEvent, BootRecord, NodeIntent, Tries, WantedRecord, WantedRecords } from "./wanted-record.ts";
 import {
   changeNodes,
   findHoldingWork,
