@@ -56,8 +56,9 @@ describeOnRealHosts("an installed agent on a real host", () => {
     const kept = await read(
       "systemctl show 'muster-*'; journalctl -o export; grep -ra 's3cre[t]' /var/lib/muster /run/systemd/transient",
     );
-    expect(kept).toContain("labdb.password");
-    expect(kept).not.toContain("s3cret-of-labdb");
+    const scripts = await read("sed -n 's/^StandardInputData=//p' /run/systemd/transient/muster-* | base64 -d");
+    expect(scripts).toContain("labdb.password");
+    expect(kept + scripts).not.toContain("s3cret-of-labdb");
   });
 
   test("rejects a caller without a certificate, and one whose certificate is another authority's", async () => {
