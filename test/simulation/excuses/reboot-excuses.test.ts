@@ -103,3 +103,21 @@ test.each([
     excuses: row.excuses,
   });
 });
+
+test.each([
+  { boots: 6, faults: /^$/, excuses: ["host-keeps-rebooting"] },
+  { boots: 5, faults: /liveness: nothing keeps member1/, excuses: [] },
+])("a node is down after $boots boots of its host in a row", async (row) => {
+  const { stage, world, judgeEnd } = await setStage("etcd");
+  await new PatchDesk(stage).apply(`${stage.scene.text}autostart: true\n`);
+  await stage.pass(50_000);
+  for (let left = row.boots; left > 0; left -= 1) {
+    for (const host of left > 1 ? ["member1"] : ["member1", "member2"]) stage.hosts.get(host)?.losePower(5_000);
+    await stage.pass(90_000);
+  }
+  world.killed("member1");
+  expect(judgeEnd(attentionNow(stage.leader?.office ?? expect.unreachable(), 0))).toEqual({
+    faults: expect.stringMatching(row.faults),
+    excuses: row.excuses,
+  });
+});

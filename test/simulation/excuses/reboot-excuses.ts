@@ -32,6 +32,11 @@ export const REBOOT_EXCUSES = {
       "A NATS that does not sync lost every record that the node, or one that it needs, ran. The leader has no copy.",
     ceiling: 0.01,
   },
+  "host-keeps-rebooting": {
+    reason:
+      "The host of the node, or of one that it needs, booted six times in a row. Autostart stops at five, as documented.",
+    ceiling: 0.01,
+  },
   "leaf-crashed": {
     reason:
       "SingleStore: the master reacted as soon as it could to the storm's crash of that leaf, while no run was open.",

@@ -84,6 +84,8 @@ export class SimHost {
   #life: AgentLife | null = null;
   #cancelBoot: (() => void) | null = null;
   boots = 1;
+  /** When the host came back after each time that it was off. */
+  readonly bootTimesMs: number[] = [];
   #starts = 0;
 
   constructor(ports: HostPorts) {
@@ -175,6 +177,7 @@ export class SimHost {
     this.#cancelBoot = this.#ports.clock.after(bootMs, () => {
       this.#cancelBoot = null;
       this.boots += 1;
+      this.bootTimesMs.push(this.#ports.clock.nowMs);
       for (const node of this.#ports.nodesHere) this.#ports.world.revived?.(node);
       this.powered = true;
       this.process = this.#begin();

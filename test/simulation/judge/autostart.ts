@@ -8,7 +8,7 @@ import { AUTOSTART_ACTOR } from "../../../controller/run/model/run.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
 import { LostBoots } from "../reboots/lost-boots.ts";
-import { findLackingRole, findLoss, findObstacle, type Obstacle } from "../reboots/obstacles.ts";
+import { findLackingRole, findLoss, findObstacle, isInBootLoop, type Obstacle } from "../reboots/obstacles.ts";
 import type { ClusterStage } from "../stage.ts";
 import { findSubject } from "./relied.ts";
 
@@ -116,7 +116,7 @@ export class AutostartJudge {
         null;
       const obstacle: Obstacle | null = run
         ? { name: "person-took-over", cause: `${run} is ${this.#ofPeople.has(run) ? "unfinished" : "given up"}` }
-        : this.#findObstacle(node, held, forgotten);
+        : (this.#findObstacle(node, held, forgotten) ?? this.#findBootLoop(node, held));
       const unattended = forgotten.includes(node) ? OF_FORGOTTEN_NODES : OF_STUCK_START;
       const expected = run ? [...OF_STUCK_START, ...OF_PEOPLES_WORK] : unattended;
       if (!obstacle) witness.fault(`liveness: nothing keeps ${node} down; held: ${held}; alarms: ${said}`);
@@ -146,6 +146,12 @@ export class AutostartJudge {
     const lost: Obstacle = { name: "boot-record-lost", cause: `NATS lost the record that ${forgotten} ran` };
     if (forgotten.includes(node)) return lost;
     return findObstacle(this.#stage, node, held) ?? (findObstacle(this.#stage, node, [...held, ...forgotten]) && lost);
+  }
+
+  #findBootLoop(node: string, held: readonly string[]): Obstacle | null {
+    const looping = this.listMissing().filter((one) => isInBootLoop(this.#stage, one));
+    const isAffected = looping.includes(node) || findObstacle(this.#stage, node, [...held, ...looping]) !== null;
+    return isAffected ? { name: "host-keeps-rebooting", cause: `the host of ${looping} keeps rebooting` } : null;
   }
 
   #takeEvent(log: string, event: RunEvent): void {

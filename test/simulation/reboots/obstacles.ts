@@ -87,3 +87,13 @@ function judgeLeaves(stage: ClusterStage, { world }: SingleStoreHosts, held: rea
   if (away.length === 0 || world.setup.redundancy > 1) return null;
   return { name: "needed-node-stays-down", cause: `${away} holds the only copy of its partitions` };
 }
+
+/** One more than the boots in a row after which autostart starts a node. */
+const LOOP_BOOTS = 6;
+/** The ten minutes up that end a row, and five more for the outage and the start. */
+const LOOP_GAP_MS = 900_000;
+
+export function isInBootLoop({ hosts, scene }: ClusterStage, node: string): boolean {
+  const times = hosts.get(scene.hosts[node] ?? "")?.bootTimesMs.slice(-LOOP_BOOTS) ?? [];
+  return times.length === LOOP_BOOTS && times.every((atMs, index) => atMs - (times[index - 1] ?? atMs) < LOOP_GAP_MS);
+}
