@@ -27,6 +27,7 @@ import {
 } from "../../orders/plans/sequence-hosts.ts";
 import { isBootCheck } from "../../plan/checks/boot-checks.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
+import { refuseOtherJobs } from "../../plan/drain/drained-nodes.ts";
 import { canDrain } from "../../plan/drain/roll-halves.ts";
 import { clusterState } from "../../plan/node-states.ts";
 import { findTask, runsAction } from "../../plan/phase-kinds.ts";
@@ -248,8 +249,18 @@ async function previewCluster(
   const resumesOutage = scope.options.resumes && outage.includes(cluster.name);
   if (clusterState(plan.nodes) === "stopped" && !resumesOutage) {
     const ofBoot = [refuseStopped(cluster.name), ...plan.refused.filter(({ rule }) => isBootCheck(rule))];
+    const ofDrains = refuseOtherJobs({
+      cluster,
+      verb: "drain",
+      options: { ...options, nodes: listNodesOn(cluster, hosts) },
+      facts: context.facts(cluster.name),
+    });
     const judged = applyOverrides(
-      [...plan.refused.filter(({ rule }) => rule === HOST_BUSY), ...(scope.options.reboot === "never" ? [] : ofBoot)],
+      [
+        ...ofDrains,
+        ...plan.refused.filter(({ rule }) => rule === HOST_BUSY),
+        ...(scope.options.reboot === "never" ? [] : ofBoot),
+      ],
       options.overrides,
     );
     const ofTasks = plan.tasks?.length

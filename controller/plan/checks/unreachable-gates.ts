@@ -4,6 +4,7 @@ import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
+import { goalOf } from "../node-states.ts";
 import { select } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
@@ -22,9 +23,12 @@ export function refuseStartWithoutManager(
   const { cluster, definition, verb, options } = request;
   // Any other roll needs a healthy cluster.
   const isResumedRoll = verb === "roll" && Boolean(options.resumes && options.nodes?.length);
-  // The return of a stopped cluster starts nothing.
+  // The return to a stopped cluster only checks that its nodes are stopped.
   const isStartingReturn =
-    verb === "return" && phases.some(({ kind, nodes }) => kind !== "roll-call" && nodes.length > 0);
+    verb === "return" &&
+    phases.some(
+      ({ kind, nodes, until }) => kind !== "roll-call" && nodes.length > 0 && until !== goalOf(definition, "stop"),
+    );
   const isOfSome = isResumedRoll || isStartingReturn;
   if (verb !== "start" && !isOfSome) return [];
   const isLeftOut = (name: string): boolean =>

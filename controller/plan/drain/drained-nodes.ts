@@ -13,11 +13,13 @@ import { canDrain, isRollHalf } from "./roll-halves.ts";
 /** The job of `muster patch`. While its order is open that keeps others away; afterwards anybody may take over. */
 export const PATCH_JOB = "patch";
 
-const listNamed = ({ cluster, options }: PlanRequest): ClusterNode[] =>
+type DrainRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "facts">;
+
+const listNamed = ({ cluster, options }: DrainRequest): ClusterNode[] =>
   cluster.nodes.filter(({ name }) => options.nodes?.includes(name));
 
 /** The undo or resume of a patch takes back those of its hosts that a patch has left drained. */
-function findDrain(request: PlanRequest, host: string): DrainedHost | undefined {
+function findDrain(request: DrainRequest, host: string): DrainedHost | undefined {
   const { options, verb } = request;
   const drain = findHostDrain(request, host);
   const takesBack = (options.undo || options.resumes) && verb === "roll" && options.job === PATCH_JOB;
@@ -91,7 +93,7 @@ export const describeDrain = ({ host, who, job, reason }: DrainedHost): string =
 export const returnCommand = ({ host, job }: Pick<DrainedHost, "host" | "job">): string =>
   formatVerb("return", [], { hosts: [host], job: job === PATCH_JOB ? "" : job });
 
-const listDrains = (request: PlanRequest, nodes: readonly ClusterNode[]): DrainedHost[] => [
+const listDrains = (request: DrainRequest, nodes: readonly ClusterNode[]): DrainedHost[] => [
   ...new Set(nodes.flatMap(({ host }) => findDrain(request, host) ?? [])),
 ];
 
@@ -113,7 +115,7 @@ function refuseStarts(request: PlanRequest, acted: ReadonlySet<string>): Refusal
 }
 
 /** Otherwise the first job to finish would return a host that the second is about to reboot. */
-function refuseOtherJobs(request: PlanRequest): Refusal[] {
+export function refuseOtherJobs(request: DrainRequest): Refusal[] {
   return listDrains(request, listNamed(request))
     .filter(({ job }) => job !== PATCH_JOB && job !== (request.options.job ?? ""))
     .map((drain) => ({
