@@ -1,9 +1,7 @@
 import { findNode } from "../../shared/cluster/cluster.ts";
-import type { Definition } from "../../shared/definition/schema.ts";
-import { select } from "../plan/phases/select.ts";
-import { type Debt, isDebtOf, type Refusal } from "../plan/plan-types.ts";
-import { type ClusterFacts, findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
-import { listed } from "../run/model/truncate-evidence.ts";
+import { hasLeftCluster, type KnownFacts, listStartRisks } from "../plan/checks/start-risks.ts";
+import type { Refusal } from "../plan/plan-types.ts";
+import { findHostDrain } from "../plan/unfinished/unfinished.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
 import type { StartRequest } from "./decide-autostart.ts";
 import { readIntent } from "./wanted-record.ts";
@@ -29,7 +27,7 @@ export function refuseRiskyStart(
   const missing = nodes.filter((one) => without.includes(one.node) && isMissing(one));
   return listStartRisks(
     known,
-    missing.map(({ node }) => node),
+    missing.map(({ node, roles }) => ({ name: node, roles })),
     due,
   );
 }
@@ -39,50 +37,5 @@ export const isNeededAtStart = (known: KnownFacts, node: string): boolean =>
   !hasLeftCluster(known, node) &&
   listStartRisks(
     known,
-    [node],
-    known.cluster.nodes.map(({ name }) => name),
+    known.cluster.nodes.filter(({ name }) => name === node),
   ).length > 0;
-
-type KnownFacts = ClusterFacts & { readonly definition: Definition };
-
-/** A drain, or its turn in a roll, has told the cluster not to count on it. */
-export function hasLeftCluster(known: KnownFacts, node: string): boolean {
-  const {
-    procedures: { roll },
-    actions,
-  } = known.definition;
-  const drain = findHostDrain(known, findNode(known.cluster, node)?.host ?? "");
-  // Its return may have attached it again, although the debt is paid only at the end.
-  if (drain?.verb === "return") return false;
-  // A debt may only be assumed, where the journal could lack a command, or its command may have failed. Then it proves nothing.
-  const isProven = ({ was, run, unconfirmed }: Debt): boolean =>
-    was !== "" && !unconfirmed && run === (drain?.clusters[known.cluster.name]?.run ?? run);
-  const owed = roll && "phases" in roll ? roll.phases.map((phase) => actions[phase.do]?.owes?.what) : [];
-  // The drain of a stopped node has told the cluster nothing, and owes nothing.
-  return listUnfinished(known, { kind: "debt", node }).some(
-    ({ debt }) => isProven(debt) && owed.some((what) => isDebtOf(debt, what)),
-  );
-}
-
-function listStartRisks(
-  { cluster, definition }: KnownFacts,
-  missing: readonly string[],
-  due: readonly string[],
-): Refusal[] {
-  const { risks = {}, roles } = definition;
-  return Object.entries(risks).flatMap(([rule, { skipping, before, during, confirm, says }]) => {
-    if (!confirm || !skipping || !during.includes("start")) return [];
-    const awaited = select(cluster, skipping, {}).flatMap(({ name }) => (missing.includes(name) ? name : []));
-    const isEarly = select(cluster, before, {}).some(
-      (node) => due.includes(node.name) && node.roles.some((role) => roles[role]?.max === 1),
-    );
-    const [first] = awaited;
-    if (first === undefined || !isEarly) return [];
-    return {
-      rule,
-      message: `in a start without ${listed(awaited)}, ${says.replaceAll("{node}", first)}`,
-      passesWhen: `${listed(awaited)} can be started too`,
-      override: null,
-    };
-  });
-}

@@ -12,6 +12,7 @@ import { LIMITS } from "../../shared/limits.ts";
 import { encodeBody } from "../journal/journal-entry.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { type Needs, needsProblems } from "../orders/needs.ts";
+import { listDroppedMembers } from "../plan/checks/start-risks.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import type { InventoryEvent } from "../store/projection.ts";
@@ -94,7 +95,15 @@ export async function storeClusterFile(
   const { known, changed } = previewClusterFile(dependencies, file, text, needsAmong(clusters.known));
   const { name } = known.cluster;
   if (!changed) return { name, changed };
-  await store.write(inventoryLog(name), { type: "applied", atMs: clock.wall(), who, file, text });
+  const dropped = listDroppedMembers(clusters.known.get(name)?.cluster, known);
+  await store.write(inventoryLog(name), {
+    type: "applied",
+    atMs: clock.wall(),
+    who,
+    file,
+    text,
+    ...(dropped.length > 0 && { dropped }),
+  });
   const stored = store.state.files.get(name);
   if (stored) clusters.add(name, stored);
   return { name, changed: true };

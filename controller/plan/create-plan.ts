@@ -24,6 +24,7 @@ import { applyOverrides } from "./checks/overrides.ts";
 import { refusals } from "./checks/refusals.ts";
 import { mergeLoginRefusals } from "./checks/refused-logins.ts";
 import { judgeStartEvidence } from "./checks/start-evidence.ts";
+import { warnOfStartRisks } from "./checks/start-risks.ts";
 import { judgeChecks } from "./checks/stop-checks.ts";
 import { warnOfUncheckedRules } from "./checks/unchecked-rules.ts";
 import { planWarnings, vendorWarnings } from "./checks/warnings.ts";
@@ -120,6 +121,7 @@ function planProcedure(request: PlanRequest): Plan {
     verb,
     warnings: [
       ...warnOfAttendance(request),
+      ...warnOfStartRisks(request, allPhases),
       ...ofLayout.warnings,
       ...ofGroups.warnings,
       ...bound.warnings,

@@ -17,6 +17,7 @@ import { learnWantedFromOrder, learnWantedFromRun, learnWantedFromUps } from "..
 import type { BootEvent, WantedRecord, WantedRecords } from "../autostart/wanted-record.ts";
 import { forgetRunning, NO_WANTED_RECORD } from "../autostart/wanted-record.ts";
 import { numberOf } from "../journal/chain.ts";
+import type { ListedMember } from "../observations/layout/read-layout.ts";
 import { isOrderId, ORDER, type OrderEvent } from "../orders/order-events.ts";
 import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import { type DrainRecord, type Facts, noFacts } from "../plan/plan-types.ts";
@@ -45,7 +46,12 @@ import { countResult, type RunResults } from "./run-results.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
 export type InventoryEvent = { readonly atMs: number; readonly who: string } & (
-  | { readonly type: "applied"; readonly file: string; readonly text: string }
+  | {
+      readonly type: "applied";
+      readonly file: string;
+      readonly text: string;
+      readonly dropped?: readonly ListedMember[];
+    }
   | { readonly type: "cluster-removed"; readonly reason: string }
 );
 
@@ -280,6 +286,10 @@ function applyFileEvent(state: StoredState, cluster: string, event: InventoryEve
   if (event.type === "applied") {
     state.files.set(cluster, { file: event.file, text: event.text, who: event.who, version: version + 1 });
     state.removed.delete(cluster);
+    if (event.dropped) {
+      const facts = state.facts.get(cluster) ?? noFacts;
+      state.facts.set(cluster, { ...facts, undeclared: [...(facts.undeclared ?? []), ...event.dropped] });
+    }
     return;
   }
   state.files.delete(cluster);

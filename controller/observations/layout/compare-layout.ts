@@ -86,7 +86,9 @@ export function listUndeclared(
   const seen = differences.flatMap(({ member }) => member ?? []);
   const [anyNode] = input.cluster.nodes;
   if (isListed || remembered.length === 0 || !anyNode) return seen;
-  const declared = new Set(matchMembers(identifyNodes(input), remembered, anyNode).pairs.values());
+  const { pairs } = matchMembers(identifyNodes(input), remembered, anyNode);
+  // Without the other members, one would also match a node of another role on its host.
+  const declared = new Set([...pairs].flatMap(([node, member]) => (hasRoles(node, member) ? member : [])));
   const earlier = remembered.filter(
     (member) =>
       !declared.has(member) && !isRetired(input.cluster, member) && !seen.some((one) => isSameMember(one, member)),

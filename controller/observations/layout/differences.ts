@@ -58,7 +58,9 @@ export function describeUndeclared(compared: Compared, member: ListedMember): Di
     node: null,
     member,
     refuses: "stops",
-    message: `${definition.title} lists ${member.name}, which is not a declared node`,
+    message: member.isDropped
+      ? `${member.name} was removed from the cluster file, and ${definition.title} has not listed its members since`
+      : `${definition.title} lists ${member.name}, which is not a declared node`,
     passesWhen: `the cluster file has \`${formatNodeLine(definition, member)}\` under nodes${retirement}. If it is declared under another name, give that node \`member: ${name}\``,
   };
 }

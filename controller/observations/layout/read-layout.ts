@@ -28,6 +28,8 @@ const memberSchema = z.object({
 export interface ListedMember extends z.infer<typeof memberSchema> {
   /** A binding lists it, so it may have taken writes after the declared nodes had stopped. */
   readonly mayLead?: true;
+  /** Only an earlier cluster file names it. */
+  readonly isDropped?: true;
 }
 
 export const membersSchema = z

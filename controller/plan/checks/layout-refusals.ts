@@ -6,6 +6,7 @@ import { type Difference, describeUndeclared, formatDifference } from "../../obs
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import { listStartedNodes, listStartRisks } from "./start-risks.ts";
 
 interface LayoutFindings {
   readonly refused: readonly Refusal[];
@@ -28,8 +29,9 @@ export function judgeLayout(
   { verb, options, probing, facts }: PlanRequest,
   snapshot: ClusterSnapshot,
   nodes: readonly PlannedNode[],
-  [first]: readonly PlannedPhase[],
+  phases: readonly PlannedPhase[],
 ): LayoutFindings {
+  const [first] = phases;
   if (probing === "none" || !first) return { refused: [], warnings: [], unchecked: [], undeclared: [] };
   const part = verb === "return" ? "start" : first.part;
   const mustGoAhead = part === "stop" && options.checks === "skip";
@@ -53,16 +55,32 @@ export function judgeLayout(
         message: `${member.name} was a member until the cluster went down, and is not a declared node, so its copy was not read`,
         risk: `loses the writes that only ${member.name} has`,
       })),
+      ...remembered.flatMap((member) => refuseStartWithout(snapshot, phases, member)),
     ],
     warnings: [
       ...others.flatMap((one) =>
         one.refuses === "turns" ? [] : `Not covered by this plan: ${formatDifference(one)}.`,
       ),
       ...remembered.map(
-        ({ name }) => `Not covered by this plan: ${name} was last listed as a member, and is not a declared node.`,
+        ({ name, isDropped }) =>
+          `Not covered by this plan: ${name} was ${isDropped ? "in an earlier cluster file" : "last listed as a member"}, and is not a declared node.`,
       ),
     ],
     unchecked: expectsAnswer ? comparison.unchecked.map((text) => `Not checked: ${text}`) : [],
     undeclared,
   };
+}
+
+function refuseStartWithout(
+  snapshot: ClusterSnapshot,
+  phases: readonly PlannedPhase[],
+  member: ListedMember,
+): Refusal[] {
+  const { name, roles = [] } = member;
+  const started = listStartedNodes(snapshot.definition, phases);
+  return listStartRisks(snapshot, [{ name, roles }], started).map(({ message }) => ({
+    ...refuseDifference(describeUndeclared(snapshot, member)),
+    message: `${name} may still be a member, and is not a declared node: ${message}`,
+    risk: `starts the cluster without ${name}, which can lose its last writes`,
+  }));
 }

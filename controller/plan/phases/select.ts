@@ -6,13 +6,19 @@ import type { SelectorDefinition } from "../../../shared/definition/schema.ts";
 export type BoundNodes = Readonly<Record<string, string | undefined>>;
 
 export function select(cluster: Cluster, on: SelectorDefinition, boundNodes: BoundNodes): readonly ClusterNode[] {
-  if (on === "all") return cluster.nodes;
-  return cluster.nodes.filter((node) => {
-    if (on.roles && !on.roles.some((role) => node.roles.includes(role))) return false;
-    if (on.except?.some((role) => node.roles.includes(role))) return false;
-    if (on.is !== undefined && boundNodes[on.is] !== node.name) return false;
-    return !(on.isNot !== undefined && boundNodes[on.isNot] === node.name);
-  });
+  return on === "all" ? cluster.nodes : cluster.nodes.filter((node) => isSelected(node, on, boundNodes));
+}
+
+export function isSelected(
+  node: Pick<ClusterNode, "name" | "roles">,
+  on: SelectorDefinition,
+  boundNodes: BoundNodes,
+): boolean {
+  if (on === "all") return true;
+  if (on.roles && !on.roles.some((role) => node.roles.includes(role))) return false;
+  if (on.except?.some((role) => node.roles.includes(role))) return false;
+  if (on.is !== undefined && boundNodes[on.is] !== node.name) return false;
+  return !(on.isNot !== undefined && boundNodes[on.isNot] === node.name);
 }
 
 /** The binding a selector depends on. */

@@ -9,11 +9,14 @@ const SPARE: Readonly<Record<string, RegExp>> = {
   singlestore: /^ {2}c1:.*\n/m,
 };
 
+const LEAF = /^ {2}l2:.*\bleaf\b.*\n/m;
+
 export const staleFile: Feature = {
   chance: 0.85,
   disturbs: true,
   fits: ({ name }) => name in SPARE,
-  setUp: withoutSetup((site, noteActive) => {
+  setUp: withoutSetup((site, noteActive, dice) => {
+    const lacksLeaf = site.main.definition.product === "singlestore" && dice.chance(0.3);
     let isStale = false;
     const applyRightFile = async (): Promise<void> => {
       if (!isStale) return;
@@ -25,7 +28,7 @@ export const staleFile: Feature = {
       disturbances: {
         async "an old file is applied"() {
           const { text } = site.layout.clusters[0].scene;
-          const old = text.replace(SPARE[site.main.definition.product] ?? "", "");
+          const old = text.replace(lacksLeaf ? LEAF : (SPARE[site.main.definition.product] ?? ""), "");
           if (old === text || (await site.operator.apply(old)).is === "refused") return;
           site.say("somebody applies an old cluster file, which lacks a node");
           noteActive();

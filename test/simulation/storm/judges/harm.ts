@@ -159,7 +159,9 @@ export function findExcuse(
     run.wasStopping.some((node) => isAbout(harm, node))
   )
     return "deadline-did-not-wait";
-  if (run.undeclared.some((node) => isAbout(harm, node)) && (run.shortcuts || run.lacksMembers))
+  // Muster remembers a leaf that a file drops.
+  const isEarlyStart = harm.harm === "master-started-before-leaves-recovered";
+  if (!isEarlyStart && run.undeclared.some((node) => isAbout(harm, node)) && (run.shortcuts || run.lacksMembers))
     return "file-was-stale";
   if (run.shortcuts && run.away.some((node) => isAbout(harm, node))) return "stop-given-up";
   // A model wants every earlier node up, even one that is left out, or a detached leaf, which holds no partition that could fail over.

@@ -1,0 +1,72 @@
+/** SingleStore's master would fail over from a leaf that the cluster file or the plan lacks. */
+
+import { expect, test } from "vitest";
+import { listUndeclared } from "../../../controller/observations/layout/compare-layout.ts";
+import { listDroppedMembers } from "../../../controller/plan/checks/start-risks.ts";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
+
+async function openSite(autostart = false) {
+  const site = await openHistorySite({ product: "singlestore", autostart });
+  const whole = site.stage.scene.text;
+  await site.pass(60_000);
+  return { site, whole, lacking: whole.replace(/^ +l2: .*\n/m, "") };
+}
+
+test.for(["after a stop", "after a power cut", "before a power cut"])("the file loses a leaf %s", async (when) => {
+  const { site, whole, lacking } = await openSite();
+  if (when.startsWith("before")) await site.apply(lacking);
+  await site.pass(60_000);
+  await (when.endsWith("stop") ? site.carryOut("stop db") : site.cutPower());
+  await site.apply(lacking);
+  await site.pass(20_000);
+  expect(await site.exits(3, "start db --yes")).toMatch(/undeclared-node +\S+ may still be a member/);
+  await site.exits(0, "plan stop db");
+  await site.apply(whole);
+  await site.carryOut("start db");
+  await site.exits(0, "status --check");
+  expect(site.stage.world.harms).toEqual([]);
+});
+
+test("a leaf that is gone for good can be retired or overridden", async () => {
+  const { site, lacking } = await openSite();
+  await site.carryOut("stop db");
+  await site.apply(lacking);
+  const [, retired] = (await site.exits(3, "plan start db")).match(/`(retired:\s.*?)`/) ?? [];
+  await site.exits(0, "plan start db --override undeclared-node");
+  await site.apply(`${lacking}${retired}\n`);
+  await site.exits(0, "plan start db");
+});
+
+test("a renamed leaf is not missing", async () => {
+  const { site } = await openSite();
+  const { cluster, definition } = site.office().cluster("db");
+  const nodes = cluster.nodes.map((node) => (node.name === "l2" ? { ...node, name: "second" } : node));
+  const renamed = {
+    cluster: { ...cluster, nodes },
+    definition,
+    baseline: {},
+    readObservation: () => ({ seen: false, why: "stale", reason: "" }) as const,
+  };
+  const dropped = listDroppedMembers(cluster, renamed);
+  expect(dropped).toHaveLength(1);
+  expect(listUndeclared(renamed, { differences: [], isListed: false, unchecked: [] }, dropped)).toEqual([]);
+});
+
+test("autostart leaves the master down", async () => {
+  const { site, lacking } = await openSite(true);
+  for (const host of site.stage.hosts.values()) host.losePower(90_000);
+  await site.pass(60_000);
+  await site.apply(lacking);
+  await site.pass(180_000);
+  expect(site.listRunning()).not.toContain("m1");
+  expect((await site.muster("status")).out).toContain("Refused by undeclared-node");
+});
+
+test.for(["start", "restart"])("a %s without a leaf names the risk, unless the leaf is detached", async (verb) => {
+  const { site } = await openSite();
+  await site.carryOut("stop db");
+  expect(await site.exits(0, `plan ${verb} db --without l1`)).toContain("Risk of failover: in a start without l1");
+  for (const line of ["start db", "host drain l1"]) await site.carryOut(line);
+  await site.cutPower();
+  expect(await site.exits(0, `plan ${verb} db --without l1`)).not.toContain("Risk of failover");
+});
