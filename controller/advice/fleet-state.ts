@@ -56,14 +56,20 @@ export function listWork({ orders }: FleetState, { cluster, runs }: ClusterNow):
   const own = orders.filter(({ clusters, approval }) => clusters.includes(cluster.name) && !isStanding(approval));
   const work: Work[] = [];
   // Run numbers decide, because the clock may have been set.
-  for (const run of runs) {
+  for (const [place, run] of runs.entries()) {
     const index = run.order
       ? own.findIndex(({ id }) => id === run.order?.id)
-      : own.findLastIndex(({ startedAtMs }) => startedAtMs > run.startedAtMs);
+      : omitEarlierOrders(own, runs.slice(place)).findLastIndex(({ startedAtMs }) => startedAtMs > run.startedAtMs);
     work.push(...own.splice(0, index + 1));
     if (!run.order && !run.isUnattended) work.push(run);
   }
   return [...work, ...own];
+}
+
+/** An order precedes the runs that belong to it or continue it, and so does every older order. `orders`: newest first. */
+function omitEarlierOrders(orders: readonly Order[], runs: readonly RunOutline[]): readonly Order[] {
+  const index = orders.findIndex(({ id }) => runs.some(({ order, job }) => order?.id === id || job === id));
+  return index < 0 ? orders : orders.slice(0, index);
 }
 
 export const readState = ({ nodes }: ClusterNow, name: string): PlannedNode["isNow"] =>
