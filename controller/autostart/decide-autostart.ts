@@ -253,7 +253,10 @@ function findWait(
   if (left.length === 0) return null;
   if (left.every(({ isNow, sinceMs }) => isNow !== "stopped" && sinceMs < OWN_START_MS))
     return { state: "waiting", sentence: `Muster waits to see whether the boot itself brings ${names} up` };
-  return left.every((one) => isResting(one, wallMs)) ? { waitsFor: "the time of its next try" } : null;
+  // The first start of a cluster includes the node that keeps failing, so the others wait as long as it does.
+  const failing = isServing(view, wanted) ? [] : left.filter(({ known }) => (known.tries?.starts ?? 0) > 1);
+  const mustRest = failing.some((one) => isResting(one, wallMs)) || left.every((one) => isResting(one, wallMs));
+  return mustRest ? { waitsFor: "the time of its next try" } : null;
 }
 
 function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readonly Wanted[], names: string): Finding {

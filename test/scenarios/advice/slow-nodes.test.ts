@@ -84,3 +84,12 @@ test("an undo whose node on trial needs a stopped node begins with the start of 
   for (const _ of ["the start", "the undo"]) await site.carryOut("resume db");
   await site.exits(0, "status --check");
 });
+
+test("after a blackout, autostart waits longer before its third start of a failing leader", async () => {
+  const site = await openSite({ autostart: true });
+  const { world, witness } = site.stage;
+  for (const node of ["a", "b", "c"]) world.setFault?.(node, "commands-fail", true);
+  await site.cutPower();
+  const [, second, third] = witness.starts.map(({ atMs }) => atMs);
+  expect((third ?? 0) - (second ?? 0)).toBeGreaterThan(50_000);
+});
