@@ -39,7 +39,7 @@ export interface ClusterView {
     /** The unfinished change that forbids its start, and whether the others must then wait for a person too. */
     readonly hold?: Unfinished;
     readonly isNeeded?: boolean;
-    /** Its host was powered on after the last run and has not reported yet: the node may have started at boot. */
+    /** Its host was powered on or has booted after the last run, and the node is not seen yet: it may have started at boot. */
     readonly isBooting?: boolean;
   })[];
   /** The requirements that a start relaxes for nodes that stay down. The definition limits how many may be missing. */
@@ -173,7 +173,8 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
   // A run whose hosts have lost their power cannot end before the start has powered them on.
   const isCutOff = ({ nodes }: ClusterView) => isMainsBack(site) && nodes.some(({ isNow }) => isNow === "unknown");
   if (clusters.some((view) => isStopping(view) && !isCutOff(view))) return null;
-  const awaitsReports = outage.mayHaveBooted && isPowerCut(power.reading?.source) && site.unchangedMs < BOOT_REPORT_MS;
+  const mayHaveBooted = outage.mayHaveBooted || clusters.some(({ nodes }) => nodes.some((one) => one.isBooting));
+  const awaitsReports = mayHaveBooted && isPowerCut(power.reading?.source) && site.unchangedMs < BOOT_REPORT_MS;
   if (awaitsReports && clusters.some((view) => !isSeenStopped(view, outage))) return null;
   return append(accountForStop(clusters, outage));
 }

@@ -13,7 +13,7 @@ import { LEADERLESS } from "../../autostart/leaderless-stop.ts";
 import { isNeededAtStart } from "../../autostart/risky-start.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
-import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
+import { findObservedBoot, latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
 import { allNeedsOf, needsOf } from "../../orders/needs.ts";
 import type { Order } from "../../orders/order.ts";
 import { estimateStop } from "../../orders/plans/estimate-stop.ts";
@@ -331,6 +331,14 @@ export class UpsExecutor implements UpsApi {
       const { is } = agentPresence(observations, node.host, clock.now());
       return is === "silent" || (is !== "present" && last?.stop?.unverified.includes(node.name));
     };
+    const hasBootedSinceRun = ({ name: node, host }: ClusterNode): boolean => {
+      const presence = agentPresence(observations, host, clock.now());
+      const boot = findObservedBoot(observations, name, node);
+      if (presence.is === "never-seen" || !boot || last?.life.is !== "ended") return false;
+      // Either a heartbeat or an observation may be the first to show the new boot.
+      if (boot.id !== presence.sighting.heartbeat.boot) return true;
+      return presence.is === "present" && clock.now() - boot.sinceMs < clock.wall() - last.life.atMs;
+    };
     const managing = new Set(Object.values(definition.actions).map(({ via }) => via));
     return cluster.nodes.map((node) => {
       const isNow = isLost(node)
@@ -346,6 +354,7 @@ export class UpsExecutor implements UpsApi {
         isEssential: node.roles.some((role) => managing.has(role) && definition.roles[role]?.max === 1),
         // Reads the open orders, and only the account of a stop needs it.
         get isBooting() {
+          if (isNow === "unknown" && hasBootedSinceRun(node)) return true;
           const command = orderRegistry.traceHost(node.host)?.switched;
           if (command?.action !== "power-on" || command.startedAtMs < (last?.startedAtMs ?? 0)) return false;
           return isNow === "unknown" || command.life.is === "running";

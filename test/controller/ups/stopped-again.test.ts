@@ -170,3 +170,19 @@ test("a forced shutdown ends the wait for a task that hangs", async () => {
   await site.hold("FSD OB", 25);
   expect(site.running()).toEqual([]);
 });
+
+test("a forced shutdown waits for the report of a host that has booted since the stop", async () => {
+  const site = await openSite();
+  const leader = site.stage.leader ?? expect.unreachable();
+  await site.reach("OB LB", "stopped");
+  site.world.startsAtBoot.add("a");
+  leader.receives = ({ host }) => host !== "a";
+  site.stage.hosts.get("a")?.losePower(70_000);
+  await site.hold("OB LB", 120);
+  await site.hold("FSD OB LB", 10);
+  expect([site.running(), site.ups().phase]).toEqual([["db-a"], "stopping"]);
+  leader.receives = () => true;
+  site.stage.hosts.get("a")?.beat();
+  await site.reach("FSD OB LB", "stopped");
+  expect(site.running()).toEqual([]);
+});
