@@ -230,7 +230,9 @@ function warnOfEarlierRuns({ options, facts }: TaskRequest, tasks: readonly Plan
       ({ node, attempt }) => isApplied(attempt) && findTaskCommand(task, node),
     );
     return [...Map.groupBy(again, ({ change }) => change.job)].flatMap(([job, ofJob]) =>
-      [...Map.groupBy(ofJob, ({ attempt }) => (attempt.result === "done" ? "already ran" : "did not succeed"))].map(
+      [
+        ...Map.groupBy(ofJob, ({ attempt }) => (attempt.result === "done" ? "already ran" : "was not seen to succeed")),
+      ].map(
         ([how, same]) =>
           `The task ${task.name} ${how} for ${listNames(same.map(({ node }) => node))} in ${job}, and runs there again.`,
       ),

@@ -37,7 +37,7 @@ test("a roll whose task has failed on the second leaf continues there, in one ru
   const before = site.commands().length;
   expect(await site.exits(3, "resume db")).toContain("Cannot ask for confirmation");
   expect(await site.exits(0, "resume db --dry-run")).toContain(
-    "The task change did not succeed for l2 in db.1, and runs there again",
+    "The task change was not seen to succeed for l2 in db.1, and runs there again",
   );
   expect(site.commands()).toHaveLength(before);
   const run = JSON.parse(await site.exits(0, "resume db --yes -o json"));
