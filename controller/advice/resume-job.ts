@@ -3,7 +3,7 @@
 import { listNames } from "../../shared/document/nearest.ts";
 import { hasTasks } from "../../shared/tasks.ts";
 import { readIntent } from "../autostart/wanted-record.ts";
-import { isRun, type Order } from "../orders/order.ts";
+import { isRun, listRuns, type Order } from "../orders/order.ts";
 import { selectRunOptions } from "../orders/plans/scope.ts";
 import { isSettled } from "../orders/steps.ts";
 import { startsLeaderFirst } from "../plan/drain/drained-nodes.ts";
@@ -42,7 +42,7 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string
       ? continueEachCluster(fleet, order)
       : addLeaderlessWays(fleet, continueWork(fleet, now, last));
   if (stages.some((stage) => revivesUndoneTasks(fleet, stage, job))) return listUndos(now, job);
-  const current = stages.map((stage) => includeReturned(fleet, stage, last?.startedAtMs ?? 0));
+  const current = stages.map((stage) => includeReturned(fleet, stage, last));
   if (current.length > 0) return [...current, ...current.flatMap((stage) => includeCopies(fleet, stage))];
   // A node that was skipped at its task is all that a finished job has left.
   const tasks = listHalfDoneTasks(now, job);
@@ -65,13 +65,21 @@ function listUndos(now: ClusterNow, job: string): Stage[] {
   return listUndoRequests(now, job).map((undo) => ({ ...undo, clusters: [now.cluster.name] }));
 }
 
-/** A left-out node that somebody has brought back since would run on while the others stop. */
-function includeReturned(fleet: FleetState, stage: Stage, sinceMs: number): Stage {
+/** A left-out node that somebody, or a boot, has brought back since would run on while the others stop. */
+function includeReturned(fleet: FleetState, stage: Stage, last: Work | undefined): Stage {
+  if (!last) return stage;
+  // The stop of an outage deals with a booted node itself, and then leaves it down.
+  const runs = stage.verb === "patch" ? [] : isOrder(last) ? listRuns(last) : [last];
+  const unfinished = runs.flatMap(({ left }) => left ?? []);
   const clusters = stage.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
   const isReturned = (node: string): boolean =>
     clusters.some((now) => {
       const intent = readIntent(now.wanted, node);
-      return readState(now, node) === "up" && intent.wanted === "up" && intent.sinceMs > sinceMs;
+      const state = readState(now, node);
+      const isWanted = state === "up" && intent.wanted === "up" && intent.sinceMs > last.startedAtMs;
+      // Merely seeing a spared node again changes nothing.
+      if (unfinished.some(({ spared }) => spared?.includes(node))) return isWanted && intent.who !== "";
+      return unfinished.length > 0 ? state === "up" : isWanted;
     });
   if (stage.verb !== "stop" && stage.verb !== "restart" && !stage.options.outage?.length) return stage;
   return {

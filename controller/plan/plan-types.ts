@@ -389,6 +389,8 @@ export interface Plan {
   readonly neighbours?: readonly string[];
   /** The members that the cluster file lacks. Missing if there are none. */
   readonly undeclared?: readonly ListedMember[];
+  /** The left-out nodes that run on during its stop. Missing if there are none. */
+  readonly spared?: readonly string[];
   /** Refusals that a person overrode. */
   readonly overridden: readonly string[];
   /**

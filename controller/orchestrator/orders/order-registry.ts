@@ -154,6 +154,7 @@ export class OrderRegistry implements OpenWork {
         const record = selectStartable(readWanted(store.state, name));
         return findChangeSinceTry(record, (host) => observations.agents.get(host)?.heartbeat.boot);
       },
+      findBoot: (host) => observations.agents.get(host)?.heartbeat.boot,
       findPresence: (host) => agentPresence(observations, host, clock.now()).is,
     };
   }

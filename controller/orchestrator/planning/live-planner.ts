@@ -90,10 +90,14 @@ function warnOfRunning(
   const { cluster, definition } = known;
   if (!partsOf(definition, made.verb).includes("stop")) return made;
   const snapshot = { ...known, readObservation: latestObservations(observations, cluster.name, now(), definition) };
-  const warnings = cluster.nodes
+  const spared = cluster.nodes
     .filter((node) => made.without.includes(node.name) && nodeStateNow(snapshot, node).isNow === "up")
-    .map(({ name }) => `${name} is UP, and keeps running while the others stop. Do not power its host off.`);
-  return { ...made, warnings: [...warnings, ...made.warnings] };
+    .map(({ name }) => name);
+  if (spared.length === 0) return made;
+  const warnings = spared.map(
+    (name) => `${name} is UP, and keeps running while the others stop. Do not power its host off.`,
+  );
+  return { ...made, spared, warnings: [...warnings, ...made.warnings] };
 }
 
 async function probeAndPlan(

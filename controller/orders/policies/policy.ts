@@ -54,6 +54,8 @@ export interface Situation extends OpenWork {
   readonly isTakenDown: (cluster: string) => boolean;
   /** Why autostart's order for this cluster must not go on; null if it may. */
   readonly findAutostartChange: (cluster: string) => string | null;
+  /** Undefined if its agent has not been heard. */
+  readonly findBoot: (host: string) => string | undefined;
   readonly findPresence: (host: string) => ReturnType<typeof agentPresence>["is"];
 }
 

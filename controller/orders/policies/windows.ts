@@ -102,7 +102,7 @@ function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | nu
   }
   const [risen] = listNewlyRunning(order, clusters, situation);
   if (risen) {
-    const reason = `${risen} was left out while it was down, and runs now. A resume goes on around it; to include it, abort and ask again`;
+    const reason = `${risen} was left out, has been down, and runs now. A resume goes on around it; to include it, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }
   const verdict = judgeUnit(order, unit, situation);
@@ -206,9 +206,16 @@ export function digestClusters(
   const clusters = order.units.flatMap((unit) => findClusters(unit, situation));
   return Object.fromEntries([
     ...clusters.map((cluster) => [cluster.name, digestCluster(cluster, order.verb, situation)]),
-    ...listLeftOutRunning(order, clusters, situation).map(({ key }) => [key, "running"]),
+    ...listLeftOutRunning(order, clusters, situation).map(({ key, digest }) => [key, digest]),
   ]);
 }
+
+/** The digest of a running node whose boot is not known. */
+const RUNNING = "running";
+
+/** A node counts as running for a while after its host has lost power, so another boot also shows that it was down. */
+const hasRisen = (before: string | undefined, now: string | undefined): boolean =>
+  now !== undefined && now !== before && before !== RUNNING;
 
 const nameLeftOutKey = (cluster: string, node: string): string => `${cluster}/${node}`;
 
@@ -217,24 +224,26 @@ export const listRisenLeftOut = ({ clusters, options, digests, firstDigests }: O
   options.without.filter((node) =>
     clusters
       .map((name) => nameLeftOutKey(name, node))
-      .some((key) => firstDigests && !firstDigests[key] && digests?.[key]),
+      .some((key) => firstDigests && hasRisen(firstDigests[key], digests?.[key])),
   );
 
 /** The left-out nodes that run, although they were down when a person last agreed to the order. */
 export const listNewlyRunning = (order: Order, clusters: readonly Cluster[], situation: Situation): string[] =>
-  listLeftOutRunning(order, clusters, situation).flatMap(({ node, key }) =>
-    order.digests && !order.digests[key] ? node : [],
+  listLeftOutRunning(order, clusters, situation).flatMap(({ node, key, digest }) =>
+    order.digests && hasRisen(order.digests[key], digest) ? node : [],
   );
 
 /** A stop that goes around a running node breaks the vendor's order. `key`: its entry among the digests. */
 function listLeftOutRunning(
   { verb, options }: Pick<Order, "verb" | "options">,
   clusters: readonly Cluster[],
-  { observeNode }: Situation,
-): { node: string; key: string }[] {
+  { observeNode, findBoot }: Situation,
+): { node: string; key: string; digest: string }[] {
   const leftOut = verb === "stop" || verb === "restart" || options.outage?.length ? options.without : [];
-  return clusters.flatMap(({ name }) =>
-    leftOut.flatMap((node) => (observeNode(name, node) === "running" ? { node, key: nameLeftOutKey(name, node) } : [])),
+  return clusters.flatMap(({ name, nodes }) =>
+    nodes
+      .filter((node) => leftOut.includes(node.name) && observeNode(name, node.name) === "running")
+      .map(({ name: node, host }) => ({ node, key: nameLeftOutKey(name, node), digest: findBoot(host) ?? RUNNING })),
   );
 }
 

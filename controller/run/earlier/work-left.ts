@@ -19,6 +19,8 @@ export interface WorkLeft {
   readonly hasPassedCanary: boolean;
   /** The tasks that run once for the cluster. */
   readonly onceTasks: readonly string[];
+  /** The nodes that were left out while they ran. */
+  readonly spared?: readonly string[];
 }
 
 interface TurnProgress {
@@ -46,6 +48,7 @@ export function describeWorkLeft(run: Run): WorkLeft {
     ),
     hasPassedCanary: Boolean(plan.rollout?.canary) && !isInCanary(run) && unfinished.length === 0,
     onceTasks: plan.tasks?.flatMap(({ name, isOnce }) => (isOnce ? name : [])) ?? [],
+    ...(plan.spared && { spared: plan.spared }),
   };
 }
 

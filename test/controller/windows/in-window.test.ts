@@ -161,10 +161,22 @@ test("a waiting stop asks before it goes around a left-out node that runs again"
   await fleet.world.stage.pass(30_000);
   fleet.setTime("01T22:00");
   const { pause } = await fleet.read();
-  expect(pause?.reason).toContain("store-h3 was left out while it was down, and runs now");
+  expect(pause?.reason).toContain("store-h3 was left out, has been down, and runs now");
   expect(pause?.choices[0]?.command).toBe("muster abort order.1");
   await fleet.call("AskOrder", { order: "order.1", what: "resume" });
   await fleet.reaches("ended");
+});
+
+test("it also asks if the left-out node's host had lost power too recently to be missed", async () => {
+  const fleet = await openFleet(STORE);
+  await fleet.world.stage.pass(30_000);
+  fleet.world.stage.hosts.get("h3")?.losePower(20_000);
+  await fleet.order("stop", { ...WAIT, without: ["store-h3"] });
+  await fleet.world.stage.pass(30_000);
+  void fleet.world.run("store-h3", "start");
+  await fleet.world.stage.pass(30_000);
+  fleet.setTime("01T22:00");
+  expect((await fleet.read()).pause?.reason).toMatch(/store-h3 was left out.* runs now/);
 });
 
 test("a host whose clusters are never open together is refused", async () => {

@@ -258,3 +258,17 @@ test("autostart starts no master without a leaf that has stopped while the maste
   await site.cutPower(["m1"]);
   expect(site.listRunning()).toEqual(["m1", "c1", "l1"]);
 });
+
+test.for([true, false])(
+  "a resumed stop includes a left-out node only if a boot has started it: %s",
+  async (wasDown) => {
+    const site = await openHistorySite({ product: "ocient", startsAtBoot: true });
+    await (wasDown ? site.carryOut("host drain s1") : site.pass(40_000));
+    await site.begin("stop db --without s1");
+    await site.exits(0, "abort db");
+    await (wasDown ? site.cutPower() : site.pass(90_000));
+    expect(site.listRunning()).toContain("s1");
+    await site.carryOut("resume db");
+    expect(site.listRunning()).toEqual(wasDown ? [] : ["s1"]);
+  },
+);
