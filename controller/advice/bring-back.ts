@@ -81,7 +81,9 @@ export function addLeaderlessWays<Request extends OrderScope>(
   requests: readonly Request[],
 ): Request[] {
   const ways = requests.flatMap((request) => {
-    const { verb, clusters, options } = request;
+    const { verb, clusters } = request;
+    // Only a start powers hosts on. While one is off, the restart is refused.
+    const { powerOn: _, ...options } = request.options;
     const isFitting = clusters.length === 1 && isVerbAmong(verb, ["stop", "start", "restart", "patch"]);
     const now = isFitting ? fleet.readCluster(clusters[0] ?? "") : undefined;
     const [remembered] = Object.values(now?.facts.bindings ?? {});

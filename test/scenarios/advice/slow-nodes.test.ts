@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
 import { findShownCommands, splitTypedLine } from "../../support/typed-commands.ts";
 import { modelFleet } from "../drain/virtual-cli.ts";
@@ -92,4 +93,20 @@ test("after a blackout, autostart waits longer before its third start of a faili
   await site.cutPower();
   const [, second, third] = witness.starts.map(({ atMs }) => atMs);
   expect((third ?? 0) - (second ?? 0)).toBeGreaterThan(50_000);
+});
+
+test("a start with --power-on that has lost its coordinator can be resumed", async () => {
+  const site = await openHistorySite({ product: "atscale", prepare: (stage) => new SimPowerDevices(stage) });
+  await site.carryOut("stop db");
+  await site.begin("start db --power-on");
+  await site.until(() => site.listRunning().includes("e1"));
+  await site.pass(2_000);
+  site.stage.world.killed?.("c1");
+  site.stage.world.revived?.("c1");
+  await site.settle();
+  await site.exits(0, "abort db.2");
+  await site.pass(90_000);
+  expect(await site.begin("resume db")).toContain("the restart of db");
+  await site.settle();
+  await site.exits(0, "status --check");
 });
