@@ -17,10 +17,7 @@ export function refuseRiskyStart(
 ): Refusal[] {
   const isMissing = ({ node, isDrained }: NodeView): boolean => {
     if (Object.hasOwn(record.nodes, node) && !isDrained) return true;
-    // It went down together with the others, or before its drain could stop it. So nothing has failed over from it.
-    const drain = findHostDrain(known, findNode(known.cluster, node)?.host ?? "");
-    const { hadFallen = false, down = false } = drain?.clusters[known.cluster.name] ?? {};
-    if (drain && (hadFallen || !down) && !hasLeftCluster(known, node)) return true;
+    if (hasMissedDrain(known, node) && !hasLeftCluster(known, node)) return true;
     const { wanted, isUnsettled = false } = readIntent(intents, node);
     return (wanted === "up" || isUnsettled) && !hasLeftCluster(known, node);
   };
@@ -39,3 +36,10 @@ export const isNeededAtStart = (known: KnownFacts, node: string): boolean =>
     known,
     known.cluster.nodes.filter(({ name }) => name === node),
   ).length > 0;
+
+/** Its host is drained, but it went down together with the others, or before its drain could stop it. So nothing has failed over from it. */
+export function hasMissedDrain(known: KnownFacts, node: string): boolean {
+  const drain = findHostDrain(known, findNode(known.cluster, node)?.host ?? "");
+  const { hadFallen = false, down = false } = drain?.clusters[known.cluster.name] ?? {};
+  return drain !== undefined && (hadFallen || !down);
+}

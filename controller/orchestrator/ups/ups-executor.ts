@@ -10,7 +10,7 @@ import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Up
 import type { Agents } from "../../agents/agents.ts";
 import type { PowerSetup } from "../../agents/power-devices.ts";
 import { LEADERLESS } from "../../autostart/leaderless-stop.ts";
-import { isNeededAtStart } from "../../autostart/risky-start.ts";
+import { hasMissedDrain, isNeededAtStart } from "../../autostart/risky-start.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { findObservedBoot, latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
@@ -349,7 +349,8 @@ export class UpsExecutor implements UpsApi {
         node: node.name,
         isNow,
         isDrained: findHostDrain(recorded, node.host) !== undefined,
-        ...(hold && { hold, isNeeded: isNeededAtStart(recorded, node.name) }),
+        ...(hold && { hold }),
+        ...((hold || hasMissedDrain(recorded, node.name)) && { isNeeded: isNeededAtStart(recorded, node.name) }),
         isHeld: findHoldingWork(readIntent(readWanted(store.state, name), node.name)) !== undefined,
         isEssential: node.roles.some((role) => managing.has(role) && definition.roles[role]?.max === 1),
         // Reads the open orders, and only the account of a stop needs it.

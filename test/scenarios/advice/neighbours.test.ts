@@ -1,20 +1,22 @@
 /** Two clusters on the same hosts, where the way on for one leads through the other. */
 
 import { expect, test } from "vitest";
+import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { dice } from "../../simulation/kernel/dice.ts";
 import { buildGenericScene, modelDefinition } from "../../simulation/products/any-product.ts";
 import { product as atscale } from "../../simulation/products/atscale.ts";
 import { loadBundled, type ProductModel, writeCluster } from "../../simulation/products/model.ts";
 import { product as ocient } from "../../simulation/products/ocient.ts";
+import { product as singlestore } from "../../simulation/products/singlestore.ts";
 import { Tracker } from "../../simulation/storm/coverage.ts";
 import type { Layout } from "../../simulation/storm/feature.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { StormSite } from "../../simulation/storm/storm-site.ts";
 import { wrapStage } from "../drain/virtual-cli.ts";
-import { attachSite, openSharedSite } from "../unfinished/site.ts";
+import { attachSite, openSharedSite, type SiteSetup } from "../unfinished/site.ts";
 
 /** A product on its own simulator, and an etcd `keys` on three of its hosts. */
-async function openSiteWith(model: ProductModel, hosts: string[]) {
+async function openSiteWith(model: ProductModel, hosts: string[], prepare?: SiteSetup["prepare"]) {
   const etcd = modelDefinition(loadBundled("etcd"));
   const nodes = Object.fromEntries(hosts.map((host) => [`keys-${host}`, { roles: ["member"], host }]));
   const scene = buildGenericScene(etcd.definition, writeCluster("keys", "etcd", nodes), dice(1), "roll", 6, true);
@@ -29,6 +31,7 @@ async function openSiteWith(model: ProductModel, hosts: string[]) {
     new Tracker(),
     {},
   );
+  prepare?.(storm.stage);
   await storm.open();
   return await attachSite(wrapStage(storm.stage), { change: {}, other: {} });
 }
@@ -69,4 +72,20 @@ test("the resume of a roll --if-needed ends its job although no node needs a res
   await site.exits(0, "abort order.1").then(site.settle);
   await site.exits(0, "resume order.1 --yes");
   expect((await site.muster("resume order.1 --dry-run")).out).not.toContain("ROLL oc");
+});
+
+test("the UPS starts no master without a leaf whose host an outage patch has drained for a neighbour", async () => {
+  let upsd = {};
+  const site = await openSiteWith(singlestore, ["m1", "l1", "l2"], (stage) => {
+    upsd = new SimUpsd(stage.controllers, { onlineFor: "5s" });
+  });
+  await site.exits(0, "ups arm --reason test");
+  await site.begin("patch keys wh --outage wh --hosts l1 --reboot never");
+  await site.until(() => site.stage.witness.starts.some(({ id }) => id.includes("/host/patch/")));
+  Object.assign(upsd, { status: "OB LB" });
+  await site.pass(60_000);
+  Object.assign(upsd, { status: "OL" });
+  await site.pass(120_000);
+  expect(site.listRunning()).not.toContain("m1");
+  expect((await site.muster("ups status")).out).toMatch(/wh\s+cannot\s+start\s+without\s+l1/);
 });
