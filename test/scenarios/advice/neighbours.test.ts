@@ -79,6 +79,7 @@ test("the UPS starts no master without a leaf whose host an outage patch has dra
   const site = await openSiteWith(singlestore, ["m1", "l1", "l2"], (stage) => {
     upsd = new SimUpsd(stage.controllers, { onlineFor: "5s" });
   });
+  await site.apply(`${singlestore.measured.text.replace(/^options:.*\n/m, "")}options: { redundancy: 2 }\n`);
   await site.exits(0, "ups arm --reason test");
   await site.begin("patch keys wh --outage wh --hosts l1 --reboot never");
   await site.until(() => site.stage.witness.starts.some(({ id }) => id.includes("/host/patch/")));
