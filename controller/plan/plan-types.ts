@@ -13,6 +13,7 @@ import type { Baseline } from "../observations/condition-input.ts";
 import type { Copy } from "../observations/furthest.ts";
 import type { ListedMember } from "../observations/layout/read-layout.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
+import type { Debt } from "./debt.ts";
 import type { ObservedProxy } from "./proxies/proxy-state.ts";
 import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-types.ts";
 import type { PlannedTask, TaskJob } from "./tasks/task-types.ts";
@@ -132,26 +133,6 @@ export interface DrainedHost extends DrainRecord {
   readonly host: string;
   readonly state: "draining" | "drained" | "returning" | "incomplete";
 }
-
-/** Something that a run switched off and must restore. The debt outlives the run, so that it is never forgotten. */
-export interface Debt {
-  readonly node: string;
-  readonly what: string;
-  /** The previous value as text. */
-  readonly was: string;
-  /** The condition that holds when it is restored. */
-  readonly paidBy: string;
-  /** The action that causes it, until that has succeeded on the node, and again once the node is started. The debt then proves nothing. */
-  readonly unconfirmed?: string;
-  /** Of a drain in a proxy, which is paid when the proxy shows the server in service. */
-  readonly proxy?: { readonly name: string; readonly server: string };
-  readonly run: string;
-  readonly atMs: number;
-}
-
-/** Whether the debt is of this `owes.what`. An action with `each` owes one for each value: `WHAT: VALUE`. */
-export const isDebtOf = (debt: Pick<Debt, "what">, what: string | undefined): boolean =>
-  what !== undefined && (debt.what === what || debt.what.startsWith(`${what}: `));
 
 export const noFacts: Facts = { bindings: {}, baseline: {}, debts: [], takenDown: false };
 

@@ -17,8 +17,8 @@ import { latestObservations, type ObservationStore } from "../../observations/ob
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import type { Order } from "../../orders/order.ts";
 import { judgeRunResult } from "../../orders/results.ts";
+import type { Debt } from "../../plan/debt.ts";
 import { nameOwedState } from "../../plan/node-states.ts";
-import type { Debt } from "../../plan/plan-types.ts";
 import { selectRunFlags } from "../../plan/repeat-request.ts";
 import { realDeadline } from "../../run/base/deadlines.ts";
 import { freshTimers } from "../../run/base/timers.ts";

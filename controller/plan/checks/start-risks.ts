@@ -4,9 +4,10 @@ import { type Cluster, type ClusterNode, findNode } from "../../../shared/cluste
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
+import { type Debt, isDebtOf } from "../debt.ts";
 import { isSelected, select } from "../phases/select.ts";
 import { isStartAction } from "../phases/turns.ts";
-import { type Debt, isDebtOf, type PlannedPhase, type PlanRequest, type Refusal } from "../plan-types.ts";
+import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { type ClusterFacts, findHostDrain, listUnfinished } from "../unfinished/unfinished.ts";
 
 interface Described {

@@ -3,11 +3,12 @@
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { isCheckAction } from "../../../shared/definition/procedures.ts";
 import type { FirstPhaseDefinition, PhaseDefinition, RollDefinition } from "../../../shared/definition/schema.ts";
+import { type Debt, isDebtOf } from "../debt.ts";
 import { listDrainedNodes, listTakenBack } from "../drain/drained-nodes.ts";
 import { checksWholeCluster, isRollHalf } from "../drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
 import { findPendingRestart } from "../pending-restart.ts";
-import { type Debt, isDebtOf, type PlannedPhase, type PlanRequest } from "../plan-types.ts";
+import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { listNodesOnTrial } from "../rollout/trials.ts";
 import { goalOf, showsGoal } from "./build-phase.ts";
 import type { TurnNodes } from "./group-turns.ts";

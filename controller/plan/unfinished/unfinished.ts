@@ -2,7 +2,8 @@
 
 import { type Cluster, findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
-import type { Debt, DrainedHost, Facts, OpenJob } from "../plan-types.ts";
+import type { Debt } from "../debt.ts";
+import type { DrainedHost, Facts, OpenJob } from "../plan-types.ts";
 import type { Trial, Trials } from "../rollout/rollout-types.ts";
 import {
   findAttempt,

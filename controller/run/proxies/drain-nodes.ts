@@ -1,8 +1,8 @@
 /** Takes a node out of the balancers before its stop, keeps it out while it is down, and puts it back once it is up. Pure. */
 import { hasEnded } from "../../observations/observation-reader.ts";
+import type { Debt } from "../../plan/debt.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
-import type { Debt } from "../../plan/plan-types.ts";
 import { joinIds, type ProxyServer } from "../../plan/proxies/proxy-state.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { currentObservations } from "../base/current-observations.ts";

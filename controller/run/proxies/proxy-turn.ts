@@ -2,7 +2,8 @@
 import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
-import type { Debt, PlannedProxy } from "../../plan/plan-types.ts";
+import type { Debt } from "../../plan/debt.ts";
+import type { PlannedProxy } from "../../plan/plan-types.ts";
 import { type ProxyObstacles, type ProxyState, readObstacles, readProxyState } from "../../plan/proxies/proxy-state.ts";
 import { PROXY_RISK, PROXY_RULE } from "../../plan/proxies/proxy-steps.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
