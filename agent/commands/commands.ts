@@ -20,7 +20,7 @@ import type { Fence, FenceToken } from "./fence.ts";
 import { type HostCommandRequest, resolveHostCommand } from "./host-commands.ts";
 import type { ClosedRuns } from "./ledger/closed-runs.ts";
 import type { Disk } from "./ledger/disk.ts";
-import { type Ledger, summarizeLedger } from "./ledger/ledger.ts";
+import { type Ledger, listExpiredRecords, summarizeLedger } from "./ledger/ledger.ts";
 import type { Ending, Intent } from "./ledger/record.ts";
 import { KeyedLock, type NodeGuard, WHOLE_HOST } from "./node-guard.ts";
 import { PauseMonitor, tookTooLong } from "./pause-monitor.ts";
@@ -185,22 +185,22 @@ export class Commands {
   }
 
   /**
-   * Deletes a run's endings and tombstones and returns their number. Its ids stay blocked. Keeps commands that may still run. Throws
-   * MusterError("bad-parameter") for a run that cannot exist yet.
+   * Deletes a run's endings and tombstones and returns their number. Its ids stay blocked. Keeps commands that may still run, and
+   * recent tasks. Throws MusterError("bad-parameter") for a run that cannot exist yet.
    */
   async close(run: string): Promise<number> {
     const { ledger, closed, log } = this.#dependencies;
     const begun = [...ledger.records].flatMap(([id, { kind }]) => (kind === "intent" ? [runOf(id)] : []));
     await closed.add(run, begun);
-    const going = [...ledger.records].flatMap(([id, record]) => {
-      const done = record.kind !== "intent" || record.ending !== null;
-      return runOf(id) === run && done ? [{ id, record }] : [];
-    });
-    for (const { id, record } of going) {
+    const going = listExpiredRecords(ledger, run);
+    const ended = [...ledger.records].filter(
+      ([id, record]) => runOf(id) === run && (record.kind !== "intent" || record.ending),
+    );
+    for (const [id, record] of ended) {
       if (record.kind === "intent") await this.#runnerOf(record.intent).tidy(record.intent);
       this.#output(id).cap();
     }
-    await ledger.forget(going.map(({ id }) => id));
+    await ledger.forget(going);
     log.info({ run, forgotten: going.length }, "run closed");
     return going.length;
   }

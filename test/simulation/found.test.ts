@@ -5,6 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { JOURNAL_STREAM } from "../../controller/journal/streams.ts";
 import { Leadership } from "../../controller/orchestrator/leadership.ts";
 import { choicesOf } from "../../controller/run/pause-options.ts";
+import { SiteTasks } from "./hosts/site-tasks.ts";
 import { dice } from "./kernel/dice.ts";
 import { Operator } from "./operator.ts";
 import { product, withBalancer } from "./products/atscale.ts";
@@ -216,3 +217,25 @@ test("no retry is offered on a host that has closed the run, whose end NATS has 
 });
 
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";
+
+test("a task's success that NATS loses after the end of its run is learned again from the host", async () => {
+  const stage = new Stage({ model: product, scene: product.measured, dice: dice(3), controllers: 2 });
+  const tasks = new SiteTasks(stage, { change: {} });
+  const operator = new Operator(stage, dice(4));
+  await stage.someoneLeads();
+  await operator.apply(stage.scene.text);
+  await stage.pass(5_000);
+  const options = { overrides: [], without: [], leader: null, after: "change" };
+  const about = { pin: "", who: "ann", reason: "", ticket: "", onPause: "ask" } as const;
+  void stage.leader?.office?.start({ cluster: "bi", verb: "restart", options, ...about });
+  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.pass(2_000);
+  stage.leader?.process.freeze();
+  const log = stage.witness.logs.of("bi.1");
+  const id = stage.witness.starts.findLast((start) => start.id.includes("/task."))?.id ?? "";
+  while (log.ended.has(id)) stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, 1));
+  await stage.clock.until(() => log.ended.has(id), 60_000);
+  expect(log.ended.get(id)).toBe("exited");
+  expect(new Set(tasks.begun).size).toBe(tasks.begun.length);
+  expect(stage.witness.faults).toEqual([]);
+});

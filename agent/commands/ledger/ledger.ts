@@ -5,6 +5,7 @@
  */
 import { type ErrorCode, MusterError } from "../../../shared/errors.ts";
 import { replaceFile } from "../../../shared/replace-file.ts";
+import { parseTaskAction } from "../../../shared/tasks.ts";
 import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import { commandSlug, runOf, slugId } from "../command-id.ts";
 import { type ClosedRuns, splitRunId } from "./closed-runs.ts";
@@ -291,9 +292,30 @@ export function summarizeLedger(
 }
 
 /** `node`: CLUSTER/NODE. The commands of closed runs are forgotten. */
-export const findLastIntent = ({ records }: Pick<Ledger, "records">, node: string): Intent | undefined =>
-  [...records.values()]
-    .flatMap((record) => (record.kind === "intent" ? [record.intent] : []))
+export const findLastIntent = (
+  { records }: Pick<Ledger, "records">,
+  closed: ClosedRuns,
+  node: string,
+): Intent | undefined =>
+  [...records]
+    .flatMap(([id, record]) =>
+      record.kind === "intent" && !(record.ending && closed.has(runOf(id))) ? record.intent : [],
+    )
     .filter((intent) => `${intent.cluster}/${intent.node}` === node)
     .toSorted((a, b) => a.atMs - b.atMs)
     .at(-1);
+
+/** A journal that has lost its last events asks for results again. A probe shows what a stop or start did, but not what a task did. */
+const TASKS_KEPT_FOR_RUNS = 10;
+
+/** The ids whose records may be deleted once this run is closed. */
+export function listExpiredRecords({ records }: Pick<Ledger, "records">, run: string): string[] {
+  const closed = splitRunId(run);
+  return [...records].flatMap(([id, record]) => {
+    if (record.kind === "intent" && !record.ending) return [];
+    const own = splitRunId(runOf(id));
+    const isTask = record.kind === "intent" && parseTaskAction(record.intent.action) !== null;
+    if (!isTask || !own) return runOf(id) === run ? id : [];
+    return own.cluster === closed?.cluster && own.number + TASKS_KEPT_FOR_RUNS <= closed.number ? id : [];
+  });
+}

@@ -155,7 +155,8 @@ function endTask(context: Context, task: PlannedTask, step: Step & { is: "ended"
   if (!isTaskOver(run, task, node)) {
     const rule =
       outcome === "unknown" ? "command-unknown" : outcome === "refused" ? "command-refused" : "command-failed";
-    const result = outcome === "unknown" ? "may still run" : "failed";
+    const result =
+      outcome === "unknown" ? "may still run" : outcome === "interrupted" ? "was not seen to succeed" : "failed";
     const reason = `the ${nameTask(task)} ${result} on ${node}: ${outcomeOf(step)}${nameOtherFailures(context, task)}`;
     return toStep(pause(view, rule, reason, node));
   }

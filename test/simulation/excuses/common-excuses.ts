@@ -33,11 +33,6 @@ export const COMMON_EXCUSES = {
     ceiling: 0.2,
   },
   "shortcut-taken": { reason: "A stop with a deadline took a shortcut, whose cost its plan names.", ceiling: 0.15 },
-  "task-result-lost": {
-    reason:
-      "NATS lost a task's acknowledged result after its run had ended. It counts as half done, so a person may repeat it.",
-    ceiling: 0.01,
-  },
   "deadline-did-not-wait": {
     reason: "A stop with a deadline began while an aborted run's node was still on its way, and nothing may delay it.",
     ceiling: 0.03,

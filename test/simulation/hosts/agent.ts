@@ -119,7 +119,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       const yields = await process.call(`probe.${kind}`, () => ports.probe(node.node, probe, definitionOf(node)));
       if (kind === "errors" && yields.result === "seen")
         Object.assign(yields.value as object, {
-          command: findLastIntent(ledger, `${node.cluster}/${node.node}`)?.id ?? null,
+          command: findLastIntent(ledger, closed, `${node.cluster}/${node.node}`)?.id ?? null,
         });
       return { yields, raw: Reflect.get(yields, PRINTED) };
     },

@@ -2,7 +2,7 @@
  * Tests the ledger on a disk that is full, fails or loses power. An id whose intent was acknowledged must be known forever after.
  */
 import { describe, expect, test } from "vitest";
-import { Ledger, PREALLOCATED } from "../../../../agent/commands/ledger/ledger.ts";
+import { Ledger, listExpiredRecords, PREALLOCATED } from "../../../../agent/commands/ledger/ledger.ts";
 import {
   ENDED_OFFSET,
   type Ending,
@@ -191,4 +191,15 @@ test("the longest allowed ids, commands and reasons fit", () => {
   expect(endingArea({ ...ending, ended: { outcome: "refused", code: "no-binary", reason } }).length).toBe(
     TRACK_OFFSET - ENDED_OFFSET,
   );
+});
+
+test("a task's result outlasts its run by ten runs of its cluster", async () => {
+  const { ledger } = await opened();
+  const task = { ...intent, id: "c.1/1/n1/task.change/1", action: "task.change" };
+  for (const one of [intent, task]) {
+    await ledger.writeIntent(one);
+    await ledger.writeEnding(one.id, ending);
+  }
+  const expired = ["c.1", "c.10", "d.11", "c.11"].map((run) => listExpiredRecords(ledger, run));
+  expect(expired).toEqual([[ID], [], [], [task.id]]);
 });

@@ -35,7 +35,6 @@ export class TaskJudge {
       }
       if (event.type === "command-ended" && event.ended.outcome === "exited" && event.ended.code === 0)
         this.#noteSuccess(event.id);
-      if (event.type === "command-ended" && event.ended.outcome === "interrupted") this.#noteLostResult(log, event.id);
       if (event.type === "command-performed" && event.id.includes("/undo.")) this.#noteSuccess(event.id);
       const isSafe = event.type === "run-ended" && event.verdict.includes("SAFE TO POWER OFF");
       if (isSafe) this.#judgePowerOff(log, world.clusters.find(({ name }) => log.startsWith(`${name}.`))?.nodes ?? []);
@@ -154,14 +153,6 @@ export class TaskJudge {
     if (!task) return;
     this.#succeeded.add(nameSuccess(action, node, this.#site));
     this.#succeeded.delete(nameSuccess(`${task.isUndo ? "task" : "undo"}.${task.name}`, node, this.#site));
-  }
-
-  /** The journal has ended the same command before, with success. */
-  #noteLostResult(log: string, id: string): void {
-    const [, , node = "", action = ""] = id.split("/");
-    const { nats, witness } = this.#site.stage;
-    if (nats.losses > 0 && parseTaskAction(action) && this.#succeeded.delete(nameSuccess(action, node, this.#site)))
-      witness.excuse("task-result-lost", { node, run: log, cause: `NATS lost the result of ${id}` });
   }
 
   #judgePowerOff(log: string, nodes: readonly string[]): void {
