@@ -5,7 +5,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { isStanding } from "../approvals/approval.ts";
 import type { WantedRecord } from "../autostart/wanted-record.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
-import type { Order } from "../orders/order.ts";
+import { beganAfter, type Order } from "../orders/order.ts";
 import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
 import { type ClusterFacts, listHostDrains } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
@@ -59,7 +59,7 @@ export function listWork({ orders }: FleetState, { cluster, runs }: ClusterNow):
   for (const [place, run] of runs.entries()) {
     const index = run.order
       ? own.findIndex(({ id }) => id === run.order?.id)
-      : omitEarlierOrders(own, runs.slice(place)).findLastIndex(({ startedAtMs }) => startedAtMs > run.startedAtMs);
+      : omitEarlierOrders(own, runs.slice(place)).findLastIndex((order) => !beganAfter(run, order));
     work.push(...own.splice(0, index + 1));
     if (!run.order && !run.isUnattended) work.push(run);
   }

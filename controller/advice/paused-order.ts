@@ -2,7 +2,7 @@
 
 import { isLarge } from "../../shared/cluster/cluster.ts";
 import { isVerbAmong, type Verb } from "../../shared/verbs.ts";
-import { isRun, listRuns, type Order, type RunStep } from "../orders/order.ts";
+import { beganAfter, isRun, listRuns, type Order, type RunStep } from "../orders/order.ts";
 import { isHostOrder, type OrderPauseRule } from "../orders/order-events.ts";
 import { listRisenLeftOut } from "../orders/policies/windows.ts";
 import { isSettled, listDue, listInState } from "../orders/steps.ts";
@@ -149,8 +149,7 @@ function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
     );
   for (const name of isVerbAmong(order.verb, ["patch", "roll"]) ? order.clusters.filter(isRolling) : []) {
     const [last] = fleet.readCluster(name)?.runs ?? [];
-    const isOfOthers =
-      last && last.order?.id !== order.id && !last.isUnattended && last.startedAtMs > order.startedAtMs;
+    const isOfOthers = last && last.order?.id !== order.id && !last.isUnattended && beganAfter(last, order);
     if (isOfOthers && last.verb === "stop") return `${last.id} has stopped ${name} in the meantime`;
   }
   return undefined;

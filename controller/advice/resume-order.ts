@@ -2,7 +2,7 @@
 
 import { dropUnset } from "../../shared/plan-options.ts";
 import type { Verb } from "../../shared/verbs.ts";
-import { isRun, type Order, type RunStep } from "../orders/order.ts";
+import { beganAfter, isRun, type Order, type RunStep } from "../orders/order.ts";
 import { listFinishedCommands } from "../orders/plans/patch-progress.ts";
 import { listNodesOn } from "../orders/plans/scope.ts";
 import { listRisenLeftOut } from "../orders/policies/windows.ts";
@@ -52,8 +52,7 @@ export function listOwnClusters({ steps }: Order): string[] {
 export function wasStartedSince({ runs }: ClusterNow, work: Work): boolean {
   const own = runs.findIndex(({ id, order }) => id === work.id || order?.id === work.id);
   // Run numbers decide where they can, because the clock may have been set.
-  const index =
-    own >= 0 ? own : runs.findIndex((run) => run.startedAtMs < work.startedAtMs && run.job !== findJob(work));
+  const index = own >= 0 ? own : runs.findIndex((run) => !beganAfter(run, work) && run.job !== findJob(work));
   const later = index < 0 ? runs : runs.slice(0, index);
   const leftOut = (isOrder(work) ? work.options : work.left?.options)?.without ?? [];
   const isWhole = ({ unverified = [] }: RunOutline): boolean => unverified.every((node) => leftOut.includes(node));

@@ -128,6 +128,7 @@ export type OrderEventBody =
         | "power-order-created";
       /** If it waits for windows, or leaves nodes out: by cluster, a digest of what its steps were derived from. */
       readonly digests?: Readonly<Record<string, string>>;
+      readonly runsBefore?: RunsBefore;
       readonly order: string;
       readonly deadline?: Deadline;
       /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
@@ -165,7 +166,12 @@ export type OrderEventBody =
   /** With a deadline: the stops that follow no longer wait for this one. */
   | { readonly type: "order-overtook"; readonly step: number; readonly reason: string }
   /** `anew`: failed runs that no longer count, so that their steps are repeated. */
-  | { readonly type: "order-resumed"; readonly who: string; readonly anew: readonly string[] }
+  | {
+      readonly type: "order-resumed";
+      readonly who: string;
+      readonly anew: readonly string[];
+      readonly runsBefore?: RunsBefore;
+    }
   | {
       readonly type: "order-skipped";
       readonly who: string;
@@ -249,3 +255,6 @@ export const isPowerStep = ({ verb }: { readonly verb: string }): boolean =>
 /** Orders are named order.1, order.2 …, so no cluster may have this name. */
 export const ORDER = "order";
 export const isOrderId = (name: string): boolean => /^order\.\d+$/.test(name);
+
+/** By cluster: the number of its newest run when the event was written. Missing in older logs. */
+export type RunsBefore = Readonly<Record<string, number>>;

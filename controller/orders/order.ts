@@ -4,9 +4,18 @@ import type { HostAction } from "../../shared/config/patching.ts";
 import { isHostAction } from "../../shared/config/patching.ts";
 import type { Backing } from "../approvals/lost-rights.ts";
 import { RIGHTS_LOST } from "../approvals/lost-rights.ts";
+import { numberOf } from "../journal/chain.ts";
 import type { PowerObstacle } from "../plan/hosts-down/host-power.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
-import type { IssuedCommand, OrderEvent, OrderPauseRule, PlannedStep, Power, RunVerb } from "./order-events.ts";
+import type {
+  IssuedCommand,
+  OrderEvent,
+  OrderPauseRule,
+  PlannedStep,
+  Power,
+  RunsBefore,
+  RunVerb,
+} from "./order-events.ts";
 
 export type OrderLife =
   | { readonly is: "running" }
@@ -129,6 +138,7 @@ export interface Order
   readonly firstDigests?: Readonly<Record<string, string>>;
   /** The pause that was last resumed. */
   readonly resumedFrom?: { readonly rule: string; readonly step: number | null };
+  readonly runsBeforeResume?: RunsBefore;
   /** Time limits of commands count from here at the earliest. */
   readonly resumedAtMs: number;
   readonly startedAtMs: number;
@@ -153,12 +163,15 @@ export const recordRun = (order: Order, run: RunOutline): Order =>
     return { ...step, runs: index < 0 ? [...step.runs, run] : step.runs.with(index, run) };
   });
 
+export const listClusters = ({ clusters, steps }: Pick<Created, "clusters" | "steps">): readonly string[] =>
+  clusters ?? [...new Set(steps.flatMap((step) => step.clusters ?? step.cluster))];
+
 function createOrder({ type: _type, follows: _follows, order: id, atMs, ...about }: Created): Order {
   const steps = readSteps(about.steps);
   return {
     id,
     ...about,
-    clusters: about.clusters ?? [...new Set(about.steps.flatMap((step) => step.clusters ?? step.cluster))],
+    clusters: listClusters(about),
     steps,
     units: listUnits(steps),
     life: { is: "running" },
@@ -222,7 +235,8 @@ function applyEvent(order: Order, event: Exclude<OrderEvent, Created>): Order {
       const isAdopted = order.life.is === "paused" && order.life.rule === RIGHTS_LOST;
       const adoption = isAdopted && { adoptedBy: [...(order.adoptedBy ?? []), event.who] };
       const from = order.life.is === "paused" && { resumedFrom: { rule: order.life.rule, step: order.life.step } };
-      return forgetWork({ ...running, ...adoption, ...from, steps, resumedAtMs: atMs }, event.anew);
+      const before = event.runsBefore && { runsBeforeResume: event.runsBefore };
+      return forgetWork({ ...running, ...adoption, ...from, ...before, steps, resumedAtMs: atMs }, event.anew);
     }
     case "order-skipped":
       return changeSteps(running, [event.step, ...(event.also ?? [])], (step) => ({ ...step, skipped: event.reason }));
@@ -347,3 +361,17 @@ export function nameAttempt(
 
 /** The rule of the pause in which an order gives way to autostart. */
 export const INTERRUPTED_RULE = "host-rebooted";
+
+/** Whether the run began after the order was created. Run numbers decide where they are recorded, because the clock may have been set. */
+export function beganAfter(
+  run: RunOutline,
+  { runsBefore, startedAtMs }: Pick<Order, "runsBefore" | "startedAtMs">,
+): boolean {
+  const newest = runsBefore?.[run.cluster];
+  return newest === undefined ? run.startedAtMs >= startedAtMs : (numberOf(run.id).number ?? 0) > newest;
+}
+
+/** Whether the run began after the order was created, and after its last resume. */
+export const beganAfterResume = (run: RunOutline, order: Order): boolean =>
+  beganAfter(run, order) &&
+  beganAfter(run, { runsBefore: order.runsBeforeResume ?? {}, startedAtMs: order.resumedAtMs });

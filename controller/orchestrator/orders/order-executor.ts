@@ -4,7 +4,7 @@ import type { Logger } from "../../../shared/log.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { decideObstacle, decideTakeover, listDecisions } from "../../orders/decide-order.ts";
 import type { Order } from "../../orders/order.ts";
-import { listOpenCommands } from "../../orders/order.ts";
+import { listClusters, listOpenCommands } from "../../orders/order.ts";
 import type { OrderEventBody } from "../../orders/order-events.ts";
 import type { OperatorOrderRequest } from "../../orders/order-request.ts";
 import { validateOrderRequest } from "../../orders/order-request.ts";
@@ -23,7 +23,7 @@ import type { StepRunner } from "./step-runner.ts";
 const SEND_WITHIN_MS = 10_000;
 
 export interface OrderExecutorDependencies extends AttemptClocks {
-  readonly store: Pick<EventStore, "write">;
+  readonly store: Pick<EventStore, "write" | "state">;
   readonly orderRegistry: OrderRegistry;
   readonly executors: Pick<ExecutorRegistry, "of">;
   readonly steps: Pick<StepRunner, "attempt" | "follow" | "close">;
@@ -83,11 +83,18 @@ export class OrderExecutor {
 
   async write(id: string, event: OrderEventBody): Promise<void> {
     const { store, clock, log, steps, announce } = this.#dependencies;
-    await store.write(id, { atMs: clock.wall(), ...event });
+    await store.write(id, { atMs: clock.wall(), ...this.#addRunsBefore(id, event) });
     log.info({ order: id, type: event.type }, event.type);
     const order = this.#orders.find(id);
     if (order?.life.is === "ended") steps.close(order);
     announce();
+  }
+
+  #addRunsBefore(id: string, event: OrderEventBody): OrderEventBody {
+    if (!("steps" in event) && event.type !== "order-resumed") return event;
+    const clusters = "steps" in event ? listClusters(event) : (this.#orders.find(id)?.clusters ?? []);
+    const { newest } = this.#dependencies.store.state;
+    return { ...event, runsBefore: Object.fromEntries(clusters.map((name) => [name, newest.get(name) ?? 0])) };
   }
 
   async #carryOut(known: Order, decide: Decide): Promise<void> {

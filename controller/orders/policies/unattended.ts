@@ -9,7 +9,7 @@ import { currentPhase } from "../../run/model/run.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import { isResting } from "../occupancy.ts";
 import type { Order, RunStep } from "../order.ts";
-import { isPower, isRun } from "../order.ts";
+import { beganAfter, isPower, isRun } from "../order.ts";
 import { mergeFlags } from "../plans/estimate-stop.ts";
 import { endOrder } from "../steps.ts";
 import { decideDeadline } from "./deadline.ts";
@@ -52,11 +52,12 @@ function endIfOutdated(order: Order, { findAutostartChange, findOpenRun }: Situa
 }
 
 /** A person's stop may have waited in line before the start. What that person has stopped stays stopped. */
-function giveUpIfStopped({ verb, life, steps, startedAtMs }: Order, { findLastRun }: Situation): OrderEffect[] {
+function giveUpIfStopped(order: Order, { findLastRun }: Situation): OrderEffect[] {
+  const { verb, life, steps } = order;
   const ahead = verb === "start" && life.is === "running" ? steps.filter(isRun) : [];
   return ahead.flatMap(({ state, cluster, index }) => {
     const last = state === "ahead" ? findLastRun(cluster) : null;
-    if (last?.verb !== "stop" || last.isUnattended || last.startedAtMs < startedAtMs) return [];
+    if (last?.verb !== "stop" || last.isUnattended || !beganAfter(last, order)) return [];
     return append({ type: "order-gave-up", step: index, reason: `${last.who} has stopped it since, in ${last.id}` });
   });
 }

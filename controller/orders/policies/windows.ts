@@ -17,7 +17,7 @@ import type { WindowVerdict } from "../../windows/window-rule.ts";
 import { judgeWindow, refuseByWindow, UNMEASURED_MS, WINDOW_RULE } from "../../windows/window-rule.ts";
 import { findOrderRefusal, hasBegun, isUnderWay, waitsForWindows } from "../occupancy.ts";
 import type { Order, OrderStep, Unit } from "../order.ts";
-import { listUnits, pickSteps, readSteps } from "../order.ts";
+import { beganAfterResume, listUnits, pickSteps, readSteps } from "../order.ts";
 import type { OrderPauseRule, PlannedStep } from "../order-events.ts";
 import { estimateUnit } from "../past-orders.ts";
 import type { PlannedOrder } from "../plans/scope.ts";
@@ -89,9 +89,7 @@ function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | nu
   // A stop of a cluster that was stopped already changes no digest.
   const wasStoppedSince = ({ name }: Cluster): boolean => {
     const last = order.verb === "restart" ? situation.findLastRun(name) : null;
-    return (
-      last?.verb === "stop" && !last.isUnattended && last.startedAtMs > Math.max(order.startedAtMs, order.resumedAtMs)
-    );
+    return last?.verb === "stop" && !last.isUnattended && beganAfterResume(last, order);
   };
   const changed = clusters.find((one) => !isAgreed(one) || wasStoppedSince(one));
   if (changed) {

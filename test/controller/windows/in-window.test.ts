@@ -250,3 +250,22 @@ test("a restart that waits for its window pauses after a later stop, also of a c
   fleet.setTime("01T22:00");
   expect((await fleet.read()).pause?.rule).toBe("cluster-changed");
 });
+
+test.for([
+  ["after", "cluster-changed"],
+  ["before", undefined],
+])(
+  "a waiting restart knows that a stop came %s it, although the clock was set back in between",
+  async ([when, rule]) => {
+    const fleet = await openFleet(STORE);
+    fleet.setTime("01T20:00");
+    await fleet.run("stop", NOW, "flood");
+    if (when === "before") fleet.setTime("01T19:00");
+    await fleet.order("restart", WAIT);
+    await fleet.read();
+    fleet.setTime("01T19:00");
+    if (when === "after") await fleet.run("stop", NOW, "still flooded");
+    fleet.setTime("01T22:00");
+    expect((await fleet.read()).pause?.rule).toBe(rule);
+  },
+);
