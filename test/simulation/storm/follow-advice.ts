@@ -1,5 +1,7 @@
 /** A person who reads only what the command line prints, and types the first advice until the status is green. Judges promise 14. */
 
+import { isRecovered } from "../../../controller/simulator/products/singlestore/world/cluster.ts";
+import { SingleStoreHosts } from "../products/singlestore.ts";
 import type { StormSite } from "./storm-site.ts";
 
 const MOST_SCREENS = 90;
@@ -140,13 +142,18 @@ class Person {
   }
 }
 
-/** A node starts by itself, or has not yet finished a recent start or stop. The next plan may see it in another state. */
-function showsMovingNode({ stage: { witness, clock } }: StormSite, screen: string): boolean {
+/** A node starts by itself, has recovered since its last probe, or has not yet finished a recent start or stop. The next plan may see it in another state. */
+function showsMovingNode({ stage: { witness, clock }, world }: StormSite, screen: string): boolean {
   const isUnfinished = ({ id, atMs }: (typeof witness.starts)[number]): boolean => {
     const [, , node, action = ""] = id.split("/");
     return clock.nowMs - atMs < WAIT_MS && /^(start|stop)/.test(action) && screen.includes(`${node} is only partly up`);
   };
-  return / {2}starting {2}/.test(screen) || witness.starts.some(isUnfinished);
+  const hasRecovered = (node: string): boolean => {
+    const hosts = world.findCluster(node).world;
+    const wasRecovering = new RegExp(` ${node} is only partly up .*recovering`).test(screen);
+    return wasRecovering && hosts instanceof SingleStoreHosts && isRecovered(hosts.world, node);
+  };
+  return / {2}starting {2}/.test(screen) || world.listNodes().some(hasRecovered) || witness.starts.some(isUnfinished);
 }
 
 /** The window has closed after some of the work was done. */
