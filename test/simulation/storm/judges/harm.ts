@@ -47,7 +47,10 @@ export class HarmJudge {
     const { stage, world } = site;
     this.#site = site;
     for (const node of world.listNodes()) if (!world.isRunning(node)) this.#wantedDown.add(node);
-    world.onCommand.add(({ node, kind }) => node && kind === "stop" && this.#stoppedMs.set(node, stage.clock.nowMs));
+    world.onCommand.add(({ node, kind, action }) => {
+      // A MySQL member's stop begins when it leaves its group.
+      if (node && (kind === "stop" || action === "leave")) this.#stoppedMs.set(node, stage.clock.nowMs);
+    });
     stage.witness.onOrderEvent.add((event, log) => "steps" in event && this.#deadlines.set(log, event.deadline));
     stage.witness.onEvent.add((log, _n, event) => {
       if (event.type === "skipped") this.#wantedDown.add(event.node);
