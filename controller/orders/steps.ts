@@ -44,7 +44,8 @@ export function listDue({ steps }: Order): OrderStep[] {
 export function describeWait(order: Order, step: OrderStep): string {
   if (step.waiting) return step.waiting.reason;
   const before = pickSteps(order, step.after);
-  if (step.unit) return `Waiting for ${listed(before.map(nameStep)) || "its turn"}`;
+  if (step.unit)
+    return `Waiting for ${listed(before.filter(({ state }) => state !== "done").map(nameStep)) || "its turn"}`;
   const first = before
     .filter((one) => !isSettled(one))
     .map((one) => (one.kind === "run" && one.state === "ahead" ? `the ${one.verb} of ${one.cluster}` : nameWork(one)));

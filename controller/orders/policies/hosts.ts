@@ -4,7 +4,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { Order, OrderStep, RunStep } from "../order.ts";
-import { hasWork, isRun, listRuns } from "../order.ts";
+import { beganAfterResume, hasWork, isRun, listRuns } from "../order.ts";
 import type { OrderEventBody } from "../order-events.ts";
 import { nameStep } from "../order-events.ts";
 import { listLeftOut } from "../plans/order-tasks.ts";
@@ -46,18 +46,30 @@ export const PATCH_POLICY: Partial<Policy> = {
   conclude: (order) => [listInState(order, "broken").length > 0 ? "failed" : "done", summarizePatch(order)],
 };
 
-/** While the order was paused, another run may have started a node that it had drained. A patch also checks that before each command. */
+/** Another run or a boot may have started a node that the order had drained. A patch also checks that before each command. */
 function repeatUndoneDrains(order: Order, { findLastRun, observeNode }: Situation): OrderEffect[] {
   const drains = order.life.is === "running" ? order.steps.filter(isRun).filter(({ verb }) => verb === "drain") : [];
   const unfinishedHosts = new Set(drains.flatMap(({ state, host }) => (state === "ahead" ? host : [])));
-  return drains.flatMap(({ state, host, cluster, nodes = [], work, index }) => {
+  const events = drains.flatMap((step): OrderEventBody | OrderEventBody[] => {
+    const { state, host, cluster, nodes = [], work, index, repeats } = step;
     if (state !== "done" || !work || (order.verb === "patch" && !unfinishedHosts.has(host))) return [];
     const last = findLastRun(cluster);
-    if (!last || last.order?.id === order.id) return [];
-    const risen = nodes.filter((node) => observeNode(cluster, node) !== "stopped");
-    const reason = `${last.id} may have started ${listed(risen)} since the drain`;
-    return risen.length > 0 ? append({ type: "order-repeated", step: index, anew: [work.id], reason }) : [];
+    const other = last && last.order?.id !== order.id ? last : null;
+    const isProofOld = other !== null || !beganAfterResume(work, order);
+    const risen = nodes.filter((node) => {
+      const seen = observeNode(cluster, node);
+      return (other || !work.unverified?.includes(node)) && (isProofOld ? seen !== "stopped" : seen === "running");
+    });
+    if (risen.length === 0) return [];
+    const reason = other
+      ? `${other.id} may have started ${listed(risen)} since the drain`
+      : `no longer seen stopped since the drain: ${listed(risen)}`;
+    if (repeats < MOST_REPEATS) return { type: "order-repeated", step: index, anew: [work.id], reason };
+    const why = `${reason}, although the drain was repeated. Make sure that nothing else starts nodes there, then resume`;
+    return pauseAt(order, step, { rule: "cluster-changed", why });
   });
+  const pause = events.find(({ type }) => type !== "order-repeated");
+  return (pause ? [pause] : events).map(append);
 }
 
 function pauseForUnplannedNode(order: Order, { clusters, observeNode }: Situation): OrderEffect[] {

@@ -6,7 +6,7 @@ import { dice } from "../../simulation/kernel/dice.ts";
 import { buildGenericScene, modelDefinition } from "../../simulation/products/any-product.ts";
 import { product as atscale } from "../../simulation/products/atscale.ts";
 import { loadBundled, type ProductModel, writeCluster } from "../../simulation/products/model.ts";
-import { product as ocient } from "../../simulation/products/ocient.ts";
+import { type OcientHosts, product as ocient } from "../../simulation/products/ocient.ts";
 import { product as singlestore } from "../../simulation/products/singlestore.ts";
 import { Tracker } from "../../simulation/storm/coverage.ts";
 import type { Layout } from "../../simulation/storm/feature.ts";
@@ -33,7 +33,7 @@ async function openSiteWith(model: ProductModel, hosts: string[], prepare?: Site
   );
   prepare?.(storm.stage);
   await storm.open();
-  return await attachSite(wrapStage(storm.stage), { change: {}, other: {} });
+  return { ...(await attachSite(wrapStage(storm.stage), { change: {}, other: {} })), main: storm.main.world };
 }
 
 test("a patch that waits for another job of its neighbour points to that job", async () => {
@@ -89,4 +89,20 @@ test("the UPS starts no master without a leaf whose host an outage patch has dra
   await site.pass(120_000);
   expect(site.listRunning()).not.toContain("m1");
   expect((await site.muster("ups status")).out).toMatch(/wh\s+cannot\s+start\s+without\s+l1/);
+});
+
+test("a resumed drain stops a node again that a boot has started during the pause", async () => {
+  const site = await openSiteWith(ocient, ["a1", "a2", "a3"]);
+  const hosts = site.main as OcientHosts;
+  Object.assign(hosts.world.hosts.a3?.units.rolehostd ?? {}, { enabled: true });
+  await site.apply(`${ocient.measured.text}needs: [keys]\n`);
+  await site.begin("host drain a3");
+  await site.until(() => site.office().openRuns("oc").length > 0);
+  await site.exits(0, "pause order.1").then(site.settle);
+  expect(hosts.isRunning("a3")).toBe(false);
+  await site.cutPower(["a3"]);
+  expect(hosts.isRunning("a3")).toBe(true);
+  await site.muster("resume order.1 --yes --detach").then(site.settle);
+  expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
+  expect(hosts.isRunning("a3")).toBe(false);
 });
