@@ -152,8 +152,10 @@ function continueEachCluster(fleet: FleetState, first: Order): Stage[] {
     const now = fleet.readCluster(name);
     const last = now && findLastWork(fleet, now, first.id);
     if (!now || !last) return [];
-    const stages = isOrder(last) ? continueSteps(now, last) : continueWork(fleet, now, last);
-    return stages.length > 0 ? { name, stages: addLeaderlessWays(fleet, stages) } : [];
+    const stages = isUndo(last)
+      ? continueUndo(now, last)
+      : addLeaderlessWays(fleet, isOrder(last) ? continueSteps(now, last) : continueWork(fleet, now, last));
+    return stages.length > 0 ? { name, stages } : [];
   });
   if (!next || later.length === 0) return next?.stages ?? [];
   return addAfterwards(next.stages, `the ${first.verb} of ${listNames(later.map(({ name }) => name))}`);

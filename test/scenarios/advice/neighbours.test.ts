@@ -106,3 +106,15 @@ test("a resumed drain stops a node again that a boot has started during the paus
   expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
   expect(hosts.isRunning("a3")).toBe(false);
 });
+
+test.for(["keys", "db"])("the resume of a joint roll finishes the aborted undo in %s", async (cluster) => {
+  const site = await openSharedSite({ change: { undo: ["/opt/undo"] } });
+  await site.carryOut("roll keys db --while-down change --no-canary");
+  await site.begin(`roll ${cluster} --undo order.1`);
+  await site.until(() => site.ran.filter((line) => line.startsWith("start ")).length === 7);
+  await site.exits(0, `abort ${cluster}`).then(site.settle);
+  await site.pass(30_000);
+  await site.exits(0, "resume order.1 --yes");
+  expect(site.tasks.begun).toHaveLength(9);
+  await site.exits(0, `status ${cluster} --check`);
+});
