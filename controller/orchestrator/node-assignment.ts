@@ -49,6 +49,35 @@ export function assignNodes(
   else void requestInSlices(technical, probeScheduler, cluster, definition, wanted, IDLE_HEARTBEAT_MS, ROUTINE);
 }
 
+/**
+ * An assignment may be lost, or be overtaken by the last request of a run. The agent would then keep probing by an old file or definition.
+ * Call the result after each heartbeat: it repeats the assignment once that has lasted for an idle interval.
+ */
+export function repeatLostAssignments(
+  dependencies: NodeAssignmentDependencies & { readonly observations: ObservationStore },
+): (host: string) => void {
+  const { leadership, clusters, runs, probeScheduler, observations, technical } = dependencies;
+  const lostSinceMs = new Map<string, number>();
+  const isLost = (name: string, host: string): boolean => {
+    const known = clusters.known.get(name);
+    if (!known || runs.openOf(name)) return false;
+    const usesOtherDefinition = listNodesOn(known.cluster, host).some((node) => {
+      const digest = observations.observations.get(observationKey(name, node.name, ROLL_CALL_PROBE))?.observation
+        .digest;
+      return digest && digest !== known.definition.digest;
+    });
+    return usesOtherDefinition || probeScheduler.silent.has(host);
+  };
+  return (host) => {
+    const lost = leadership.mayIssue() ? clusters.listOn(host).filter((name) => isLost(name, host)) : [];
+    const sinceMs = lostSinceMs.get(host) ?? technical.now();
+    const isDue = technical.now() - sinceMs >= IDLE_HEARTBEAT_MS;
+    if (lost.length === 0 || isDue) lostSinceMs.delete(host);
+    else lostSinceMs.set(host, sinceMs);
+    if (isDue) for (const name of lost) assignNodes(dependencies, name, { host, probes: [ROLL_CALL_PROBE] });
+  };
+}
+
 /** What `assignNodesOnRestart` needs from the orchestrator. */
 interface Assigner {
   listClustersOn(host: string): readonly string[];

@@ -26,7 +26,7 @@ import { ExecutorRegistry } from "./execution/executor-registry.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
 import { Leadership } from "./leadership.ts";
-import { assignNodes, NodeRefresher } from "./node-assignment.ts";
+import { assignNodes, NodeRefresher, repeatLostAssignments } from "./node-assignment.ts";
 import { checkOrderHosts } from "./orders/inspect-hosts.ts";
 import { OrderExecutor } from "./orders/order-executor.ts";
 import { OrderRegistry } from "./orders/order-registry.ts";
@@ -194,9 +194,10 @@ export function connectParts(given: OrchestratorDependencies) {
   });
   const bindings = new BindingRecorder(shared);
   const refresher = new NodeRefresher(shared);
+  const reassign = repeatLostAssignments(shared);
   const ups = new UpsExecutor({ ...context, orders });
   const autostart = new AutostartExecutor({ ...context, orders, ups });
-  return { ...context, ups, autostart, starter, orders, executor, approvals, bindings, refresher, changes };
+  return { ...context, ups, autostart, starter, orders, executor, approvals, bindings, refresher, reassign, changes };
 }
 
 /** Calls the handlers that want to know of every change: an observation, an event, a sentence. */

@@ -148,6 +148,7 @@ export class Orchestrator implements OrchestratorApi {
 
   /** Call this after each heartbeat. If the host holds other definitions than before, its clusters may use another one. */
   reviewDefinitions(host: string): void {
+    this.#parts.reassign(host);
     const beat = this.observations.agents.get(host)?.heartbeat;
     const held = JSON.stringify([beat?.digests, beat?.earlier]);
     if (this.#heldBy.get(host) === held) return;

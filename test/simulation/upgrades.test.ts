@@ -4,7 +4,8 @@
  * @module-tag long
  */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import type { SimHost } from "./hosts/host.ts";
 import { dice } from "./kernel/dice.ts";
 import { Operator } from "./operator.ts";
 import { allProducts } from "./products/all.ts";
@@ -16,8 +17,8 @@ import { exchanged, newerThan, type OnDisk } from "./upgrades.ts";
 
 const newer = newerThan(atscale.definition).digest;
 
-async function staged() {
-  const stage = new Stage({ model: atscale, scene: atscale.measured, dice: dice(3), controllers: 1 });
+async function staged(looksOnBeat = false) {
+  const stage = new Stage({ model: atscale, scene: atscale.measured, dice: dice(3), controllers: 1, looksOnBeat });
   const operator = new Operator(stage, dice(4));
   await stage.someoneLeads();
   await operator.apply(stage.scene.text);
@@ -90,4 +91,22 @@ test("a controller that has lost the definition of an open run pauses it and say
 test.each(await allProducts())("$name keeps every promise through a storm with upgrades", async (product) => {
   const { faults, story } = await playStorm(drawScript(1, [product], { on: ["upgrades"], isExclusive: true }));
   expect(faults, story.join("\n")).toEqual([]);
+});
+
+test.each(["fails", "is overtaken"])("an agent gets the new definition although its assignment %s", async (how) => {
+  const { stage } = await staged(true);
+  const [late, other, ...rest] = stage.hosts.values();
+  for (const part of [other as SimHost, ...rest, ...stage.controllers]) upgrade(part);
+  await stage.pass(60_000);
+  const handle = vi.spyOn(other as SimHost, "handle");
+  if (how === "fails") handle.mockRejectedValue(new Error("connection refused"));
+  else handle.mockResolvedValue({});
+  upgrade(late as SimHost);
+  await stage.pass(10_000);
+  handle.mockRestore();
+  await stage.pass(120_000);
+  const rollCalls = [...(stage.leader?.office?.observations.observations.values() ?? [])]
+    .map(({ observation }) => observation)
+    .filter(({ probe }) => probe === "roll-call");
+  expect(new Set(rollCalls.map(({ digest }) => digest))).toEqual(new Set([newer]));
 });
