@@ -6,7 +6,7 @@ import { isVerbAmong } from "../../shared/verbs.ts";
 import { LEADERLESS } from "../autostart/leaderless-stop.ts";
 import { readIntent } from "../autostart/wanted-record.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
-import { hasLeftCluster } from "../plan/checks/start-risks.ts";
+import { hasLeftCluster, listStartRisks } from "../plan/checks/start-risks.ts";
 import { select } from "../plan/phases/select.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
@@ -39,6 +39,14 @@ function hasRisk(now: ClusterNow, missing: readonly string[]): boolean {
       ({ name }) => missing.includes(name) && !(confirm && hasLeftCluster(now, name)),
     );
   });
+}
+
+/** Whether this start may wait in vain: a node runs without serving, and needs one that is left out. A task on a stopped node goes first. */
+export function waitsForLeftOut(now: ClusterNow, { verb, options: { without, whileDown } }: OrderScope): boolean {
+  if (verb !== "start" || whileDown) return false;
+  const stopped = now.cluster.nodes.filter(({ name }) => without.includes(name) && readState(now, name) === "stopped");
+  const waiting = now.nodes.flatMap(({ node, isNow }) => (isNow === "partial" ? node : []));
+  return listStartRisks(now, stopped, waiting).length > 0;
 }
 
 /** First of every node, then without those that a drain or an unfinished change holds. Empty if a start would do nothing. */

@@ -21,7 +21,15 @@ import {
   type Unfinished,
 } from "../plan/unfinished/unfinished.ts";
 import { WINDOW_RULE } from "../windows/window-rule.ts";
-import { addLeaderlessWays, isBack, isWantedDown, keepRestrictions, listStarts, NO_OPTIONS } from "./bring-back.ts";
+import {
+  addLeaderlessWays,
+  isBack,
+  isWantedDown,
+  keepRestrictions,
+  listStarts,
+  NO_OPTIONS,
+  waitsForLeftOut,
+} from "./bring-back.ts";
 import {
   type ClusterNow,
   type FleetState,
@@ -69,7 +77,9 @@ export function listNextSteps(
   ];
   const resumes = jobs.map((job) => offerResume(fleet, now, job, job === (latest && findJob(latest))));
   const hasFailedTrial = Object.values(listTrials(now)).some(({ is }) => is === "failed");
+  const isStartFirst = resumes.some(({ requests: [first] }) => first && waitsForLeftOut(now, first));
   const forward = [
+    ...(isStartFirst ? [offerStart(fleet, now, latest)] : []),
     ...resumes,
     ...(hasFailedTrial ? [offerNewTrial(now, "Once the cause is removed, gives")] : []),
     offerStart(fleet, now, latest),

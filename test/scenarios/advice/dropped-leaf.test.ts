@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { listUndeclared } from "../../../controller/observations/layout/compare-layout.ts";
 import { listDroppedMembers } from "../../../controller/plan/checks/start-risks.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 
 async function openSite(autostart = false) {
   const site = await openHistorySite({ product: "singlestore", autostart });
@@ -69,4 +70,16 @@ test.for(["start", "restart"])("a %s without a leaf names the risk, unless the l
   for (const line of ["start db", "host drain l1"]) await site.carryOut(line);
   await site.cutPower();
   expect(await site.exits(0, `plan ${verb} db --without l1`)).not.toContain("Risk of failover");
+});
+
+test("a start that has waited in vain for a left-out leaf is not resumed without it", async () => {
+  const { site } = await openSite();
+  // The second to fail has the only current copies.
+  for (const leaf of ["l1", "l2"]) await site.cutPower([leaf], 60_000);
+  await site.begin("start db --without l2");
+  await site.pass(20_000);
+  await site.exits(0, "abort db");
+  await site.pass(40_000);
+  const { out } = await site.muster("status");
+  expect([out, readAdvice(out)]).toEqual([expect.stringContaining("partitions OFFLINE"), "start db"]);
 });
