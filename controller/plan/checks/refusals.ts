@@ -79,7 +79,7 @@ export function refusals(
       ...refuseStartWithoutFirstNodes(request, nodes),
       ...refuseStartWithoutRole(request),
     ].slice(0, 1),
-    ...refuseUnreachableGates(request, nodes, phases, judged),
+    ...refuseUnreachableGates(request, snapshot, nodes, phases, judged),
     ...(isRollHalf(request.verb)
       ? wrongWay(snapshot, own, request.verb === "drain" ? "stop" : "start", true)
       : wrongWay(snapshot, own, first, adopts(request, first))),

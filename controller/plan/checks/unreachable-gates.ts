@@ -1,10 +1,10 @@
 /** Refuses a plan whose gates cannot open, instead of letting it wait for their deadline. Pure. */
 
-import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
-import { goalOf } from "../node-states.ts";
+import { type ClusterSnapshot, goalOf, moving } from "../node-states.ts";
 import { select } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
@@ -103,13 +103,16 @@ export function refuseStartWithoutRole(request: PlanRequest): Refusal[] {
  */
 export function refuseUnreachableGates(
   request: PlanRequest,
+  snapshot: ClusterSnapshot,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
   judged: readonly string[],
 ): Refusal[] {
   if (request.verb !== "return" && request.verb !== "roll") return [];
   const acted = listPhaseNodes(phases);
-  const stopped = nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
+  const isStopping = ({ node, isNow }: PlannedNode): boolean =>
+    isNow === "moving" && !acted.has(node) && moving(snapshot, nodeNamed(request.cluster, node), "stop");
+  const stopped = nodes.flatMap((one) => (one.isNow === "stopped" || isStopping(one) ? one.node : []));
   // A patch returns each host that it takes, whoever has drained it.
   const drained = listDrainedNodes(request).filter((node) => request.options.job !== PATCH_JOB || !acted.has(node));
   const staying = [...new Set([...stopped, ...drained])].filter((node) => !acted.has(node));

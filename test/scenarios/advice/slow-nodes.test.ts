@@ -110,3 +110,13 @@ test("a start with --power-on that has lost its coordinator can be resumed", asy
   await site.settle();
   await site.exits(0, "status --check");
 });
+
+test("an undo that needs a node which is still stopping is refused", async () => {
+  const nodes = { a: ["member"], b: ["member"], c: ["member"] };
+  const fleet = modelFleet(loadBundled("galera"), writeCluster("db", "galera", nodes));
+  const site = await attachSite(fleet, { change: { undo: ["/opt/undo"] } });
+  await site.carryOut("roll db --nodes a --while-down change");
+  site.stage.world.setFault?.("b", "never-reaches", true);
+  await site.byHand("b", "stop");
+  expect(await site.exits(3, "plan roll db --undo db.1")).toContain("cannot hold without b");
+});
