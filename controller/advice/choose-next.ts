@@ -357,7 +357,10 @@ export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | un
 function offerStartBeforeReturn(now: ClusterNow): Candidate {
   const down = now.nodes.filter(({ host, isNow }) => isNow === "stopped" && findHostDrain(now, host));
   const mayNeedStart = !canDrain(now.definition) || new Set(down.map(({ host }) => host)).size > 1;
-  const isWanted = down.length > 0 && mayNeedStart && now.nodes.some(({ isNow }) => isNow === "up");
+  const wasRunning = listHostDrains(now).some(({ clusters }) => clusters[now.cluster.name]?.stopped === false);
+  // With every host drained, no node counts as missing.
+  const hasFallen = wasRunning && canDrain(now.definition) && listMissing(now).length === 0;
+  const isWanted = down.length > 0 && mayNeedStart && (hasFallen || now.nodes.some(({ isNow }) => isNow === "up"));
   return {
     requests: isWanted ? listStarts(now).slice(0, 1) : [],
     describe: () => `Brings back ${listNames(down.map(({ node }) => node))}, so that the host can return`,
@@ -367,7 +370,9 @@ function offerStartBeforeReturn(now: ClusterNow): Candidate {
 /** The start of a cluster without which the way on is refused. */
 function offerNeeded(fleet: FleetState, now: ClusterNow, ways: readonly Candidate[], judge: Judge): Candidate[] {
   const { name, needs = [] } = now.cluster;
-  const down = needs.flatMap((one) => fleet.readCluster(one) ?? []).filter((one) => listMissing(one).length > 0);
+  const down = needs
+    .flatMap((one) => fleet.readCluster(one) ?? [])
+    .filter((one) => listMissing(one).length > 0 || one.nodes.every(({ isNow }) => isNow === "stopped"));
   const isHeldUp = (request: Stage): boolean => judge(request).some(({ rule }) => rule === "needs-down");
   if (down.length === 0 || !ways.some(({ requests }) => requests.some(isHeldUp))) return [];
   return down.map((needed) => ({

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 
 const PRODUCTS = ["atscale", "ocient", "singlestore"] as const;
 
@@ -15,4 +16,17 @@ test.for(PRODUCTS)("a patch of a stopped %s is refused while a host is drained, 
   await site.carryOut("patch db --reboot never");
   expect(site.patched.toSorted()).toEqual(site.nodes.toSorted());
   expect([await site.drained(), site.listRunning()]).toEqual([[], []]);
+});
+
+test.for([
+  ["has fallen", /^start db --override host-drained/],
+  ["was stopped on purpose", /^host return/],
+] as const)("with every host drained, there is a way on for a cluster that %s", async ([what, advice]) => {
+  const site = await openHistorySite({ product: "singlestore", autostart: true });
+  await site.carryOut("host drain m1");
+  await site.cutPower(undefined, 60_000);
+  if (what !== "has fallen") await site.carryOut("stop db");
+  for (const host of ["l1", "c1", "l2"]) await site.carryOut(`host drain ${host}`);
+  site.simulation.controller.wallOffsetMs += 48 * 3_600_000;
+  expect(readAdvice((await site.muster("status")).out)).toMatch(advice);
 });
