@@ -154,9 +154,9 @@ export class PowerJudge {
   }
 
   #judgeCommand({ id, atMs, ran, passed, clusters }: SeenOrder, kind: string, node: string, action: string): void {
-    const { clock, hosts, scene } = this.#world.stage;
+    const { clock, hosts, scene, world } = this.#world.stage;
     const name = this.#world.findClusterOf(node);
-    const key = `${action} ${node} ${hosts.get(scene.hosts[node] ?? "")?.boots}`;
+    const key = `${action} ${node} ${hosts.get(scene.hosts[node] ?? "")?.boots} ${world.countOwnStarts?.(node)}`;
     if (ran.has(key)) this.#fault(`once: one order ran ${action} twice on ${node}`);
     ran.add(key);
     if (!this.hasPowerFailed) this.#fault(`order: ${action} on ${node}, and the power has never failed`);

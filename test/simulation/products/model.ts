@@ -90,6 +90,8 @@ export interface ProductWorld {
   beginRun?(verb: string, without?: readonly string[]): void;
   /** Whether the node's server runs, by the model's own state. */
   isRunning?(node: string): boolean;
+  /** How often a fault has started its stopped server, as a boot would. */
+  countOwnStarts?(node: string): number;
   /** The nodes that are up take a write, which the others miss. */
   takeWrite?(): void;
   /** All processes of the node are gone, as after a power loss or reboot. */

@@ -131,6 +131,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   }
 
   isRunning = (node: string): boolean => isAlive(this.world, node);
+  readonly #ownStarts: string[] = [];
+  countOwnStarts = (node: string): number => this.#ownStarts.filter((one) => one === node).length;
   summary = (): string => JSON.stringify(summarize(this.world));
 
   /** Each host reaches itself at the same address. */
@@ -144,6 +146,7 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
 
   protected override strike(node: string, name: string, on: boolean): void {
     if (on && (name === "dies" || name === "booted-alone")) this.disturb(node);
+    if (on && name === "booted-alone" && !this.isRunning(node)) this.#ownStarts.push(node);
     const { run } = hostOf(this.world, node).units.rolehostd;
     if (name !== "dies") super.strike(node, name, on);
     else if (on) this.step({ type: "died", node, service: "rolehostd", run });

@@ -95,6 +95,7 @@ export class SiteWorld implements ProductWorld {
   listNodesOf = (cluster: string): readonly string[] => this.clusters.find(({ name }) => name === cluster)?.nodes ?? [];
   listNodes = (): string[] => this.clusters.flatMap(({ nodes }) => nodes);
   isRunning = (node: string): boolean => this.findCluster(node).world.isRunning?.(node) ?? false;
+  countOwnStarts = (node: string): number => this.findCluster(node).world.countOwnStarts?.(node) ?? 0;
   probe = (node: string, probe: string) => this.findCluster(node).world.probe(node, probe);
   switchedOff = (): string[] => this.clusters.flatMap(({ world }) => world.switchedOff?.() ?? []);
   findServers = (host: string) => this.clusters.flatMap(({ world }) => world.findServers?.(host) ?? []);
