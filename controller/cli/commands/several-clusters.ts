@@ -29,7 +29,7 @@ function severalOf(
   if (one)
     throw new UsageError(
       `${one} is about one cluster`,
-      `first run muster ${verb} CLUSTER ${one} NODE, then the others`,
+      `take the clusters one by one, in the order of their plan: muster ${verb} CLUSTER ${one} NODE`,
     );
   return { clusters, all };
 }

@@ -118,3 +118,8 @@ test.for(["keys", "db"])("the resume of a joint roll finishes the aborted undo i
   expect(site.tasks.begun).toHaveLength(9);
   await site.exits(0, `status ${cluster} --check`);
 });
+
+test("the hint for --leader with several clusters does not put a cluster before one that it needs", async () => {
+  const site = await openSharedSite({}, ["keys"]);
+  expect(await site.exits(2, "start keys db --leader db-a")).toContain("in the order of their plan");
+});

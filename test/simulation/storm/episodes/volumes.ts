@@ -63,6 +63,8 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
       .find(({ clusters, life }) => clusters.includes(name) && life.is === "paused");
     if (order) await site.type(`abort ${order.id}`);
     const { screen: answer } = await site.type(`start ${name} ${flags} --yes --detach`);
+    const needed = /is up first \(muster (start \w+)\)/.exec(answer)?.[1];
+    if (needed) await site.begin(needed);
     // Another volume may be damaged too.
     if (hasFault("volume-foreign") && answer.includes("leader-identity")) world.removeForeignData();
   };
