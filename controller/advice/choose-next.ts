@@ -18,7 +18,6 @@ import {
   listHostDrains,
   listTrials,
   listUnfinished,
-  type Unfinished,
 } from "../plan/unfinished/unfinished.ts";
 import { WINDOW_RULE } from "../windows/window-rule.ts";
 import {
@@ -34,6 +33,7 @@ import {
   type ClusterNow,
   type FleetState,
   findJob,
+  findJobOf,
   findLastDecisiveRun,
   isOrder,
   listNeighboursOnDrains,
@@ -43,7 +43,14 @@ import {
 import type { Candidate, Judge, NextStep } from "./next-step.ts";
 import { findLastWork, listResumeStages } from "./resume-job.ts";
 import { listFailedTasks, type Stage } from "./resume-run.ts";
-import { canUndoElsewhere, offerAcceptance, offerReversal, offerUndo, readOptions } from "./ways-back.ts";
+import {
+  canUndoElsewhere,
+  findStrandedChange,
+  offerAcceptance,
+  offerReversal,
+  offerUndo,
+  readOptions,
+} from "./ways-back.ts";
 
 /** Waiving these is a matter of timing. Any other override may cost data, so it is named with its risk, and never made the command. */
 const ADVISABLE_OVERRIDES: readonly string[] = ["host-drained", "drained-by-other", WINDOW_RULE];
@@ -117,29 +124,6 @@ export function listNextSteps(
   return first ? [first, ...others.filter(({ command }) => command !== first.command)] : [];
 }
 
-/** A change that no command can finish, and that stands in the way of the best step. */
-function findStrandedChange(
-  fleet: FleetState,
-  now: ClusterNow,
-  best: NextStep | undefined,
-  judge: Judge,
-): Unfinished | undefined {
-  const changes = listUnfinished(now).filter(isUnfinishedChange);
-  const rules = best?.request && best.needs === "repair" ? judge(best.request).map(({ rule }) => rule) : [];
-  // An undo under a newer change may never fit again, since that need not have an undo.
-  if (!best || rules[0] === "newer-change") return changes[0];
-  // A tool may run again only on a whole cluster, and no node starts until it has.
-  const states = new Set(now.nodes.map(({ isNow }) => isNow));
-  const isHalfUp = states.size === 2 && states.has("up") && states.has("stopped");
-  if (best.request?.options.byTask && isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule)))
-    return changes.find((one) => one.kind === "half-changed" && one.change.scope === "cluster");
-  if (!rules.includes("task-unfinished")) return undefined;
-  // Such as a job that the journal has lost.
-  return changes.find(
-    ({ kind, job }) => kind === "half-changed" && listResumeStages(fleet, now, findJobOf(fleet, job)).length === 0,
-  );
-}
-
 /** Another cluster that refuses the request, or is tied to it by `needs`, has its own way on, such as the resume of its job. */
 function findStepOfBlocker(
   fleet: FleetState,
@@ -175,12 +159,6 @@ export function warnOfRepeat(fleet: FleetState, cluster: string, verb: Verb): st
   if (findLastWork(fleet, now, job)?.verb !== verb || listResumeStages(fleet, now, job).length === 0) return [];
   const resume = formatSteering({ do: "resume", target: job });
   return [`${job} is unfinished, and this ${verb} begins again. To do only what is left: ${resume}`];
-}
-
-/** A host's patch is on record under its order, which may have resumed another. */
-function findJobOf({ orders }: FleetState, id: string): string {
-  const order = orders.find((one) => one.id === id);
-  return order ? findJob(order) : id;
 }
 
 function findWait(fleet: FleetState, now: ClusterNow): NextStep | undefined {

@@ -84,3 +84,9 @@ export function listNeighboursOnDrains(fleet: FleetState, now: ClusterNow): Clus
     return isNeighbour ? (fleet.readCluster(cluster.name) ?? []) : [];
   });
 }
+
+/** A host's patch is on record under its order, which may have resumed another. */
+export function findJobOf({ orders }: FleetState, id: string): string {
+  const order = orders.find((one) => one.id === id);
+  return order ? findJob(order) : id;
+}

@@ -7,10 +7,20 @@ import type { PlanOptions } from "../plan/plan-types.ts";
 import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
 import { listUndoable } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
-import type { Unfinished } from "../plan/unfinished/unfinished.ts";
+import { isUnfinishedChange, listUnfinished, type Unfinished } from "../plan/unfinished/unfinished.ts";
 import { keepRestrictions, NO_OPTIONS } from "./bring-back.ts";
-import { type ClusterNow, type FleetState, findJob, isDone, isOrder, type Work } from "./fleet-state.ts";
+import {
+  type ClusterNow,
+  type FleetState,
+  findJob,
+  findJobOf,
+  isDone,
+  isOrder,
+  readState,
+  type Work,
+} from "./fleet-state.ts";
 import type { Candidate, Judge, NextStep } from "./next-step.ts";
+import { listResumeStages } from "./resume-job.ts";
 
 export const readOptions = (work: Work | undefined): PlanOptions =>
   (work && (isOrder(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;
@@ -60,4 +70,28 @@ export function offerAcceptance(now: ClusterNow, change: Unfinished | undefined)
       risk: "Its nodes may then be started on whatever was left",
     }
   );
+}
+
+/** A change that no command can finish, and that stands in the way of the best step. */
+export function findStrandedChange(
+  fleet: FleetState,
+  now: ClusterNow,
+  best: NextStep | undefined,
+  judge: Judge,
+): Unfinished | undefined {
+  const changes = listUnfinished(now).filter(isUnfinishedChange);
+  const rules = best?.request && best.needs === "repair" ? judge(best.request).map(({ rule }) => rule) : [];
+  // An undo under a newer change may never fit again, since that need not have an undo.
+  if (!best || rules[0] === "newer-change") return changes[0];
+  // A tool may run again only on a whole cluster, and no node starts until it has.
+  const states = new Set(now.nodes.map(({ isNow }) => isNow));
+  const isHalfUp = states.size === 2 && states.has("up") && states.has("stopped");
+  if (best.request?.options.byTask && isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule)))
+    return changes.find((one) => one.kind === "half-changed" && one.change.scope === "cluster");
+  const halfChanged = changes.filter(({ kind }) => kind === "half-changed");
+  // A start repeats a task only on a stopped node, and a node that is partly up can be no canary.
+  const started = halfChanged.find(({ nodes }) => nodes.some((node) => readState(now, node) === "partial"));
+  if (!rules.includes("task-unfinished")) return rules.includes("trial-failed") ? started : undefined;
+  // Such as a job that the journal has lost.
+  return started ?? halfChanged.find(({ job }) => listResumeStages(fleet, now, findJobOf(fleet, job)).length === 0);
 }

@@ -4,6 +4,8 @@ import { expect, test } from "vitest";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
+import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { findShownCommands, splitTypedLine } from "../../support/typed-commands.ts";
 import { modelFleet } from "../drain/virtual-cli.ts";
 import { attachSite, openSite } from "../unfinished/site.ts";
@@ -119,4 +121,15 @@ test("an undo that needs a node which is still stopping is refused", async () =>
   site.stage.world.setFault?.("b", "never-reaches", true);
   await site.byHand("b", "stop");
   expect(await site.exits(3, "plan roll db --undo db.1")).toContain("cannot hold without b");
+});
+
+test("there is a way on for a half changed canary leaf that was started from outside, and is still detached", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  site.failTask(1);
+  await site.carryOut("restart db --while-down change --canary");
+  await site.exits(0, "abort db");
+  await site.carryOut("stop db --within 30s");
+  for (const host of Object.values((site.stage.world as SingleStoreHosts).world.hosts)) host.autostart = true;
+  await site.cutPower(undefined, 120_000);
+  expect(readAdvice((await site.muster("status")).out)).toContain("--accept db.1");
 });
