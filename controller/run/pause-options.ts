@@ -168,7 +168,9 @@ function offerWaysOn(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   const may = run.phases.some((phase) => phase.state === "begun" && phase.plan.waivable?.includes(rule));
   const retry = node === null ? [] : offerRetry(run, node);
   const others = [
-    ...(hasFailedTask(run) && retry.length > 0 ? [] : [goOn(run)]),
+    ...(hasFailedTask(run) && retry.length > 0
+      ? []
+      : [goOn(run, may ? definition.requirements[rule]?.passesWhen : undefined)]),
     ...offerRemedies(run, definition, pause),
     ...(may ? [accept(run, definition, pause, rule)] : []),
   ];
@@ -220,10 +222,10 @@ const call = ({ cluster }: Run, support: string): Choice => ({
   follows: "changes nothing: saves what each probe prints on each node",
 });
 
-const goOn = (run: Run): Choice => ({
+const goOn = (run: Run, passesWhen?: string): Choice => ({
   does: "check again, and continue if the problem is gone",
   ...askFor({ do: "resume", target: run.id }),
-  follows: "every node is checked first; if the problem remains, the run pauses again",
+  follows: `every node is checked first; if the problem remains, the run pauses again${passesWhen ? `. It passes when ${passesWhen}` : ""}`,
 });
 
 const goOnOnce = (run: Run, { passesWhen }: RefusedNow): Choice => ({

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { listUndeclared } from "../../../controller/observations/layout/compare-layout.ts";
 import { listDroppedMembers } from "../../../controller/plan/checks/start-risks.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 
 async function openSite(autostart = false) {
@@ -82,4 +83,13 @@ test("a start that has waited in vain for a left-out leaf is not resumed without
   await site.pass(40_000);
   const { out } = await site.muster("status");
   expect([out, readAdvice(out)]).toEqual([expect.stringContaining("partitions OFFLINE"), "start db"]);
+});
+
+test("the pause of an undo says how to balance the partitions", async () => {
+  const site = await openHistorySite({ product: "singlestore", tasks: { change: { undo: ["/opt/undo"] } } });
+  await site.carryOut("roll db --nodes l1 --while-down change");
+  for (const partition of (site.stage.world as SingleStoreHosts).world.metadata.partitions)
+    Object.assign(partition, { home: partition.replica });
+  await site.carryOut("roll db --undo db.1");
+  expect((await site.muster("why db")).out).toMatch(/^PAUSED.*passes when REBALANCE PARTITIONS/ms);
 });
