@@ -85,7 +85,7 @@ test("a start that has waited in vain for a left-out leaf is not resumed without
   expect([out, readAdvice(out)]).toEqual([expect.stringContaining("partitions OFFLINE"), "start db"]);
 });
 
-test("the pause of an undo says how to balance the partitions", async () => {
+test("the pause of an undo says how to balance the partitions", { tags: ["long"] }, async () => {
   const site = await openHistorySite({ product: "singlestore", tasks: { change: { undo: ["/opt/undo"] } } });
   await site.carryOut("roll db --nodes l1 --while-down change");
   for (const partition of (site.stage.world as SingleStoreHosts).world.metadata.partitions)

@@ -6,7 +6,7 @@ import { candidatesOf, takeOver } from "../../../controller/simulator/any-produc
 import { faults } from "../../../controller/simulator/any-product/world/faults.ts";
 import { holds, isUp } from "../../../controller/simulator/any-product/world/shows.ts";
 import { beginWorld, summarize, type World } from "../../../controller/simulator/any-product/world/state.ts";
-import { replicateWrite, step } from "../../../controller/simulator/any-product/world/step.ts";
+import { ELECTS_MS, replicateWrite, step } from "../../../controller/simulator/any-product/world/step.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
@@ -54,7 +54,16 @@ export class AnyHosts extends ModelHosts<World> {
 
   override killed(node: string): void {
     this.#fallen[this.isRunning(node) ? "add" : "delete"](node);
+    if (this.isRunning(node) && this.leads(node)) this.#noteElection(Object.values(this.world.bound));
     super.killed(node);
+  }
+
+  /** The winner of the election after a crash gains the lead without a command. */
+  #noteElection(before: readonly unknown[]): void {
+    this.clock.after(Math.ceil(ELECTS_MS / this.speed), () => {
+      for (const leader of Object.values(this.world.bound))
+        if (leader && !before.includes(leader)) this.disturb(leader);
+    });
   }
 
   protected override listInvolved(harm: string): readonly string[] {

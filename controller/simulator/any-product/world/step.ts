@@ -18,7 +18,7 @@ import type { Due, Scene, World } from "./state.ts";
 const ENDS_MS = 500;
 const REACHES_MS = [3_000, 9_000] as const;
 /** Until another node leads instead of one that is down. */
-const ELECTS_MS = 2_000;
+export const ELECTS_MS = 2_000;
 const CRASHES_MS = 30_000;
 const TAKES_OVER_MS = 1_000;
 
