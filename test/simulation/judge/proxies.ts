@@ -84,6 +84,8 @@ export class ProxyJudge {
   #isCutOff(): boolean {
     const { leader, nats, network, hosts, clock, world } = this.#stage;
     if (!leader || !nats.available || !nats.led || clock.nowMs <= network.troubledUntilMs) return true;
+    const writer = this.#proxies.findLeader();
+    if (writer && world.hasStormFault?.(writer, "probes-denied")) return true;
     return [...hosts.values()].some(({ name, process, units, disk }) => {
       const isSilent = world.hasStormFault?.(name, "silent");
       const isParted = !network.joined(name, "nats") || !network.joined(name, leader.name);
