@@ -88,10 +88,10 @@ export function findStrandedChange(
   const isHalfUp = states.size === 2 && states.has("up") && states.has("stopped");
   if (best.request?.options.byTask && isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule)))
     return changes.find((one) => one.kind === "half-changed" && one.change.scope === "cluster");
-  const halfChanged = changes.filter(({ kind }) => kind === "half-changed");
+  const halfDone = changes.filter(({ kind }) => kind === "half-changed");
   // A start repeats a task only on a stopped node, and a node that is partly up can be no canary.
-  const started = halfChanged.find(({ nodes }) => nodes.some((node) => readState(now, node) === "partial"));
+  const started = halfDone.find(({ nodes }) => nodes.some((node) => readState(now, node) === "partial"));
   if (!rules.includes("task-unfinished")) return rules.includes("trial-failed") ? started : undefined;
   // Such as a job that the journal has lost.
-  return started ?? halfChanged.find(({ job }) => listResumeStages(fleet, now, findJobOf(fleet, job)).length === 0);
+  return started ?? halfDone.find(({ job }) => listResumeStages(fleet, now, findJobOf(fleet, job)).length === 0);
 }
