@@ -4,6 +4,7 @@ import { findNode } from "../../../shared/cluster/cluster.ts";
 import { bootsLog, readRunNumber } from "../../autostart/boot-record.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { compareLayout, listUndeclared } from "../../observations/layout/compare-layout.ts";
+import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "../../plan/node-states.ts";
 import { readRelease } from "../../plan/pending-restart.ts";
@@ -24,7 +25,12 @@ export async function recordSightings(dependencies: BindingRecorderDependencies)
     });
     const { baseline } = open?.plan ?? store.state.facts.get(cluster.name) ?? noFacts;
     const snapshot = { cluster, definition, readObservation, baseline };
-    await recordUndeclared(dependencies, snapshot);
+    // No run changes the addresses of a host, and its first roll call after a boot carries no token.
+    const readAny = latestObservations(observations, cluster.name, clock.now());
+    await recordUndeclared(dependencies, {
+      ...snapshot,
+      readObservation: (node, probe) => (probe === ROLL_CALL_PROBE ? readAny : readObservation)(node, probe),
+    });
     if (!open) await recordReleases(dependencies, snapshot);
     // Autostart keeps its own record of the nodes that run.
     if (!cluster.autostart && !open) await recordServing(dependencies, snapshot);

@@ -93,3 +93,18 @@ test("the pause of an undo says how to balance the partitions", { tags: ["long"]
   await site.carryOut("roll db --undo db.1");
   expect((await site.muster("why db")).out).toMatch(/^PAUSED.*passes when REBALANCE PARTITIONS/ms);
 });
+
+test("a drained leaf that is back in the file counts as declared as soon as its host has booted", async () => {
+  const { site, whole, lacking } = await openSite();
+  await site.carryOut("host drain l2");
+  await site.apply(lacking);
+  await site.pass(40_000);
+  site.stage.hosts.get("l2")?.losePower(200_000);
+  await site.cutPower(["m1", "c1", "l1"], 150_000);
+  await site.apply(whole);
+  const readBoot = () => site.office().observations.agents.get("l2")?.heartbeat.boot;
+  const before = readBoot();
+  await site.until(() => readBoot() !== before);
+  await site.pass(2_500);
+  await site.exits(0, "plan start db --without l2");
+});
