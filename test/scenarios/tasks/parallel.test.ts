@@ -225,7 +225,7 @@ test("after a blackout the pause names every interrupted task, and their retries
   await site.exits(0, "retry db c1");
   await site.settle();
   expect((await site.muster("why db")).out).toMatch(
-    /failed on e1: .*Nor has it succeeded on e2, q1: retry or skip each/,
+    /was not seen to succeed on e1: .*Nor has it succeeded on e2, q1: retry or skip each/,
   );
   for (const node of ["e1", "e2", "q1"]) await site.exits(0, `retry db ${node}`).then(site.settle);
   expect([site.spans.length, countAtOnce(site.spans.slice(4))]).toEqual([8, 4]);
