@@ -146,7 +146,16 @@ function continuePatch(fleet: FleetState, order: Order, all: readonly ClusterNow
   const unstarted = listUnstarted(order, all).filter((now) => !clusters.includes(now));
   if (unstarted.length > 0) {
     const start = startAgain(unstarted, options);
-    return hosts.length > 0 ? addAfterwards([start], "the patch") : [start];
+    // A node that was skipped at its failed task cannot start without it.
+    const repairs = unstarted.flatMap((now) => {
+      const tasks = listHalfDoneTasks(now, job);
+      return tasks.whileDown ? listStarts(now, { ...keepRestrictions(options), ...tasks, resumes: job }) : [];
+    });
+    if (hosts.length > 0) return addAfterwards([start, ...repairs], "the patch");
+    return [
+      start,
+      ...(options.after || unstarted.length > 1 ? addAfterwards(repairs, "the rest of the patch") : repairs),
+    ];
   }
   if (clusters.length === 0) return [];
   const isKnown = (name: string): boolean => clusters.some(({ nodes }) => nodes.some(({ node }) => node === name));

@@ -108,3 +108,15 @@ test("a drained leaf that is back in the file counts as declared as soon as its 
   await site.pass(2_500);
   await site.exits(0, "plan start db --without l2");
 });
+
+test.for([1, 4])("an outage does not start the master without a leaf that was skipped at task %i", async (failing) => {
+  const { site } = await openSite();
+  site.failTask(failing);
+  await site.carryOut("patch db --outage db --reboot never --while-down change --no-canary");
+  await site.exits(0, "skip db.1 l2 --reason later").then(site.settle);
+  if (failing === 1) await site.exits(0, "retry db.1 m1").then(site.settle);
+  expect([site.listRunning(), readAdvice((await site.muster("why order.1")).out)]).toEqual([[], "abort order.1"]);
+  await site.exits(0, "abort order.1");
+  await site.exits(0, `${readAdvice((await site.muster("status")).out)} --yes`);
+  expect([site.listRunning(), site.stage.world.harms]).toEqual([site.nodes, []]);
+});
