@@ -6,10 +6,12 @@ interface NodeCommand {
   readonly number: number;
   readonly node: string;
   readonly action: string;
+  readonly attempt: number;
 }
 
 export function readNodeCommand(id: string): NodeCommand {
-  const [run = "", , node = "", action = ""] = id.split("/");
+  const [run = "", , node = "", action = "", attempt = ""] = id.split("/");
   const dot = run.lastIndexOf(".");
-  return { run, cluster: run.slice(0, dot), number: Number(run.slice(dot + 1)), node, action };
+  const number = Number(run.slice(dot + 1));
+  return { run, cluster: run.slice(0, dot), number, node, action, attempt: Number.parseInt(attempt, 10) };
 }

@@ -125,7 +125,7 @@ export function learnChangesFromRun(
     for (const node of listBroughtBack(run)) patches.delete(nodeNamed(cluster, node).host);
   if (event.type !== "run-ended") return;
   const leavesCommands = life?.is === "aborting" && life.leavesCommands;
-  for (const { id, action } of run.open.values()) {
+  for (const { id, action } of [...run.open.values(), ...(event.lostCommands ?? [])]) {
     const { host, name: node } = nodeNamed(cluster, getActingNode(id));
     if (leavesCommands || parseTaskAction(action))
       commands.set(id, { id, job, host, action, target: { cluster: cluster.name, node } });

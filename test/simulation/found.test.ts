@@ -4,6 +4,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { JOURNAL_STREAM } from "../../controller/journal/streams.ts";
 import { Leadership } from "../../controller/orchestrator/leadership.ts";
+import { listAttempts } from "../../controller/plan/unfinished/changes.ts";
 import { choicesOf } from "../../controller/run/pause-options.ts";
 import { SiteTasks } from "./hosts/site-tasks.ts";
 import { dice } from "./kernel/dice.ts";
@@ -218,9 +219,11 @@ test("no retry is offered on a host that has closed the run, whose end NATS has 
 
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";
 
-test("a task's success that NATS loses after the end of its run is learned again from the host", async () => {
+/** The leader freezes once the run has ended, or has paused at its failed task. */
+async function restartWithTask(exit: number) {
   const stage = new Stage({ model: product, scene: product.measured, dice: dice(3), controllers: 2 });
   const tasks = new SiteTasks(stage, { change: {} });
+  tasks.perform = () => exit;
   const operator = new Operator(stage, dice(4));
   await stage.someoneLeads();
   await operator.apply(stage.scene.text);
@@ -228,9 +231,14 @@ test("a task's success that NATS loses after the end of its run is learned again
   const options = { overrides: [], without: [], leader: null, after: "change" };
   const about = { pin: "", who: "ann", reason: "", ticket: "", onPause: "ask" } as const;
   void stage.leader?.office?.start({ cluster: "bi", verb: "restart", options, ...about });
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.life.is === (exit ? "paused" : "ended"), 600_000);
   await stage.pass(2_000);
   stage.leader?.process.freeze();
+  return { stage, operator, tasks };
+}
+
+test("a task's success that NATS loses after the end of its run is learned again from the host", async () => {
+  const { stage, tasks } = await restartWithTask(0);
   const log = stage.witness.logs.of("bi.1");
   const id = stage.witness.starts.findLast((start) => start.id.includes("/task."))?.id ?? "";
   while (log.ended.has(id)) stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, 1));
@@ -238,4 +246,17 @@ test("a task's success that NATS loses after the end of its run is learned again
   expect(log.ended.get(id)).toBe("exited");
   expect(new Set(tasks.begun).size).toBe(tasks.begun.length);
   expect(stage.witness.faults).toEqual([]);
+});
+
+test.for([0, 1])("tasks that exited with %i stay on record if NATS loses them and the run is aborted", async (exit) => {
+  const { stage, operator, tasks } = await restartWithTask(exit);
+  const { length } = stage.nats.all(JOURNAL_STREAM, "muster.journal.bi.1.*");
+  stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, length - 10));
+  for (const controller of stage.controllers) controller.wallOffsetMs += 3_600_000;
+  await stage.pass(60_000);
+  await operator.ask({ do: "abort", who: "test", reason: "enough" });
+  await stage.pass(30_000);
+  const results = listAttempts(stage.leader?.office?.facts("bi").changes).map(({ attempt }) => attempt.result);
+  expect(results).toEqual(tasks.begun.map(() => (exit ? "failed" : "done")));
+  expect(results).not.toEqual([]);
 });

@@ -275,7 +275,7 @@ export function summarizeLedger(
   { highest }: Pick<ClosedRuns, "highest">,
 ): ClusterRuns[] {
   const closed = new Map(Object.entries(highest));
-  const clusters = new Map<string, ClusterRuns>();
+  const clusters = new Map<string, Omit<ClusterRuns, "tasks">>();
   for (const [cluster, newest] of closed) clusters.set(cluster, { cluster, newest, started: [] });
   for (const [id, record] of records) {
     const run = splitRunId(runOf(id));
@@ -288,8 +288,19 @@ export function summarizeLedger(
     const isListed = known.started.some((one) => one.run === run.number && one.node === node && one.action === action);
     if (!isListed && known.started.length < MAX_STARTED) known.started.push({ run: run.number, node, action, atMs });
   }
-  return [...clusters.values()];
+  return [...clusters.values()].map((one) => ({
+    ...one,
+    tasks: listTasks({ records }, `${one.cluster}.${one.newest}`),
+  }));
 }
+
+const listTasks = ({ records }: Pick<Ledger, "records">, run: string): string[] =>
+  [...records.values()]
+    .flatMap((record) => (record.kind === "intent" ? record.intent : []))
+    .filter(({ id, action }) => runOf(id) === run && parseTaskAction(action) !== null)
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .slice(-MAX_STARTED)
+    .map(({ id }) => id);
 
 /** `node`: CLUSTER/NODE. The commands of closed runs are forgotten. */
 export const findLastIntent = (

@@ -9,6 +9,7 @@ import { summaryOf } from "../model/run-summary.ts";
 import { joinRows, toRows } from "../model/verdict-rows.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
 import { compareReleases } from "../rollout/compare-releases.ts";
+import { describeLostCommands, listLostCommands } from "../tasks/lost-commands.ts";
 import { compareLimits } from "./limits-outcome.ts";
 import { readOutcome } from "./restart-outcome.ts";
 import { readSummaryNotes } from "./summary-notes.ts";
@@ -47,9 +48,10 @@ export function endRun(
   };
   const leaders = how === "done" && run.plan.verb === "roll" ? describeLeaders(run, input) : [];
   const powerObstacles = how === "done" && judgesPower(run) ? input.hostPower?.obstacles : undefined;
+  const lostCommands = how === "aborted" ? listLostCommands(run, input) : [];
   const rows = [
     ...summaryOf(run, input.definition, how, shows, leaders, powerObstacles),
-    ...toRows("Note", [...describeLimits(limits), ...outcome]),
+    ...toRows("Note", [...describeLimits(limits), ...outcome, ...describeLostCommands(run, lostCommands)]),
   ];
   const verdict = joinRows(rows);
   const more = {
@@ -57,6 +59,7 @@ export function endRun(
     ...(powerObstacles?.length && { powerObstacles }),
     ...(series.length > 0 && { series }),
     ...(limits.length > 0 && { limits }),
+    ...(lostCommands.length > 0 && { lostCommands }),
     ...(how === "aborted" && { keepsWanted: true as const }),
   };
   return {

@@ -46,6 +46,8 @@ export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): 
       return endAttempt(changes, event.id, judgeEnding(event.ended));
     case "command-performed":
       return endAttempt(changes, event.id, "done");
+    case "run-ended":
+      return (event.lostCommands ?? []).reduce((known, lost) => recordCommand(known, run, lost, "open"), changes);
     case "host-dead":
       return mapAttempts(changes, ({ attempt }) =>
         attempt.host === event.host && attempt.result === "open" ? { ...attempt, result: "unknown" } : attempt,
@@ -80,7 +82,7 @@ function applyAcceptances(changes: TaskChanges, run: Run): TaskChanges {
 function recordCommand(
   changes: TaskChanges,
   run: Run,
-  { id, phase, node }: IssuedCommand,
+  { id, phase, node }: Pick<IssuedCommand, "id" | "phase" | "node">,
   result: ChangeResult,
 ): TaskChanges {
   const { plan, cluster } = run;

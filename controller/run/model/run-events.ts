@@ -50,6 +50,8 @@ export type Ended =
   | { readonly outcome: "interrupted"; readonly reason: string }
   | { readonly outcome: "unknown"; readonly reason: string };
 
+export type LostCommand = Pick<IssuedCommand, "id" | "phase" | "node" | "action">;
+
 export interface IssuedCommand {
   readonly type: "command-issued";
   readonly id: string;
@@ -336,6 +338,8 @@ export type RunEventBody =
       readonly rows?: readonly VerdictRow[];
       /** Of an aborted run: its nodes are still wanted up. Missing in older logs, and after a restore. */
       readonly keepsWanted?: true;
+      /** Of an aborted run: tasks that hosts have begun, and of which the journal has no event. Their results are asked for next. */
+      readonly lostCommands?: readonly LostCommand[];
       /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
       readonly powerObstacles?: readonly PowerObstacle[];
       /** What the verdict says about resource limits. Missing if it says nothing. */
