@@ -126,9 +126,17 @@ function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
       afterRun: readNumber(view.runs[0]),
       without: down.map(({ node }) => node),
       draining: view.nodes.flatMap((one) => (one.isDrained && !down.includes(one) ? one.node : [])),
-      was: view.intent === "stop" ? "stopping" : isActive(view) ? "running" : "unknown",
+      was: view.intent === "stop" || hasOnlyStrayNodes(view) ? "stopping" : isActive(view) ? "running" : "unknown",
     };
   });
+}
+
+/** A person has stopped the cluster. Some nodes have started since, as at a boot, and none of them serves. */
+function hasOnlyStrayNodes({ nodes, runs, intent }: ClusterView): boolean {
+  const last = runs.find((run) => isWhole(run) && !(run.byUps && run.verb === "stop"));
+  const states = nodes.map(({ isNow }) => isNow);
+  const wasStopped = intent === null && isDone(last, "stop") && !last?.isUnattended && !nodes.some((one) => one.isHeld);
+  return wasStopped && states.includes("stopped") && !states.includes("up");
 }
 
 function continueStop(site: Site, outage: Outage): UpsAction | null {

@@ -1,7 +1,9 @@
 /** Work on the hosts of a stopped cluster ends without a pause, and starts nothing. */
 
 import { expect, test } from "vitest";
+import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import type { Stage } from "../../simulation/stage.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 
 const PRODUCTS = ["atscale", "ocient", "singlestore"] as const;
@@ -29,4 +31,21 @@ test.for([
   for (const host of ["l1", "c1", "l2"]) await site.carryOut(`host drain ${host}`);
   site.simulation.controller.wallOffsetMs += 48 * 3_600_000;
   expect(readAdvice((await site.muster("status")).out)).toMatch(advice);
+});
+
+test("the UPS does not start a stopped cluster of which a boot had started one node", async () => {
+  let upsd!: SimUpsd;
+  const prepare = (stage: Stage) => {
+    upsd = new SimUpsd(stage.controllers, { onlineFor: "5s" });
+  };
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true, prepare });
+  await site.exits(0, "ups arm --reason test");
+  await site.carryOut("stop db");
+  await site.cutPower(["a3"], 90_000);
+  expect(site.listRunning()).toEqual(["a3"]);
+  for (const status of ["OB LB", "OL"]) {
+    upsd.status = status;
+    await site.pass(150_000);
+  }
+  expect(site.listRunning()).toEqual([]);
 });
