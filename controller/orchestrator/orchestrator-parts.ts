@@ -164,6 +164,7 @@ export function connectParts(given: OrchestratorDependencies) {
   const approvals = new Approvals({
     ...context,
     mustBeFree: (wants) => {
+      orderRegistry.mustAdmitUndo(wants.options.undo);
       if (wants.kind === "order") orders.mustAdmit(wants);
       else
         for (const name of wants.clusters) orderRegistry.mustBeFree(clusters.get(name).cluster.name, { order: null });

@@ -4,6 +4,7 @@ import type { Procedure } from "../../shared/definition/procedures.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { isDisruptive } from "../../shared/order-need.ts";
 import type { Verb } from "../../shared/verbs.ts";
+import { nameJob } from "../run/model/evolve-changes.ts";
 import type { Run } from "../run/model/run.ts";
 import type { Order, OrderStep, Unit } from "./order.ts";
 import { listOpenCommands, pickSteps } from "./order.ts";
@@ -99,6 +100,13 @@ export function findOrderRefusal(work: OpenWork, cluster: string, verb: Verb, ow
       (one) => one.id !== own && one.verb === verb && one.clusters.includes(cluster) && !isResting(one, cluster),
     ) ?? {};
   return id ? new MusterError("in-order", `${id} patches ${cluster}; follow it: muster watch ${id}`) : null;
+}
+
+/** An order that is paused, or waits for a window, would later give the other nodes the task that was undone. */
+export function findUndoRefusal({ openOrders }: OpenWork, job: string | undefined): MusterError | null {
+  const { id } = openOrders.find((one) => !one.options.undo && nameJob({ ...one, order: null }) === job) ?? {};
+  const text = `${id} is still open, and would go on with its tasks; end it and undo them: muster abort ${id} --undo`;
+  return id ? new MusterError("in-order", text) : null;
 }
 
 /** Times are in UTC, as everywhere. */

@@ -108,6 +108,7 @@ export class RunStarter {
     const known = { ...stored, cluster: withRunOptions(stored.cluster, definition, request.options.set) };
     const { name } = known.cluster;
     orderRegistry.mustBeFree(name, { order: request.order?.id ?? null });
+    orderRegistry.mustAdmitUndo(request.options.undo);
     const approval = mustBeApproved(request);
     if (this.#starting.has(name))
       throw new MusterError(

@@ -14,7 +14,7 @@ import { agentPresence } from "../../observations/agent-presence.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OpenWork, Wanting } from "../../orders/occupancy.ts";
-import { findOrderRefusal, findRefusal } from "../../orders/occupancy.ts";
+import { findOrderRefusal, findRefusal, findUndoRefusal } from "../../orders/occupancy.ts";
 import type { HostCommand, Order } from "../../orders/order.ts";
 import { evolveOrder, isPower, isWanted, listRuns, recordRun } from "../../orders/order.ts";
 import type { OrderEvent } from "../../orders/order-events.ts";
@@ -172,6 +172,12 @@ export class OrderRegistry implements OpenWork {
   /** Throws run-open or in-order. */
   mustAdmitOrder(cluster: string, verb: Verb): void {
     const refusal = findOrderRefusal(this, cluster, verb);
+    if (refusal) throw refusal;
+  }
+
+  /** Throws in-order. */
+  mustAdmitUndo(job: string | undefined): void {
+    const refusal = findUndoRefusal(this, job);
     if (refusal) throw refusal;
   }
 

@@ -97,6 +97,7 @@ export class Orders implements OrderApi {
   /** Throws not-found, run-open, in-order. An order with a deadline waits for its clusters instead. */
   mustAdmit({ clusters: names, verb, options }: OrderScope): void {
     const { orderRegistry, clusters } = this.#dependencies;
+    orderRegistry.mustAdmitUndo(options.undo);
     for (const name of hasDeadline(options) ? [] : names)
       orderRegistry.mustAdmitOrder(clusters.get(name).cluster.name, verb);
   }

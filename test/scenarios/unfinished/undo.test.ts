@@ -114,3 +114,15 @@ test("the clusters of an order are undone in the order of their start", async ()
   expect([...site.tasks.changes]).toEqual([]);
   await site.exits(0, "status --check");
 });
+
+test("the tasks of a paused order are undone only together with its abort", async () => {
+  const site = await openSite();
+  await site.begin("patch db --reboot never --while-down change");
+  await site.until(() => site.commands().includes("b start"));
+  await site.exits(0, "pause order.1");
+  await site.settle();
+  for (const verb of ["restart", "roll", "patch"])
+    expect(await site.exits(3, `${verb} db --undo order.1 --yes`)).toContain("muster abort order.1 --undo");
+  await site.exits(0, "abort order.1 --undo --yes");
+  expect([...site.tasks.changes]).toEqual([]);
+});
