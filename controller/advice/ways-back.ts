@@ -80,7 +80,11 @@ export function findStrandedChange(
   judge: Judge,
 ): Unfinished | undefined {
   const changes = listUnfinished(now).filter(isUnfinishedChange);
-  const rules = best?.request && best.needs === "repair" ? judge(best.request).map(({ rule }) => rule) : [];
+  const refused = best?.request && best.needs === "repair" ? judge(best.request) : [];
+  const rules = refused.map(({ rule }) => rule);
+  // A cluster that can spare no node may have begun a roll of nodes that were stopped then.
+  const resumed = changes.find(({ job }) => job === best?.request?.options.resumes);
+  if (resumed && refused.some(({ isPermanent }) => isPermanent) && isWholeAndUp(now)) return resumed;
   // An undo under a newer change may never fit again, since that need not have an undo.
   if (!best || rules[0] === "newer-change") return changes[0];
   // A tool may run again only on a whole cluster, and no node starts until it has.
@@ -95,3 +99,6 @@ export function findStrandedChange(
   // Such as a job that the journal has lost.
   return started ?? halfDone.find(({ job }) => listResumeStages(fleet, now, findJobOf(fleet, job)).length === 0);
 }
+
+const isWholeAndUp = ({ nodes, facts }: ClusterNow): boolean =>
+  !facts.undeclared?.length && nodes.every(({ isNow }) => isNow === "up");

@@ -160,6 +160,8 @@ export interface Refusal {
   readonly override: string | null;
   /** What may happen if it is overridden, for display. */
   readonly risk?: string;
+  /** The cluster has too few nodes for it, so no repair makes it pass. */
+  readonly isPermanent?: true;
   /** What the rule measured, if the value may fall to its limit by itself. */
   readonly measured?: { readonly value: number; readonly limit: number };
 }

@@ -109,10 +109,10 @@ function guardRefusal(
     down: [...listDrainedNodes(request), ...listGoingTogether(requirement, phase)].filter((node) => node !== self),
   };
   const never = neverHolds(question, requirement);
-  const refuse = (why: string, isUnknown = false) => {
+  const refuse = (why: string, isUnknown = false): Refusal[] => {
     const message = `${self} needs ${requirement.says}${isUnknown ? ", which Muster cannot confirm" : ""}: ${why}`;
     const refused = refusal(name, requirement, message, requirement.overridable ? `${name}:${self}` : null);
-    return [never === null ? refused : { ...refused, passesWhen: declaredMore(request) }];
+    return [never === null ? refused : { ...refused, passesWhen: declaredMore(request), isPermanent: true }];
   };
   // The failed node may be what spoils the cluster's health. The run checks that before each command.
   const isDeferred = isRepair && requirement.overridable && requirement.self !== "down";

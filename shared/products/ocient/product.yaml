@@ -1331,13 +1331,13 @@ procedures:
       - { phase: Reboot, when: withReboot, do: reboot, within: 15m, why: "its node is down", source: "[inferred]" }
       - &rejoin
         phase: Start
-        on: { roles: [administrator, sql] }
+        on: { roles: [administrator] }
         do: start-rolehostd
         within: 15m
         why: "it rejoins by itself"
         source: Q
       # Other hosts may have gone down during its turn.
-      - { <<: *rejoin, on: { except: [administrator, sql] }, requires: [administrators-ready] }
+      - { <<: *rejoin, on: { except: [administrator] }, requires: [administrators-ready] }
       - phase: LAT on
         on: { roles: [loader] }
         owing: lat

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
-import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { openHistorySite, PRODUCTS as SITES } from "../../simulation/histories/history-site.ts";
 import type { Stage } from "../../simulation/stage.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 
@@ -48,4 +48,29 @@ test("the UPS does not start a stopped cluster of which a boot had started one n
     await site.pass(150_000);
   }
   expect(site.listRunning()).toEqual([]);
+});
+
+async function openSmallOcient(...stopped: string[]) {
+  const { s2: _, ...nodes } = SITES.ocient.nodes;
+  const site = await openHistorySite({ product: "ocient", nodes });
+  await site.cutPower(stopped, 90_000);
+  return site;
+}
+
+test("a change that began on stopped nodes can be closed in a cluster that is too small to roll", async () => {
+  const site = await openSmallOcient("a1", "s1");
+  await site.begin("roll db --nodes a1,s1 --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.carryOut("start db");
+  const advice = readAdvice((await site.muster("status")).out) ?? "";
+  expect(advice).toContain("--accept db.1");
+  await site.exits(0, advice.replace('"..."', "done"));
+  await site.exits(0, "status --check");
+});
+
+test("a roll does not start a SQL node before the administrator that it needs", async () => {
+  const site = await openSmallOcient("a1", "a2", "s1");
+  expect(await site.exits(3, "plan roll db --nodes a1,a2,s1")).toContain("administrators-ready");
 });
