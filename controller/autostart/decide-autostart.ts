@@ -89,7 +89,9 @@ export function decideRecord(view: AutostartView): BootEventBody | null {
   });
   down.push(...listSettled(view));
   if (up.length + down.length === 0) return null;
-  const isUnsettled = down.length > 0 && lacksRunningRole(nodes);
+  // A node that the cluster file drops or moves was not seen to stop, and the next file may bring it back.
+  const isUnseen = Object.entries(record.nodes).some(([name, { host }]) => byName.get(name)?.host !== host);
+  const isUnsettled = down.length > 0 && (isUnseen || lacksRunningRole(nodes));
   return {
     type: "nodes-seen",
     up: Object.fromEntries(up),

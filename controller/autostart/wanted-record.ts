@@ -126,7 +126,7 @@ export type BootEventBody =
       readonly type: "nodes-seen";
       readonly up: Readonly<Record<string, HostBoot>>;
       readonly down: readonly string[];
-      /** A required role had no running node, so the cluster may not have reacted to the absence of `down`. */
+      /** The cluster may still count on `down`: a required role had no running node, or one of them has only left the cluster file. */
       readonly isUnsettled?: true;
       readonly stable: readonly string[];
       readonly afterRun: number;

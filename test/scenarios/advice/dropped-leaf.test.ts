@@ -120,3 +120,15 @@ test.for([1, 4])("an outage does not start the master without a leaf that was sk
   await site.exits(0, `${readAdvice((await site.muster("status")).out)} --yes`);
   expect([site.listRunning(), site.stage.world.harms]).toEqual([site.nodes, []]);
 });
+
+test("autostart does not start the master without a leaf that the file lacked during the blackout", async () => {
+  const { site, whole, lacking } = await openSite(true);
+  await site.apply(lacking);
+  await site.pass(10_000);
+  await site.cutPower(undefined, 40_000);
+  await site.apply(whole);
+  await site.pass(120_000);
+  expect(site.stage.world.harms).toEqual([]);
+  await site.carryOut("start db");
+  await site.exits(0, "status --check");
+});
