@@ -175,15 +175,15 @@ function routeServers(
   const fail = (why: string): Route => ({ target, reason: `${name} does not lead to ${leader}: ${why}` });
   const own = servers.filter(({ node }) => node !== null);
   const routes = turn.listCommands(target, "route").filter((one) => one.phase >= phase && hasSucceeded(one));
-  const wasTold = routes.length > 0;
   // A check that was under way may still count against a route: that is no reason to repeat it. A reload revives the other servers too.
-  const wasSetDown = (id: string): boolean =>
-    routes.some(({ parameters }) => parameters.from?.split(",").includes(id) ?? true);
+  const wasRouted = (direction: "from" | "to", id: string): boolean =>
+    routes.some(({ parameters }) => parameters[direction]?.split(",").includes(id) ?? true);
   const from = own.filter(
-    ({ id, node, health }) => node !== leader && (wasSetDown(id) ? health === "up" : health !== "down"),
+    ({ id, node, health }) => node !== leader && (wasRouted("from", id) ? health === "up" : health !== "down"),
   );
   const to = own.filter(
-    ({ node, health, excluded }) => node === leader && !excluded && (wasTold ? health === "down" : health !== "up"),
+    ({ id, node, health, excluded }) =>
+      node === leader && !excluded && (wasRouted("to", id) ? health === "down" : health !== "up"),
   );
   if (from.length + to.length === 0) {
     const backends = [...Map.groupBy(servers, ({ backend }) => backend).values()];

@@ -6,6 +6,7 @@ import { ProxyJudge } from "../judge/proxies.ts";
 import { dice } from "../kernel/dice.ts";
 import { Operator } from "../operator.ts";
 import { loadProduct } from "../products/all.ts";
+import type { AnyHosts } from "../products/any-product.ts";
 import { loadBundled } from "../products/model.ts";
 
 const SLOW = { timeout: 600_000 };
@@ -97,4 +98,22 @@ test("a result that arrives while the end of its run is written is not added to 
   });
   await stage.pass(90_000);
   expect(types.at(-1)).toBe("run-ended");
+});
+
+test("a route to the old leader does not count for its successor", async () => {
+  const { definition } = await loadProduct("patroni");
+  const { stage, desk, proxies } = openProxiedSite(definition, ["haproxy", "pgbouncer"].map(loadBundled));
+  const world = stage.world as AnyHosts;
+  await desk.apply(stage.scene.text);
+  // One health check of each server has passed, which is not enough for writes.
+  proxies.onPause = () => {
+    for (const server of proxies.servers) server.health ||= 1;
+  };
+  const [replica = ""] = world.listSuccessors();
+  stage.witness.onEvent.add((_log, _n, { type }) => type === "run-created" && world.moveLead(replica));
+  const options = { overrides: [], without: [], leader: null, nodes: [replica] };
+  const about = { pin: "", who: "ann", reason: "", ticket: "", onPause: "ask" } as const;
+  await desk.call((office) => office.start({ cluster: "db", verb: "roll", options, ...about }));
+  await stage.pass(60_000);
+  expect([proxies.pauses, proxies.delays]).toEqual([1, []]);
 });
