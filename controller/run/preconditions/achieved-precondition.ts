@@ -156,12 +156,27 @@ export function pauseIfBlocked(run: Run, input: DecisionInput, { plan }: RunPhas
 }
 
 function everything(run: Run, definition: Definition): [node: string, condition: string][] {
-  return [...run.achieved].flatMap(([node, achieved]) =>
-    (mustLast(run, definition, achieved) ? listConditions(achieved) : []).map((condition): [string, string] => [
-      node,
-      condition,
-    ]),
-  );
+  return [...run.achieved].flatMap(([node, achieved]) => {
+    if (!mustLast(run, definition, achieved)) return [];
+    const conditions = [...listConditions(achieved), ...listServerGoal(run, definition, node, achieved)];
+    return conditions.map((condition): [string, string] => [node, condition]);
+  });
+}
+
+/** The goal of a service that starts beside the server has replaced the server's own, which must last too. */
+function listServerGoal(
+  run: Run,
+  definition: Definition,
+  node: string,
+  { condition, part, phase }: Achieved,
+): string[] {
+  const isOfService = (name: string | null): boolean => definition.conditions[name ?? ""]?.of !== undefined;
+  if (part !== "start" || !isOfService(condition)) return [];
+  const started = run.phases.slice(0, phase).findLast(({ plan, steps }) => {
+    const isVerified = plan.part === part && ["seen", "already"].includes(steps.get(node)?.is ?? "");
+    return isVerified && isStartAction(definition, plan.action, plan.until) && !isOfService(plan.until);
+  });
+  return started?.plan.until ? [started.plan.until] : [];
 }
 
 const listConditions = (achieved: Achieved | undefined): string[] =>

@@ -198,6 +198,9 @@ values:
   seenReadyBefore: has(baseline.process) && baseline.process == @process
   # The ready line may be rotated away while the run goes on.
   seenReadyInRun: has(mark.process) && mark.process == @process
+  # A ready line counts for one process only. After a reboot it is still in the log.
+  readyEntry: 'log.lastAt == null ? "" : string(int(log.lastAt)) + " " + @readyLine'
+  entryIsUsed: has(mark.readyEntry) && mark.readyEntry == @readyEntry
   grace: durationSeconds(option.readyLogGrace)
   # Both times are read as written on the host. A log in another time zone falls outside the life of the process, and proves nothing.
   readyAfter: >-
@@ -444,7 +447,7 @@ conditions:
         that:
           cases:
             - when: "@startedByMuster"
-              then: (log.exists && @loggedSinceMark) || @seenReadyInRun
+              then: (log.exists && @loggedSinceMark && !@entryIsUsed) || @seenReadyInRun
             - { when: "@seenReadyBefore", then: "true" }
           otherwise: "@age != null && (@age >= @grace || @loggedSinceStart)"
         says:
@@ -498,7 +501,7 @@ conditions:
         says: '"this host has no unit " + option.rolehostdUnit'
     flaps: { of: rolehostd.restarts, most: 1 }
     steady: { looks: 2, apart: 50ms, same: rolehostd.mainPid }
-    keeps: { process: "@process" }
+    keeps: { process: "@process", readyEntry: "@readyEntry" }
 
   # "Up" in status and plans. A start cannot wait for this node by node: no query completes before the Foundation nodes run.
   serving:

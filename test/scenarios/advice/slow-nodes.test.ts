@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
+import type { OcientHosts } from "../../simulation/products/ocient.ts";
 import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { findShownCommands, splitTypedLine } from "../../support/typed-commands.ts";
@@ -132,4 +133,19 @@ test("there is a way on for a half changed canary leaf that was started from out
   for (const host of Object.values((site.stage.world as SingleStoreHosts).world.hosts)) host.autostart = true;
   await site.cutPower(undefined, 120_000);
   expect(readAdvice((await site.muster("status")).out)).toContain("--accept db.1");
+});
+
+test("no pipeline is started while a Loader that has rebooted runs its LAT and is not ready", async () => {
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true });
+  const hosts = site.stage.world as OcientHosts;
+  hosts.world.pipelines.push({ database: "shop", name: "orders", node: "l1", state: "RUNNING", told: false });
+  await site.carryOut("stop db");
+  site.stage.witness.onEvent.add((_log, _n, event) => {
+    if (event.type !== "command-issued" || !event.id.endsWith("/start-lat/1")) return;
+    hosts.setFault("l1", "never-ready", true);
+    site.stage.hosts.get("l1")?.losePower();
+  });
+  await site.carryOut("start db");
+  expect(site.commands().filter((line) => line.includes("pipeline"))).toEqual(["s1 stop-pipeline"]);
+  expect((await site.muster("why db")).out).toMatch(/l1 was \w+, and is no longer/);
 });
