@@ -1,5 +1,6 @@
 /** Which run or order has a cluster, the errors for somebody else who wants it, and which of them can be waited out. Pure. */
 
+import { formatSteering } from "../../shared/advice/format-request.ts";
 import type { Procedure } from "../../shared/definition/procedures.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { isDisruptive } from "../../shared/order-need.ts";
@@ -105,8 +106,9 @@ export function findOrderRefusal(work: OpenWork, cluster: string, verb: Verb, ow
 /** An order that is paused, or waits for a window, would later give the other nodes the task that was undone. */
 export function findUndoRefusal({ openOrders }: OpenWork, job: string | undefined): MusterError | null {
   const { id } = openOrders.find((one) => !one.options.undo && nameJob({ ...one, order: null }) === job) ?? {};
-  const text = `${id} is still open, and would go on with its tasks; end it and undo them: muster abort ${id} --undo`;
-  return id ? new MusterError("in-order", text) : null;
+  if (!id) return null;
+  const undo = formatSteering({ do: "undo", target: id });
+  return new MusterError("in-order", `${id} is still open, and would go on with its tasks; end and undo it: ${undo}`);
 }
 
 /** Times are in UTC, as everywhere. */

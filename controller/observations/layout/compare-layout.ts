@@ -86,9 +86,14 @@ export function listUndeclared(
   const seen = differences.flatMap(({ member }) => member ?? []);
   const [anyNode] = input.cluster.nodes;
   if (isListed || remembered.length === 0 || !anyNode) return seen;
-  const { pairs } = matchMembers(identifyNodes(input), remembered, anyNode);
+  // One node may be remembered twice: as the product has listed it, and as the cluster file has dropped it.
+  const { listed = [], dropped = [] } = Object.groupBy(remembered, ({ isDropped }) =>
+    isDropped ? "dropped" : "listed",
+  );
+  const nodes = identifyNodes(input);
+  const pairs = [listed, dropped].flatMap((members) => [...matchMembers(nodes, members, anyNode).pairs]);
   // Without the other members, one would also match a node of another role on its host.
-  const declared = new Set([...pairs].flatMap(([node, member]) => (hasRoles(node, member) ? member : [])));
+  const declared = new Set(pairs.flatMap(([node, member]) => (hasRoles(node, member) ? member : [])));
   const earlier = remembered.filter(
     (member) =>
       !declared.has(member) && !isRetired(input.cluster, member) && !seen.some((one) => isSameMember(one, member)),

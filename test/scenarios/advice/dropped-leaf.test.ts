@@ -1,7 +1,8 @@
 /** SingleStore's master would fail over from a leaf that the cluster file or the plan lacks. */
 
 import { expect, test } from "vitest";
-import { listUndeclared } from "../../../controller/observations/layout/compare-layout.ts";
+import { compareLayout, listUndeclared } from "../../../controller/observations/layout/compare-layout.ts";
+import type { ListedMember } from "../../../controller/observations/layout/read-layout.ts";
 import { listDroppedMembers } from "../../../controller/plan/checks/start-risks.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts";
@@ -131,4 +132,15 @@ test("autostart does not start the master without a leaf that the file lacked du
   expect(site.stage.world.harms).toEqual([]);
   await site.carryOut("start db");
   await site.exits(0, "status --check");
+});
+
+test("a leaf that is remembered under two names is declared by one node", async () => {
+  const { site } = await openSite();
+  const readObservation = () => ({ seen: false, why: "stale", reason: "" }) as const;
+  const input = { ...site.office().cluster("db"), baseline: {}, readObservation };
+  const remembered: ListedMember[] = [
+    { name: "l2:3306", roles: ["leaf"] },
+    { name: "l2", roles: ["leaf"], isDropped: true },
+  ];
+  expect(listUndeclared(input, compareLayout(input), remembered)).toEqual([]);
 });
