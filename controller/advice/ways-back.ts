@@ -89,7 +89,7 @@ export function findStrandedChange(
   if (!best || rules[0] === "newer-change") return changes[0];
   // A tool may run again only on a whole cluster, and no node starts until it has.
   const states = new Set(now.nodes.map(({ isNow }) => isNow));
-  const isHalfUp = states.size === 2 && states.has("up") && states.has("stopped");
+  const isHalfUp = states.size > 1 && states.has("stopped") && !states.has("unknown") && !states.has("moving");
   if (best.request?.options.byTask && isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule)))
     return changes.find((one) => one.kind === "half-changed" && one.change.scope === "cluster");
   const halfDone = changes.filter(({ kind }) => kind === "half-changed");

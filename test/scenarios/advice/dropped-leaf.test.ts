@@ -144,3 +144,12 @@ test("a leaf that is remembered under two names is declared by one node", async 
   ];
   expect(listUndeclared(input, compareLayout(input), remembered)).toEqual([]);
 });
+
+test("a failed tool can be closed by hand while the master lacks the leaves that it holds", async () => {
+  const site = await openHistorySite({ product: "singlestore", tasks: { upgrade: { once: true } } });
+  site.failTask(1);
+  await site.carryOut("restart db --by-task upgrade --no-canary");
+  await site.exits(0, "abort db");
+  await site.cutPower(["l1", "l2"]);
+  expect(readAdvice((await site.muster("status")).out)).toContain("--accept db.1");
+});
