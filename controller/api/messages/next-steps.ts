@@ -17,12 +17,12 @@ import { hasDeadline, type OrderScope } from "../../orders/plans/scope.ts";
 import type { Refusal } from "../../plan/plan-types.ts";
 import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { isCausedBy } from "../../run/model/pause-reasons.ts";
-import { WINDOW_RULE } from "../../windows/window-rule.ts";
+import { judgeWindow, WINDOW_RULE } from "../../windows/window-rule.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
 import { type CurrentCluster, currentCluster } from "./cluster-state.ts";
 import { encodePlanOptions } from "./plan-options.ts";
 
-/** While no node and no record changes, a status repeats its advice for so long. Rules also read values, such as a lag. */
+/** While no node, record or window changes, a status repeats its advice for so long. Rules also read values, such as a lag. */
 const KEPT_MS = 10_000;
 const MISSED_WITHIN_MS = 120_000;
 
@@ -99,7 +99,7 @@ export function adviseOn(orchestrator: OrchestratorApi, name: string, wallMs: nu
   const sources = new Set([name, ...(known.cluster.needs ?? [])]);
   const fleet = readFleetState(orchestrator, (source) => sources.add(source));
   const steps = chooseSteps(orchestrator, fleet, currentCluster(orchestrator, known), wallMs).map(nextStepView);
-  kept.set(known, { sources, key: describeSituation(orchestrator, sources), atMs: orchestrator.now(), steps });
+  kept.set(known, { sources, key: describeSituation(orchestrator, sources, wallMs), atMs: orchestrator.now(), steps });
   return steps;
 }
 
@@ -139,14 +139,16 @@ export function findAdvice(
   const { name } = current.known.cluster;
   const known = kept.get(current.known);
   const isValid = known && orchestrator.now() - known.atMs < KEPT_MS;
-  if (isValid && known.key === describeSituation(orchestrator, known.sources)) return known.steps[0];
+  if (isValid && known.key === describeSituation(orchestrator, known.sources, wallMs)) return known.steps[0];
   if (getNodeTable(orchestrator).isUpdatedInBackground) return { command: `muster why ${name}` };
   return adviseOn(orchestrator, name, wallMs)[0];
 }
 
-function describeSituation(orchestrator: OrchestratorApi, sources: ReadonlySet<string>): string {
+function describeSituation(orchestrator: OrchestratorApi, sources: ReadonlySet<string>, wallMs: number): string {
   const clusters = orchestrator.clusters().filter(({ cluster }) => sources.has(cluster.name));
-  return clusters.map((known) => describeCluster(orchestrator, currentCluster(orchestrator, known))).join();
+  const states = clusters.map((known) => describeCluster(orchestrator, currentCluster(orchestrator, known)));
+  const windows = clusters.map(({ cluster }) => cluster.windows && judgeWindow([cluster], 0, wallMs).is);
+  return [...states, ...windows].join();
 }
 
 function describeCluster(orchestrator: OrchestratorApi, { known, nodes, autostart, open }: CurrentCluster): string {

@@ -2,6 +2,7 @@
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { SelectorDefinition } from "../../../shared/definition/schema.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
 import { warnOfIntrusive } from "../intrusive-probes.ts";
@@ -30,7 +31,7 @@ export function planWarnings(
     ...(request.probing === "live" ? warnOfIntrusive(request) : []),
     ...given(bindings),
     // A refused plan may lack phases because nobody knows their order.
-    ...(refused.length === 0 && !isRollHalf(request.verb) && !request.options.ifNeeded
+    ...(refused.length === 0 && !isRollHalf(request.verb) && !request.options.ifNeeded && !hasTasks(request.options)
       ? nothingToDo(nodes, phases)
       : []),
   ];
