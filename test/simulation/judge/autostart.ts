@@ -52,6 +52,8 @@ export class AutostartJudge {
   #hasFailedUndrain = false;
   /** The nodes that an open patch or an unfinished drain holds. They may stay down, or be started after a blackout. */
   readonly #lent = new Set<string>();
+  /** By id of a patch command: the nodes that were lent until it was issued. */
+  readonly #lentBefore = new Map<string, readonly string[]>();
   /** Their hosts count as drained, also after autostart has started them for a blackout. */
   readonly #unreturned = new Set<string>();
   /** By node: the run in which a person gave it up, until it runs again. */
@@ -190,11 +192,17 @@ export class AutostartJudge {
       }
   }
 
-  /** While a patch has no good result, its host's nodes must stay down. */
+  /** While a patch has no good result, its host's nodes must stay down. One that the agent refused, and that never ran, changes nothing. */
   #takeOrderEvent(event: OrderEvent): void {
-    if (event.type === "host-command-issued" && event.action === "patch") this.#lent.clear();
-    if (event.type === "host-command-ended" && event.how === "done")
-      for (const node of this.#held.keys()) this.#lent.add(node);
+    if (event.type === "host-command-issued" && event.action === "patch") {
+      this.#lentBefore.set(event.id, [...this.#lent]);
+      this.#lent.clear();
+    }
+    if (event.type !== "host-command-ended") return;
+    if (event.how === "done") for (const node of this.#held.keys()) this.#lent.add(node);
+    const hasRun = this.#stage.witness.starts.some(({ id }) => id === event.id);
+    if (!hasRun && ["refused", "void"].includes(event.ended.outcome))
+      for (const node of this.#lentBefore.get(event.id) ?? []) this.#lent.add(node);
   }
 
   #beginRun(log: string, event: Extract<RunEvent, { type: "run-created" }>): void {
