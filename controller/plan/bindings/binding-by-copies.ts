@@ -56,7 +56,7 @@ export function copiesToGoBy(
   if (!binding?.furthest || binding.furthest.afterStart || request.probing === "none") return null;
   if (!binding.furthest.whileRunning) {
     if (!parts.includes("start")) return null;
-    if (parts[0] !== "start" && !candidates(cluster, binding).every((node) => isStopped(snapshot, node))) return null;
+    if (parts[0] !== "start" && listPossiblyBound(request, snapshot, name).length > 0) return null;
   }
   const leftOut = listComparable(cluster, definition, request.verb, options);
   const stopped = leftOut.filter((node) => isStopped(snapshot, node)).map((node) => node.name);
@@ -65,6 +65,19 @@ export function copiesToGoBy(
   const recorded = fact?.copies ?? [];
   const identity = recorded.find(({ node }) => node === fact?.node)?.of ?? fact?.identity ?? null;
   return copies && { name, copies: rankWithRecord(copies, recorded), recorded, identity };
+}
+
+/** The candidates that are not seen stopped. After a confirmed stop of the bound node, those that the plan leaves out count as down. */
+export function listPossiblyBound(
+  { cluster, definition, facts, options }: PlanRequest,
+  snapshot: ClusterSnapshot,
+  name: string,
+): ClusterNode[] {
+  const binding = definition.bindings[name];
+  const fact = facts.bindings[name];
+  const running = binding ? candidates(cluster, binding).filter((node) => !isStopped(snapshot, node)) : [];
+  const isConfirmed = fact?.standing === "confirmed-at-stop" && !options.without.includes(fact.node);
+  return isConfirmed && running.every((node) => options.without.includes(node.name)) ? [] : running;
 }
 
 /** The nodes that a start leaves out, and whose copies it reads if they are stopped. A person who names the first node has given them up. */
@@ -80,7 +93,7 @@ export function listComparable(
     .filter(({ name }) => without.includes(name));
 }
 
-export const isStopped = (snapshot: ClusterSnapshot, node: ClusterNode): boolean =>
+const isStopped = (snapshot: ClusterSnapshot, node: ClusterNode): boolean =>
   evaluateState(snapshot, node, goalOf(snapshot.definition, "stop")).verdict.holds === "yes";
 
 /** For a start: checks the copy that all others will follow, whoever or whatever chose it. */

@@ -11,7 +11,7 @@ import type { ClusterSnapshot } from "../node-states.ts";
 import { type BoundNodes, bindingOf } from "../phases/select.ts";
 import { findProcedureOfPart } from "../phases/turns.ts";
 import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
-import { byCopies, checkCopies, copiesToGoBy, isStopped } from "./binding-by-copies.ts";
+import { byCopies, checkCopies, copiesToGoBy, listPossiblyBound } from "./binding-by-copies.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import { contradicted, notACandidate, refuseUndeclared, silentProbe, unconfirmed } from "./binding-refusals.ts";
 import { type CopyEvidence, findSurvivor, hasPassedRecord, listCopies } from "./first-copy.ts";
@@ -80,7 +80,7 @@ function resolveOne(
     return { ...given, refused: refuseContradiction(name, seen) };
   }
   if (parts[0] === "stop") {
-    const running = able.filter((node) => !isStopped(snapshot, node));
+    const running = listPossiblyBound(request, snapshot, name);
     // A stop has no order to keep among nodes that it leaves out. An outage must still know its leader, for the start that follows.
     const isOutage = parts.includes("start") || options.ofHost || options.ofRestart;
     const isOrdered = running.some((node) => isOutage || !options.without.includes(node.name));

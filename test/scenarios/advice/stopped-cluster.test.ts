@@ -74,3 +74,22 @@ test("a roll does not start a SQL node before the administrator that it needs", 
   const site = await openSmallOcient("a1", "a2", "s1");
   expect(await site.exits(3, "plan roll db --nodes a1,a2,s1")).toContain("administrators-ready");
 });
+
+test("an outage that leaves out a stopped replica can be resumed after its stop", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.cutPower(["e2"], 90_000);
+  await site.begin("patch db --reboot never --outage db --without e2 --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.exits(0, "abort order.1");
+  await site.settle();
+  await site.carryOut("resume db");
+  expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
+});
+
+test("a restart of a stopped cluster may leave out a replica, but not the last leader", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.carryOut("stop db");
+  await site.exits(3, "plan restart db --without e1");
+  await site.carryOut("restart db --without e2");
+  expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
+});
