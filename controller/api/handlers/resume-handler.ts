@@ -1,6 +1,7 @@
 /** Finds the request that continues a run or an order that has ended unfinished. Changes nothing. */
 
 import { MusterError } from "../../../shared/errors.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
 import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
 import { describeStage } from "../../advice/choose-next.ts";
 import { type FleetState, findJob, listWork, type Work } from "../../advice/fleet-state.ts";
@@ -33,13 +34,13 @@ async function findResume(context: ApiContext, name: string, overrides: readonly
       .filter((run) => run.life.is !== "ended" && findJob(run) === job),
   ];
   if (open.length > 0) return { job, open: open.map(({ id }) => id) };
-  const fleet = await observeFleet(orchestrator, clusters);
-  const [first, ...others] =
-    clusters
-      .flatMap((cluster) => fleet.readCluster(cluster) ?? [])
-      .map((now) => listResumeStages(fleet, now, job))
-      .find((stages) => stages.length > 0)
-      ?.map((stage) => ({ ...stage, options: { ...stage.options, overrides } })) ?? [];
+  // The status has advised from older observations. If the job's node has come up since, its start still holds for the other nodes.
+  const advised = listStages(readFleetState(orchestrator), clusters, job).filter(isPlainStart);
+  const stages = listStages(await observeFleet(orchestrator, clusters), clusters, job);
+  const [first, ...others] = (stages.length > 0 ? stages : advised).map((stage) => ({
+    ...stage,
+    options: { ...stage.options, overrides },
+  }));
   if (!first) {
     const [next] = adviseOn(orchestrator, clusters[0] ?? "", clock.wall());
     const subject = isOrderId(name) || name === work.id ? job : `${job}, the latest work on ${name},`;
@@ -60,6 +61,14 @@ async function findResume(context: ApiContext, name: string, overrides: readonly
     hasMore: stage.afterwards !== undefined,
   };
 }
+
+const listStages = (fleet: FleetState, clusters: readonly string[], job: string): readonly Stage[] =>
+  clusters
+    .flatMap((cluster) => fleet.readCluster(cluster) ?? [])
+    .map((now) => listResumeStages(fleet, now, job))
+    .find((stages) => stages.length > 0) ?? [];
+
+const isPlainStart = ({ verb, options }: Stage): boolean => verb === "start" && !hasTasks(options);
 
 /** A cluster's name means the latest work that a person has asked of it. Throws not-found, wrong-run-state. */
 async function findWork(orchestrator: OrchestratorApi, name: string): Promise<{ work: Work; clusters: string[] }> {

@@ -149,3 +149,19 @@ test("no pipeline is started while a Loader that has rebooted runs its LAT and i
   expect(site.commands().filter((line) => line.includes("pipeline"))).toEqual(["s1 stop-pipeline"]);
   expect((await site.muster("why db")).out).toMatch(/l1 was \w+, and is no longer/);
 });
+
+test("an advised resume starts the other nodes, although the job's own has come up since the status", async () => {
+  const nodes = { a: ["member"], b: ["member"], c: ["member"] };
+  const site = await attachSite(modelFleet(loadBundled("etcd"), writeCluster("db", "etcd", nodes)), {});
+  await site.begin("roll db --nodes b");
+  await site.until(() => site.commands().includes("b start"));
+  await site.exits(0, "abort db");
+  await site.pass(10_000);
+  for (const node of ["b", "c"]) await site.byHand(node, "stop");
+  await site.pass(40_000);
+  await site.byHand("b", "start");
+  await site.pass(4_000);
+  expect(readAdvice((await site.muster("status")).out)).toBe("resume db");
+  await site.carryOut("resume db");
+  expect(site.listRunning()).toEqual(["a", "b", "c"]);
+});
