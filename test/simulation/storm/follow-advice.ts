@@ -14,6 +14,8 @@ export const ONLY_SHOWS =
 const ASKS_TO_WAIT = /^(watch|runs|tasks \S+$|doctor|hosts|products|ups$|nodes)/;
 /** No command makes a battery larger. */
 const SMALL_BATTERY = /\n +The battery does not cover.*(\n +(muster ups|\().*)*/;
+const PAUSED = 5;
+const AWAITS_GO_AHEAD = /^ {2}1 go ahead +muster resume /m;
 const PLANS = /^(start|stop|restart|roll|patch|resume|host (drain|return))/;
 
 /** The commands that a pause offers. */
@@ -111,7 +113,9 @@ class Person {
       site.stage.witness.excuse("advice-overtaken", { node: site.main.name, run: null, cause: advice });
       return hasWindowClosed || hasLapsed ? "" : await this.#wait(screen);
     }
-    if (result.exit !== 0 && result.exit !== 130)
+    // An undo cannot be detached, so that of a stepwise run returns at its first go-ahead.
+    const isStepwise = result.exit === PAUSED && AWAITS_GO_AHEAD.test(result.screen);
+    if (result.exit !== 0 && result.exit !== 130 && !isStepwise)
       site.fault(`refused advice: muster ${advice}\n${screen}\n${result.screen}`);
     // With `--detach`, a resume ends after its first stage.
     const attempt = `${situation} ${/^Resuming .*/m.exec(result.screen)}`;
