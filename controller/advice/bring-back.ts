@@ -5,6 +5,7 @@ import { hasTasks } from "../../shared/tasks.ts";
 import { isVerbAmong } from "../../shared/verbs.ts";
 import { LEADERLESS } from "../autostart/leaderless-stop.ts";
 import { readIntent } from "../autostart/wanted-record.ts";
+import { resolveBinding } from "../observations/bindings.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { hasLeftCluster, listStartRisks } from "../plan/checks/start-risks.ts";
 import { select } from "../plan/phases/select.ts";
@@ -96,6 +97,8 @@ export function addLeaderlessWays<Request extends OrderScope>(
     const now = isFitting ? fleet.readCluster(clusters[0] ?? "") : undefined;
     const [remembered] = Object.values(now?.facts.bindings ?? {});
     if (!now?.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp(now)) return [];
+    // A store that still names a leader works, and holds an election once that leader's key expires.
+    if (resolveBinding(now.cluster, now.definition, remembered.binding, now.readObservation).is === "seen") return [];
     return {
       ...request,
       verb: verb === "start" ? "restart" : verb,

@@ -52,6 +52,8 @@ export interface AutostartView {
   readonly awaited: readonly string[];
   /** Of the last plan for these nodes. */
   readonly refused: readonly Refusal[];
+  /** If that refusal lasts, autostart goes on by itself, with a stop of the nodes that run without a leader. */
+  readonly isStopAhead?: boolean;
   /** For how long the start has been refused, or has waited for silent hosts. */
   readonly stuckForMs: number;
   readonly wallMs: number;

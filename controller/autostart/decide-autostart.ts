@@ -275,7 +275,7 @@ function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readon
   };
   const kept = new Set(nodes.filter(isKept).flatMap(({ roles }) => roles));
   const lacking = nodes.filter(({ roles }) => roles.some((role) => !kept.has(role)));
-  const state = view.stuckForMs < PATIENCE_MS ? "waiting" : "blocked";
+  const state = view.stuckForMs < PATIENCE_MS || view.isStopAhead ? "waiting" : "blocked";
   if (lacking.length > 0) {
     const role = lacking.flatMap(({ roles }) => roles).find((one) => !kept.has(one));
     const sentence = `Muster cannot start ${names} without a node of the role ${role}. It cannot count on ${nameNodes(lacking)}: the host is not back, or the node is meant to stay down`;

@@ -83,6 +83,7 @@ interface NextRun {
   readonly verb: "stop" | "start";
   readonly options: PlanOptions;
   readonly refused: readonly Refusal[];
+  readonly isStopAhead?: boolean;
 }
 
 /** What only this controller knows of a cluster. The next leader finds it out again. Times are monotonic. */
@@ -91,6 +92,7 @@ interface Memory {
   /** The last refused plan. `facts`: the states of the nodes then. */
   refusal: {
     readonly refused: readonly Refusal[];
+    readonly isStopAhead: boolean;
     readonly facts: string;
     readonly atMs: number;
     readonly againMs: number;
@@ -190,9 +192,10 @@ export class AutostartExecutor implements AutostartApi {
     const attempt = { without: start.without, isOrdering: false };
     memory.attempt = attempt;
     let refused: readonly Refusal[];
+    let isStopAhead = false;
     try {
       const { verb, options, ...planned } = await this.#plan(name, start);
-      refused = planned.refused;
+      ({ refused, isStopAhead = false } = planned);
       attempt.isOrdering = refused.length === 0 && memory.attempt === attempt;
       if (attempt.isOrdering) await this.#order(name, start, verb, options);
     } catch (error) {
@@ -201,7 +204,7 @@ export class AutostartExecutor implements AutostartApi {
     if (memory.attempt !== attempt) return;
     const before = memory.refusal?.facts === facts ? memory.refusal.againMs : 0;
     const againMs = Math.min(Math.max(PLAN_AGAIN_MS, 2 * before), LONGEST_PLAN_AGAIN_MS);
-    memory.refusal = refused.length > 0 ? { refused, facts, atMs: clock.now(), againMs } : null;
+    memory.refusal = refused.length > 0 ? { refused, isStopAhead, facts, atMs: clock.now(), againMs } : null;
     memory.attempt = null;
   }
 
@@ -227,7 +230,9 @@ export class AutostartExecutor implements AutostartApi {
     const overrides = [...plain.overrides, ...listAllowances(view, known.definition, plan)];
     const refused = plan.refused.filter(({ override }) => !overrides.includes(override ?? ""));
     const risks = refuseRiskyStart(view, recorded, start);
-    return { verb: "start", options: { ...plain, overrides }, refused: [...refused, ...risks] };
+    const later = { ...view, stuckForMs: Number.POSITIVE_INFINITY };
+    const isStopAhead = chooseLeaderlessStop(later, known.definition, plan) !== null;
+    return { verb: "start", options: { ...plain, overrides }, refused: [...refused, ...risks], isStopAhead };
   }
 
   /** Only if the same is decided on what the plan has just observed. */
@@ -302,6 +307,7 @@ export class AutostartExecutor implements AutostartApi {
         return needs.filter((needed) => runs.openOf(needed)?.life.is === "running" || isComing(needed));
       },
       refused: refusal?.refused ?? [],
+      isStopAhead: refusal?.isStopAhead ?? false,
       stuckForMs: stuckSinceMs === null ? 0 : clock.now() - stuckSinceMs,
       wallMs: clock.wall(),
     };

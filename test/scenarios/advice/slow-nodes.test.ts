@@ -165,3 +165,25 @@ test("an advised resume starts the other nodes, although the job's own has come 
   await site.carryOut("resume db");
   expect(site.listRunning()).toEqual(["a", "b", "c"]);
 });
+
+test("no stop without a leader is advised while the store is about to elect one", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.carryOut("restart db");
+  site.stage.world.killed?.("e1");
+  site.stage.world.revived?.("e1");
+  for (let second = 0; second < 40; second += 1) {
+    await site.muster("plan start db");
+    expect((await site.muster("status")).out).not.toContain("leaderless");
+    await site.pass(1_000);
+  }
+});
+
+test("autostart calls nobody while it is about to stop the nodes that run without a leader", async () => {
+  const site = await openHistorySite({ product: "atscale", autostart: true });
+  await site.cutPower(["c1", "e2"], 0);
+  for (let second = 0; second < 200; second += 2) {
+    expect((await site.muster("status -o json")).out).not.toContain("autostart-blocked");
+    await site.pass(2_000);
+  }
+  expect(site.commands()).toContain("e1 stop");
+});
