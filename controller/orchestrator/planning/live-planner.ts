@@ -49,7 +49,7 @@ export interface LivePlannerDependencies extends ProbeAllDependencies {
   readonly shownFloor?: number | undefined;
 }
 
-/** A node that is left out is not probed, unless the start is refused without it and it is stopped: its copy may show that it is not needed. */
+/** A node that is left out is not probed, unless a start or an outage is refused without it and it is stopped: its copy may show that it is not needed. */
 export async function livePlan(
   dependencies: LivePlannerDependencies,
   cluster: Cluster,

@@ -80,14 +80,15 @@ export function listPossiblyBound(
   return isConfirmed && running.every((node) => options.without.includes(node.name)) ? [] : running;
 }
 
-/** The nodes that a start leaves out, and whose copies it reads if they are stopped. A person who names the first node has given them up. */
+/** The nodes that a start or an outage leaves out, and whose copies it reads if they are stopped. A person who names the first node has given them up. */
 export function listComparable(
   cluster: Cluster,
   { bindings }: Definition,
   verb: Verb,
-  { without, leader }: PlanOptions,
+  { without, leader, ofHost, ofRestart }: PlanOptions,
 ): ClusterNode[] {
-  if (verb !== "start" || leader !== null) return [];
+  const endsInStart = verb === "start" || verb === "restart" || (verb === "stop" && (ofHost || ofRestart));
+  if (!endsInStart || leader !== null) return [];
   return Object.values(bindings)
     .flatMap((binding) => (binding.furthest && !binding.furthest.afterStart ? candidates(cluster, binding) : []))
     .filter(({ name }) => without.includes(name));

@@ -93,3 +93,24 @@ test("a restart of a stopped cluster may leave out a replica, but not the last l
   await site.carryOut("restart db --without e2");
   expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
 });
+
+test("an outage without a replica can be resumed although its stop was aborted at a failed task", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.cutPower(["e2"], 90_000);
+  site.failTask(1);
+  await site.carryOut("patch db --reboot never --outage db --without e2 --while-down change");
+  await site.exits(0, "abort db.1");
+  await site.settle();
+  await site.muster("abort order.1");
+  await site.carryOut("resume db");
+  expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
+});
+
+test("a restart after a blackout compares the copy of the stopped node that it leaves out", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.carryOut("restart db");
+  await site.cutPower(undefined, 90_000);
+  await site.exits(3, "plan restart db --without e1");
+  await site.carryOut("restart db --without e2");
+  expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
+});
