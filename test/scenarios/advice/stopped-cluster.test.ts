@@ -86,10 +86,12 @@ test("an outage that leaves out a stopped replica can be resumed after its stop"
   expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
 });
 
-test("a restart of a stopped cluster may leave out a replica, but not the last leader", async () => {
+test("a restart of a stopped cluster may leave out a replica without power, but not the last leader", async () => {
   const site = await openHistorySite({ product: "atscale" });
   await site.carryOut("stop db");
   await site.exits(3, "plan restart db --without e1");
+  site.stage.hosts.get("e2")?.switchOff();
+  await site.pass(120_000);
   await site.carryOut("restart db --without e2");
   expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
 });
