@@ -12,8 +12,11 @@ export function judgeDrainedHosts({ stage, world, fault }: StormSite): void {
   const lent = new Map<string, string>();
   /** Runs and orders in which a person has overridden a drain. */
   const waived = new Set<string>();
+  /** Those whose override takes the host from its job, which then has no return to make. */
+  const taking = new Set<string>();
   const noteOverrides = (log: string, rules: readonly string[]): void => {
     if (rules.some((rule) => DRAIN_RULES.test(rule))) waived.add(log);
+    if (rules.includes("drained-by-other")) taking.add(log);
   };
   forgetLostOrders(stage, drains);
   stage.witness.onOrderEvent.add((event, log) => {
@@ -32,6 +35,7 @@ export function judgeDrainedHosts({ stage, world, fault }: StormSite): void {
   });
   world.onCommand.add(({ host, action, kind, log }) => {
     const isIntrusive = kind === "start" || action === "patch" || action === "reboot";
+    if (isIntrusive && log && taking.has(log)) lent.delete(host);
     if (isIntrusive && log && lent.has(host) && !waived.has(log))
       fault(`drain: ${log} ran ${action} on ${host}, which ${lent.get(host)} has drained`);
   });
