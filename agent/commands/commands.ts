@@ -13,7 +13,14 @@ import type { Command, Ended } from "./command-outcome.ts";
 import { commandStatus } from "./command-status.ts";
 import { type findExecutable, launchSpec } from "./execution/launch-spec.ts";
 import { listSecretFiles } from "./execution/masked-output.ts";
-import { ChangeSignal, interpret, monitorCommand, type RunningCommand, writeEnding } from "./execution/monitor.ts";
+import {
+  ChangeSignal,
+  findUnattendedTwin,
+  interpret,
+  monitorCommand,
+  type RunningCommand,
+  writeEnding,
+} from "./execution/monitor.ts";
 import { Output, type OutputFile } from "./execution/output.ts";
 import type { Runner } from "./execution/runner.ts";
 import type { Fence, FenceToken } from "./fence.ts";
@@ -260,6 +267,9 @@ export class Commands {
     await ledger.writeIntent(intent);
     if (!spec.ok) return this.#refuse(intent, { outcome: "refused", code: spec.code, reason: spec.reason });
     if (unprepared) return this.#refuse(intent, { outcome: "refused", code: "hold-failed", reason: unprepared });
+    const twin = findUnattendedTwin(this.#open.values(), intent);
+    if (twin)
+      return this.#refuse(intent, { outcome: "refused", code: "node-busy", reason: `${twin.id} is still running` });
     const stale = heardSince(fence, token);
     if (stale) return this.#refuse(intent, { outcome: "refused", code: stale.code, reason: stale.message });
     const open = this.#track(intent);

@@ -1,7 +1,9 @@
 /**
  * Follows one command until it has ended and its ending is in the ledger: asks the runner, caps the output, wakes watchers.
  */
+
 import { type Clock, trySleep } from "../../../shared/clock.ts";
+import { parseTaskAction } from "../../../shared/tasks.ts";
 import type { Ended } from "../command-outcome.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { Intent } from "../ledger/record.ts";
@@ -16,6 +18,18 @@ export interface RunningCommand {
   readonly changes: ChangeSignal;
   /** Why the state is not known now; null while the command is seen running. */
   unclear: { readonly reason: string; readonly unwritten: boolean } | null;
+  /** It was reported as unknown, and then seen running, so its run may have stopped waiting for it. */
+  wasUnclear?: true;
+}
+
+/** The same command of the same node, if that still runs although a controller may have given it up. */
+export function findUnattendedTwin(commands: Iterable<RunningCommand>, next: Intent): Intent | undefined {
+  // The words of a task name its run.
+  const describe = ({ cluster, node, action, argv }: Intent): string =>
+    JSON.stringify([cluster, node, action, parseTaskAction(action) ? [] : argv]);
+  return [...commands].find(
+    ({ intent, unclear, wasUnclear }) => wasUnclear && !unclear && describe(intent) === describe(next),
+  )?.intent;
 }
 
 interface MonitorDependencies {
@@ -54,6 +68,7 @@ export function interpret(found: Found, open: RunningCommand, boot: string): End
   const rebooting = open.intent.ends === "reboot";
   switch (found.is) {
     case "running":
+      if (open.unclear) open.wasUnclear = true;
       open.unclear = null;
       return null;
     case "unclear":
