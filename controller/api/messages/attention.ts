@@ -7,6 +7,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
+import { isDone } from "../../advice/fleet-state.ts";
 import { isLeftToAutostart } from "../../autostart/decide-autostart.ts";
 import { listAgentFaults } from "../../observations/agent-faults.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
@@ -164,14 +165,19 @@ function orderPaused(orchestrator: OrchestratorApi, { known }: CurrentCluster, w
 }
 
 function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wallMs: number): Found[] {
-  return waitingFor(orchestrator, known.cluster.name, wallMs).map(({ id, wants, untilMs }) => {
+  return waitingFor(orchestrator, known.cluster.name, wallMs).map(({ id, wants, askedAtMs, untilMs }) => {
     const { verb, clusters, who } = wants;
     const hosts = isRollHalf(verb) ? wants.options.hosts : undefined;
     const what = clusters.length === 1 && !hosts ? verb : `${verb} ${(hosts ?? clusters).join(", ")}`;
     const message = `${who} asks to ${what}, and a second person must approve it within ${inOneUnit(untilMs - wallMs)}`;
     const refusal = foreseeRefusal(orchestrator, wants, wallMs);
-    if (!refusal) return { reason: "approval-waiting", message, command: `muster approve ${id}` };
-    const why = `It would be refused now: ${refusal.message.replace(/\.$/, "")}`;
+    const [last] = orchestrator.runs(known.cluster.name);
+    const isOvertaken =
+      last?.verb === (verb === "start" ? "start" : "stop") && isDone(last) && last.startedAtMs > askedAtMs;
+    if (!refusal && !isOvertaken) return { reason: "approval-waiting", message, command: `muster approve ${id}` };
+    const why = refusal
+      ? `It would be refused now: ${refusal.message.replace(/\.$/, "")}`
+      : `Its plan was made before the ${last?.verb} ${last?.id}`;
     return { reason: "approval-waiting", message: `${message}. ${why}`, command: `muster decline ${id}` };
   });
 }

@@ -116,3 +116,15 @@ test("a restart after a blackout compares the copy of the stopped node that it l
   await site.carryOut("restart db --without e2");
   expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
 });
+
+test("the approval of a stop is not advised after another stop has finished", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.apply(`${site.stage.scene.text}approval: true\n`);
+  await site.muster("stop db --manual --yes --detach");
+  await site.muster("stop db --within 5m --yes --detach");
+  const [urgent, earlier] = site.office().approvals.all();
+  await site.muster(`approve ${urgent?.id} --yes`, { user: "bob" });
+  await site.settle();
+  expect(site.listRunning()).toEqual([]);
+  expect(readAdvice((await site.muster("status")).out)).toBe(`decline ${earlier?.id}`);
+});
