@@ -70,6 +70,8 @@ export async function livePlan(
     ({ host }) => agentPresence(dependencies.observations, host, dependencies.now()).is !== "silent",
   );
   if (first.refused.length === 0 || comparable.length === 0) return first;
+  // A stop compares no copies, so an outage without its last leader would only be refused at its start.
+  if (verb === "stop" && Object.values(facts.bindings).some(({ node }) => options.without.includes(node))) return first;
   const seen = await liveNodes(
     dependencies,
     cluster,

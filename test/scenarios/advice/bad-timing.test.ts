@@ -41,18 +41,21 @@ test("an error in the decisions of a run pauses that run, and the controller goe
   expect([site.office().openRuns("db"), site.fleet.controller.lease?.epoch]).toEqual([[], epoch]);
 });
 
-test("a patch that left out a stopped node includes it, if only its copy can settle who leads", async () => {
+test("a patch that left out a stopped node reads its copy, if only that can settle who leads", async () => {
   const site = await openHistorySite({ product: "atscale" });
   await site.begin("stop db");
   await site.until(() => site.commands().includes("e2 stop"));
   await site.exits(0, "abort db");
   await site.pass(30_000);
+  const { runOnHost } = site.stage.world;
   site.stage.world.runOnHost = hang;
   await site.begin("patch db --outage db --hosts e1 --reboot never --without e2");
   await site.until(() => site.commands().includes("host patch"));
   await site.cutPower(undefined, 60_000);
   await site.restore();
-  expect((await site.muster("status db")).out).toContain("now including e2");
+  Object.assign(site.stage.world, { runOnHost });
+  await site.carryOut(readAdvice((await site.muster("status db")).out) ?? "");
+  expect(site.listRunning().toSorted()).toEqual(["c1", "e1", "q1"]);
 });
 
 test("autostart starts no master without a leaf whose command, in an order's run, has no known result", async () => {
