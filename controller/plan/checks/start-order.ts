@@ -1,6 +1,7 @@
 /** Whatever verb starts a stopped node keeps the order of the product's start. Pure. */
 
 import { formatVerb } from "../../../shared/advice/format-request.ts";
+import { findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { isCheckAction } from "../../../shared/definition/procedures.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
@@ -38,7 +39,7 @@ export function refuseEarlyStarts(
         ];
   }
   for (const node of started) {
-    stopped.delete(node);
+    for (const name of listStartedTogether(request, node)) if (started.has(name)) stopped.delete(name);
     const needed = [...listEarlierNodes(request, node, stopped), ...listManagingNodes(request, node, phases)].filter(
       (name) => stopped.has(name),
     );
@@ -54,6 +55,12 @@ export function refuseEarlyStarts(
     ];
   }
   return [];
+}
+
+/** A patch is previewed as a roll, but the nodes of a host come back in one return, which has its own order. */
+function listStartedTogether({ cluster, verb, options }: PlanRequest, node: string): string[] {
+  if (verb !== "roll" || !options.ofHost) return [node];
+  return listNodesOn(cluster, findNode(cluster, node)?.host ?? "").map(({ name }) => name);
 }
 
 /** The nodes that a start would wait for before it starts this one. */
