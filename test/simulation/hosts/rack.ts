@@ -67,6 +67,10 @@ export class Rack {
     return this.#isDark;
   }
 
+  get leftMs(): number {
+    return this.#seconds * 1_000;
+  }
+
   get isFull(): boolean {
     return this.#seconds === this.#setup.seconds;
   }

@@ -32,8 +32,8 @@ export class PowerJudge {
   /** Nothing but the power has failed, so nothing excuses giving up. */
   isCalm = true;
   hasPowerFailed = false;
-  /** The stop takes minutes, and the battery seconds. The clusters behind it cannot wait for it. */
-  isTooSlow = false;
+  /** Whether its stop takes longer than the battery lasts. The clusters behind it cannot wait for it. */
+  isTooSlow: (cluster: string) => boolean = () => false;
   /** Clusters that a person has stopped. */
   readonly idle = new Set<string>();
   readonly causes: PowerCauses;
@@ -226,7 +226,7 @@ export class PowerJudge {
         isAtStake &&
         this.isCalm &&
         this.#cutMs < order.atMs &&
-        !(this.isTooSlow && event.type === "order-overtook")
+        !(this.isTooSlow(cluster) && event.type === "order-overtook")
       )
         this.#fault(`calm: ${log} did not wait for ${cluster}: ${event.reason}`);
     }

@@ -8,6 +8,7 @@ import { AnyHosts } from "../../products/any-product.ts";
 import type { StormSite } from "../storm-site.ts";
 
 const HEARD_WITHIN_MS = 30_000;
+const MOMENT_MS = 10_000;
 const TURN_MS = 4_000;
 
 export class PowerEpisode {
@@ -33,7 +34,7 @@ export class PowerEpisode {
     const [site, rack, dice, judge] = [this.#site, this.#rack, this.#dice, this.#judge];
     const { name } = site.main;
     let cuts = 0;
-    judge.isTooSlow = !hasTime && site.stage.scene.isRealTime === true;
+    judge.isTooSlow = (cluster) => !hasTime && (site.stage.scene.isRealTime === true || this.#isCutShort(cluster));
     rack.onLogout = () => judge.judgeLogout();
     rack.onCut = () => judge.judgeCut(hasTime && cuts === 1);
     if (dice.chance(0.3) && !site.main.nodes.some(site.world.startsAtBoot) && (await site.begin(`stop ${name}`))) {
@@ -59,6 +60,13 @@ export class PowerEpisode {
     for (const feature of site.features) await feature.judgeRest?.();
     if (!site.hasFailed) judge.judgeEnd();
     rack.onLogout = rack.onCut = () => undefined;
+  }
+
+  /** Its stop still sends commands, and the battery is about to end. */
+  #isCutShort(cluster: string): boolean {
+    const { clock, witness } = this.#site.stage;
+    const last = witness.starts.findLast(({ id }) => id.startsWith(`${cluster}.`));
+    return last !== undefined && clock.nowMs - last.atMs < MOMENT_MS && this.#rack.leftMs < MOMENT_MS;
   }
 
   /** For a moment, until Muster is half-way, or for longer than the battery lasts. */
