@@ -59,7 +59,7 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
       .map(({ cluster, node, isNow }) => `${node} of ${cluster} is ${isNow}, not stopped`)
       .join("; ");
     // An unknown node may be up, and need the one that is: its stop is repeated too, and comes first.
-    const again = running.some(({ isNow }) => isNow !== "unknown") ? running.map(({ cluster }) => cluster) : [];
+    const again = running.some(({ isUnseen }) => !isUnseen) ? running.map(({ cluster }) => cluster) : [];
     const event = repeatStops(order, step, again, message);
     return event
       ? { refused: [], event }

@@ -18,7 +18,7 @@ import { listCheckProbes, listChecks } from "../../plan/checks/stop-checks.ts";
 import { measures, withTrend } from "../../plan/checks/trend.ts";
 import { plan } from "../../plan/create-plan.ts";
 import { listPendingProbes, type PendingProbe, refusePending } from "../../plan/intrusive-probes.ts";
-import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "../../plan/node-states.ts";
+import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow, readStateForStop } from "../../plan/node-states.ts";
 import { partsOf } from "../../plan/phases/phases.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
@@ -160,6 +160,11 @@ function listAwaited(snapshot: ClusterSnapshot, verb: Verb, without: readonly st
   return pending.filter(({ running }) => running || !serves);
 }
 
+export interface LiveNode extends PlannedNode {
+  /** It is not even known whether it runs. Of other unknown nodes only the health is. */
+  readonly isUnseen: boolean;
+}
+
 /** The current state of every node, or of those on `hosts`, from new observations, without a plan. */
 export async function liveNodes(
   dependencies: LivePlannerDependencies,
@@ -169,16 +174,18 @@ export async function liveNodes(
   hosts?: readonly string[],
   /** A node counts as up if this condition holds. */
   upWhen: string | null = null,
-): Promise<PlannedNode[]> {
+): Promise<LiveNode[]> {
   const { nodes = [], others = [] } = Object.groupBy(cluster.nodes, ({ host }) =>
     !hosts || hosts.includes(host) ? "nodes" : "others",
   );
   const without = others.map(({ name }) => name);
   const readObservation = await probeForPlan(dependencies, cluster, definition, facts, { without, verb: readVerb("") });
   const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
-  const states: PlannedNode[] = [];
+  const states: LiveNode[] = [];
   await visitInSlices(dependencies.technical ?? systemClock, nodes, (node) => {
-    const state = nodeStateNow(snapshot, node);
+    const seen = nodeStateNow(snapshot, node);
+    const isUnseen = seen.isNow === "unknown" && readStateForStop(snapshot, node) === "unknown";
+    const state = { ...seen, isUnseen };
     states.push(evaluateState(snapshot, node, upWhen).verdict.holds === "yes" ? { ...state, isNow: "up" } : state);
   });
   return states;

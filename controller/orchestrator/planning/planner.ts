@@ -23,7 +23,7 @@ import type { OpenWork } from "../../orders/occupancy.ts";
 import { mustFitRun } from "../../orders/plans/scope.ts";
 import { foldUnknowns } from "../../plan/checks/fold-unknowns.ts";
 import { plan as createPlan } from "../../plan/create-plan.ts";
-import type { Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import type { Facts, Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { narrowToUndo } from "../../plan/tasks/wanted-tasks.ts";
 import { readHistory, sumTimings, timePhases } from "../../run/earlier/estimate-run.ts";
@@ -39,7 +39,7 @@ import { addSiteAnswers } from "../site-checks/plan-site-checks.ts";
 import type { JobThread } from "../thread/job-thread.ts";
 import { awaitRest } from "./await-rest.ts";
 import { liveDiscovery } from "./live-discovery.ts";
-import { liveNodes, probeForPlan } from "./live-planner.ts";
+import { type LiveNode, liveNodes, probeForPlan } from "./live-planner.ts";
 import { refuseObservingHosts } from "./observing-hosts.ts";
 import { planTasks } from "./plan-tasks.ts";
 import {
@@ -191,7 +191,7 @@ export class Planner {
     });
 
   /** The state of each node, from new observations. */
-  async observeNodes(name: string, hosts?: readonly string[], upWhen?: string): Promise<PlannedNode[]> {
+  async observeNodes(name: string, hosts?: readonly string[], upWhen?: string): Promise<LiveNode[]> {
     const { clusters, clock, facts } = this.#dependencies;
     const { cluster, definition } = clusters.get(name);
     return await liveNodes(

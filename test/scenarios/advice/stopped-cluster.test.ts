@@ -128,3 +128,16 @@ test("the approval of a stop is not advised after another stop has finished", as
   expect(site.listRunning()).toEqual([]);
   expect(readAdvice((await site.muster("status")).out)).toBe(`decline ${earlier?.id}`);
 });
+
+test("an outage stops a SQL node again that has booted, and whose queries hang without the Foundation nodes", async () => {
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true });
+  await site.begin("patch db --outage db --reboot always");
+  await site.until(() => site.commands().includes("a1 kill-rolehostd"));
+  await site.exits(0, "pause order.1");
+  await site.settle();
+  await site.cutPower(["s1"], 60_000);
+  await site.exits(0, "resume order.1");
+  await site.settle();
+  expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
+  expect(site.listRunning()).toHaveLength(8);
+});
