@@ -89,6 +89,7 @@ export class Commands {
       [...dependencies.ledger.records.values()].map(async (record) => {
         if (record.kind !== "intent" || record.ending) return;
         const open = commands.#track(record.intent);
+        open.wasUnclear = true;
         const ended = interpret(await commands.#runnerOf(record.intent).find(record.intent), open, dependencies.boot);
         dependencies.log.info(
           { cmd: record.intent.id, ended, unclear: open.unclear?.reason },

@@ -188,25 +188,30 @@ test("autostart calls nobody while it is about to stop the nodes that run withou
   expect(site.commands()).toContain("e1 stop");
 });
 
-test("a command that hangs, and was unknown while systemd was away, does not run a second time", async () => {
-  const site = await openSite({ product: "singlestore" });
-  site.stage.world.setFault?.("l1", "stop-hangs", true);
-  const countStops = () => site.commands().filter((line) => line === "l1 stop-node").length;
-  await site.begin("stop db");
-  await site.until(() => countStops() === 1);
-  for (const away of [true, false]) {
-    Object.assign(site.stage.hosts.get("l1")?.units ?? {}, { away });
+test.for(["stays", "restarts"])(
+  "a hanging command that was unknown does not run twice, if its agent %s",
+  async (agent) => {
+    const site = await openSite({ product: "singlestore" });
+    site.stage.world.setFault?.("l1", "stop-hangs", true);
+    const countStops = () => site.commands().filter((line) => line === "l1 stop-node").length;
+    await site.begin("stop db");
+    await site.until(() => countStops() === 1);
+    for (const away of [true, false]) {
+      Object.assign(site.stage.hosts.get("l1")?.units ?? {}, { away });
+      await site.pass(10_000);
+    }
+    await site.exits(0, "abort db");
+    await site.pass(5_000);
+    if (agent === "restarts") site.stage.hosts.get("l1")?.killAgent();
     await site.pass(10_000);
-  }
-  await site.exits(0, "abort db");
-  await site.pass(5_000);
-  await site.begin("stop db");
-  await site.pass(20_000);
-  expect(countStops()).toBe(1);
-  expect((await site.muster("why db")).out).toMatch(/db\.1\/\d+\/l1\/stop-node\/1 is still running/);
-  site.stage.world.setFault?.("l1", "stop-hangs", false);
-  await site.pass(20_000);
-  await site.exits(0, readAdvice((await site.muster("why db")).out) ?? "");
-  await site.settle();
-  expect([countStops(), site.office().runs("db")[0]?.life]).toMatchObject([1, { how: "done" }]);
-});
+    await site.begin("stop db");
+    await site.pass(20_000);
+    expect(countStops()).toBe(1);
+    expect((await site.muster("why db")).out).toMatch(/db\.1\/\d+\/l1\/stop-node\/1 is still running/);
+    site.stage.world.setFault?.("l1", "stop-hangs", false);
+    await site.pass(20_000);
+    await site.exits(0, readAdvice((await site.muster("why db")).out) ?? "");
+    await site.settle();
+    expect([countStops(), site.office().runs("db")[0]?.life]).toMatchObject([1, { how: "done" }]);
+  },
+);
