@@ -72,7 +72,7 @@ const catalogue = {
   },
   "plan-changed": {
     status: status.FAILED_PRECONDITION,
-    remedy: "Review the new plan and pass its id to --plan, or omit --plan.",
+    remedy: "Whoever asked must review the new plan and ask again, with its id if they use --plan.",
   },
   "approval-needed": {
     status: status.FAILED_PRECONDITION,

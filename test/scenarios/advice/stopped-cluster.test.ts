@@ -141,3 +141,15 @@ test("an outage stops a SQL node again that has booted, and whose queries hang w
   expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
   expect(site.listRunning()).toHaveLength(8);
 });
+
+test("an approver whose request has lapsed with a new cluster file is told who must act", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  const whole = `${site.stage.scene.text}approval: true\n`;
+  await site.apply(whole.replace(/ {2}l1:.*\n/, ""));
+  await site.muster("stop db --within 5m --yes --detach");
+  await site.apply(whole);
+  const { exit, err } = await site.muster("approve db --yes", { user: "bob" });
+  expect([exit, site.commands()]).toEqual([3, []]);
+  expect(err).toContain("Whoever asked must review the new plan");
+  await site.exits(0, "status --check");
+});

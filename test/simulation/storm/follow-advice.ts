@@ -107,7 +107,9 @@ class Person {
     const mayHaveClosed = (wasInWindow && !site.isInWindow()) || result.screen.includes("may outlast the window");
     const hasWindowClosed = mayHaveClosed && /REFUSED by 1 rule.*\n {2}window /.test(result.screen);
     // An approval lapses if the plan has changed since the request.
-    const hasLapsed = result.exit === 130 && /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "");
+    const hasLapsed =
+      (result.exit === 130 || /the plan is \w+ now/.test(result.screen)) &&
+      /muster approve \S+ +# exit 3$/.test(site.story.at(-1) ?? "");
     const hasMoved = result.exit === REFUSED && wasOnItsWay;
     if (hasWindowClosed || hasLapsed || hasMoved) {
       site.stage.witness.excuse("advice-overtaken", { node: site.main.name, run: null, cause: advice });
