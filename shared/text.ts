@@ -47,7 +47,7 @@ export function describeRunningCommands(
 ): string {
   if (mode === "manual") return "Run no command of this run until Muster shows it again.";
   const nodes = steps.filter(({ state }) => state === "commanded").map(nameCommandPlace);
-  if (nodes.length === 0) return "No command is running; Muster starts nothing new.";
+  if (nodes.length === 0) return "This run has no command running; Muster starts nothing new.";
   return `Still running: the command on ${nodes.join(", ")}; it finishes and its result is recorded. Muster starts nothing new.`;
 }
 
