@@ -4,6 +4,7 @@ import { findNode } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { capitalize } from "../../../shared/text.ts";
 import { takesDown } from "../checks/stop-checks.ts";
+import { isRollHalf } from "../drain/roll-halves.ts";
 import { isStartAction } from "../phases/turns.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { isChange } from "../rollout/trials.ts";
@@ -22,9 +23,9 @@ export function judgeUnfinished(
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
 ): { readonly refused: Refusal[]; readonly warnings: string[] } {
-  const { verb, options } = request;
+  const { options } = request;
   const started = listStartedNodes(request, nodes, phases);
-  const changed = isChange(verb, options) ? listPhaseNodes(phases) : new Set(verb === "return" ? options.nodes : []);
+  const changed = listChangedNodes(request, phases);
   const refused = listUnfinished(request, { effect: "holdsChange" }).flatMap((one) => {
     const own = one.nodes.filter((node) => started.has(node));
     if (one.kind === "command")
@@ -44,6 +45,16 @@ export function judgeUnfinished(
   );
   const mentioned = refused.length > 0 ? [] : others.filter((one) => one.kind === "command" || isUnfinishedChange(one));
   return { refused, warnings: mentioned.map((one) => `${capitalize(describeUnfinished(one))}.`) };
+}
+
+/** Also where the product needs no command: a task, or the work on a drained host, follows all the same. */
+function listChangedNodes(request: PlanRequest, phases: readonly PlannedPhase[]): Set<string> {
+  const { verb, options } = request;
+  const named = isRollHalf(verb) ? (options.nodes ?? []) : [];
+  if (isChange(verb, options)) return new Set([...listPhaseNodes(phases), ...named]);
+  const runsTask = verb === "start" && Boolean(options.after || (options.resumes && options.whileDown));
+  const ofTasks = runsTask ? [...listPhaseNodes(phases)].filter((node) => isTaskNode(options, node)) : [];
+  return new Set([...ofTasks, ...named]);
 }
 
 /** With those that a drain, or the stop of a restart, takes down: their start follows in another run. */

@@ -53,7 +53,12 @@ export class SiteWorld implements ProductWorld {
   patch: (host: string) => number | Promise<number> = () => 0;
   readonly #needsReboot = new Set<string>();
   /** The tasks and patches that run now. */
-  readonly #busy = new Set<{ readonly host: string; readonly boots: number; readonly isTyped: boolean }>();
+  readonly #busy = new Set<{
+    readonly host: string;
+    readonly boots: number;
+    readonly isTyped: boolean;
+    readonly name: string;
+  }>();
   /** Those whose unit has vanished, so that no agent sees them any more. */
   readonly #unseen = new WeakSet<object>();
   #stage!: Stage;
@@ -190,12 +195,12 @@ export class SiteWorld implements ProductWorld {
     if (action === "reboot") clock.after(500, () => host?.losePower(BOOT_MS));
     if (action !== "patch") return 0;
     this.#needsReboot.add(name);
-    return await this.keepBusy(name, () => clock.sleep(PATCH_MS).then(() => this.patch(name)));
+    return await this.keepBusy(name, "patch", () => clock.sleep(PATCH_MS).then(() => this.patch(name)));
   }
 
   /** Returns the work's exit code, or 100 if the host has gone down under it. */
-  async keepBusy(host: string, work: () => Promise<number>, isTyped = false): Promise<number> {
-    const entry = { isTyped, host, boots: this.#stage.hosts.get(host)?.boots ?? 0 };
+  async keepBusy(host: string, name: string, work: () => Promise<number>, isTyped = false): Promise<number> {
+    const entry = { name, isTyped, host, boots: this.#stage.hosts.get(host)?.boots ?? 0 };
     this.#busy.add(entry);
     const exit = await work();
     this.#busy.delete(entry);
@@ -205,10 +210,12 @@ export class SiteWorld implements ProductWorld {
   /** Whether a task or a patch runs there. */
   isBusy = (host: string): boolean => [...this.#busy].some((one) => one.host === host && this.#isSameBoot(one));
 
-  /** A violation if a task or a patch runs there. */
-  judgeIdle(host: string, violation: string): void {
+  /** A violation if a task or a patch runs there. With a `name`, only that work counts. */
+  judgeIdle(host: string, violation: string, name?: string): void {
     const { witness } = this.#stage;
-    const running = [...this.#busy].filter((one) => one.host === host && this.#isSameBoot(one));
+    const running = [...this.#busy].filter(
+      (one) => one.host === host && this.#isSameBoot(one) && one.name === (name ?? one.name),
+    );
     const excuse = running.some(({ isTyped }) => isTyped) ? "typed-by-person" : "command-interrupted";
     if (running.some((one) => !one.isTyped && !this.#unseen.has(one))) witness.fault(violation);
     else if (running.length > 0) witness.excuse(excuse, { node: host, run: null, cause: violation });

@@ -47,7 +47,9 @@ export const tasks: Feature = {
       host.runTask = async (node, action) => {
         noteActive();
         const noteEnd = judge.noteBegin(node, action);
-        const exit = await world.keepBusy(host.name, () => perform(node, action), !world.findCommandId(action));
+        const name = `${action} on ${node}`;
+        world.judgeIdle(host.name, `once: ${name} began while it was still running`, name);
+        const exit = await world.keepBusy(host.name, name, () => perform(node, action), !world.findCommandId(action));
         noteEnd(exit);
         return exit;
       };
