@@ -177,5 +177,13 @@ function continuePatch(fleet: FleetState, order: Order, all: readonly ClusterNow
       now.nodes.every(({ isNow }) => isNow !== "up") &&
       !listSteps(order, now, "drain").some(({ work }) => work?.foundStopped),
   );
-  return addStarts(patch, rolling, job, hasFallen);
+  return [...addStarts(patch, rolling, job, hasFallen), ...rolling.flatMap((now) => listRepairs(now, options, job))];
+}
+
+/** The last resort where a node runs beside a half changed one on its host, without which it may be impossible to drain. */
+function listRepairs(now: ClusterNow, options: PlanOptions, job: string): Stage[] {
+  const tasks = listHalfDoneTasks(now, job);
+  const hosts = now.nodes.flatMap(({ node, host }) => (tasks.taskNodes?.includes(node) ? host : []));
+  if (!now.nodes.some(({ host, isNow }) => hosts.includes(host) && (isNow === "up" || isNow === "partial"))) return [];
+  return addAfterwards(listStarts(now, { ...keepRestrictions(options), ...tasks, resumes: job }), "the patch");
 }

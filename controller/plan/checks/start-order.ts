@@ -38,6 +38,8 @@ export function refuseEarlyStarts(
           },
         ];
   }
+  const ofDrains = refuseUnmanagedDrains(request, stopped, phases);
+  if (ofDrains.length > 0) return ofDrains;
   for (const node of started) {
     for (const name of listStartedTogether(request, node)) if (started.has(name)) stopped.delete(name);
     const needed = [...listEarlierNodes(request, node, stopped), ...listManagingNodes(request, node, phases)].filter(
@@ -55,6 +57,26 @@ export function refuseEarlyStarts(
     ];
   }
   return [];
+}
+
+/** A roll would bring the stopped node back first. A patch must drain the whole host before that. */
+function refuseUnmanagedDrains(
+  request: PlanRequest,
+  stopped: ReadonlySet<string>,
+  phases: readonly PlannedPhase[],
+): Refusal[] {
+  return [...stopped].flatMap((manager) => {
+    const managed = listStartedTogether(request, manager).filter(
+      (node) => !stopped.has(node) && listManagingNodes(request, node, phases).includes(manager),
+    );
+    if (managed.length === 0) return [];
+    return {
+      rule: "out-of-order",
+      message: `${listNames(managed)} can only be drained through ${manager}, which is stopped on the same host`,
+      passesWhen: `${manager} runs again`,
+      override: null,
+    };
+  });
 }
 
 /** A patch is previewed as a roll, but the nodes of a host come back in one return, which has its own order. */

@@ -289,20 +289,3 @@ test("no tool runs beside a drained host, even if its node is left out", async (
   expect(await site.exits(3, "plan restart db --by-task upgrade")).not.toContain("left out: --without");
   expect(await site.exits(3, "plan restart db --by-task upgrade --without b")).toContain("host-drained");
 });
-
-test("a patch whose task has failed on the master can be resumed, although a leaf on its host is stopped too", async () => {
-  const nodes = {
-    m1: { roles: ["master-aggregator"], id: "AAAAAAAAAA" },
-    c1: ["child-aggregator"],
-    l1: { roles: ["leaf"], host: "m1", port: 3307, id: "BBBBBBBBBB" },
-    l2: ["leaf"],
-  };
-  const site = await openHistorySite({ product: "singlestore", nodes });
-  site.failTask(2);
-  await site.carryOut("patch db --hosts m1 --reboot never --while-down change");
-  await site.exits(0, "abort order.1").then(site.settle);
-  expect(site.listRunning()).toEqual(["c1", "l2"]);
-  await site.carryOut("resume db");
-  expect(site.commands().filter((line) => line.endsWith("start-node"))).toEqual(["m1 start-node", "l1 start-node"]);
-  await site.exits(0, "status --check");
-});

@@ -1,0 +1,51 @@
+/** SingleStore's master shares its host with a leaf, which only the master can detach and attach. */
+
+import { expect, test } from "vitest";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import { completeAdvice, readAdvice } from "../../simulation/storm/follow-advice.ts";
+
+const nodes = {
+  m1: { roles: ["master-aggregator"], id: "AAAAAAAAAA" },
+  c1: ["child-aggregator"],
+  l1: { roles: ["leaf"], host: "m1", port: 3307, id: "BBBBBBBBBB" },
+  l2: ["leaf"],
+};
+
+async function abortPatch(failing: "task" | "patch") {
+  const site = await openHistorySite({ product: "singlestore", nodes });
+  if (failing === "task") site.failTask(2);
+  site.stage.world.runOnHost = async () => 1;
+  await site.carryOut("patch db --hosts m1 --reboot never --while-down change");
+  await site.exits(0, "abort order.1").then(site.settle);
+  site.stage.world.runOnHost = async () => 0;
+  expect(site.listRunning()).toEqual(["c1", "l2"]);
+  return site;
+}
+
+test.for(["task", "patch"] as const)("after a failed %s, the resume starts the master first", async (failing) => {
+  const site = await abortPatch(failing);
+  await site.carryOut("resume db");
+  expect(site.commands().filter((line) => line.endsWith("start-node"))).toEqual(["m1 start-node", "l1 start-node"]);
+  await site.exits(0, "status --check");
+});
+
+test.for(["task", "patch"] as const)(
+  "after a failed %s, the advice works if only the leaf runs again",
+  async (failing) => {
+    const site = await abortPatch(failing);
+    void site.stage.world.run("l1", "start-node", ["memsqlctl", "start-node", "--memsql-id", nodes.l1.id, "--yes"]);
+    await site.pass(40_000);
+    expect(site.listRunning()).toContain("l1");
+    for (let step = 0; step < 4; step += 1) {
+      const advice = readAdvice((await site.muster("status")).out);
+      if (advice) await site.muster(completeAdvice(advice)).then(site.settle);
+      expect(
+        site
+          .office()
+          .orders.all()
+          .map(({ life }) => life.is),
+      ).not.toContain("paused");
+    }
+    await site.exits(0, "status --check");
+  },
+);
