@@ -11,7 +11,7 @@ import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import { bindingOf } from "../../plan/phases/select.ts";
-import { findStopIndex, isHandOver } from "../../plan/phases/turns.ts";
+import { dropPreparations, findStopIndex, isHandOver } from "../../plan/phases/turns.ts";
 import { isChange } from "../../plan/rollout/trials.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { ROLES_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
@@ -25,7 +25,7 @@ import { hasBegunOutage } from "../model/evolve-trials.ts";
 import { type PauseRule, readPauseRule } from "../model/pause-reasons.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { listBoundNodes } from "../model/run.ts";
-import { findTurn, hasIssued } from "../model/run-turns.ts";
+import { findTurn, hasIssued, type RunTurn } from "../model/run-turns.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
 import { evaluateNode, isStopped } from "../nodes/evaluate-node.ts";
@@ -195,6 +195,8 @@ function checkHealth(run: Run, input: DecisionInput, phase: RunPhase): Decision 
   const [returned] = takesDown(input.definition, phase.plan) ? phase.plan.already : [];
   if (returned !== undefined && readNodeState(run, input, returned) === "up")
     return replanTurns(run, input, { reason: `${returned} was stopped, and runs again`, changed: returned });
+  if (preparesStoppedNode(run, input, turn, phase))
+    return replanTurns(run, input, { reason: `${turn.name} has stopped`, changed: turn.name });
 
   const findFirst = (floor: number): string | undefined => {
     const [first] = sortRemainingTurns(run, input, listBoundNodes(run), floor);
@@ -223,4 +225,11 @@ function checkHealth(run: Run, input: DecisionInput, phase: RunPhase): Decision 
     ),
     objects: true,
   };
+}
+
+/** Such a command would need a running server. */
+function preparesStoppedNode(run: Run, input: DecisionInput, turn: RunTurn, phase: RunPhase): boolean {
+  const plans = turn.phases.map(({ plan }) => plan);
+  if (!turn.nodes.includes(turn.name) || dropPreparations(input.definition, plans).includes(phase.plan)) return false;
+  return readNodeState(run, input, turn.name) === "stopped";
 }
