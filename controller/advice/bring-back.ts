@@ -8,6 +8,7 @@ import { readIntent } from "../autostart/wanted-record.ts";
 import { resolveBinding } from "../observations/bindings.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { hasLeftCluster, listStartRisks } from "../plan/checks/start-risks.ts";
+import { isDebtOf } from "../plan/debt.ts";
 import { select } from "../plan/phases/select.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
@@ -42,6 +43,16 @@ function hasRisk(now: ClusterNow, missing: readonly string[]): boolean {
   });
 }
 
+/** Whether something is owed to another node that only a command through one of these can restore. */
+function isNeededForDebts(now: ClusterNow, held: readonly string[], leftOut: readonly string[]): boolean {
+  const included = now.cluster.nodes.filter(({ name }) => !held.includes(name) && !leftOut.includes(name));
+  const owed = included.flatMap(({ name }) => listUnfinished(now, { kind: "debt", node: name }));
+  return Object.values(now.definition.actions).some(
+    ({ via, owes }) =>
+      via && owed.some(({ debt }) => isDebtOf(debt, owes?.what)) && !included.some(({ roles }) => roles.includes(via)),
+  );
+}
+
 /** Whether this start may wait in vain: a node runs without serving, and needs one that is left out. A task on a stopped node goes first. */
 export function waitsForLeftOut(now: ClusterNow, { verb, options: { without, whileDown } }: OrderScope): boolean {
   if (verb !== "start" || whileDown) return false;
@@ -58,7 +69,7 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
     .filter(({ kind, job }) => kind === "drain" || (kind !== "mixed-outage" && job !== options.resumes))
     .flatMap(({ nodes }) => nodes)
     .filter((node) => !leftOut.includes(node) && !isBack(now, node));
-  const maySpare = held.length > 0 && !hasRisk(now, held);
+  const maySpare = held.length > 0 && !hasRisk(now, held) && !isNeededForDebts(now, held, leftOut);
   const choices = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
   // Beside nodes that are seen, one that is unknown for a moment is no reason for a start.
   const seen = now.nodes.filter(({ isNow }) => isNow !== "unknown");

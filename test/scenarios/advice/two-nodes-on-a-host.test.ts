@@ -1,6 +1,8 @@
 /** SingleStore's master shares its host with a leaf, which only the master can detach and attach. */
 
 import { expect, test } from "vitest";
+import { listStarts } from "../../../controller/advice/bring-back.ts";
+import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { completeAdvice, readAdvice } from "../../simulation/storm/follow-advice.ts";
 
@@ -49,3 +51,16 @@ test.for(["task", "patch"] as const)(
     await site.exits(0, "status --check");
   },
 );
+
+test("no start without the master is offered for a leaf that is detached", async () => {
+  const site = await abortPatch("patch");
+  site.stage.world.killed?.("l2");
+  site.stage.world.revived?.("l2");
+  await site.pass(40_000);
+  const now = readFleetState(site.office()).readCluster("db") ?? expect.unreachable();
+  // After a restore, every leaf may be detached.
+  const debts = now.facts.debts.flatMap((debt) => [debt, { ...debt, node: "l2" }]);
+  const listLeftOut = (facts: object) => listStarts({ ...now, facts }).map(({ options }) => options.without.length);
+  expect(listLeftOut(now.facts)).toEqual([0, 2]);
+  expect(listLeftOut({ ...now.facts, debts })).toEqual([0]);
+});
