@@ -202,14 +202,20 @@ function abandonRun(record: WantedRecord, change: RunChange, keepsWanted: boolea
   const unsettled = run.phases.flatMap(({ steps }) =>
     [...steps].flatMap(([node, step]) => (step.is === "ended" && step.ended.outcome === "unknown" ? node : [])),
   );
-  const givenUp = keepsWanted && !run.options?.manual ? unsettled : [...held, ...run.issued.keys()];
+  const isKept = keepsWanted && !run.options?.manual;
+  const givenUp = isKept ? unsettled : [...held, ...run.issued.keys()];
   const giveUp = (node: string): NodeIntent => ({
     ...{ wanted: "unknown", who: run.who, sinceMs: run.lastAtMs },
     ...(!run.plan.without.includes(node) && { isUnsettled: true }),
   });
-  const rest = changeNodes(record, givenUp, (intent, node) => (intent.wanted === "down" ? intent : giveUp(node)));
   // After a person's abort, a node that is stopped stays so, unless its host has rebooted since it ran.
   const isOwed = life?.is === "aborting" && isMuster(life.who) && isWatched(record);
+  const rest = changeNodes(record, givenUp, (intent, node) => {
+    if (intent.wanted === "down") return intent;
+    // A command with an unknown result may run on, but not beyond the boot in which it was sent.
+    const afterBoot = noteBoot(run, forgetBoot(intent), node);
+    return isKept && isOwed && afterBoot.ranIn && intent.heldBy === run.id ? releaseNode(afterBoot) : giveUp(node);
+  });
   const isLeftToAutostart = life?.is === "aborting" && life.who === AUTOSTART_ACTOR && nameHolder(change) === run.id;
   const noted = isLeftToAutostart ? { ...rest, interrupted: run.id } : rest;
   return changeNodes(noted, listHeldBy(rest, run.id), (intent, node) =>

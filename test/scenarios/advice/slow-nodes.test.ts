@@ -215,3 +215,26 @@ test.for(["stays", "restarts"])(
     expect([countStops(), site.office().runs("db")[0]?.life]).toMatchObject([1, { how: "done" }]);
   },
 );
+
+test("a node that has stopped right before its turn gets no command that needs a running server", async () => {
+  const nodes = { a: ["member"], b: ["member"], c: ["member"] };
+  const site = await attachSite(modelFleet(loadBundled("rabbitmq"), writeCluster("db", "rabbitmq", nodes)), {});
+  await site.begin("roll db --soak 60s");
+  await site.until(() => site.commands().includes("a start"));
+  await site.pass(30_000);
+  await site.cutPower(["b"], 0).then(site.settle);
+  expect(site.commands().filter((line) => line.startsWith("b "))).toEqual(["b start"]);
+  expect(site.office().runs("db")[0]?.life).toMatchObject({ how: "done" });
+});
+
+test("after a blackout, autostart also starts the node whose start had an unknown result", async () => {
+  const site = await openSite({ autostart: true });
+  await site.begin("roll db");
+  await site.until(() => site.commands().includes("b stop"));
+  await site.pass(500);
+  Object.assign(site.stage.hosts.get("b")?.units ?? {}, { losesReply: "late" });
+  await site.settle();
+  expect(site.office().runs("db")[0]?.life).toMatchObject({ rule: "command-unknown" });
+  await site.cutPower();
+  expect(site.listRunning()).toEqual(["a", "b", "c"]);
+});
