@@ -40,6 +40,7 @@ import { HOST_BUSY } from "../../plan/unfinished/judge-unfinished.ts";
 import { nameJob } from "../../run/model/evolve-changes.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
+import { refuseUndeclaredMembers } from "../planning/check-host-power.ts";
 import { refuseStopped, refuseUnreadClusters } from "../planning/reboot-check.ts";
 import { needsAmong } from "../planning/related-clusters.ts";
 import { refuse } from "./begin-step.ts";
@@ -65,11 +66,17 @@ export async function planHostOrder(
     verb === "return"
       ? []
       : [...refuseUnreadClusters(context.clusters, scope.options.overrides), ...refuseControlHosts(context, scope)];
+  const { hosts = [], overrides } = scope.options;
+  const ofMembers = applyOverrides(verb === "patch" ? refuseUndeclaredMembers(context, hosts) : [], overrides);
   return {
     id,
     verb,
     steps,
-    plans: plans.map((plan) => ({ ...plan, refused: [...ofHosts, ...plan.refused] })),
+    plans: plans.map((plan) => ({
+      ...plan,
+      refused: [...ofHosts, ...plan.refused, ...ofMembers.refused],
+      overridden: [...plan.overridden, ...ofMembers.overridden],
+    })),
     warnings: [...warnings, ...unknown, ...warnOfIgnoredOptions(verb, scope.options)],
   };
 }

@@ -16,7 +16,7 @@ import {
   judgeHostPower,
   type PowerObstacle,
 } from "../../plan/hosts-down/host-power.ts";
-import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
+import type { Facts, PlannedNode, Refusal } from "../../plan/plan-types.ts";
 import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 
@@ -134,8 +134,20 @@ async function searchHost({ agents, observations, clock }: HostPowerDependencies
   }
 }
 
+export type MemberRecords = Pick<HostPowerDependencies, "clusters" | "observations" | "facts" | "clock">;
+
+/** For work that patches or reboots these hosts. No plan stops a member that its cluster file lacks. */
+export const refuseUndeclaredMembers = (records: MemberRecords, hosts: readonly string[]): Refusal[] =>
+  listUndeclaredMembers(records, { hosts }).map(({ rule, what, host }) => ({
+    rule,
+    message: `${what} on ${host}`,
+    passesWhen: "its cluster file declares it, or lists it under retired",
+    override: rule,
+    risk: "patches or reboots the host under a server that nobody has stopped",
+  }));
+
 function listUndeclaredMembers(
-  { clusters, observations, facts, clock }: HostPowerDependencies,
+  { clusters, observations, facts, clock }: MemberRecords,
   { hosts, wholeClusters = [] }: PowerQuestion,
 ): PowerObstacle[] {
   return clusters.all().flatMap(({ cluster, definition }) => {

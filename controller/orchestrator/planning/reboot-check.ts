@@ -14,12 +14,12 @@ import { listOthersOn, listRebootedHosts } from "../../plan/reboots.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { applyWindowRule } from "../../windows/window-rule.ts";
+import { type MemberRecords, refuseUndeclaredMembers } from "./check-host-power.ts";
 
-export interface RebootCheckDependencies {
-  readonly clusters: ClusterRegistry;
+export interface RebootCheckDependencies extends MemberRecords {
   readonly orderRegistry: OpenWork;
   readonly observeNodes: (cluster: string, hosts?: readonly string[]) => Promise<PlannedNode[]>;
-  readonly clock: Pick<Clock, "wall">;
+  readonly clock: Clock;
 }
 
 export async function addRebootChecks(
@@ -65,11 +65,12 @@ export async function findRebootObstacle(
 }
 
 async function judgeHosts(
-  { clusters, orderRegistry, observeNodes }: RebootCheckDependencies,
+  dependencies: RebootCheckDependencies,
   own: string,
   hosts: readonly string[],
   overrides: readonly string[],
 ): Promise<ReturnType<typeof applyOverrides>> {
+  const { clusters, orderRegistry, observeNodes } = dependencies;
   const refusals = listOthersOn(hosts, own, clusters.all()).map(async ({ name }): Promise<Refusal[]> => {
     const nodes = await observeNodes(name);
     const busy = findRefusal(orderRegistry, name, { order: null });
@@ -87,7 +88,8 @@ async function judgeHosts(
       override: null,
     }));
   });
-  const { refused, overridden } = applyOverrides((await Promise.all(refusals)).flat(), overrides);
+  const all = [...(await Promise.all(refusals)).flat(), ...refuseUndeclaredMembers(dependencies, hosts)];
+  const { refused, overridden } = applyOverrides(all, overrides);
   return { refused: [...refuseUnreadClusters(clusters, overrides), ...refused], overridden };
 }
 

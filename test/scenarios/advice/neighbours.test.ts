@@ -26,7 +26,7 @@ async function openSiteWith(model: ProductModel, hosts: string[], prepare?: Site
   ];
   const storm = new StormSite(
     model,
-    { clusters, otherProducts: [], needs: [], controllers: 1 },
+    { clusters, otherProducts: model === ocient ? [singlestore.definition] : [], needs: [], controllers: 1 },
     dice(1),
     new Tracker(),
     {},
@@ -122,4 +122,23 @@ test.for(["keys", "db"])("the resume of a joint roll finishes the aborted undo i
 test("the hint for --leader with several clusters does not put a cluster before one that it needs", async () => {
   const site = await openSharedSite({}, ["keys"]);
   expect(await site.exits(2, "start keys db --leader db-a")).toContain("in the order of their plan");
+});
+
+test("a host is not patched for one cluster while it runs a member that the file of another lacks", async () => {
+  const site = await openSiteWith(ocient, ["a1", "a2", "l1"]);
+  await site.apply(ocient.measured.text.replace(/ {2}l1:.*\n/, ""));
+  await site.muster("plan stop oc");
+  await site.pass(40_000);
+  const patch = "plan patch keys --hosts l1 --reboot never";
+  expect(await site.exits(3, patch)).toContain("an undeclared member of oc may run on l1");
+  await site.exits(0, `${patch} --override undeclared-node`);
+});
+
+test("nor does a roll reboot such a host", async () => {
+  const site = await openSiteWith(ocient, ["a1", "a2", "a3"]);
+  const nodes = { m: { roles: ["master-aggregator"], host: "x" }, l: { roles: ["leaf"], host: "y" } };
+  await site.apply(writeCluster("wh", "singlestore", { ...nodes, dropped: { roles: ["leaf"], host: "f1" } }));
+  await site.apply(writeCluster("wh", "singlestore", nodes));
+  const refusal = await site.exits(3, "plan roll oc --nodes f1 --with reboot");
+  expect(refusal).toContain("an undeclared member of wh may run on f1");
 });

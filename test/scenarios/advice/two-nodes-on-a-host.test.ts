@@ -60,7 +60,8 @@ test("no start without the master is offered for a leaf that is detached", async
   const now = readFleetState(site.office()).readCluster("db") ?? expect.unreachable();
   // After a restore, every leaf may be detached.
   const debts = now.facts.debts.flatMap((debt) => [debt, { ...debt, node: "l2" }]);
-  const listLeftOut = (facts: object) => listStarts({ ...now, facts }).map(({ options }) => options.without.length);
+  const listLeftOut = (facts: typeof now.facts) =>
+    listStarts({ ...now, facts }).map(({ options }) => options.without.length);
   expect(listLeftOut(now.facts)).toEqual([0, 2]);
   expect(listLeftOut({ ...now.facts, debts })).toEqual([0]);
 });
