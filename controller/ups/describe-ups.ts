@@ -1,6 +1,7 @@
 /** What status, metrics, notifications and doctor say about the UPS. Pure. */
 
 import { inTwoUnits } from "../../shared/duration-text.ts";
+import { isVerbAmong } from "../../shared/verbs.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { clusterState } from "../plan/node-states.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
@@ -162,8 +163,9 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
   if (stop && (stop.running.length + stop.unknown.length > 0 || stop.powerObstacles))
     alarms.push(raise("ups-not-stopped", stop.verdict));
   if (outage || last?.type !== "ups-outage-ended") return alarms;
-  // The return of a host to a stopped cluster starts nothing, and does not say that it is to stay stopped.
-  const isTakenOver = ({ verb, startedAtMs }: RunOutline): boolean => startedAtMs > last.atMs && verb !== "return";
+  // Work on single nodes or hosts of a stopped cluster starts nothing, and does not say that it is to stay stopped.
+  const isTakenOver = ({ verb, startedAtMs }: RunOutline): boolean =>
+    startedAtMs > last.atMs && !isVerbAmong(verb, ["return", "drain", "quiesce"]);
   const down = clusters
     .filter(({ name, runs }) => last.failed.includes(name) && !runs.some(isTakenOver))
     .flatMap(({ name, nodes }) => (clusterState(nodes.filter(({ isDrained }) => !isDrained)) === "up" ? [] : name));

@@ -153,3 +153,21 @@ test("an approver whose request has lapsed with a new cluster file is told who m
   expect(err).toContain("Whoever asked must review the new plan");
   await site.exits(0, "status --check");
 });
+
+test.for(["quiesce db a1", "host drain a1"])(
+  "%s does not end the alarm of the UPS for a stopped cluster",
+  async (line) => {
+    let upsd: SimUpsd | undefined;
+    const prepare = (stage: Stage) => {
+      upsd = new SimUpsd(stage.controllers, { onlineFor: "5s", onBatteryFor: "20s" });
+    };
+    const site = await openHistorySite({ product: "ocient", prepare });
+    await site.exits(0, "ups arm --reason test");
+    Object.assign(upsd ?? {}, { status: "OB", runtimeSeconds: 900 });
+    await site.until(() => site.listRunning().length === 0);
+    await site.settle();
+    await site.restore();
+    await site.carryOut(line);
+    expect(await site.exits(1, "status --check")).toContain("not started after the power cut");
+  },
+);
