@@ -350,7 +350,7 @@ function offerNeeded(fleet: FleetState, now: ClusterNow, ways: readonly Candidat
   const { name, needs = [] } = now.cluster;
   const down = needs
     .flatMap((one) => fleet.readCluster(one) ?? [])
-    .filter((one) => listMissing(one).length > 0 || one.nodes.every(({ isNow }) => isNow === "stopped"));
+    .filter((one) => listMissing(one).length > 0 || one.nodes.some(({ isNow }) => isNow === "stopped"));
   const isHeldUp = (request: Stage): boolean => judge(request).some(({ rule }) => rule === "needs-down");
   if (down.length === 0 || !ways.some(({ requests }) => requests.some(isHeldUp))) return [];
   return down.map((needed) => ({

@@ -142,3 +142,19 @@ test("nor does a roll reboot such a host", async () => {
   const refusal = await site.exits(3, "plan roll oc --nodes f1 --with reboot");
   expect(refusal).toContain("an undeclared member of wh may run on f1");
 });
+
+test("a cluster without a leader has a way on while one that it needs has a drained host", async () => {
+  const site = await openSiteWith(atscale, ["c1", "e1", "e2"]);
+  await site.apply(`${atscale.measured.text}needs: [keys]\n`);
+  await site.carryOut("stop bi");
+  await site.carryOut("host drain e2");
+  await site.begin("start bi --without e2 --override needs-down");
+  await site.until(() => site.commands().includes("e1 start"));
+  await site.pass(1_000);
+  site.main.killed?.("c1");
+  site.main.revived?.("c1");
+  await site.settle();
+  await site.exits(0, "abort bi");
+  await site.pass(90_000);
+  expect(readAdvice((await site.muster("status bi")).out)).toBe("start keys --override host-drained:keys-e2");
+});
