@@ -152,7 +152,10 @@ class Person {
 function showsMovingNode({ stage: { witness, clock }, world }: StormSite, screen: string): boolean {
   const isUnfinished = ({ id, atMs }: (typeof witness.starts)[number]): boolean => {
     const [, , node, action = ""] = id.split("/");
-    return clock.nowMs - atMs < WAIT_MS && /^(start|stop)/.test(action) && screen.includes(`${node} is only partly up`);
+    // The screen itself may be a heartbeat old.
+    return (
+      clock.nowMs - atMs < 2 * WAIT_MS && /^(start|stop)/.test(action) && screen.includes(`${node} is only partly up`)
+    );
   };
   const hasRecovered = (node: string): boolean => {
     const hosts = world.findCluster(node).world;
