@@ -37,7 +37,9 @@ interface Moving {
 /** Null if nothing is observed to move. */
 function movingNow(run: Run, input: DecisionInput, node: string): Moving | null {
   const { standing, conditions, actions } = input.definition;
-  const underway = isUnfinished(run, node) ? actions[run.issued.get(node)?.action ?? ""]?.underway : undefined;
+  const action = isUnfinished(run, node) ? actions[run.issued.get(node)?.action ?? ""] : undefined;
+  const hasArrived = action?.goal && evaluateNode(run, input, node, action.goal, 0).verdict.holds === "yes";
+  const underway = hasArrived ? undefined : action?.underway;
   const names = new Set([underway, standing?.goingDown, standing?.goingUp].filter((name) => name !== undefined));
   const evaluations = [...names].map((condition) => {
     const { verdict, movement } = evaluateNode(run, input, node, condition, 0);

@@ -245,7 +245,7 @@ actions:
   start-rolehostd:
     run: ["{systemctl}", start, "{rolehostdUnit}"]
     goal: ready
-    underway: starting
+    underway: launched
     marks: { logFile: log.file, logSize: log.size, logLine: "@readyLine" }
     expected: 5m
     source: U1-U3
@@ -529,6 +529,12 @@ conditions:
                 - { when: "@seenReadyBefore", then: "false" }
               otherwise: "@age != null && @age < @grace && !@loggedSinceStart"
           is: rolehostd.active == "activating" || (rolehostd.active == "active" && @awaitsReadyLine)
+
+  # `systemctl start` does nothing on such a unit, so no new ready line would follow it.
+  launched:
+    says: rolehostd is starting
+    all:
+      - that: rolehostd.active == "activating" || rolehostd.active == "active"
 
   listening:
     says: SQL port open

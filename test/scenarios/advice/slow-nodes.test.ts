@@ -238,3 +238,14 @@ test("after a blackout, autostart also starts the node whose start had an unknow
   await site.cutPower();
   expect(site.listRunning()).toEqual(["a", "b", "c"]);
 });
+
+test("a SQL node that has started at boot, and opens its port late, gets no start", async () => {
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true });
+  site.stage.world.setFault?.("s2", "ports-shut", true);
+  await site.cutPower(["s2"], 120_000);
+  await site.begin("start db");
+  await site.pass(30_000);
+  site.stage.world.clearFaults?.();
+  await site.settle();
+  expect([site.commands(), site.office().runs("db")[0]?.life]).toMatchObject([[], { how: "done" }]);
+});
