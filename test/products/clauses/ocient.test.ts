@@ -42,6 +42,11 @@ await testCases("ocient", ocientScene({ text: OC_FOUR }), {
     ["s-1", { queries: undefined }, "unknown: s-1 was not checked (queries)"],
     ["f-1", STRAY, "no: rolehostd is inactive (dead); rolehostd runs outside its unit"],
   ],
+  "conditions.launched": [
+    ["f-1", {}, "yes"],
+    ["f-1", { rolehostd: { active: "activating" } }, "yes"],
+    ["f-1", STRAY, "no"],
+  ],
   "conditions.starting": [
     ["f-1", startedAt(877), "yes"],
     ["f-1", startedAt(400), "no"],
