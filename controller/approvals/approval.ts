@@ -15,6 +15,8 @@ export interface Approval {
   readonly askedAtMs: number;
   readonly untilMs: number;
   readonly life: ApprovalLife;
+  /** A cluster whose file has changed since the request. The id of a plan covers that file. */
+  readonly changedCluster?: string;
 }
 
 export type ApprovalLife =
@@ -55,6 +57,12 @@ export function applyApprovalEvent(approvals: Map<string, Approval>, event: Appr
     case "approval-outdated":
       endApproval(approvals, id, { is: "outdated", atMs });
   }
+}
+
+export function noteChangedFile(approvals: Map<string, Approval>, cluster: string): void {
+  for (const approval of approvals.values())
+    if (approval.life.is === "waiting" && approval.wants.clusters.includes(cluster))
+      approvals.set(approval.id, { ...approval, changedCluster: cluster });
 }
 
 /** Only what still waits can end. */

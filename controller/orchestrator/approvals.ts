@@ -79,7 +79,7 @@ export class Approvals implements ApprovalApi {
     if (pin !== "" && pin !== id) throw new MusterError("plan-changed", `the plan is ${id} now, not ${pin}`);
     const atMs = clock.wall();
     const standing = this.#known.get(id);
-    if (standing && lifeNow(standing, atMs).is === "waiting") return standing;
+    if (standing && !standing.changedCluster && lifeNow(standing, atMs).is === "waiting") return standing;
     await this.#write(wants, { type: "approval-asked", id, wants, untilMs: atMs + APPROVAL_WITHIN_MS });
     return this.get(id);
   }

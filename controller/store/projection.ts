@@ -11,6 +11,7 @@ import {
   applyApprovalEvent,
   endApproval,
   type GivenApproval,
+  noteChangedFile,
 } from "../approvals/approval.ts";
 import { applyBootEvent } from "../autostart/boot-record.ts";
 import { learnWantedFromOrder, learnWantedFromRun, learnWantedFromUps } from "../autostart/learn-wanted.ts";
@@ -284,6 +285,7 @@ function runAfter(before: Run | undefined, event: RunEvent, edit: EditMap): Run 
 function applyFileEvent(state: StoredState, cluster: string, event: InventoryEvent): void {
   const version = state.files.get(cluster)?.version ?? state.removed.get(cluster) ?? 0;
   if (event.type === "applied") {
+    if (state.files.get(cluster)?.text !== event.text) noteChangedFile(state.approvals, cluster);
     state.files.set(cluster, { file: event.file, text: event.text, who: event.who, version: version + 1 });
     state.removed.delete(cluster);
     if (event.dropped) {

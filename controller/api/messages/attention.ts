@@ -7,7 +7,6 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
-import { isDone } from "../../advice/fleet-state.ts";
 import { isLeftToAutostart } from "../../autostart/decide-autostart.ts";
 import { listAgentFaults } from "../../observations/agent-faults.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
@@ -19,7 +18,6 @@ import { versionGaps } from "../../observations/version-gap.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { notNewest } from "../../orchestrator/planning/planner.ts";
 import { describeDrain } from "../../plan/drain/drained-nodes.ts";
-import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { readDrift } from "../../plan/found-options.ts";
 import { nameOwedState } from "../../plan/node-states.ts";
 import type { DrainedHost } from "../../plan/plan-types.ts";
@@ -27,13 +25,13 @@ import { type ClusterFacts, listHostDrains, listUnfinished } from "../../plan/un
 import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import { createOutageFilter } from "../../run/model/expected-outage.ts";
 import { reportLogins, reportProxies } from "./access-alarms.ts";
-import { waitingFor } from "./approval-message.ts";
+import { reportApprovals } from "./approval-alarms.ts";
 import type { Found } from "./attention-reasons.ts";
 import { bindingNow } from "./bindings-message.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
 import { reportFallen } from "./fallen-cluster.ts";
 import { isExpectedDown } from "./hosts-message.ts";
-import { findAdvice, foreseeRefusal } from "./next-steps.ts";
+import { findAdvice } from "./next-steps.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
 import { isOnItsWayUp } from "./starting-nodes.ts";
 import { reportMixedVersions, reportUnfinished } from "./unfinished-alarms.ts";
@@ -64,7 +62,7 @@ export function attention(
     ...(isLeftToAutostart(now.open?.run, now.autostart) ? [] : paused(orchestrator, now, wallMs)),
     ...risen(now, hosts),
     ...orderPaused(orchestrator, now, wallMs),
-    ...unapproved(orchestrator, now, wallMs),
+    ...reportApprovals(orchestrator, now, wallMs),
     ...cannotReport(unreached),
     ...reportRemoved(removed),
     ...[...Map.groupBy(faults, ({ rule }) => rule)].map(([reason, same]) => {
@@ -162,24 +160,6 @@ function orderPaused(orchestrator: OrchestratorApi, { known }: CurrentCluster, w
       return { reason: "order-paused" as const, message, command: `muster why ${work.id}` };
     },
   );
-}
-
-function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wallMs: number): Found[] {
-  return waitingFor(orchestrator, known.cluster.name, wallMs).map(({ id, wants, askedAtMs, untilMs }) => {
-    const { verb, clusters, who } = wants;
-    const hosts = isRollHalf(verb) ? wants.options.hosts : undefined;
-    const what = clusters.length === 1 && !hosts ? verb : `${verb} ${(hosts ?? clusters).join(", ")}`;
-    const message = `${who} asks to ${what}, and a second person must approve it within ${inOneUnit(untilMs - wallMs)}`;
-    const refusal = foreseeRefusal(orchestrator, wants, wallMs);
-    const [last] = orchestrator.runs(known.cluster.name);
-    const isOvertaken =
-      last?.verb === (verb === "start" ? "start" : "stop") && isDone(last) && last.startedAtMs > askedAtMs;
-    if (!refusal && !isOvertaken) return { reason: "approval-waiting", message, command: `muster approve ${id}` };
-    const why = refusal
-      ? `It would be refused now: ${refusal.message.replace(/\.$/, "")}`
-      : `Its plan was made before the ${last?.verb} ${last?.id}`;
-    return { reason: "approval-waiting", message: `${message}. ${why}`, command: `muster decline ${id}` };
-  });
 }
 
 function reportDrain({ orders }: OrchestratorApi, drain: DrainedHost, wallMs: number): Found[] {

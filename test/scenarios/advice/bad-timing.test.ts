@@ -156,6 +156,18 @@ test("nor is that of a stop with a deadline, once its window has closed", async 
   expect((await site.muster("status")).out).toMatch(/would be refused now[\s\S]*muster decline /);
 });
 
+test("nor one whose cluster file has changed, until it is asked for again", async () => {
+  const site = await openSite();
+  const text = `${site.stage.scene.text}approval: true\n`;
+  await site.apply(text);
+  await site.muster("stop db --yes --detach");
+  await site.apply(`${text}autostart: true\n`);
+  expect((await site.muster("status")).out).toMatch(/the file of db changed[\s\S]*muster decline /);
+  await site.apply(text);
+  await site.muster("stop db --yes --detach");
+  expect(readAdvice((await site.muster("status")).out)).toMatch(/^approve /);
+});
+
 test("no roll is resumed whose later turn needs a drained node, although the roll itself starts that node", async () => {
   const site = await openSite();
   site.failTask(2);
