@@ -61,6 +61,8 @@ export interface AutostartDecision {
   readonly interruption?: Interruption;
   /** It waits for the end of a person's run or order, which may take hours. */
   readonly waitsForPerson?: true;
+  /** Its start is refused only for agents that answer no call. A person's start would be refused too, or come second. */
+  readonly waitsForAgents?: true;
 }
 
 /** Whether the record names each node that the run may take down. */
@@ -295,6 +297,7 @@ function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readon
     sentence: `Muster cannot start ${names} yet, and keeps checking. ${reasons.join(". ")}`,
     start,
     isStuck: true,
+    ...(refused.every(({ rule }) => rule === "agent-silent") && { waitsForAgents: true }),
   };
 }
 

@@ -114,6 +114,10 @@ function chooseSteps(
   const isHeldByPerson = open?.run.life.is === "paused" && isCausedBy(open.run.life, "person");
   if (isComingBack && !isHeldByPerson)
     return [{ command: `muster runs ${name}`, says: `Wait: ${autostart.sentence}`, needs: "wait" }];
+  if (autostart?.waitsForAgents && !isHeldByPerson)
+    return [
+      { command: "muster doctor", says: "Checks the agents. Once they answer, autostart goes on", needs: "repair" },
+    ];
   const now = fleet.readCluster(name);
   const rebooting = now && findFreshReboot(orchestrator, now, wallMs);
   if (rebooting)

@@ -249,3 +249,15 @@ test("a SQL node that has started at boot, and opens its port late, gets no star
   await site.settle();
   expect([site.commands(), site.office().runs("db")[0]?.life]).toMatchObject([[], { how: "done" }]);
 });
+
+test("no start is advised while autostart waits for an agent that sends heartbeats and answers no call", async () => {
+  const site = await openSite({ product: "singlestore", autostart: true });
+  const { network, controllers } = site.stage;
+  for (const { name } of controllers) network.cut(name, "c1");
+  await site.cutPower(["c1"], 300_000);
+  const { out } = await site.muster("status");
+  expect([out, readAdvice(out)]).toEqual([expect.stringContaining("Refused by agent-silent"), "doctor"]);
+  network.heal();
+  await site.pass(180_000);
+  await site.exits(0, "status --check");
+});
