@@ -211,9 +211,14 @@ function missingOf(
 /** What is seen not to hold gets the requirement's own time, which may be none. What is unknown is asked again first. */
 function isOverdue(run: Run, input: DecisionInput, rule: string, holds: "no" | "unknown", forMs: number): boolean {
   const waitsMs = timeMs(input.definition.requirements[rule]?.waits ?? 0, run.cluster.options);
-  if (holds === "no" && waitsMs === 0) return true;
-  const limitMs = holds === "no" ? waitsMs : Math.max(waitsMs, REVERIFY_WITHIN_MS);
-  return forMs > scaledDeadline(limitMs, input.speed);
+  const limitMs = holds === "no" && !mayBeRecovering(run, rule) ? waitsMs : Math.max(waitsMs, REVERIFY_WITHIN_MS);
+  return limitMs === 0 || forMs > scaledDeadline(limitMs, input.speed);
+}
+
+/** A turn ends by waiting for this requirement. After an interruption, a node may have started without that wait. */
+function mayBeRecovering({ pauses, options, phases }: Run, rule: string): boolean {
+  const wasInterrupted = pauses > 0 || Boolean(options?.undo || options?.resumes);
+  return wasInterrupted && phases.some(({ plan }) => plan.turn !== undefined && plan.enough?.includes(rule));
 }
 
 const isWaived = (run: Run, { definition }: DecisionInput, rule: string, node: string): boolean =>

@@ -261,3 +261,15 @@ test("no start is advised while autostart waits for an agent that sends heartbea
   await site.pass(180_000);
   await site.exits(0, "status --check");
 });
+
+test("a roll that goes on after a pause gives the segments time to come back", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  site.failTask(1);
+  await site.carryOut("roll db --before change");
+  site.stage.world.setFault?.("f2", "segments-missing", true);
+  await site.exits(0, "retry db f1");
+  await site.pass(12_000);
+  site.stage.world.clearFaults?.();
+  await site.settle();
+  expect(site.office().runs("db")[0]).toMatchObject({ pauses: 1, life: { how: "done" } });
+});
