@@ -25,6 +25,7 @@ import { encodePlanOptions } from "./plan-options.ts";
 /** While no node, record or window changes, a status repeats its advice for so long. Rules also read values, such as a lag. */
 const KEPT_MS = 10_000;
 const MISSED_WITHIN_MS = 120_000;
+const MOVES_WITHIN_MS = 30_000;
 
 interface KeptAdvice {
   /** Every cluster that was read for it. */
@@ -126,6 +127,18 @@ function chooseSteps(
   return now ? listNextSteps(fleet, now, isLarge(known.cluster) ? null : createJudge(fleet, wallMs)) : [];
 }
 
+/** An abort waits for commands, but not for their effect. The way on depends on where those nodes end up. */
+function findMovingNode(
+  orchestrator: OrchestratorApi,
+  { known, nodes }: CurrentCluster,
+  wallMs: number,
+): string | undefined {
+  const { life } = orchestrator.runs(known.cluster.name)[0] ?? {};
+  const wasJustAborted =
+    life?.is === "ended" && life.how === "aborted" && Math.abs(wallMs - life.atMs) < MOVES_WITHIN_MS;
+  return wasJustAborted ? nodes.find(({ isNow }) => isNow === "moving")?.node : undefined;
+}
+
 /** A host that is going down looks as it did before, until its agent is missed. */
 function findFreshReboot({ orders }: OrchestratorApi, now: ClusterNow, wallMs: number): string | undefined {
   return listUnfinished(now, { kind: "command" }).find(({ command: { boot, job } }) => {
@@ -141,6 +154,9 @@ export function findAdvice(
   wallMs: number,
 ): NextStepInput | undefined {
   const { name } = current.known.cluster;
+  const moving = findMovingNode(orchestrator, current, wallMs);
+  if (moving)
+    return { command: `muster nodes ${name}`, says: `Wait: ${moving} is still starting or stopping`, needs: "wait" };
   const known = kept.get(current.known);
   const isValid = known && orchestrator.now() - known.atMs < KEPT_MS;
   if (isValid && known.key === describeSituation(orchestrator, known.sources, wallMs)) return known.steps[0];

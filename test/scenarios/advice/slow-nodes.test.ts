@@ -273,3 +273,16 @@ test("a roll that goes on after a pause gives the segments time to come back", a
   await site.settle();
   expect(site.office().runs("db")[0]).toMatchObject({ pauses: 1, life: { how: "done" } });
 });
+
+test("the status advises a wait while a node of an aborted run is still stopping, but not for long", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.begin("roll db --nodes f1");
+  site.stage.world.setFault?.("f1", "quiesce-times-out", true);
+  await site.until(() => site.commands().includes("f1 quiesce"));
+  await site.exits(0, "abort db");
+  await site.pass(10_000);
+  expect(readAdvice((await site.muster("status")).out)).toBe("nodes db");
+  await site.exits(0, "nodes db");
+  await site.pass(40_000);
+  expect(readAdvice((await site.muster("status")).out)).toContain("resume db");
+});

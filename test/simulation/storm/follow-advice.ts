@@ -162,11 +162,7 @@ function showsMovingNode({ stage: { witness, clock }, world }: StormSite, screen
     const wasRecovering = new RegExp(` ${node} is only partly up .*recovering`).test(screen);
     return wasRecovering && hosts instanceof SingleStoreHosts && isRecovered(hosts.world, node);
   };
-  return (
-    / {2}starting {2}| is starting or stopping /.test(screen) ||
-    world.listNodes().some(hasRecovered) ||
-    witness.starts.some(isUnfinished)
-  );
+  return / {2}starting {2}/.test(screen) || world.listNodes().some(hasRecovered) || witness.starts.some(isUnfinished);
 }
 
 /** The window has closed after some of the work was done. */
