@@ -22,7 +22,7 @@ import {
   type Work,
 } from "./fleet-state.ts";
 import { continueOrder, listOwnClusters, wasStartedSince } from "./resume-order.ts";
-import { addAfterwards, continueRun, inheritOptions, listHalfDoneTasks, type Stage } from "./resume-run.ts";
+import { addAfterwards, continueRun, inheritOptions, listRepairStarts, type Stage } from "./resume-run.ts";
 
 const isUndo = (work: Work): boolean => Boolean(isOrder(work) ? work.options.undo : work.isUndo);
 
@@ -45,8 +45,7 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string
   const current = stages.map((stage) => includeReturned(fleet, stage, last));
   if (current.length > 0) return [...current, ...current.flatMap((stage) => includeCopies(fleet, stage))];
   // A node that was skipped at its task is all that a finished job has left.
-  const tasks = listHalfDoneTasks(now, job);
-  return tasks.whileDown ? listStarts(now, { ...NO_OPTIONS, ...tasks, resumes: job }) : [];
+  return listRepairStarts(now, NO_OPTIONS, job);
 }
 
 /** Whether this request of several clusters would run the job's tasks in one where a person has undone them. */

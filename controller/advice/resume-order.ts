@@ -12,7 +12,14 @@ import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts"
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { keepRestrictions, listStarts } from "./bring-back.ts";
 import { type ClusterNow, type FleetState, findJob, isDone, isOrder, type Work } from "./fleet-state.ts";
-import { addAfterwards, inheritOptions, keepParallel, listHalfDoneTasks, type Stage } from "./resume-run.ts";
+import {
+  addAfterwards,
+  inheritOptions,
+  keepParallel,
+  listHalfDoneTasks,
+  listRepairStarts,
+  type Stage,
+} from "./resume-run.ts";
 
 /** Not for a roll, which continues cluster by cluster. Empty if nothing is left. */
 export function continueOrder(fleet: FleetState, order: Order): Stage[] {
@@ -116,7 +123,9 @@ function continueRestart(order: Order, clusters: readonly ClusterNow[], options:
   // A cluster that is back may need one that still has to stop.
   const ofAll =
     left.length < clusters.length ? [{ ...restart, clusters: clusters.map(({ cluster }) => cluster.name) }] : [];
-  return [...addStarts(restart, left, findJob(order)), ...ofAll];
+  // The host of a half changed node cannot return, and while it is drained no canary may be spared.
+  const repairs = left.flatMap((now) => listRepairStarts(now, options, findJob(order)));
+  return [...addStarts(restart, left, findJob(order)), ...ofAll, ...addAfterwards(repairs, "the restart")];
 }
 
 function continuePatch(fleet: FleetState, order: Order, all: readonly ClusterNow[], options: PlanOptions): Stage[] {
@@ -147,10 +156,7 @@ function continuePatch(fleet: FleetState, order: Order, all: readonly ClusterNow
   if (unstarted.length > 0) {
     const start = startAgain(unstarted, options);
     // A node that was skipped at its failed task cannot start without it.
-    const repairs = unstarted.flatMap((now) => {
-      const tasks = listHalfDoneTasks(now, job);
-      return tasks.whileDown ? listStarts(now, { ...keepRestrictions(options), ...tasks, resumes: job }) : [];
-    });
+    const repairs = unstarted.flatMap((now) => listRepairStarts(now, options, job));
     if (hosts.length > 0) return addAfterwards([start, ...repairs], "the patch");
     return [
       start,
@@ -185,5 +191,5 @@ function listRepairs(now: ClusterNow, options: PlanOptions, job: string): Stage[
   const tasks = listHalfDoneTasks(now, job);
   const hosts = now.nodes.flatMap(({ node, host }) => (tasks.taskNodes?.includes(node) ? host : []));
   if (!now.nodes.some(({ host, isNow }) => hosts.includes(host) && (isNow === "up" || isNow === "partial"))) return [];
-  return addAfterwards(listStarts(now, { ...keepRestrictions(options), ...tasks, resumes: job }), "the patch");
+  return addAfterwards(listRepairStarts(now, options, job), "the patch");
 }

@@ -195,6 +195,12 @@ export function listHalfDoneTasks(now: ClusterNow, job: string): Partial<PlanOpt
   return first ? { whileDown: first.change.task, taskNodes: halfDone.map(({ node }) => node) } : {};
 }
 
+/** The starts that first repeat the job's half done task. Empty if it has none. */
+export function listRepairStarts(now: ClusterNow, options: PlanOptions, job: string): Stage[] {
+  const tasks = listHalfDoneTasks(now, job);
+  return tasks.whileDown ? listStarts(now, { ...keepRestrictions(options), ...tasks, resumes: job }) : [];
+}
+
 /** The tasks that have failed or were interrupted, with their nodes. */
 export const listFailedTasks = ({ facts }: ClusterNow, job: string): string[] => {
   const failed = listApplied(facts.changes, job).filter(

@@ -158,3 +158,17 @@ test("a cluster without a leader has a way on while one that it needs has a drai
   await site.pass(90_000);
   expect(readAdvice((await site.muster("status bi")).out)).toBe("start keys --override host-drained:keys-e2");
 });
+
+test("a restart with a canary goes on although the host of its half changed node was drained", async () => {
+  const site = await openSharedSite({ change: {} }, ["keys"]);
+  await site.carryOut("stop db keys");
+  site.failTask(4);
+  await site.carryOut("restart db keys --while-down change --canary");
+  for (const work of ["keys.2", "order.2"]) await site.exits(0, `abort ${work}`).then(site.settle);
+  for (const line of ["host drain a", "resume order.2", "resume order.2"]) await site.carryOut(line);
+  await site.pass(15_000);
+  const repair = "resume keys --override host-drained:keys-a";
+  expect(readAdvice((await site.muster("status")).out)).toBe(repair);
+  for (const line of [repair, "host return a", "resume order.2"]) await site.carryOut(line);
+  await site.exits(0, "status --check");
+});
