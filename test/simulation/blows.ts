@@ -147,12 +147,14 @@ export const ROUGH: Readonly<Record<string, Blow>> = {
   "the product fails": async ({ stage, dice }) => {
     const node = dice.pick(Object.keys(stage.scene.hosts));
     const name = dice.pick(stage.world.faults ?? []);
+    if (name === "booted-alone" && isSwitchedOff(stage, node)) return;
     stage.say(`${node}: ${name}`);
     stage.world.setFault?.(node, name, true);
     if (dice.chance(0.6)) stage.clock.after(dice.below(60_000), () => stage.world.setFault?.(node, name, false));
   },
   "a node dies": async ({ stage, dice }) => {
     const node = dice.pick(Object.keys(stage.scene.hosts));
+    if (isSwitchedOff(stage, node)) return;
     stage.say(`${node} ends`);
     stage.world.killed?.(node);
     stage.world.revived?.(node);
@@ -264,3 +266,7 @@ async function atCall(
   };
   await stage.clock.until(() => left < 0, dice.below(30_000));
 }
+
+/** No fault may start a server on a host without power. */
+const isSwitchedOff = ({ hosts, scene }: Stage, node: string): boolean =>
+  hosts.get(scene.hosts[node] ?? "")?.isOff === true;
