@@ -2,7 +2,7 @@
 
 import { dropUnset } from "../../shared/plan-options.ts";
 import type { Verb } from "../../shared/verbs.ts";
-import { beganAfter, isRun, type Order, type RunStep } from "../orders/order.ts";
+import { beganAfter, isRun, listRuns, type Order, type RunStep } from "../orders/order.ts";
 import { listFinishedCommands } from "../orders/plans/patch-progress.ts";
 import { listNodesOn } from "../orders/plans/scope.ts";
 import { listRisenLeftOut } from "../orders/policies/windows.ts";
@@ -25,7 +25,9 @@ import {
 export function continueOrder(fleet: FleetState, order: Order): Stage[] {
   const job = findJob(order);
   const without = order.options.without.filter((node) => !listRisenLeftOut(order).includes(node));
-  const options = { ...inheritOptions(order.options, job), without };
+  // A run knows whether its named leader still holds.
+  const start = order.options.leader ? listRuns(order).findLast(({ verb }) => verb === "start")?.left : undefined;
+  const options = { ...inheritOptions(order.options, job), without, ...(start && { leader: start.options.leader }) };
   const clusters = listOwnClusters(order).flatMap((name) => fleet.readCluster(name) ?? []);
   const names = clusters.map(({ cluster }) => cluster.name);
   if (clusters.length === 0) return [];

@@ -128,6 +128,9 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   const { definition } = input;
   const end = abort(run, pause);
   const overruling = offerOverruling(run, input, (gate) => gate.node === (node ?? gate.node));
+  // The named copy is behind, and a run keeps the leader that it was given.
+  if (refusal && run.seenInstead)
+    return [{ ...end, does: `end the run; one resume then begins with ${run.seenInstead.node}` }];
   if (refusal) {
     const regardless = refusal.override ? [accept(run, definition, pause, refusal.override)] : [];
     // A skip cannot be taken back, so checking again would only pause again.

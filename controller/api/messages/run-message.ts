@@ -290,7 +290,7 @@ function rolesChanged(
 ): RolesChangedInput | null {
   const instead = run.seenInstead;
   const binding = instead ? definition.bindings[instead.binding] : undefined;
-  if (!instead || !binding) return null;
+  if (!instead || !binding || (run.life.is === "paused" && run.life.refusal)) return null;
   const planned = run.plan.bindings[instead.binding];
   const seen = resolveBinding(
     run.cluster,

@@ -4,7 +4,7 @@ import { runsAction } from "../../plan/phase-kinds.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { isInCanary } from "../model/evolve-rollout.ts";
 import { currentPhase, type Run, type RunPhase } from "../model/run.ts";
-import { listRunTurns } from "../model/run-turns.ts";
+import { hasIssued, listRunTurns } from "../model/run-turns.ts";
 
 export interface WorkLeft {
   /** Without overrides, whose reason may be gone. */
@@ -39,7 +39,7 @@ export function describeWorkLeft(run: Run): WorkLeft {
   const unfinished = members.filter(({ node, own }) => !own.every((phase) => isDoneFor(phase, node)));
   const progress = unfinished.map(({ node, own }) => [node, measureTurn(own, node)] as const);
   return {
-    options: { ...given, overrides: [], leader: newLeader ?? given.leader },
+    options: { ...given, overrides: [], leader: newLeader ?? (isLeaderOutdated(run) ? null : given.leader) },
     turns: unfinished.map(({ node }) => node),
     hasFinishedTurn: unfinished.length < members.length,
     progress: Object.fromEntries(progress.filter(([, { done }]) => done.length > 0)),
@@ -50,6 +50,20 @@ export function describeWorkLeft(run: Run): WorkLeft {
     onceTasks: plan.tasks?.flatMap(({ name, isOnce }) => (isOnce ? name : [])) ?? [],
     ...(plan.spared && { spared: plan.spared }),
   };
+}
+
+/** Others have joined the node that a person has named, and one of them may have taken over. */
+function isLeaderOutdated(run: Run): boolean {
+  const starts = run.phases.filter(({ plan }) => plan.part === "start");
+  const own = starts.findIndex(({ plan: { on } }) => on !== "all" && on.is !== undefined);
+  const isOfOthers = ({ plan }: RunPhase): boolean => plan.nodes.some((node) => node !== run.options?.leader);
+  return (
+    own >= 0 &&
+    starts
+      .slice(own + 1)
+      .filter(isOfOthers)
+      .some(hasIssued)
+  );
 }
 
 const isDoneFor = ({ state, skips }: RunPhase, node: string): boolean => state === "done" && !skips?.has(node);

@@ -17,7 +17,7 @@ import { currentObservations } from "../base/current-observations.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
 import { countHeldMs, holdBack } from "../base/holds.ts";
-import { pause } from "../base/pause-run.ts";
+import { pause, type SeenInstead } from "../base/pause-run.ts";
 import { describeBound } from "../model/bound-node.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
@@ -72,9 +72,14 @@ export function chooseStartedCopy(
   const isGiven = run.plan.bindings[binding]?.standing === "given" && run.phases[0]?.plan.part === "start";
   const { first, refused } = chooseFirst(evidence, run.bound[binding]?.node ?? "", isGiven);
   const refusal = refused.find((one) => !isWaived(run, one));
-  if (refusal) return pauseFor(input, refusal, waiting[0] ?? refusal.override?.split(":")[1] ?? first);
-  const copy = evidence.copies.read.find(({ node }) => node === first);
-  return { node: first, identity: copy?.of ?? null, detail: copy?.says ?? "" };
+  const bind = (node: string): BoundNow => {
+    const copy = evidence.copies.read.find((one) => one.node === node);
+    return { node, identity: copy?.of ?? null, detail: copy?.says ?? "" };
+  };
+  if (!refusal) return bind(first);
+  const best = chooseFirst(evidence, first, false).first;
+  const newest = refusal.rule === `${binding}-behind` && best !== first ? { binding, ...bind(best) } : null;
+  return pauseFor(input, refusal, waiting[0] ?? refusal.override?.split(":")[1] ?? first, newest);
 }
 
 const isWaived = (run: Run, { rule, override }: Refusal): boolean =>
@@ -218,8 +223,9 @@ function pauseFor(
   input: DecisionInput,
   { rule, message, passesWhen, override, risk }: Refusal,
   node: string,
+  seen: SeenInstead | null = null,
 ): Decision {
-  return pause(input, readPauseRule(rule), message, node, null, {
+  return pause(input, readPauseRule(rule), message, node, seen, {
     passesWhen,
     override,
     ...(risk === undefined ? {} : { risk }),

@@ -1,0 +1,29 @@
+/** A resume names the leader of its job again only while that choice still holds. */
+
+import { expect, test } from "vitest";
+import { openGroup } from "../../products/mysql/group.ts";
+import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
+import { readAdvice } from "../../simulation/storm/follow-advice.ts";
+import { attachSite, openSite } from "../unfinished/site.ts";
+
+test.for(["", " --power-on"])("the resume of a start%s names no leader that others have joined", async (flag) => {
+  const site = await openSite({ prepare: (stage) => new SimPowerDevices(stage) });
+  await site.carryOut("stop db");
+  await site.begin(`start db --leader a${flag}`);
+  await site.until(() => site.commands().includes("b start"));
+  for (const work of flag ? ["order.1", "db.2"] : ["db.2"]) await site.exits(0, `abort ${work}`);
+  await site.cutPower(undefined, 60_000);
+  const resume = await site.session.call("GetResume", { run: "db" });
+  expect(resume).toMatchObject({ verb: "start", options: { leader: "" } });
+});
+
+test("a start whose named copy turns out to be behind has a way on", async () => {
+  const { fleet, hosts } = openGroup();
+  hosts.crash("g:1-4", "g:1-9");
+  const site = await attachSite(fleet, {});
+  await site.carryOut("start toy --leader n1");
+  expect(readAdvice((await site.muster("why toy")).out)).toBe("abort toy.1");
+  await site.exits(0, "abort toy.1").then(site.settle);
+  await site.carryOut("resume toy");
+  expect(hosts.listCommands(/bootstrap/)).toEqual(["bootstrap n2"]);
+});
