@@ -108,7 +108,8 @@ export function refuseUnreachableGates(
   phases: readonly PlannedPhase[],
   judged: readonly string[],
 ): Refusal[] {
-  if (request.verb !== "return" && request.verb !== "roll") return [];
+  if (request.verb !== "return" && request.verb !== "roll")
+    return refuseUnansweredGates(request, nodes, phases, judged);
   const acted = listPhaseNodes(phases);
   const isStopping = ({ node, isNow }: PlannedNode): boolean =>
     isNow === "moving" && !acted.has(node) && moving(snapshot, nodeNamed(request.cluster, node), "stop");
@@ -120,17 +121,37 @@ export function refuseUnreachableGates(
   const site = { ...request, waived: request.options.without };
   const ofPlan = listUnreachableGates(site, phases, staying, drained);
   const gates = ofPlan.length > 0 ? ofPlan : listGatesAheadOfTurn(site, phases, stopped);
-  return gates.flatMap(({ name, requirement, missing }) => {
-    if (judged.includes(name) || request.options.overrides.includes(name)) return [];
-    return {
-      rule: CANNOT_FINISH,
-      message: `the run would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
-      passesWhen: `${listNames(missing)} ${missing.length === 1 ? "has" : "have"} been started`,
-      override: CANNOT_FINISH,
-      risk: "does the earlier phases, and then pauses there",
-    };
-  });
+  return gates
+    .filter(({ name }) => !judged.includes(name) && !request.options.overrides.includes(name))
+    .map(refuseGate);
 }
+
+/** A stop would wait for an answer from nodes that give none, while nodes that they need are stopped. A deadline has its shortcuts. */
+function refuseUnansweredGates(
+  request: PlanRequest,
+  nodes: readonly PlannedNode[],
+  phases: readonly PlannedPhase[],
+  judged: readonly string[],
+): Refusal[] {
+  if (request.options.unattended || request.options.withinMs !== undefined) return [];
+  const states = new Map(nodes.map(({ node, isNow }) => [node, isNow]));
+  const unanswered = phases.filter((phase) => {
+    const running = phase.nodes.filter((node) => states.get(node) !== "stopped");
+    return phase.part === "stop" && running.length > 0 && running.every((node) => states.get(node) !== "up");
+  });
+  const stopped = nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
+  return listUnreachableGates({ ...request, waived: [] }, unanswered, stopped)
+    .filter(({ name, requirement }) => requirement.needsRunning && !judged.includes(name))
+    .map(refuseGate);
+}
+
+const refuseGate = ({ requirement, missing }: UnreachableGate): Refusal => ({
+  rule: CANNOT_FINISH,
+  message: `the run would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`,
+  passesWhen: `${listNames(missing)} ${missing.length === 1 ? "has" : "have"} been started`,
+  override: CANNOT_FINISH,
+  risk: "does the earlier phases, and then pauses there",
+});
 
 interface GateSite extends Pick<PlanRequest, "cluster" | "definition"> {
   /** The nodes that were left out, which a requirement of all others does not count. */

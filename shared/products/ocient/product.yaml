@@ -800,6 +800,7 @@ requirements:
     of: { roles: [sql] }
     show: queries-ended
     enough: planned
+    needsRunning: { roles: [foundation] }
     overridable: true
     says: an empty list of queries
     passesWhen: the queries have ended

@@ -171,3 +171,20 @@ test.for(["quiesce db a1", "host drain a1"])(
     expect(await site.exits(1, "status --check")).toContain("not started after the power cut");
   },
 );
+
+test("a graceful stop is refused while the SQL nodes cannot list queries without the Foundation nodes", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.cutPower(["f1"], 90_000);
+  await site.exits(0, "plan stop db --graceful");
+  await site.cutPower(undefined, 90_000);
+  await site.begin("start db");
+  await site.until(() => site.commands().includes("s2 start-rolehostd"));
+  await site.exits(0, "abort db");
+  await site.pass(60_000);
+  for (const verb of ["stop", "restart"])
+    expect(await site.exits(3, `plan ${verb} db --graceful`)).toMatch(/list of queries, which cannot hold without f1/);
+  await site.exits(0, "plan stop db");
+  await site.apply(site.stage.scene.text.replace(/^options: \{/m, "options: { graceful: true,"));
+  await site.carryOut("stop db --within 10m");
+  expect(site.listRunning()).toEqual([]);
+});
