@@ -237,7 +237,9 @@ export function learnWantedFromOrder(
     const record = records.get(cluster) ?? NO_WANTED_RECORD;
     // The order expects the reboot that it has asked for. What it still holds at its end, it has left down.
     const change = (intent: NodeIntent): NodeIntent => {
-      if (!isReboot) return { wanted: "down", who, sinceMs: event.atMs };
+      // Only a drain is meant to leave a node down. After an outage, the cluster still counts on it.
+      if (!isReboot)
+        return { wanted: "down", who, sinceMs: event.atMs, ...(verb !== "drain" && { isUnsettled: true }) };
       return intent.ranIn?.host === event.host ? forgetBoot(intent) : intent;
     };
     records.set(cluster, changeNodes(record, listHeldBy(record, id), change));

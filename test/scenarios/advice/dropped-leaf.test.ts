@@ -153,3 +153,17 @@ test("a failed tool can be closed by hand while the master lacks the leaves that
   await site.cutPower(["l1", "l2"]);
   expect(readAdvice((await site.muster("status")).out)).toContain("--accept db.1");
 });
+
+test.for(["patch", "task"])(
+  "autostart needs a leaf whose %s has failed, also once the outage is aborted",
+  async (what) => {
+    const { site } = await openSite(true);
+    site.stage.world.runOnHost = async () => Number(what === "patch");
+    site.failTask(what === "task" ? 4 : 0);
+    await site.carryOut("patch db --outage db --hosts l2 --reboot never --while-down change --no-canary");
+    await site.cutPower();
+    await site.exits(0, "abort order.1");
+    await site.pass(120_000);
+    expect([site.listRunning(), site.stage.world.harms]).toEqual([[], []]);
+  },
+);
