@@ -115,7 +115,10 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "Install that version of Muster here too, or let a controller that has it lead.",
   },
-  "lease-lost": { status: status.ABORTED, remedy: "Another controller leads now: ask that one." },
+  "lease-lost": {
+    status: status.ABORTED,
+    remedy: "Another controller leads now: ask it whether the request took effect.",
+  },
   "stale-epoch": { status: status.ABORTED, remedy: "Another controller leads now; this one must stop." },
   "other-journal": {
     status: status.FAILED_PRECONDITION,

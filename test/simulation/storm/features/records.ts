@@ -29,7 +29,10 @@ export const staleFile: Feature = {
         async "an old file is applied"() {
           const { text } = site.layout.clusters[0].scene;
           const old = text.replace(lacksLeaf ? LEAF : (SPARE[site.main.definition.product] ?? ""), "");
-          if (old === text || (await site.operator.apply(old)).is === "refused") return;
+          if (old === text) return;
+          const answer = await site.operator.apply(old);
+          // A leader may learn only after its write that it was replaced.
+          if (answer.is === "refused" && (answer.error as { code?: string }).code !== "lease-lost") return;
           site.say("somebody applies an old cluster file, which lacks a node");
           noteActive();
           isStale = true;
