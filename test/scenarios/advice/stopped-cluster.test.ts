@@ -188,3 +188,19 @@ test("a graceful stop is refused while the SQL nodes cannot list queries without
   await site.carryOut("stop db --within 10m");
   expect(site.listRunning()).toEqual([]);
 });
+
+test.for([1, 2, 4])("a start gives no further node its command after a blackout has undone %i", async (count) => {
+  const site = await openHistorySite({ product: "ocient" });
+  const countStarts = () => site.commands().filter((line) => line.endsWith("start-rolehostd")).length;
+  await site.carryOut("stop db");
+  await site.begin("start db");
+  await site.until(() => countStarts() === count);
+  await site.pass(500);
+  const { leader, hosts } = site.stage;
+  leader?.stop();
+  for (const host of hosts.values()) host.losePower();
+  await site.stage.pass(60_000);
+  leader?.start();
+  await site.stage.pass(120_000);
+  expect([countStarts(), site.office().runs("db")[0]?.life]).toMatchObject([count, { rule: "host-rebooted" }]);
+});

@@ -25,7 +25,8 @@ export function pauseIfRebooted(
   decided: Decision,
 ): Decision {
   const advances = decided.effects.some((effect) => effect.do === "append");
-  if (advances || plan.until === null || isReboot(input.definition, plan.action)) return decided;
+  const startsAnother = plan.part === "start" && decided.effects.some(isFirstAttempt);
+  if ((advances && !startsAnother) || plan.until === null || isReboot(input.definition, plan.action)) return decided;
   const probeRequests: Effect[] = [];
   for (const [node, step] of steps) {
     if (step.is !== (issuesCommands(plan) ? "ended" : "ahead") || !hasRebooted(run, input, node)) continue;
@@ -41,14 +42,36 @@ export function pauseIfRebooted(
     const reason = `the host ${host} has rebooted, and ${what} is not ${state}: ${truncateEvidence(goal.verdict.evidence)}`;
     return pause({ ...input, timers: decided.timers }, "host-rebooted", reason, node);
   }
+  if (startsAnother) return awaitBoot(run, input, steps) ?? decided;
   return probeRequests.length === 0 ? decided : { ...decided, effects: [...decided.effects, ...probeRequests] };
 }
 
-export function hasRebooted(run: Run, { observations, now, speed }: DecisionInput, node: string): boolean {
+const isFirstAttempt = (effect: Effect): boolean =>
+  effect.do === "append" && effect.event.type === "command-issued" && effect.event.attempt === 1;
+
+/** No further node starts until it shows whether a reboot has undone an earlier start. Null if there was none. */
+function awaitBoot(run: Run, input: DecisionInput, steps: RunPhase["steps"]): Decision | null {
+  const booting = steps
+    .keys()
+    .find((node) => steps.get(node)?.is === "ended" && readBoot(run, input, node) === "settling");
+  if (booting === undefined) return null;
+  const sentence = `The host of ${booting} has rebooted. Waiting to see whether ${booting} comes up by itself.`;
+  const goals = (["start", "stop"] as const).flatMap((verb) => goalOf(input.definition, verb) ?? []);
+  return {
+    sentence,
+    timers: input.timers,
+    effects: goals.map((goal) => evaluateNode(run, input, booting, goal).probeRequest),
+  };
+}
+
+export const hasRebooted = (run: Run, input: DecisionInput, node: string): boolean =>
+  readBoot(run, input, node) === "new";
+
+function readBoot(run: Run, { observations, now, speed }: DecisionInput, node: string): "same" | "settling" | "new" {
   const before = run.boots?.get(node);
   const present = findObservedBoot(observations, run.cluster.name, node);
-  if (before === undefined || !present || present.id === before) return false;
-  return now - present.sinceMs >= scaledDeadline(BOOT_SETTLES_MS, speed);
+  if (before === undefined || !present || present.id === before) return "same";
+  return now - present.sinceMs >= scaledDeadline(BOOT_SETTLES_MS, speed) ? "new" : "settling";
 }
 
 /** Whether the probes have ended. Those of a stopped node often yield nothing. */
