@@ -286,3 +286,12 @@ test("the status advises a wait while a node of an aborted run is still stopping
   await site.pass(40_000);
   expect(readAdvice((await site.muster("status")).out)).toContain("resume db");
 });
+
+test("a roll starts no aggregator while the leaves of an aborted stop are still ending", async () => {
+  const site = await openSite({ product: "singlestore" });
+  for (const leaf of ["l1", "l2", "l3", "l4"]) site.stage.world.setFault?.(leaf, "stop-lingers", true);
+  await site.begin("stop db");
+  await site.until(() => site.commands().includes("l4 stop-node"));
+  await site.exits(0, "abort db").then(site.settle);
+  expect(await site.exits(3, "plan roll db")).toContain("cluster-down");
+});
