@@ -446,8 +446,9 @@ conditions:
       - &logged
         that:
           cases:
+            # The line is used up once it has counted, so the process for which it counts must be known.
             - when: "@startedByMuster"
-              then: (log.exists && @loggedSinceMark && !@entryIsUsed) || @seenReadyInRun
+              then: (log.exists && @loggedSinceMark && !@entryIsUsed && @process != "") || @seenReadyInRun
             - { when: "@seenReadyBefore", then: "true" }
           otherwise: "@age != null && (@age >= @grace || @loggedSinceStart)"
         says:

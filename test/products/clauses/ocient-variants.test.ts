@@ -51,6 +51,7 @@ await testVariants("ocient", ocientScene({ text: OC_FOUR }), {
 
     ["f-1", { ...startedAt(400), log: { exists: false } }, NOT_READY],
     ["f-1", markedAt({ logFile: "1:9" }), "yes."],
+    ["f-1", { ...markedAt({ logFile: "1:9" }), unit: undefined }, "unknown"],
     ["f-1", { ...markedAt({ logFile: "1:9" }), log: { lastAt: null, line: null } }, NOT_READY],
     ["f-1", markedAt({ logLine: "an earlier ready line" }), "yes."],
     ["f-1", { ...markedAt({ logLine: "the same line" }), log: { line: "the same line" } }, NOT_READY],
