@@ -24,11 +24,11 @@ export function refuseEarlyStarts(
     phase.turn !== undefined && !isAuxiliary(phase) && isStartAction(definition, phase.action, phase.until);
   const started = new Set(phases.filter(isStart).flatMap((phase) => phase.nodes.filter((node) => stopped.has(node))));
   if (started.size === 0 || nodes.length === 1 || !definition.procedures.start) return [];
-  const isStopped = nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
+  const isNoneSeenRunning = nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
   // After an aborted stop, the last nodes may only be slow to end.
   const isGoingDown = verb === "roll" && request.facts.takenDown && nodes.every(({ isNow }) => isNow !== "up");
-  if (isStopped || isGoingDown) {
-    const message = `no node of ${cluster.name} is seen ${isStopped ? "running" : "up"}, and only a start knows which node goes first`;
+  if (isNoneSeenRunning || isGoingDown) {
+    const message = `no node of ${cluster.name} is seen ${isNoneSeenRunning ? "running" : "up"}, and only a start knows which node goes first`;
     // A return has its own refusal for this.
     return verb === "return"
       ? []

@@ -136,8 +136,8 @@ function refuseUnansweredGates(
   if (request.options.unattended || request.options.withinMs !== undefined) return [];
   const states = new Map(nodes.map(({ node, isNow }) => [node, isNow]));
   const unanswered = phases.filter((phase) => {
-    const running = phase.nodes.filter((node) => states.get(node) !== "stopped");
-    return phase.part === "stop" && running.length > 0 && running.every((node) => states.get(node) !== "up");
+    const mayRun = phase.nodes.filter((node) => states.get(node) !== "stopped");
+    return phase.part === "stop" && mayRun.length > 0 && mayRun.every((node) => states.get(node) !== "up");
   });
   const stopped = nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
   return listUnreachableGates({ ...request, waived: [] }, unanswered, stopped)

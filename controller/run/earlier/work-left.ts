@@ -5,6 +5,7 @@ import type { PlanOptions } from "../../plan/plan-types.ts";
 import { isInCanary } from "../model/evolve-rollout.ts";
 import { currentPhase, type Run, type RunPhase } from "../model/run.ts";
 import { hasIssued, listRunTurns } from "../model/run-turns.ts";
+import { findFirstBinding } from "../preconditions/copies-recheck.ts";
 
 export interface WorkLeft {
   /** Without overrides, whose reason may be gone. */
@@ -55,7 +56,7 @@ export function describeWorkLeft(run: Run): WorkLeft {
 /** Others have joined the node that a person has named, and one of them may have taken over. */
 function isLeaderOutdated(run: Run): boolean {
   const starts = run.phases.filter(({ plan }) => plan.part === "start");
-  const own = starts.findIndex(({ plan: { on } }) => on !== "all" && on.is !== undefined);
+  const own = starts.findIndex((phase) => findFirstBinding(phase) !== null);
   const isOfOthers = ({ plan }: RunPhase): boolean => plan.nodes.some((node) => node !== run.options?.leader);
   return (
     own >= 0 &&
