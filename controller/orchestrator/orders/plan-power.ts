@@ -117,7 +117,7 @@ async function reviewPowerOff(
   });
   const last = isControlHost(context, host, agent);
   if (options.keepOn?.includes(host)) return leave("--keep-on");
-  if (!agent) return leave(device?.is === "off" ? "it is off already" : "its agent is silent");
+  if (!agent) return leave(device?.is === "off" ? "it is off already" : "its agent was silent when this was planned");
   if (last && options.unattended) return leave("Muster needs it to start the site again");
   const isLeftOut = ({ nodes, without }: Plan) => nodes.some((one) => one.host === host && without.includes(one.node));
   if (planned.plans.some(isLeftOut)) return leave("a node there is left out of the stop");

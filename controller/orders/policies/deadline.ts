@@ -121,11 +121,9 @@ function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
 /** A run that makes progress is not given up, whether it is the step's own or one that the step waits for. */
 function isStoppedByOthers({ verb, cluster, work }: RunStep, { findLastRun, wallMs }: Situation): boolean {
   const run = verb === "stop" && !work ? findLastRun(cluster) : null;
-  if (run?.verb !== "stop") return false;
-  // The step needs a moment to plan its own run.
-  const hasJustEnded =
-    run.life.is === "ended" && run.life.how === "done" && Math.abs(wallMs - run.life.atMs) < PATIENCE_MS;
-  return run.life.is === "running" || hasJustEnded;
+  // The step needs a moment to plan its own run, also if the run in its way was aborted.
+  if (run?.life.is === "ended") return Math.abs(wallMs - run.life.atMs) < PATIENCE_MS;
+  return run?.verb === "stop" && run.life.is === "running";
 }
 
 function findOverrun(run: RunOutline | null, timing: ClusterTiming | undefined, wallMs: number): string | null {
