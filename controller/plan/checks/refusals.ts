@@ -21,7 +21,7 @@ import { listHostDrains } from "../unfinished/unfinished.ts";
 import { evaluateRule } from "./evaluate-rule.ts";
 import { refuseGatesOfLeftOutPhases, requirementRefusals } from "./requirement-refusals.ts";
 import { isInCapture } from "./rule-scope.ts";
-import { refuseEarlyStarts } from "./start-order.ts";
+import { refuseEarlyStarts, refuseTurnWithoutMajority } from "./start-order.ts";
 import { takesDown } from "./stop-checks.ts";
 import {
   refuseStartWithoutFirstNodes,
@@ -78,6 +78,7 @@ export function refusals(
       ...refuseStartWithoutManager(request, nodes, phases),
       ...refuseStartWithoutFirstNodes(request, nodes),
       ...refuseStartWithoutRole(request),
+      ...refuseTurnWithoutMajority(request, nodes, own),
     ].slice(0, 1),
     ...refuseUnreachableGates(request, snapshot, nodes, phases, judged),
     ...(isRollHalf(request.verb)

@@ -11,6 +11,7 @@ import { isStartAction } from "../phases/turns.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 import { assume, evaluateRequirement } from "./requirement.ts";
+import { CANNOT_FINISH } from "./unreachable-gates.ts";
 
 /** For the turns of a roll or return. The run itself checks the leader, and nodes that go down later. */
 export function refuseEarlyStarts(
@@ -20,9 +21,7 @@ export function refuseEarlyStarts(
 ): Refusal[] {
   const { cluster, definition, verb } = request;
   const stopped = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : [])));
-  const isStart = (phase: PlannedPhase): boolean =>
-    phase.turn !== undefined && !isAuxiliary(phase) && isStartAction(definition, phase.action, phase.until);
-  const started = new Set(phases.filter(isStart).flatMap((phase) => phase.nodes.filter((node) => stopped.has(node))));
+  const started = new Set(listStartedInTurns(request, phases).filter((node) => stopped.has(node)));
   if (started.size === 0 || nodes.length === 1 || !definition.procedures.start) return [];
   const isNoneSeenRunning = nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
   // After an aborted stop, the last nodes may only be slow to end.
@@ -60,6 +59,43 @@ export function refuseEarlyStarts(
     ];
   }
   return [];
+}
+
+const listStartedInTurns = ({ definition }: PlanRequest, phases: readonly PlannedPhase[]): string[] =>
+  phases
+    .filter((phase) => phase.turn !== undefined && !isAuxiliary(phase))
+    .flatMap(({ action, until, nodes }) => (isStartAction(definition, action, until) ? nodes : []));
+
+/** Where a start launches nodes together and waits for a majority of them, none comes up in a turn of its own without that majority. */
+export function refuseTurnWithoutMajority(
+  request: PlanRequest,
+  nodes: readonly PlannedNode[],
+  phases: readonly PlannedPhase[],
+): Refusal[] {
+  const { cluster, definition } = request;
+  const { start } = definition.procedures;
+  if (!start || !("phases" in start)) return [];
+  const majorities = start.phases.flatMap((phase) =>
+    phase.enough
+      .flatMap((name) => definition.requirements[name] ?? [])
+      .filter(({ enough, show }) => enough === "majority" && show === definition.actions[phase.do]?.goal),
+  );
+  const states = new Map(nodes.map(({ node, isNow }) => [node, isNow]));
+  return majorities.flatMap((requirement) => {
+    const members = select(cluster, requirement.of, {}).map(({ name }) => name);
+    const first = listStartedInTurns(request, phases).find((node) => members.includes(node));
+    // The floors of its turn judge a node that is up.
+    if (first === undefined || states.get(first) === "up") return [];
+    const stopped = members.filter((node) => node !== first && states.get(node) === "stopped");
+    if (2 * stopped.length < members.length) return [];
+    return {
+      rule: CANNOT_FINISH,
+      message: `${first} needs ${requirement.says}, which cannot hold without ${listNames(stopped)}`,
+      passesWhen: `they were started together: ${formatVerb("start", cluster.name)}`,
+      override: CANNOT_FINISH,
+      risk: `starts ${first}, and then waits in vain unless others are started by hand`,
+    };
+  });
 }
 
 /** A roll would bring the stopped node back first. A patch must drain the whole host before that. */
