@@ -87,8 +87,11 @@ function findPrerequisite(
   // A host that the order has taken over stays drained for the cluster of its outage.
   const isOutageHeldUp = isDrainRefused && Boolean(order.options.outage?.length);
   const finishedDrains = drains.filter(({ by, verb }) => isOutageHeldUp && by === order.id && verb === "return");
+  const hasReturnFailed = paused?.verb === "return" && paused.state === "broken";
   const needsEveryNode =
-    rule === CANNOT_FINISH || judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
+    hasReturnFailed ||
+    rule === CANNOT_FINISH ||
+    judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
   const fallen = clusters.filter(
     (now) =>
       isOfHosts &&

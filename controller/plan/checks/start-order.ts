@@ -42,7 +42,8 @@ export function refuseEarlyStarts(
   }
   const ofDrains = refuseUnmanagedDrains(request, stopped, phases);
   if (ofDrains.length > 0) return ofDrains;
-  for (const node of started) {
+  const byTurn = [...started].flatMap((node) => [node, ...listStartedTogether(request, node)]);
+  for (const node of new Set(byTurn.filter((name) => started.has(name)))) {
     for (const name of listStartedTogether(request, node)) if (started.has(name)) stopped.delete(name);
     const needed = [...listEarlierNodes(request, node, stopped), ...listManagingNodes(request, node, phases)].filter(
       (name) => stopped.has(name),

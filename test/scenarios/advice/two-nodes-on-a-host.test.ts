@@ -65,3 +65,34 @@ test("no start without the master is offered for a leaf that is detached", async
   expect(listLeftOut(now.facts)).toEqual([0, 2]);
   expect(listLeftOut({ ...now.facts, debts })).toEqual([0]);
 });
+
+async function stopAllButChild() {
+  const site = await openHistorySite({ product: "singlestore", nodes });
+  await site.apply(site.stage.scene.text.replace(/ {2}c1:.*\n/, ""));
+  await site.carryOut("stop db --within 5m");
+  await site.apply(site.stage.scene.text);
+  await site.pass(30_000);
+  expect(site.listRunning()).toEqual(["c1"]);
+  return site;
+}
+
+test("a patch does not start the master with the leaf of its host while another leaf is stopped", async () => {
+  const site = await stopAllButChild();
+  expect(await site.exits(3, "patch db --hosts m1,l2 --reboot never --yes --detach")).toContain(
+    "m1 would be started, but l2 must run first",
+  );
+});
+
+test("after a failed return, the advice is to start the nodes that a stop has left down", async () => {
+  const site = await stopAllButChild();
+  const { world } = site.stage;
+  // The package starts the servers of its host.
+  world.runOnHost = async () => {
+    for (const node of ["l1", "m1"] as const)
+      await world.run(node, "start-node", ["memsqlctl", "start-node", "--memsql-id", nodes[node].id, "--yes"]);
+    return 0;
+  };
+  await site.carryOut("patch db --hosts m1,l2 --reboot never --override out-of-order:m1 --reason test");
+  await site.exits(0, `abort ${site.office().runs("db")[0]?.id}`).then(site.settle);
+  expect(readAdvice((await site.muster("why order.2")).out)).toMatch(/^start db/);
+});
