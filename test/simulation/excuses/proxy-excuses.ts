@@ -12,7 +12,8 @@ export const PROXY_EXCUSES = {
     ceiling: 0.14,
   },
   "resumed-without-route": {
-    reason: "Right before that resume, a fault cut the controller off or kept the cluster without a leader.",
+    reason:
+      "Right before that resume, a fault cut the controller off, kept the cluster without a leader, or moved the lead during a pause that failed.",
     ceiling: 0.025,
   },
   "arrived-after-pause": {

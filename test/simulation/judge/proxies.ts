@@ -57,7 +57,8 @@ export class ProxyJudge {
       case "timer":
         return undisturbedMs < ENOUGH_MS ? "pause-ran-out" : null;
       case "misrouted":
-        return undisturbedMs < CHECKED_MS ? "resumed-without-route" : null;
+        // A pause that fails ends itself on the proxy's host, also if the lead has moved meanwhile without a command of Muster.
+        return undisturbedMs < CHECKED_MS || command.includes("/pause/") ? "resumed-without-route" : null;
       case "unpaused":
         return (witness.findSentMs(command) ?? clock.nowMs) <= this.#pausedMs ? "arrived-after-pause" : null;
       case "just-fallen":

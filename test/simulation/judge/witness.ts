@@ -65,7 +65,7 @@ export class Witness {
   readonly onOrderEvent = new Set<(event: OrderEvent, log: string) => void>();
   readonly onUpsEvent = new Set<(event: UpsEvent) => void>();
   /** Every text that was stored in the log of an order, and the commands that they issued. */
-  readonly #ofOrders = new Set<string>();
+  readonly #ofOrders = new Map<string, string>();
   readonly #hostCommands = new Set<string>();
   readonly #cutOff = new Set<string>();
   readonly #ports: WitnessPorts;
@@ -223,7 +223,8 @@ export class Witness {
 
   #takeOrderEvent(place: string, body: string): void {
     if (this.#ofOrders.has(body)) return;
-    this.#ofOrders.add(body);
+    const log = place.slice(0, place.lastIndexOf("."));
+    this.#ofOrders.set(body, log);
     const { event } = JSON.parse(body) as { event: OrderEvent | UpsEvent };
     this.#ports.tell(`${place} ${JSON.stringify({ ...event, steps: undefined, atMs: undefined })}`);
     if (event.type === "host-command-issued") this.#hostCommands.add(event.id);
@@ -231,7 +232,12 @@ export class Witness {
     if (event.type === "host-command-ended" && !/power-on|hard-off/.test(event.id))
       this.#judgeOutcome(event.id, event.ended.outcome);
     if (isOfUps(event)) for (const handler of this.onUpsEvent) handler(event);
-    else for (const handler of this.onOrderEvent) handler(event, place.slice(0, place.lastIndexOf(".")));
+    else for (const handler of this.onOrderEvent) handler(event, log);
+  }
+
+  /** The logs of orders that once had an event which is not among these. */
+  listDamagedOrders(bodies: ReadonlySet<string>): string[] {
+    return [...this.#ofOrders].flatMap(([body, log]) => (bodies.has(body) ? [] : log));
   }
 
   /** A host started a command. */
