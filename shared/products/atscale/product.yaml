@@ -264,6 +264,10 @@ values:
   hasDatabase: services.services.exists(s, s.name == "database")
   archivers: 'processes.processes.filter(p, p.name in ["postgres", "postmaster"] && p.contains.archiver)'
   # A shutdown ends the background writer first, and then waits for the checkpointer, the archiver and every walsender.
+  onlyPostgresLeft: services.supervisor == "down" && processes.processes.all(p, p.name in ["postgres", "postmaster"])
+  # A Postgres that is on its way down has none any more.
+  hasBackgroundWriter: processes.processes.exists(p, has(p.contains) && p.contains.backgroundWriter)
+  postgresIsEnding: "@onlyPostgresLeft && size(processes.processes) > 0 && !@hasBackgroundWriter"
   heldShutdown:
     let:
       left: errors.activity.processes
@@ -332,10 +336,8 @@ conditions:
         else: '"port " + ports.ports.filter(p, p.state != "closed").map(p, string(p.port) + " " + p.state).join(", ")'
         source: "the stop command can return before Postgres has gone"
     blocked:
-      # Patroni in maintenance mode leaves, and its Postgres runs on. One that is on its way down has no background writer any more.
-      - that: >-
-          services.supervisor == "down" && processes.processes.all(p, p.name in ["postgres", "postmaster"]) &&
-          processes.processes.exists(p, has(p.contains) && p.contains.backgroundWriter)
+      # Patroni in maintenance mode leaves, and its Postgres runs on.
+      - that: "@onlyPostgresLeft && @hasBackgroundWriter"
         on: [database, engine]
         says: '"Patroni has left and Postgres runs on without it, as it does in maintenance mode"'
         # A fast shutdown: it rolls back what is not committed and writes down the rest. Resuming Patroni first would let another copy lead beside it.
@@ -350,9 +352,9 @@ conditions:
 
   stopping:
     says: some service is stopping
-    all: [{ that: '@shutsDown || services.supervisor == "up" && size(@stoppingNames) > 0' }]
+    all: [{ that: '@shutsDown || services.supervisor == "up" && size(@stoppingNames) > 0 || @postgresIsEnding' }]
     progress: >-
-      @shutsDown ? "its supervisor is stopping the services" :
+      @shutsDown ? "its supervisor is stopping the services" : @postgresIsEnding ? "Postgres is shutting down" :
       @stoppingNames.join(", ") + (size(@stoppingNames) == 1 ? " is" : " are") + " stopping"
     lastError:
       let:
@@ -360,6 +362,8 @@ conditions:
           "Still stopping: " + @stoppingNames.join(", ") + ". It is safe to wait: look for the cause in " + option.root +
           "/log on that host, then resume. "
       cases:
+        - when: "@postgresIsEnding"
+          then: '"It is safe to wait: look for the cause in " + option.root + "/log on that host, then resume. Do not kill Postgres, and leave the host on"'
         - { when: size(@stoppingNames) == 0, then: '""' }
         - when: '"database" in @stoppingNames'
           then: '@wait + "Postgres may still be writing its last checkpoint or sending WAL: do not kill it or Patroni, and leave the host on"'

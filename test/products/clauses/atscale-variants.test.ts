@@ -35,6 +35,10 @@ await testVariants("atscale", atscaleScene(), {
   "conditions.stopping": [
     ["e1", unlisted("Fault 6: SHUTDOWN_STATE"), "yes."],
     ["e1", unlisted("timed out"), "unknown"],
+    ["e1", left({ ...POSTGRES, contains: { backgroundWriter: false } }), "yes."],
+    ["e1", left(POSTGRES), "no"],
+    ["e1", left({ pid: 8, name: "java" }), "no"],
+    ["e1", left(), "no"],
   ],
   "conditions.starting": [["e1", withServices(YOUNG, service("agent", "EXITED")), "no"]],
   "conditions.coming-up": [

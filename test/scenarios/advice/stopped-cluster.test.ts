@@ -204,3 +204,18 @@ test.for([1, 2, 4])("a start gives no further node its command after a blackout 
   await site.stage.pass(120_000);
   expect([countStarts(), site.office().runs("db")[0]?.life]).toMatchObject([count, { rule: "host-rebooted" }]);
 });
+
+test.for([" --override replica-lag:e2 --reason test", " --within 10m"])(
+  "a new stop%s waits for a Postgres that outlives atscale_stop",
+  async (flags) => {
+    const site = await openHistorySite({ product: "atscale" });
+    site.stage.world.setFault?.("e2", "postgres-stays", true);
+    await site.carryOut("stop db");
+    await site.exits(0, "abort db").then(site.settle);
+    await site.begin(`stop db${flags}`);
+    await site.pass(30_000);
+    site.stage.world.setFault?.("e2", "postgres-stays", false);
+    await site.settle();
+    expect([site.commands().filter((line) => line === "e2 stop"), site.listRunning()]).toEqual([["e2 stop"], []]);
+  },
+);
