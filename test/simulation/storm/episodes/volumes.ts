@@ -64,7 +64,8 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
     if (order) await site.type(`abort ${order.id}`);
     const { screen: answer } = await site.type(`start ${name} ${flags} --yes --detach`);
     const needed = /is up first \(muster (start \w+)\)/.exec(answer)?.[1];
-    if (needed) await site.begin(needed);
+    const first = needed ?? /^Next +muster (host return .+)$/m.exec(answer)?.[1];
+    if (first) await site.begin(first);
     // Another volume may be damaged too.
     if (hasFault("volume-foreign") && answer.includes("leader-identity")) world.removeForeignData();
   };
