@@ -114,7 +114,11 @@ const startAgain = (clusters: readonly ClusterNow[], options: PlanOptions): Stag
 function continueRestart(order: Order, clusters: readonly ClusterNow[], options: PlanOptions): Stage[] {
   const left = listUnstarted(order, clusters);
   if (left.length === 0) return [];
-  if (left.every((now) => listSteps(order, now, "stop").every(isSettled))) return [startAgain(left, options)];
+  const repairs = left.flatMap((now) => listRepairStarts(now, options, findJob(order)));
+  if (left.every((now) => listSteps(order, now, "stop").every(isSettled))) {
+    const isMoreLeft = Boolean(options.after) || left.length > 1;
+    return [startAgain(left, options), ...(isMoreLeft ? addAfterwards(repairs, "the rest of the restart") : repairs)];
+  }
   const canaries = left.flatMap((now) => listSteps(order, now, "roll"));
   const hasPassed = canaries.length > 0 && canaries.every(isSettled);
   const restart: Stage = {
@@ -126,7 +130,6 @@ function continueRestart(order: Order, clusters: readonly ClusterNow[], options:
   const ofAll =
     left.length < clusters.length ? [{ ...restart, clusters: clusters.map(({ cluster }) => cluster.name) }] : [];
   // The host of a half changed node cannot return, and while it is drained no canary may be spared.
-  const repairs = left.flatMap((now) => listRepairStarts(now, options, findJob(order)));
   return [...addStarts(restart, left, findJob(order)), ...ofAll, ...addAfterwards(repairs, "the restart")];
 }
 

@@ -172,3 +172,22 @@ test("a restart with a canary goes on although the host of its half changed node
   for (const line of [repair, "host return a", "resume order.2"]) await site.carryOut(line);
   await site.exits(0, "status --check");
 });
+
+test("a restart whose stops have ended resumes with the task that was left half done", async () => {
+  const site = await openSharedSite({ change: {} }, ["keys"]);
+  site.failTask(6);
+  await site.carryOut("restart db keys --while-down change");
+  const run = site.office().openRuns(null)[0]?.run;
+  const node = run?.life.is === "paused" && run.life.node;
+  await site.exits(0, `skip ${run?.id} ${node} --reason test`);
+  await site.until(
+    () =>
+      site
+        .office()
+        .orders.find("order.1")
+        ?.steps.every(({ verb, state }) => verb !== "stop" || state === "done") === true,
+  );
+  await site.exits(0, "abort order.1").then(site.settle);
+  await site.exits(0, "resume order.1 --yes");
+  await site.exits(0, "status --check");
+});
