@@ -111,14 +111,21 @@ const startAgain = (clusters: readonly ClusterNow[], options: PlanOptions): Stag
   },
 });
 
+/** The start that ends an order. A node that was skipped at its failed task cannot start without that task. */
+function listLastStarts(order: Order, left: readonly ClusterNow[], options: PlanOptions): Stage[] {
+  const repairs = left.flatMap((now) => listRepairStarts(now, options, findJob(order)));
+  const isMoreLeft = Boolean(options.after) || left.length > 1;
+  return [
+    startAgain(left, options),
+    ...(isMoreLeft ? addAfterwards(repairs, `the rest of the ${order.verb}`) : repairs),
+  ];
+}
+
 function continueRestart(order: Order, clusters: readonly ClusterNow[], options: PlanOptions): Stage[] {
   const left = listUnstarted(order, clusters);
   if (left.length === 0) return [];
+  if (left.every((now) => listSteps(order, now, "stop").every(isSettled))) return listLastStarts(order, left, options);
   const repairs = left.flatMap((now) => listRepairStarts(now, options, findJob(order)));
-  if (left.every((now) => listSteps(order, now, "stop").every(isSettled))) {
-    const isMoreLeft = Boolean(options.after) || left.length > 1;
-    return [startAgain(left, options), ...(isMoreLeft ? addAfterwards(repairs, "the rest of the restart") : repairs)];
-  }
   const canaries = left.flatMap((now) => listSteps(order, now, "roll"));
   const hasPassed = canaries.length > 0 && canaries.every(isSettled);
   const restart: Stage = {
@@ -159,14 +166,8 @@ function continuePatch(fleet: FleetState, order: Order, all: readonly ClusterNow
   const names = clusters.map(({ cluster }) => cluster.name);
   const unstarted = listUnstarted(order, all).filter((now) => !clusters.includes(now));
   if (unstarted.length > 0) {
-    const start = startAgain(unstarted, options);
-    // A node that was skipped at its failed task cannot start without it.
-    const repairs = unstarted.flatMap((now) => listRepairStarts(now, options, job));
-    if (hosts.length > 0) return addAfterwards([start, ...repairs], "the patch");
-    return [
-      start,
-      ...(options.after || unstarted.length > 1 ? addAfterwards(repairs, "the rest of the patch") : repairs),
-    ];
+    const starts = listLastStarts(order, unstarted, options);
+    return hosts.length > 0 ? addAfterwards(starts, "the patch") : starts;
   }
   if (clusters.length === 0) return [];
   const isKnown = (name: string): boolean => clusters.some(({ nodes }) => nodes.some(({ node }) => node === name));

@@ -82,7 +82,7 @@ function judgeStep(order: Order, deadline: Deadline, step: OrderStep, situation:
     .find((one) => one.state === "given-up" && !mayOvertake(order, one));
   if (state === "ahead" && lost) return giveUp(step, `${lost.cluster} is not ${nameGoal(order)}`);
   const stuck = findStuck(step, wallMs);
-  if (stuck && wallMs >= deadline.atMs && !isStoppedByOthers(step, situation)) return giveUp(step, stuck);
+  if (stuck && wallMs >= deadline.atMs && !awaitsOtherRun(step, situation)) return giveUp(step, stuck);
   const reason = stuck ?? findOverrun(step.work, deadline.clusters[step.cluster], wallMs);
   return reason && mustOvertake(order, deadline, step, wallMs)
     ? { type: "order-overtook", step: step.index, reason }
@@ -119,7 +119,7 @@ function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
 }
 
 /** A run that makes progress is not given up, whether it is the step's own or one that the step waits for. */
-function isStoppedByOthers({ verb, cluster, work }: RunStep, { findLastRun, wallMs }: Situation): boolean {
+function awaitsOtherRun({ verb, cluster, work }: RunStep, { findLastRun, wallMs }: Situation): boolean {
   const run = verb === "stop" && !work ? findLastRun(cluster) : null;
   // The step needs a moment to plan its own run, also if the run in its way was aborted.
   if (run?.life.is === "ended") return Math.abs(wallMs - run.life.atMs) < PATIENCE_MS;
