@@ -80,6 +80,16 @@ export const UNMEASURED_MS = 15 * 60_000;
 const PLANNING_MS = 60_000;
 /** Monthly patches need a window every month, and two third Sundays can be five weeks apart. */
 const RARE_DAYS = 35;
+/** A week of daily windows. */
+const COMPARED_WINDOWS = 7;
+
+const assumeWithin = ({ opensMs, closesMs }: Span): number => Math.min(UNMEASURED_MS, (closesMs - opensMs) / 2);
+
+/** How long work that was never measured is taken to last, going by the longest of the coming windows. */
+export function assumeDuration(clusters: readonly WindowedCluster[], wallMs: number): number {
+  const all = clusters.flatMap(({ windows }) => windows ?? []);
+  return Math.max(0, ...listWindows(all, wallMs).take(COMPARED_WINDOWS).map(assumeWithin));
+}
 
 /** `usualMs` must fit before the window closes: 0 if being open is enough, null if it was never measured. */
 export function judgeWindow(
@@ -94,13 +104,13 @@ export function judgeWindow(
   const fits = ({ opensMs, closesMs }: Span): boolean => {
     const lengthMs = closesMs - opensMs;
     const leftMs = opensMs <= wallMs ? closesMs - wallMs : lengthMs - Math.min(PLANNING_MS, lengthMs / 10);
-    return leftMs >= (usualMs ?? Math.min(UNMEASURED_MS, lengthMs / 2));
+    return leftMs >= (usualMs ?? assumeWithin({ opensMs, closesMs }));
   };
   const [first] = listWindows(all, wallMs);
   if (!first) return { is: "never", why: `${names} have no maintenance window in common` };
   const usable = fits(first) ? first : listWindows(all, wallMs).find(fits);
   const takes =
-    usualMs === null ? "the duration of this work is not known yet" : `this work usually takes ${inTwoUnits(usualMs)}`;
+    usualMs === null ? "the duration of this work is not known yet" : `this work should take ${inTwoUnits(usualMs)}`;
   if (!usable) return { is: "never", why: `${takes}, and no maintenance window of ${names} is long enough` };
   if (usable.opensMs <= wallMs) return { is: "open" };
   const reasons = limited.flatMap(({ name, windows }) => {

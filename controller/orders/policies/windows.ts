@@ -14,7 +14,7 @@ import { sumSoaks } from "../../plan/rollout/soak-phases.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import type { WindowVerdict } from "../../windows/window-rule.ts";
-import { judgeWindow, refuseByWindow, UNMEASURED_MS, WINDOW_RULE } from "../../windows/window-rule.ts";
+import { assumeDuration, judgeWindow, refuseByWindow, UNMEASURED_MS, WINDOW_RULE } from "../../windows/window-rule.ts";
 import { findOrderRefusal, hasBegun, isUnderWay, waitsForWindows } from "../occupancy.ts";
 import type { Order, OrderStep, Unit } from "../order.ts";
 import { beganAfterResume, listUnits, pickSteps, readSteps } from "../order.ts";
@@ -141,7 +141,7 @@ export function reviewWindows(
   // The plans of the clusters have applied the rule, except for a stopped cluster whose hosts are patched.
   if (!waits && (verb !== "patch" || options.overrides.includes(WINDOW_RULE))) return planned;
   const units = listUnits(readSteps(planned.steps));
-  const steps = waits ? addEstimates(planned, units, runsOf) : planned.steps;
+  const steps = waits ? addEstimates(planned, units, situation, runsOf) : planned.steps;
   const draft = { id: "", verb, steps: readSteps(steps), options };
   const warnings = new Set(planned.warnings);
   let { plans } = planned;
@@ -165,6 +165,7 @@ export function reviewWindows(
 function addEstimates(
   { verb, steps, plans }: PlannedOrder,
   units: readonly Unit[],
+  situation: Situation,
   runsOf: (cluster: string) => readonly RunOutline[],
 ): PlannedStep[] {
   const shares = new Map<string, number>();
@@ -179,14 +180,23 @@ function addEstimates(
   }
   const byFirstStep = new Map(units.map((unit) => [unit.steps[0], unit]));
   return steps.map((step, i) => {
-    const { clusters = [], steps: own = [] } = byFirstStep.get(i) ?? {};
+    const unit = byFirstStep.get(i);
+    if (!unit) return step;
+    const { clusters, steps: own } = unit;
     const soakMs = sumSoaks(own.flatMap((index) => listSoakedPhases(steps[index], plans)));
     const usualMs = Math.ceil(clusters.reduce((sum, name) => sum + (shares.get(name) ?? 0), 0));
     // A part of the work can only show that it takes longer than is assumed anyway.
     const isComplete = verb !== "patch" && clusters.every((name) => shares.has(name));
-    if (soakMs > 0) return { ...step, usualMs: soakMs + Math.max(usualMs, isComplete ? 0 : UNMEASURED_MS) };
-    return usualMs > (isComplete ? 0 : UNMEASURED_MS) ? { ...step, usualMs } : step;
+    if (soakMs === 0) return usualMs > (isComplete ? 0 : UNMEASURED_MS) ? { ...step, usualMs } : step;
+    return { ...step, usualMs: soakMs + Math.max(usualMs, isComplete ? 0 : estimateUnsoaked(verb, unit, situation)) };
   });
+}
+
+/** A measured unit may have had a soak of its own, so it can only lower what is assumed. */
+function estimateUnsoaked(verb: Verb, unit: Unit, situation: Situation): number {
+  const assumedMs = assumeDuration(findClusters(unit, situation), situation.wallMs);
+  const measuredMs = estimateUnit({ id: "", verb }, unit, situation.past, situation.openOrders);
+  return Math.ceil(Math.min(assumedMs, measuredMs ?? assumedMs));
 }
 
 /** The phases of the previews among which this step has its soaks. */

@@ -194,7 +194,7 @@ test("a patch begins no host that does not fit, and asks when none ever will", a
   fleet.setTime("01T22:00");
   await fleet.order("patch", { ...WAIT, reboot: "never" });
   await fleet.until(() => fleet.ran.length === 3 && fleet.isWhole());
-  expect((await fleet.read()).sentence).toMatch(/opens Sat 2027-05-08.*usually takes 1 min/);
+  expect((await fleet.read()).sentence).toMatch(/opens Sat 2027-05-08.*should take 1 min/);
   await fleet.apply({ ...STORE, ...opening("Sat 22:00 for 1m") });
   expect((await fleet.read()).pause?.reason).toContain("no maintenance window of store is long enough");
   expect(fleet.ran).toHaveLength(3);

@@ -279,3 +279,14 @@ test("no roll begins whose first turn waits for a Foundation node that only a la
   const { refused } = await site.wait(site.office().plan("db", "roll", options));
   expect(refused).toMatchObject([{ rule: "cannot-finish", passesWhen: "f2 has been started" }]);
 });
+
+test("a short soak does not rule out windows that are long enough for a patch without it", async () => {
+  const site = await openSite();
+  await site.apply(`${site.stage.scene.text}windows: { zone: UTC, open: ["daily 03:00 for 10m"] }\n`);
+  const patch = "plan patch db --reboot never --in-window --soak";
+  await site.exits(0, `${patch} 20s`);
+  await site.exits(3, `${patch} 6m`);
+  await site.carryOut("patch db --reboot never --override window --reason test");
+  await site.exits(0, `${patch} 6m`);
+  await site.exits(3, `${patch} 10m`);
+});
