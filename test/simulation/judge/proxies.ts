@@ -8,6 +8,8 @@ const SAMPLE_MS = 250;
 const ENOUGH_MS = 15_000;
 /** A balancer's own checks find the leader within this time. */
 const CHECKED_MS = 9_000;
+/** From the last probe of the leader, through the route and its check, to the end of the resume. */
+const RESUMED_WITHIN_MS = 500;
 
 export class ProxyJudge {
   readonly #stage: Stage;
@@ -57,8 +59,7 @@ export class ProxyJudge {
       case "timer":
         return undisturbedMs < ENOUGH_MS ? "pause-ran-out" : null;
       case "misrouted":
-        // A pause that fails ends itself on the proxy's host, also if the lead has moved meanwhile without a command of Muster.
-        return undisturbedMs < CHECKED_MS || command.includes("/pause/") ? "resumed-without-route" : null;
+        return undisturbedMs < CHECKED_MS || this.#hasLeadMovedUnseen(command) ? "resumed-without-route" : null;
       case "unpaused":
         return (witness.findSentMs(command) ?? clock.nowMs) <= this.#pausedMs ? "arrived-after-pause" : null;
       case "just-fallen":
@@ -69,6 +70,13 @@ export class ProxyJudge {
       case "harm":
         return null;
     }
+  }
+
+  /** A pause that fails ends itself on the proxy's host, whatever has happened since it began. */
+  #hasLeadMovedUnseen(command: string): boolean {
+    const { clock, world } = this.#stage;
+    const sinceMs = clock.nowMs - (world.leadMovedMs ?? Number.NEGATIVE_INFINITY);
+    return command.includes("/pause/") || sinceMs < RESUMED_WITHIN_MS;
   }
 
   #watchPause(): void {

@@ -21,6 +21,7 @@ export class AnyHosts extends ModelHosts<World> {
   readonly faults = [...HOST_FAULTS, "command-fails", "never-reaches", "silent", "takes-over"];
   /** Nodes that were up when they last lost power. */
   readonly #fallen = new Set<string>();
+  leadMovedMs = Number.NEGATIVE_INFINITY;
 
   /** The model judges each command by the order of the procedure that is under way. */
   beginRun(procedure: string, leftOut: readonly string[] = []): void {
@@ -50,6 +51,7 @@ export class AnyHosts extends ModelHosts<World> {
   moveLead(node: string): void {
     for (const moved of [node, ...Object.values(this.world.bound)]) this.disturb(moved);
     takeOver(this.world, node);
+    this.leadMovedMs = this.clock.nowMs;
   }
 
   override killed(node: string): void {

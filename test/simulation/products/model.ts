@@ -83,6 +83,8 @@ export interface ProductWorld {
   /** Faults that a storm may inject into a node, besides those of its host. */
   readonly faults?: readonly string[];
   setFault?(node: string, name: string, on: boolean): void;
+  /** When somebody else last moved the lead. */
+  readonly leadMovedMs?: number;
   hasStormFault?(node: string, name: string): boolean;
   /** Ends all faults that `setFault` began. */
   clearFaults?(): void;

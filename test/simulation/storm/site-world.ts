@@ -105,6 +105,9 @@ export class SiteWorld implements ProductWorld {
   switchedOff = (): string[] => this.clusters.flatMap(({ world }) => world.switchedOff?.() ?? []);
   findServers = (host: string) => this.clusters.flatMap(({ world }) => world.findServers?.(host) ?? []);
   summary = (): string => this.clusters.map(({ world }) => world.summary?.()).join(" ");
+  get leadMovedMs(): number {
+    return this.clusters[0]?.world.leadMovedMs ?? Number.NEGATIVE_INFINITY;
+  }
   hasStormFault = (node: string, name: string): boolean =>
     this.findCluster(node).world.hasStormFault?.(node, name) ?? false;
 
