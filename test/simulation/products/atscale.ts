@@ -9,6 +9,7 @@ import { aliveOn, hostOf, postgresOf } from "../../../controller/simulator/produ
 import type { Role, Setup, World } from "../../../controller/simulator/products/atscale/world/state.ts";
 import { step } from "../../../controller/simulator/products/atscale/world/step.ts";
 import { summarize } from "../../../controller/simulator/products/atscale/world/summary.ts";
+import { ELECTION_MS, TTL_MS } from "../../../controller/simulator/products/atscale/world/timings.ts";
 import { postgresNodes } from "../../../controller/simulator/products/atscale/world/topology.ts";
 import { portsOf, processesOf } from "../../../controller/simulator/products/atscale/world/wanted.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
@@ -77,6 +78,16 @@ export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
   override killed(node: string): void {
     if (aliveOn(this.world, node) !== null) this.disturb(node);
     this.fault(`${node}:dead-host`);
+    if (this.world.store.leader === node) this.#noteElection();
+  }
+
+  /** The others list a dead leader until its key expires. A replica whose stop began meanwhile can still win the election. */
+  #noteElection(): void {
+    const { lastLeader: dead } = this.world.store;
+    this.clock.after(Math.ceil((TTL_MS + ELECTION_MS) / this.speed) + 1, () => {
+      const { lastLeader: winner } = this.world.store;
+      if (winner !== dead && hostOf(this.world, winner).job === "stopping") this.disturb(winner);
+    });
   }
 
   switchedOff(): string[] {
