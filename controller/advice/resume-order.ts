@@ -1,6 +1,7 @@
 /** The requests that could continue an ended order, best first. Pure. */
 
 import { dropUnset } from "../../shared/plan-options.ts";
+import { hasTasks } from "../../shared/tasks.ts";
 import type { Verb } from "../../shared/verbs.ts";
 import { beganAfter, isRun, listRuns, type Order, type RunStep } from "../orders/order.ts";
 import { listFinishedCommands } from "../orders/plans/patch-progress.ts";
@@ -171,25 +172,43 @@ function continuePatch(fleet: FleetState, order: Order, all: readonly ClusterNow
   }
   if (clusters.length === 0) return [];
   const isKnown = (name: string): boolean => clusters.some(({ nodes }) => nodes.some(({ node }) => node === name));
+  const stopped = clusters.filter((now) => isLeftStopped(order, now));
+  const isOutage = (name: string): boolean =>
+    names.includes(name) && !stopped.some(({ cluster }) => cluster.name === name);
   const patch: Stage = {
     verb: "patch",
     clusters: names,
     options: {
       ...options,
       hosts,
-      outage: options.outage?.filter((name) => names.includes(name)) ?? [],
+      outage: options.outage?.filter(isOutage) ?? [],
       without: options.without.filter(isKnown),
       leader: null,
     },
   };
   // A patch would leave such a cluster stopped.
-  const rolling = clusters.filter((now) => listSteps(order, now, "drain").some(({ work }) => !work?.foundStopped));
+  const rolling = clusters.filter(
+    (now) => !stopped.includes(now) && listSteps(order, now, "drain").some(({ work }) => !work?.foundStopped),
+  );
   const hasFallen = rolling.some(
     (now) =>
       now.nodes.every(({ isNow }) => isNow !== "up") &&
       !listSteps(order, now, "drain").some(({ work }) => work?.foundStopped),
   );
-  return [...addStarts(patch, rolling, job, hasFallen), ...rolling.flatMap((now) => listRepairs(now, options, job))];
+  return [
+    ...addStarts(patch, rolling, job, hasFallen),
+    ...rolling.flatMap((now) => listRepairs(now, options, job)),
+    // Their hosts may not reboot without a start or an override.
+    ...(stopped.length > 0 && options.reboot !== "never" ? addStarts(patch, stopped, job, true) : []),
+  ];
+}
+
+/** Somebody has stopped it, and the patch has never found it running. Tasks run only on a running cluster. */
+function isLeftStopped(order: Order, now: ClusterNow): boolean {
+  const drains = listSteps(order, now, "drain");
+  if (drains.length === 0 || !now.facts.takenDown || hasTasks(order.options)) return false;
+  const isDown = now.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
+  return isDown && drains.every(({ work }) => !work || work.foundStopped);
 }
 
 /** The last resort where a node runs beside a half changed one on its host, without which it may be impossible to drain. */

@@ -8,7 +8,7 @@ import type { Verb } from "../../../shared/verbs.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { awaitsElection } from "../bindings/binding-by-copies.ts";
 import { STATE_CHECK } from "../drain/drain-phases.ts";
-import { drainRefusals } from "../drain/drained-nodes.ts";
+import { drainRefusals, hasPatchReturned } from "../drain/drained-nodes.ts";
 import { appliesTo, isRollHalf, procedureOf, whyNotDrainable } from "../drain/roll-halves.ts";
 import { findStopRefusals } from "../hosts-down/stop-refusals.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, moving, spokenState } from "../node-states.ts";
@@ -105,7 +105,8 @@ function createTurnFilter(
 function refuseUnsafeStop(request: PlanRequest, found: readonly Refusal[]): Refusal[] {
   const { cluster, options } = request;
   const hostsOf = (names: readonly string[] = []) => names.flatMap((name) => findNode(cluster, name)?.host ?? []);
-  const down = new Set([...listHostDrains(request).map(({ host }) => host), ...hostsOf(options.without)]);
+  const drains = listHostDrains(request).filter((drain) => !hasPatchReturned(request, drain));
+  const down = new Set([...drains.map(({ host }) => host), ...hostsOf(options.without)]);
   const { refused } = findStopRefusals(request, new Set(hostsOf(options.nodes)), down);
   const isSaid = ({ rule }: Refusal) => found.some((one) => one.rule === rule);
   // The plan resolves its own bindings, and takes --leader into account.

@@ -39,7 +39,16 @@ export function listDrainedNodes(request: PlanRequest): string[] {
   const { cluster, verb, options } = request;
   if (isVerbAmong(verb, ["stop", "start", "restart", "return"])) return [];
   const own = verb === "drain" ? (options.nodes ?? []) : [];
-  return cluster.nodes.flatMap(({ name, host }) => (findDrain(request, host) && !own.includes(name) ? name : []));
+  return cluster.nodes.flatMap(({ name, host }) => {
+    const drain = findDrain(request, host);
+    return drain && !own.includes(name) && !hasPatchReturned(request, drain) ? name : [];
+  });
+}
+
+/** A patch is done with that host, which stays drained only for stopped clusters, such as one in the patch's outage. */
+export function hasPatchReturned({ cluster, options }: DrainRequest, { job, verb, clusters }: DrainedHost): boolean {
+  if (options.job !== PATCH_JOB || job !== PATCH_JOB || verb !== "return") return false;
+  return Object.entries(clusters).every(([name, { stopped }]) => name !== cluster.name && stopped);
 }
 
 /** Whether a drain finds its nodes stopped, or a return belongs to a cluster that is meant to be stopped. */

@@ -191,3 +191,33 @@ test("a restart whose stops have ended resumes with the task that was left half 
   await site.exits(0, "resume order.1 --yes");
   await site.exits(0, "status --check");
 });
+
+async function abortPatchOfStopped(flags: string) {
+  const site = await openSiteWith(atscale, ["c1", "e1", "e2"]);
+  await site.carryOut("stop bi");
+  await site.begin(`patch bi ${flags}`);
+  await site.until(() => site.commands().some((line) => /^keys-\w+ stop$/.test(line)));
+  await site.exits(0, "abort order.1").then(site.settle);
+  await site.pass(30_000);
+  return site;
+}
+
+test.each([
+  ["--reboot never", "resume order.1"],
+  ["--reboot never --outage bi", "resume order.1"],
+  ["--reboot if-needed --override cluster-stopped", "resume order.1 --override cluster-stopped"],
+])("the resume of a patch with %s leaves a stopped cluster stopped", async (flags, resume) => {
+  const site = await abortPatchOfStopped(`${flags} --hosts e2,q3`);
+  await site.exits(0, `${resume} --yes`);
+  expect(site.commands().filter((line) => /^\w+ start$/.test(line))).toEqual([]);
+  expect((await site.muster("status")).out).not.toMatch(/Drained hosts|Needs a person/);
+});
+
+test("if that cluster was started since, its outage gets past the host that the patch left drained", async () => {
+  const site = await abortPatchOfStopped("--reboot never --outage bi");
+  await site.carryOut("start bi --override host-drained");
+  await site.exits(0, "resume order.1 --override host-drained --yes");
+  await site.pass(15_000);
+  await site.carryOut(readAdvice((await site.muster("status")).out) ?? "");
+  await site.exits(0, "status --check");
+});
