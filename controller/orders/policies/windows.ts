@@ -193,7 +193,7 @@ function addEstimates(
 }
 
 /** A measured unit may have had a soak of its own, so it can only lower what is assumed. */
-function estimateUnsoaked(verb: Verb, unit: Unit, situation: Situation): number {
+function estimateUnsoaked(verb: Order["verb"], unit: Unit, situation: Situation): number {
   const assumedMs = assumeDuration(findClusters(unit, situation), situation.wallMs);
   const measuredMs = estimateUnit({ id: "", verb }, unit, situation.past, situation.openOrders);
   return Math.ceil(Math.min(assumedMs, measuredMs ?? assumedMs));
