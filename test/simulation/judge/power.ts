@@ -220,14 +220,11 @@ export class PowerJudge {
       const cluster = order.clusters[event.step] ?? "";
       order.passed.add(cluster);
       const isAtStake = (order.verb === "stop" ? this.#listRunning : this.#listDown)(cluster).length > 0;
+      // The definition allows no stop of a node that is still starting, however short the battery is.
+      const lacksTime = event.type === "order-overtook" || /has a start in progress/.test(event.reason);
       if (event.type === "order-gave-up") this.#givenUp.add(cluster);
       if (this.#crashed.has(cluster) && /^(no-leader|leader-)/.test(event.reason)) this.#leaderless.add(cluster);
-      else if (
-        isAtStake &&
-        this.isCalm &&
-        this.#cutMs < order.atMs &&
-        !(this.isTooSlow(cluster) && event.type === "order-overtook")
-      )
+      else if (isAtStake && this.isCalm && this.#cutMs < order.atMs && !(this.isTooSlow(cluster) && lacksTime))
         this.#fault(`calm: ${log} did not wait for ${cluster}: ${event.reason}`);
     }
     if (event.type !== "order-ended") return;
