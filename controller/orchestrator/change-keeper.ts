@@ -9,9 +9,12 @@ import { readNodeCommand } from "../../shared/node-command.ts";
 import type { Agents } from "../agents/agents.ts";
 import { endedOf } from "../agents/command-delivery.ts";
 import { nodeMessage } from "../agents/node-message.ts";
+import { numberOf } from "../journal/chain.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
+import { mayCloseOrder } from "../orders/occupancy.ts";
 import { listOpenCommands } from "../orders/order.ts";
+import { ORDER } from "../orders/order-events.ts";
 import type { Facts } from "../plan/plan-types.ts";
 import { listAttempts, type RunningCommand } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
@@ -93,7 +96,8 @@ export class ChangeKeeper {
     const ended = command && endedOf(command);
     if (!ended || ended.outcome === "unknown" || !mayIssue()) return;
     await this.#write(cluster, { type: "command-settled", atMs: clock.wall(), ignorable: true, id, ended });
-    if (!store.state.orders.open.has(job)) await agents.closeRun(host, job);
+    const isOfRun = numberOf(job).series !== ORDER;
+    if (isOfRun || mayCloseOrder(store.state.orders.open.values(), job, host)) await agents.closeRun(host, job);
   }
 
   /** Asks for the holds that running runs wait for. Returns at once. */

@@ -9,6 +9,7 @@ import { nameJob } from "../run/model/evolve-changes.ts";
 import type { Run } from "../run/model/run.ts";
 import type { Order, OrderStep, Unit } from "./order.ts";
 import { listOpenCommands, pickSteps } from "./order.ts";
+import { readOrderNumber } from "./past-orders.ts";
 import { isSettled } from "./steps.ts";
 
 export interface OpenWork {
@@ -153,3 +154,9 @@ export const mayPassLater = (refused: readonly { readonly rule?: string }[]): bo
 
 export const isOthersTurn = (error: unknown): boolean =>
   error instanceof MusterError && ["run-open", "in-order", "plan-changed"].includes(error.code);
+
+/** An agent closes all earlier orders along with this one, so none of them may still have a command for its host. */
+export function mayCloseOrder(openOrders: Iterable<Order>, id: string, host: string): boolean {
+  const isForHost = (step: OrderStep): boolean => step.kind !== "run" && step.host === host;
+  return ![...openOrders].some((open) => readOrderNumber(open.id) <= readOrderNumber(id) && open.steps.some(isForHost));
+}

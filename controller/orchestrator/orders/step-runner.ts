@@ -5,6 +5,7 @@ import type { Logger } from "../../../shared/log.ts";
 import type { CommandDelivery } from "../../agents/command-delivery.ts";
 import { sendCommand } from "../../agents/command-delivery.ts";
 import type { PowerSetup } from "../../agents/power-devices.ts";
+import { mayCloseOrder } from "../../orders/occupancy.ts";
 import type { HostCommand, Order } from "../../orders/order.ts";
 import { findCommand, listOpenCommands } from "../../orders/order.ts";
 import type { OrderEventBody } from "../../orders/order-events.ts";
@@ -20,6 +21,9 @@ import { attemptRun } from "./run-step.ts";
 const LAST_DELAY_MS = 1_000;
 /** From its intent: a last power-off that has not been sent by then never is. */
 const LAST_WITHIN_MS = 15_000;
+
+const mayReachAgent = ({ action, life, last }: HostCommand): boolean =>
+  life.is === "running" && !last && !["power-on", "hard-off", "await-agent"].includes(action);
 
 interface StepRunnerDependencies extends OrderContext {
   readonly starter: RunStarter;
@@ -84,7 +88,7 @@ export class StepRunner {
 
   /** The order has ended: its agents start none of its commands any more, and may forget those that have ended. */
   close(order: Order): void {
-    const { agents, log } = this.#dependencies;
+    const { agents, orderRegistry, log } = this.#dependencies;
     const { id, steps, life } = order;
     const last = life.is === "ended" && life.how !== "aborted" ? listOpenCommands(order).filter((one) => one.last) : [];
     for (const command of last)
@@ -92,11 +96,13 @@ export class StepRunner {
     for (const [command, { over }] of this.#following) if (command.startsWith(`${id}/`)) over.abort();
     const warn = (host: string) => (err: unknown) => log.warn({ host, order: id, err }, "cannot close an order");
     const issued = steps.flatMap((step) => findCommand(step) ?? []).sort((a, b) => a.startedAtMs - b.startedAtMs);
-    // Closing an order closes all earlier ones on that host, such as a patch that waits for its window.
-    if (switchesPower(order.options)) {
-      const open = issued.filter((one) => one.action === "power-off" && one.life.is === "running" && !one.last);
-      for (const one of open) agents.settle(one.host, [one.id]).catch(warn(one.host));
-    } else for (const host of new Set(issued.map((one) => one.host))) agents.closeRun(host, id).catch(warn(host));
+    const others = orderRegistry.readSituation().openOrders.filter((one) => one.id !== id);
+    for (const [host, own] of Map.groupBy(issued, (one) => one.host)) {
+      // Settling also keeps a command that is still on its way from starting.
+      const open = own.flatMap((one) => (mayReachAgent(one) ? one.id : []));
+      if (!switchesPower(order.options) && mayCloseOrder(others, id, host)) agents.closeRun(host, id).catch(warn(host));
+      else if (open.length > 0) agents.settle(host, open).catch(warn(host));
+    }
   }
 
   /** Only the process that issued it can send it, so it never fires after a restart. Its result goes to the log alone. */

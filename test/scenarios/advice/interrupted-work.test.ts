@@ -290,3 +290,28 @@ test("a short soak does not rule out windows that are long enough for a patch wi
   await site.exits(0, `${patch} 6m`);
   await site.exits(3, `${patch} 10m`);
 });
+
+test.each(["finished", "aborted"])(
+  "a patch that waits for its window still runs after an urgent one has %s",
+  async (end) => {
+    const site = await openSite();
+    const patched: string[] = [];
+    site.stage.world.runOnHost = async (host, action) => {
+      if (action === "patch") patched.push(host);
+      await site.stage.clock.sleep(action === "patch" ? 10_000 : 0);
+      return 0;
+    };
+    await site.apply(`${site.stage.scene.text}windows: { zone: UTC, open: ["daily 20:15 for 2h"] }\n`);
+    await site.begin("patch db --reboot never --in-window");
+    await site.begin("patch db --hosts b --reboot never --override window --reason urgent");
+    await site.until(() => patched.length > 0);
+    if (end === "aborted") {
+      await site.exits(0, "abort order.2");
+      await site.pass(30_000);
+      await site.begin("host return b");
+    }
+    await site.pass(1_500_000);
+    expect(patched.toSorted()).toEqual(["a", "b", "b", "c"]);
+    await site.exits(0, "status --check");
+  },
+);
