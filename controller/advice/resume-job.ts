@@ -101,9 +101,19 @@ function includeCopies(fleet: FleetState, stage: Stage): Stage[] {
 
 function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined): Stage[] {
   if (work?.life.is !== "ended" || isDone(work)) return [];
-  if (isOrder(work)) return continueOrder(fleet, work);
+  if (isOrder(work)) return continueLatest(fleet, now, work);
   const { verb, left } = work;
   return left ? continueRun(now, { job: findJob(work), verb, left, wasStartedSince: wasStartedSince(now, work) }) : [];
+}
+
+/** The resume of a restart leaves out the clusters that are back, so only the others know what has become of it. */
+function continueLatest(fleet: FleetState, now: ClusterNow, order: Order): Stage[] {
+  const stages = continueOrder(fleet, order);
+  const { clusters = [] } = stages[0] ?? {};
+  if (order.verb !== "restart" || clusters.includes(now.cluster.name)) return stages;
+  const other = fleet.readCluster(clusters[0] ?? "");
+  const latest = other && findLastWork(fleet, other, findJob(order));
+  return other && latest && latest.id !== order.id && !isUndo(latest) ? continueWork(fleet, other, latest) : stages;
 }
 
 function continueUndo(now: ClusterNow, work: Work): Stage[] {

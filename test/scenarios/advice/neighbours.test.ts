@@ -221,3 +221,20 @@ test("if that cluster was started since, its outage gets past the host that the 
   await site.carryOut(readAdvice((await site.muster("status")).out) ?? "");
   await site.exits(0, "status --check");
 });
+
+test("a restart that was finished in one cluster alone is not resumed again through the other", async () => {
+  const site = await openSharedSite({ change: {} }, ["keys"]);
+  await site.begin("restart db keys");
+  await site.until(() => site.office().openRuns(null)[0]?.run.id === "keys.1");
+  for (const work of ["keys.1", "order.1"]) await site.exits(0, `abort ${work}`).then(site.settle);
+  await site.pass(30_000);
+  await site.carryOut("start db keys");
+  await site.exits(0, "resume order.1 --override needed-by --yes");
+  await site.muster("resume order.1 --override needed-by --yes");
+  expect(
+    site
+      .office()
+      .runs("keys")
+      .filter(({ verb }) => verb === "restart"),
+  ).toHaveLength(1);
+});
