@@ -4,8 +4,10 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { encodePhase } from "../../plan/journalled-plan.ts";
 import { isAuxiliary } from "../../plan/phase-kinds.ts";
+import { phasesOn } from "../../plan/phases/hooks.ts";
 import type { PlannedPhase, TaskPhase } from "../../plan/plan-types.ts";
 import { askFor, type Choice } from "../base/choice.ts";
+import { currentObservations } from "../base/current-observations.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { isAboutRunningNode, isTaskOver, mayStopAgain } from "../model/run-tasks.ts";
@@ -14,7 +16,8 @@ import { shortList } from "../model/truncate-evidence.ts";
 /** The other nodes are down, so the roles and requirements of the first stop no longer apply. */
 const ALONE = { on: "all", already: [], remembers: null, requires: [], meanwhile: [], follows: false } as const;
 
-export function replanStop(run: Run, { definition, timers }: DecisionInput, nodes: readonly string[]): Decision {
+export function replanStop(run: Run, input: DecisionInput, nodes: readonly string[]): Decision {
+  const { definition, timers } = input;
   const stops = run.phases.flatMap(({ state, plan, steps }): PlannedPhase[] => {
     const own = nodes.filter((node) => steps.has(node));
     const isOfStop =
@@ -23,12 +26,27 @@ export function replanStop(run: Run, { definition, timers }: DecisionInput, node
       plan.kind !== "task" &&
       (isAuxiliary(plan) || takesDown(definition, plan) || preparesNode(definition, plan));
     const { proxies: _, ...rest } = plan;
-    return isOfStop && own.length > 0 ? [{ ...rest, ...ALONE, nodes: own }] : [];
+    if (!isOfStop || own.length === 0) return [];
+    return addMissingHooks(run, input, { ...rest, nodes: own }).map((phase) => ({ ...phase, ...ALONE }));
   });
   const reason = `${shortList(nodes)} ${nodes.length === 1 ? "is" : "are"} stopped again`;
   const left = run.phases.flatMap(({ state, plan }) => (state === "done" ? [] : plan));
   const event = { type: "turns-replanned", reason, bound: null, phases: [...stops, ...left].map(encodePhase) } as const;
   return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
+}
+
+/** The plan has no hook before the stop of a node that it found stopped. Now that it runs, the node needs one. */
+function addMissingHooks(run: Run, input: DecisionInput, phase: PlannedPhase): PlannedPhase[] {
+  const { definition } = input;
+  const { stop } = definition.procedures;
+  const written = (stop && "phases" in stop ? stop.phases : []).find(
+    (one) => one.do === phase.action && (phase.name === one.phase || phase.name.startsWith(`${one.phase}, `)),
+  );
+  const hasHook = (node: string): boolean =>
+    run.plan.phases.some(({ action, nodes }) => action === written?.before && nodes.includes(node));
+  if (!written?.before || phase.nodes.every(hasHook)) return [phase];
+  const snapshot = { cluster: run.cluster, definition, readObservation: currentObservations(run, input), baseline: {} };
+  return phasesOn(snapshot, { ...written, after: undefined }, { part: "stop", nodes: phase.nodes, already: [] });
 }
 
 /** Such as the stop of a loader that runs beside the server. A boot undoes it, and its goal shows whether it is needed. */

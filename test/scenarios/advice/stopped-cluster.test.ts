@@ -219,3 +219,21 @@ test.for([" --override replica-lag:e2 --reason test", " --within 10m"])(
     expect([site.commands().filter((line) => line === "e2 stop"), site.listRunning()]).toEqual([["e2 stop"], []]);
   },
 );
+
+test("a node that was found stopped, and has booted during a task, is not killed while systemd would restart it", async () => {
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true });
+  site.simulation.hosts.fault("*:restart-always");
+  await site.carryOut("stop db");
+  await site.begin("restart db --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.exits(0, "pause db");
+  await site.cutPower(["l1"], 60_000);
+  const earlier = site.commands().length;
+  for (const line of ["resume db", "retry db.2 l1"]) await site.exits(0, line).then(site.settle);
+  const own = site
+    .commands()
+    .slice(earlier)
+    .filter((line) => /^l1 (forbid|kill)/.test(line));
+  expect(own).toEqual(["l1 forbid-restart", "l1 kill-rolehostd"]);
+  expect(site.office().openRuns(null)).toEqual([]);
+});
