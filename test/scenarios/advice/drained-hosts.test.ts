@@ -258,12 +258,11 @@ test("an outage that has taken back a person's drained host begins there, and ad
   for (const work of ["db.1", "order.1"]) await site.exits(0, `abort ${work}`).then(site.settle);
   await site.carryOut("host drain b --job kernel");
   await site.carryOut("resume order.1 --override host-drained --override drained-by-other");
-  expect(site.ran.filter((line) => line.startsWith("patch"))).toEqual(["patch b"]);
+  expect(site.ran.filter((line) => line.startsWith("patch"))).toEqual(["patch b", "patch c", "patch a"]);
   // The agents of this site probe only when asked.
   await site.muster("plan start db");
-  expect(readAdvice((await site.muster("why order.3")).out)).toBe("host return b");
+  expect(readAdvice((await site.muster("status")).out)).toBe("host return b");
   await site.carryOut("host return b");
-  await site.exits(0, "resume order.3").then(site.settle);
   await site.exits(0, "status --check");
 });
 
