@@ -82,10 +82,20 @@ function findNewestHeld(
   return newest ? { name: "newest-copy-stays-down", cause: `only ${newest} has the last writes` } : null;
 }
 
-function judgeLeaves(stage: ClusterStage, { world }: SingleStoreHosts, held: readonly string[]): Obstacle | null {
+function judgeLeaves(stage: ClusterStage, hosts: SingleStoreHosts, held: readonly string[]): Obstacle | null {
+  const { metadata, setup } = hosts.world;
   const away = listWithRoles(stage, ["leaf"]).filter((node) => held.includes(node));
-  if (away.length === 0 || world.setup.redundancy > 1) return null;
-  return { name: "needed-node-stays-down", cause: `${away} holds the only copy of its partitions` };
+  if (away.length > 0 && setup.redundancy === 1)
+    return { name: "needed-node-stays-down", cause: `${away} holds the only copy of its partitions` };
+  const lastMs = Math.max(...Object.values(metadata.leaves).map(({ sinceMs }) => sinceMs));
+  const isAnyOnline = Object.values(metadata.leaves).some(({ state }) => state === "online");
+  const fellWithOthers = away.filter((node) => {
+    const { state, sinceMs } = metadata.leaves[node] ?? {};
+    return state === "online" || (state === "offline" && sinceMs === lastMs && !isAnyOnline);
+  });
+  if (fellWithOthers.length === 0 || hosts.isRunning(metadata.master)) return null;
+  const cause = `only the master could show whether ${fellWithOthers} has master partitions, and would fail them over`;
+  return { name: "copy-needs-its-server", cause };
 }
 
 /** One more than the boots in a row after which autostart starts a node. */
