@@ -28,6 +28,14 @@ export const POWER_EXCUSES = {
     reason: "The journal says that the node's stop was given up or overtaken, to save the others.",
     ceiling: 0.07,
   },
+  "battery-too-short": {
+    reason: "The cluster's stop takes longer than the battery lasts, so those behind it were stopped without waiting.",
+    ceiling: 0.02,
+  },
+  "starting-on-battery": {
+    reason: "The battery was too short for a stop, and the definition allows none of a node that is still starting.",
+    ceiling: 0.02,
+  },
   "cluster-never-seen": {
     reason: "A fault hid the cluster until the power went, so it is unknown whether it ran.",
     ceiling: 0.02,

@@ -220,12 +220,15 @@ export class PowerJudge {
       const cluster = order.clusters[event.step] ?? "";
       order.passed.add(cluster);
       const isAtStake = (order.verb === "stop" ? this.#listRunning : this.#listDown)(cluster).length > 0;
-      // The definition allows no stop of a node that is still starting, however short the battery is.
-      const lacksTime = event.type === "order-overtook" || /has a start in progress/.test(event.reason);
       if (event.type === "order-gave-up") this.#givenUp.add(cluster);
       if (this.#crashed.has(cluster) && /^(no-leader|leader-)/.test(event.reason)) this.#leaderless.add(cluster);
-      else if (isAtStake && this.isCalm && this.#cutMs < order.atMs && !(this.isTooSlow(cluster) && lacksTime))
-        this.#fault(`calm: ${log} did not wait for ${cluster}: ${event.reason}`);
+      else if (isAtStake && this.isCalm && this.#cutMs < order.atMs)
+        this.#judgeNodes(
+          [cluster],
+          log,
+          () => `calm: ${log} did not wait for ${cluster}: ${event.reason}`,
+          () => this.#explainPassed(cluster, event),
+        );
     }
     if (event.type !== "order-ended") return;
     const listNotStarted = (name: string) => (order.upBeforeCut.has(name) ? [] : this.#listDown(name));
@@ -234,6 +237,13 @@ export class PowerJudge {
     else this.#judgeAccount(log, event.account?.reached, listNotStarted, this.#explainDown);
     const isOff = (host: string) => hosts.get(host)?.isOff || order.offBeforeCut?.includes(host);
     this.#judgeAccount(log, event.account?.hostsOff, (host) => (isOff(host) ? [] : [host]));
+  }
+
+  /** Why an order did not wait for a cluster, although nothing but the power has failed. */
+  #explainPassed(cluster: string, { type, reason }: OrderEvent & { readonly reason: string }): ExcuseName | null {
+    if (!this.isTooSlow(cluster)) return null;
+    if (type === "order-overtook") return "battery-too-short";
+    return /has a start in progress/.test(reason) ? "starting-on-battery" : null;
   }
 
   #followRestart(event: OrderEvent, log: string): void {
