@@ -92,7 +92,7 @@ export function listNextSteps(
     offerStart(fleet, now, latest),
     // A return also waits for the other clusters on its host to be whole.
     ...listNeighboursOnDrains(fleet, now).map((other) => offerStart(fleet, other, listWork(fleet, other)[0])),
-    ...listHostDrains(now).map(offerReturn),
+    ...listHostDrains(now).map((drain) => offerReturn(drain, [now])),
     ...[now, ...listNeighboursOnDrains(fleet, now)].map(offerStartBeforeReturn),
     // A trial that was only interrupted matters if it holds what is left of a job.
     ...listClustersOf(fleet, now, resumes).map((one) => offerNewTrial(one, "Gives")),
@@ -359,7 +359,11 @@ function offerNeeded(fleet: FleetState, now: ClusterNow, ways: readonly Candidat
   }));
 }
 
-export const offerReturn = ({ host, job }: Pick<DrainedHost, "host" | "job">): Candidate => ({
+/** A return may leave a stopped cluster as it is, so nodes are promised only to clusters that run. */
+export const offerReturn = (
+  { host, job }: Pick<DrainedHost, "host" | "job">,
+  clusters: readonly ClusterNow[],
+): Candidate => ({
   requests: [
     {
       verb: "return",
@@ -367,5 +371,8 @@ export const offerReturn = ({ host, job }: Pick<DrainedHost, "host" | "job">): C
       options: { ...NO_OPTIONS, hosts: [host], ...(job && job !== PATCH_JOB && { job }) },
     },
   ],
-  describe: () => `Once all work on ${host} has ended, brings its nodes back`,
+  describe: () => {
+    const areRunning = clusters.every(({ nodes }) => nodes.some(({ isNow }) => isNow === "up"));
+    return `Once all work on ${host} has ended, ${areRunning ? "brings its nodes back" : "ends its drain"}`;
+  },
 });

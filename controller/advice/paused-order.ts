@@ -100,7 +100,10 @@ function findPrerequisite(
       listMissing(now).some(({ node }) => needsEveryNode || !isWantedDown(now, node)),
   );
   const step = chooseFirst(
-    [...[...foreignDrains, ...finishedDrains].map(offerReturn), ...fallen.map((now) => offerStart(fleet, now, order))],
+    [
+      ...[...foreignDrains, ...finishedDrains].map((drain) => offerReturn(drain, clusters)),
+      ...fallen.map((now) => offerStart(fleet, now, order)),
+    ],
     judge,
   );
   return step?.needs === "repair" ? undefined : step;

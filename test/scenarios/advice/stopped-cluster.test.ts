@@ -237,3 +237,34 @@ test("a node that was found stopped, and has booted during a task, is not killed
   expect(own).toEqual(["l1 forbid-restart", "l1 kill-rolehostd"]);
   expect(site.office().openRuns(null)).toEqual([]);
 });
+
+test("a query engine that was found stopped, and serves again during a task, leaves the balancer before its stop", async () => {
+  const site = await openHistorySite({ product: "atscale", options: { balancer: true } });
+  await site.carryOut("stop db");
+  await site.begin("restart db --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.exits(0, "pause db");
+  for (const action of ["start", "undrain"]) {
+    void site.simulation.hosts.run("q1", action);
+    await site.pass(30_000);
+  }
+  const earlier = site.commands().length;
+  for (const line of ["resume db", "retry db.2 q1"]) await site.exits(0, line).then(site.settle);
+  const own = site
+    .commands()
+    .slice(earlier)
+    .filter((line) => /^q1 (drain|stop|start|undrain)$/.test(line));
+  expect(own).toEqual(["q1 drain", "q1 stop", "q1 start", "q1 undrain"]);
+  expect(site.office().openRuns(null)).toEqual([]);
+});
+
+test("the advice to return a host of a stopped cluster promises no start", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.carryOut("stop db");
+  await site.carryOut(`host drain ${site.nodes.at(-1)}`);
+  site.simulation.controller.wallOffsetMs += 48 * 3_600_000;
+  const { out } = await site.muster("status");
+  await site.carryOut(readAdvice(out) ?? "");
+  expect([await site.drained(), site.listRunning()]).toEqual([[], []]);
+  expect(out).toContain("has ended, ends its drain");
+});

@@ -70,6 +70,8 @@ export interface HistorySetup {
   readonly autostart?: boolean;
   /** In place of the product's usual ones. */
   readonly nodes?: Parameters<typeof writeCluster>[2];
+  /** In place of the product's usual ones. */
+  readonly options?: Parameters<typeof writeCluster>[3];
   /** Only Ocient: its units usually do. */
   readonly startsAtBoot?: boolean;
   readonly prepare?: (stage: Stage) => void;
@@ -80,10 +82,11 @@ export async function openHistorySite({
   tasks = { change: {} },
   autostart,
   nodes = PRODUCTS[product].nodes,
+  options = PRODUCTS[product].options,
   startsAtBoot = false,
   prepare,
 }: HistorySetup) {
-  const { definition, options, build } = PRODUCTS[product];
+  const { definition, build } = PRODUCTS[product];
   const text = `${writeCluster("db", product, nodes, options)}${autostart ? "autostart: true\n" : ""}`;
   const fleet = new Fleet(
     definition,
