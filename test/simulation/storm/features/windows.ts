@@ -50,10 +50,11 @@ export const windows: Feature = {
           return;
         const { verb, overrides = [] } = event.plan;
         const acts = event.plan.phases.some(({ kind, nodes }) => kind === "act" && nodes.length > 0);
+        // A piece that has begun is finished. A drain takes its host even if the nodes are stopped already.
+        const piece = `${event.order?.id ?? log} ${verb === "drain" ? event.options?.nodes : ""}`;
+        if (verb === "drain" && isOpen(event.atMs, SLACK_MS)) begun.add(piece);
         if (!BOUND_VERBS.includes(verb) || !acts || event.approval?.is === "autostart") return;
         noteActive();
-        // A piece that has begun is finished.
-        const piece = `${event.order?.id ?? log} ${verb === "drain" ? event.options?.nodes : ""}`;
         if (!begun.has(piece) && !overrides.includes("window") && !isOpen(event.atMs, SLACK_MS))
           site.fault(`window: ${log} began at ${new Date(event.atMs).toISOString()}, outside the windows`);
         begun.add(piece);
