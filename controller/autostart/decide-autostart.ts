@@ -194,9 +194,7 @@ function findOtherWork(
     return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? order?.id}` };
   // Its nodes may have come up after all. One more start then finishes the phases that are left.
   const mustFinish = isLeftOver && record.tried?.due.length && wanted.every(({ isNow }) => isNow === "up");
-  // Enabled units may have started every node, but only a start restores what the interrupted run has switched off.
-  const isInterrupted = view.hasDebts && run?.id === view.intents.interrupted;
-  const mustRestore = (isInterrupted || isProxyRetryDue(view)) && view.nodes.every(({ isNow }) => isNow === "up");
+  const mustRestore = (isInterrupted(view) || isProxyRetryDue(view)) && view.nodes.every(({ isNow }) => isNow === "up");
   const interruption = decideInterruption(
     view,
     due.filter((one) => explainLimit(one, view.wallMs) === null),
@@ -209,6 +207,14 @@ function findOtherWork(
   return (
     busy && { waitsFor: `the end of ${busy.id}`, ...(!order?.isOwn && !open?.isUnattended && { waitsForPerson: true }) }
   );
+}
+
+/** Whether autostart has aborted the last run with work left. Its nodes may come up all the same, but only a start does the rest. */
+function isInterrupted({ run, hasDebts, intents, record }: AutostartView): boolean {
+  if (hasDebts && run?.id === intents.interrupted) return true;
+  // A person's abort clears the try.
+  const isOwnStart = run?.verb === "start" && run.isUnattended && !run.byUps && record.tried?.due.length;
+  return Boolean(isOwnStart) && run?.life.is === "ended" && run.life.how === "aborted";
 }
 
 /** A start waits for no proxy, and after a blackout the proxy's host may be the last to boot. */

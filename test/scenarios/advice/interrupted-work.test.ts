@@ -315,3 +315,18 @@ test.each(["finished", "aborted"])(
     await site.exits(0, "status --check");
   },
 );
+
+test("autostart finishes a start that it has aborted, although the boot has brought the last node up", async () => {
+  const site = await openHistorySite({ product: "atscale", autostart: true, options: { balancer: true } });
+  await site.begin("restart db");
+  await site.until(() => site.commands().includes("q1 drain"));
+  await site.exits(0, "abort db").then(site.settle);
+  await site.cutPower(undefined, 0);
+  site.simulation.hosts.fault("e2:slow-start=600");
+  await site.until(() => site.commands().includes("e2 start"));
+  site.stage.hosts.get("q1")?.losePower(1_000);
+  await site.pass(1_500);
+  void site.simulation.hosts.run("q1", "start");
+  await site.pass(300_000);
+  expect([site.listRunning(), site.stage.world.switchedOff?.()]).toEqual([site.nodes, []]);
+});
