@@ -1121,6 +1121,17 @@ rules:
     byHand: before the master starts, every leaf has recovered
     recheck: true
     source: U2
+  # A boot may have started the master. It is not online until its databases are, and a return starts no leaf of another host.
+  leaves-missing:
+    about: starting
+    verbs: [return]
+    on: { roles: [master-aggregator] }
+    passes: "!@running || size(@offline) == 0 || size(@unreadyLeaves) == 0"
+    unknown: pass
+    says: '"has offline databases, and these leaves are not seen recovered: " + @unreadyLeaves.join(", ")'
+    passesWhen: they have recovered; muster start with --override host-drained starts them
+    byHand: if a database is offline, the leaves of the other hosts have recovered
+    source: "[inferred]"
   ma-redundancy:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }

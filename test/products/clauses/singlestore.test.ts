@@ -209,6 +209,16 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
       "no: m1 would start before these leaves are seen recovered: l1",
     ],
   ],
+  "rules.leaves-missing": [
+    ["m1", summary("offline"), "yes"],
+    ["m1", { peers: { l1: databases("recovering") } }, "yes"],
+    ["m1", { ...STOPPED, peers: { l1: databases("recovering") } }, "yes"],
+    [
+      "m1",
+      { ...summary("offline"), peers: { l1: databases("recovering") } },
+      "no: m1 has offline databases, and these leaves are not seen recovered: l1",
+    ],
+  ],
   "rules.ma-redundancy rules.not-online rules.orphans rules.redundancy-needed rules.balance-needed": [
     ["m1", {}, "yes"],
   ],

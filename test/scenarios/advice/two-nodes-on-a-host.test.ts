@@ -96,3 +96,20 @@ test("after a failed return, the advice is to start the nodes that a stop has le
   await site.exits(0, `abort ${site.office().runs("db")[0]?.id}`).then(site.settle);
   expect(readAdvice((await site.muster("why order.2")).out)).toMatch(/^start db/);
 });
+
+test("if the master's drained host has booted while the other leaf is stopped, the advice brings every node back", async () => {
+  const site = await openHistorySite({ product: "singlestore", nodes });
+  await site.carryOut("host drain m1");
+  await site.cutPower(["l2"], 40_000);
+  for (const node of ["l1", "m1"] as const)
+    void site.stage.world.run(node, "start-node", ["memsqlctl", "start-node", "--memsql-id", nodes[node].id, "--yes"]);
+  await site.pass(40_000);
+  expect(await site.exits(3, "host return m1 --yes")).toContain("leaves-missing");
+  for (let step = 0; step < 2; step += 1) {
+    await site
+      .muster(completeAdvice(readAdvice((await site.muster("status")).out) ?? "host return m1"))
+      .then(site.settle);
+    expect(site.office().openRuns(null)).toEqual([]);
+  }
+  expect([await site.drained(), site.listRunning()]).toEqual([[], ["m1", "c1", "l1", "l2"]]);
+});
