@@ -147,11 +147,7 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     const hasUnits = faults.some(({ name }) => name.startsWith("autostart"));
     if (hasUnits && harm.message.startsWith(UNIT_START)) return isInRun ? "started-by-unit" : "unit-came-first";
     if (["failover", "database-offline"].includes(harm.harm)) {
-      const crashedMs = this.#crashedMs.get(harm.node);
-      // A master on the same host reacts once it is back.
-      const reactsWithinMs = crashedMs === this.#crashedMs.get(metadata.master) ? MASTER_BACK_MS : 0;
-      if (!isInRun && crashedMs !== undefined && Math.round(harm.atMs) - crashedMs <= reactsWithinMs)
-        return "leaf-crashed";
+      if (!isInRun && this.#followsCrash(harm)) return "leaf-crashed";
       const bootedMs = this.#bootedMs.get(metadata.master) ?? -1;
       const isLeftAlone = (node: string): boolean => (this.witness?.findDecision(node)?.atMs ?? -1) < bootedMs;
       // Its start may have come too late for a master that was up before Muster could act.
@@ -165,6 +161,16 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     }
     const looping = faults.filter(({ name, node }) => name === "crash-loop" && nodes[node]?.supervised);
     return looping.some(({ node }) => isAbout(harm, node)) ? "crash-loop" : null;
+  }
+
+  /** A master that has crashed too reacts once it is back: with the leaf's host, or by itself after a crash loop. */
+  #followsCrash({ node, atMs }: Harm): boolean {
+    const { master } = this.world.metadata;
+    const [leafMs, masterMs = -1] = [this.#crashedMs.get(node), this.#crashedMs.get(master)];
+    if (leafMs === undefined) return false;
+    const isLeftAlone = [node, master].every((one) => (this.witness?.findDecision(one)?.atMs ?? -1) < leafMs);
+    const wasMasterAway = masterMs === leafMs || (masterMs > leafMs && isLeftAlone);
+    return Math.round(atMs) <= (wasMasterAway ? masterMs + MASTER_BACK_MS : leafMs);
   }
 
   protected override perform(effect: OwnEffect): void {
