@@ -44,6 +44,8 @@ export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "with
   readonly warnsOfBoot?: true;
   /** Set by the controller for the later runs of an order: what its last run of this cluster has found. */
   readonly earlierTurns?: RolloutMemory;
+  /** Of an unattended stop: the hosts of left-out nodes whose power device has just said "off". */
+  readonly seenOff?: readonly string[];
   /** Set by the controller for the runs of an order with tasks. */
   readonly taskJob?: TaskJob;
   /** Options of the definition, set for this run only. */

@@ -11,14 +11,17 @@ import { applyShortcuts, isTimeShort } from "../../orders/policies/deadline.ts";
 import { repeatStops } from "../../orders/policies/hosts.ts";
 import { listSilentNodes } from "../../orders/policies/unattended.ts";
 import { listNewlyRunning } from "../../orders/policies/windows.ts";
-import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import type { Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
 import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import type { RunStarter } from "../execution/run-starter.ts";
-import type { Attempt } from "./begin-step.ts";
+import { type Attempt, awaitWithin } from "./begin-step.ts";
 import type { OrderContext } from "./inspect-hosts.ts";
 import { inspectHost } from "./inspect-hosts.ts";
 import { refusePartialStart } from "./removed-nodes.ts";
+
+/** How long a stop on battery waits for a power device, before it asks the agents again. Real time. */
+const DEVICE_WITHIN_MS = 10_000;
 
 /** Throws run-open, in-order, and planning errors. */
 export async function attemptRun(
@@ -43,17 +46,10 @@ export async function attemptRun(
   const { id, who, reason, ticket, onPause } = order;
   const { cluster, verb, index } = step;
   const options = chooseOptions(context, order, step);
-  const { plan } = await starter.start({
-    cluster,
-    verb,
-    options,
-    who,
-    reason,
-    ticket,
-    onPause,
-    pin: "",
-    order: { id, step: index },
-  });
+  const request = { cluster, verb, options, who, reason, ticket, onPause, pin: "", order: { id, step: index } };
+  let { plan } = await starter.start(request);
+  const seenOff = order.options.unattended && verb === "stop" ? await listHostsOff(context, plan) : [];
+  if (seenOff.length > 0) ({ plan } = await starter.start({ ...request, options: { ...options, seenOff } }));
   const waitedMs = step.waiting ? Math.abs(context.clock.wall() - step.waiting.sinceMs) : 0;
   // Waiting would not help. The UPS stops those nodes, and orders the start again.
   if (
@@ -66,6 +62,21 @@ export async function attemptRun(
       event: { type: "order-gave-up", step: index, reason: "some of its nodes run without a leader" },
     };
   return isPatch ? reviewPatchRefusals(order, step, plan.refused) : { refused: plan.refused };
+}
+
+/** Among the hosts of left-out nodes. A dead host's device may hang, so it is asked only if its answer could lift a refusal. */
+async function listHostsOff({ clusters, power, technical }: OrderContext, plan: Plan): Promise<string[]> {
+  const { rules } = clusters.get(plan.cluster).definition;
+  if (!plan.refused.some(({ rule }) => rules[rule]?.unlessOff)) return [];
+  const hosts = new Set(plan.nodes.flatMap(({ node, host }) => (plan.without.includes(node) ? host : [])));
+  let isWanted = true;
+  const readings = [...hosts].map(async (host) => {
+    const asking = power.devices.call(host, "status", () => isWanted);
+    return (await awaitWithin(asking, DEVICE_WITHIN_MS, technical))?.is === "off" ? [host] : [];
+  });
+  const off = (await Promise.all(readings)).flat();
+  isWanted = false;
+  return off;
 }
 
 function selectStepOptions(clusters: OrderContext["clusters"], order: Order, step: RunStep): PlanOptions {

@@ -59,6 +59,8 @@ const ruleShape = z.strictObject({
    * will be started, and those of a host that returns.
    */
   about: z.enum(["acted", "left-out", "every", "starting"]).default("acted"),
+  /** With `left-out`: an unattended stop does not judge a silent node whose power device says that its host is off. */
+  unlessOff: z.boolean().optional(),
   /** Flag options that enable or disable the rule. */
   when: z.string().optional(),
   unless: z.string().optional(),

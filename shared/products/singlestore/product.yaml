@@ -1186,6 +1186,7 @@ rules:
     verbs: [stop, restart]
     on: { roles: [master-aggregator, child-aggregator] }
     about: left-out
+    unlessOff: true
     passes: "false"
     says: '"is left out: a leaf is stopped only after every aggregator was seen stopped, and a node that cannot be checked counts as running"'
     passesWhen: its agent answers; or its host is known to be off, and that is recorded with your name
@@ -1194,6 +1195,7 @@ rules:
     verbs: [start, stop, restart]
     on: { roles: [leaf] }
     about: left-out
+    unlessOff: true
     passes: >-
       (peers.exists(p, has(p.needs)) ? double(peers.filter(p, has(p.needs))[0].needs.redundancy[0].value) :
       option.redundancy > 0 ? option.redundancy : unknown("the master is down; the option redundancy says how many copies there are")) >= 2.0
@@ -1206,6 +1208,7 @@ rules:
     verbs: [start, stop, restart]
     on: { roles: [leaf] }
     about: left-out
+    unlessOff: true
     # If the master is down, nobody reports the groups. Then one leaf may be missing, because all others are waited for.
     passes: >-
       peers.exists(p, has(p.cluster)) ? @copiesStay

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { PatchDesk } from "../../simulation/cases/patch-desk.ts";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
+import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
 import { dice } from "../../simulation/kernel/dice.ts";
 import { buildScene, writeCluster } from "../../simulation/products/model.ts";
 import { product, SingleStoreHosts } from "../../simulation/products/singlestore.ts";
@@ -10,20 +11,23 @@ import { Stage } from "../../simulation/stage.ts";
 const ROLES = { m1: "master-aggregator", c1: "child-aggregator", l1: "leaf", l2: "leaf" };
 const NODES = Object.keys(ROLES);
 
-async function openSite(settings = "") {
+async function openSite(settings = "", redundancy = 2) {
   const nodes = Object.entries(ROLES).map(([name, role], i) => [name, { roles: [role], id: `A${i}`.repeat(20) }]);
-  const text = writeCluster("wh", "singlestore", Object.fromEntries(nodes), { redundancy: 2 });
+  const text = writeCluster("wh", "singlestore", Object.fromEntries(nodes), { redundancy });
   const scene = buildScene(product.definition, { text, verb: "roll" }, (site) =>
     Object.assign(new SingleStoreHosts(site, { attachDelaySeconds: 2, snapshotted: true }, 20), { inStorm: true }),
   );
   const stage = new Stage({ model: product, scene, dice: dice(1), controllers: 1, looksOnBeat: true });
   const upsd = new SimUpsd(stage.controllers, { onlineFor: "5s" });
+  const devices = new SimPowerDevices(stage);
+  for (const host of NODES) devices.missing.add(host);
   const desk = new PatchDesk(stage);
   await desk.apply(text + settings);
   await desk.call(({ ups }) => ups.arm("ann", "CHG-7"));
   await stage.pass(35_000);
   return {
     stage,
+    devices,
     listRunning: () => NODES.filter((node) => stage.world.isRunning?.(node)),
     describeUps: () => stage.leader?.office?.ups.describe(),
     async order(verb: string, host: string): Promise<string[]> {
@@ -117,4 +121,28 @@ test.each([
   stage.hosts.get(rebooted)?.losePower(20_000);
   await stage.pass(190_000);
   expect(listRunning()).toEqual(NODES.filter((node) => node !== off));
+});
+
+test.each([
+  [["m1"], 2],
+  [["l1"], 1],
+  [["l1", "l2"], 2],
+  [["m1", "c1", "l1"], 1],
+])("the UPS stops the rest if power devices say that %j are off, with redundancy %i", async (off, redundancy) => {
+  const site = await openSite("", redundancy);
+  site.devices.missing.clear();
+  for (const host of off) site.stage.hosts.get(host)?.switchOff();
+  await site.stage.pass(120_000);
+  await site.setPower("OB LB");
+  expect([site.listRunning(), site.stage.witness.faults]).toEqual([[], []]);
+});
+
+test.each(["says on", "fails"])("the UPS stops no leaf under a silent master whose device %s", async (device) => {
+  const site = await openSite();
+  site.devices.missing.clear();
+  if (device === "fails") site.devices.failing.add("m1");
+  site.stage.hosts.get("m1")?.process.kill();
+  await site.stage.pass(120_000);
+  await site.setPower("OB LB");
+  expect(site.listRunning()).toEqual(NODES);
 });
