@@ -19,7 +19,8 @@ import {
 } from "../orders/plans/scope.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import { plan } from "../plan/create-plan.ts";
-import { canDrain } from "../plan/drain/roll-halves.ts";
+import { canDrain, refuseUnacceptedOutage } from "../plan/drain/roll-halves.ts";
+import { clusterState } from "../plan/node-states.ts";
 import type { PlanOptions, Refusal } from "../plan/plan-types.ts";
 import { refuseTrialsInOutage } from "../plan/rollout/trials.ts";
 import { resolvePlanOptions, withRunOptions } from "../plan/run-options.ts";
@@ -46,11 +47,18 @@ export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: num
     const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, listHandledClusters(scope)), options.overrides);
     const outageHosts = verb === "roll" ? listOutageHosts(scope, fleet.clusters) : [];
     const late = refuseTrialsInOutage({ ...now, verb, options }, outageHosts);
-    return [...judgeRun(now, verb, options, wallMs), ...late, ...ofNeeds.refused].map((one) => ({
-      ...one,
-      cluster: name,
-    }));
+    return [...judgeOutage(scope, now), ...judgeRun(now, verb, options, wallMs), ...late, ...ofNeeds.refused].map(
+      (one) => ({
+        ...one,
+        cluster: name,
+      }),
+    );
   });
+}
+
+function judgeOutage({ verb, options }: OrderScope, { cluster, definition, nodes }: ClusterNow): Refusal[] {
+  if (verb !== "patch" || canDrain(definition) || options.outage?.includes(cluster.name)) return [];
+  return ["up", "partial"].includes(clusterState(nodes)) ? [refuseUnacceptedOutage(definition, cluster.name)] : [];
 }
 
 const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>

@@ -8,6 +8,7 @@ import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { needsOf } from "../../orders/needs.ts";
 import { isOrderId } from "../../orders/order-events.ts";
 import { sequenceClusters } from "../../orders/plans/sequence-clusters.ts";
+import { CANNOT_ROLL } from "../../plan/drain/roll-halves.ts";
 import { NOTHING_TO_UNDO } from "../../plan/tasks/add-tasks.ts";
 import { listUndoRequests, type PresentCluster, type UndoRequest } from "../../plan/tasks/choose-undo.ts";
 import { listUndoable } from "../../plan/unfinished/changes.ts";
@@ -76,15 +77,22 @@ function isServing({ cluster, definition, nodes }: PresentCluster): boolean {
   );
 }
 
-/** The last one is not planned here: the caller shows its plan, with any refusals. */
+/** If none is accepted, the caller shows the plan of the one returned, with its refusals. */
 async function chooseAccepted(
   orchestrator: OrchestratorApi,
   cluster: string,
   [first, second]: readonly [UndoRequest, ...UndoRequest[]],
 ): Promise<UndoRequest> {
   if (!second) return first;
-  const { plans } = await orchestrator.orders.plan([cluster], first.verb, first.options);
-  return plans.every(({ refused }) => refused.length === 0) ? first : second;
+  const listRefusingRules = async ({ verb, options }: UndoRequest): Promise<string[]> => {
+    const { plans } = await orchestrator.orders.plan([cluster], verb, options);
+    return plans.flatMap(({ refused }) => refused.map(({ rule }) => rule));
+  };
+  const rules = await listRefusingRules(first);
+  if (rules.length === 0) return first;
+  if (second.verb !== "roll" || rules.includes(CANNOT_ROLL)) return second;
+  // A refusal of both may yet be overridden.
+  return (await listRefusingRules(second)).length === 0 ? second : first;
 }
 
 /** For the message of a run: by the newest observations, without a plan. */
@@ -97,6 +105,6 @@ export function describeUndo(orchestrator: OrchestratorApi, run: Run): { verb: V
     facts: orchestrator.facts(run.cluster.name),
     nodes: currentCluster(orchestrator, known).nodes,
   };
-  const [first, safest = first] = listUndoRequests(present, nameJob(run));
-  return { verb: safest.verb, job: nameJob(run) };
+  const [first, second] = listUndoRequests(present, nameJob(run));
+  return { verb: second?.verb === "restart" ? second.verb : first.verb, job: nameJob(run) };
 }

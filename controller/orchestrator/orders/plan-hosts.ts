@@ -28,7 +28,7 @@ import {
 import { isBootCheck } from "../../plan/checks/boot-checks.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
 import { refuseOtherJobs } from "../../plan/drain/drained-nodes.ts";
-import { canDrain } from "../../plan/drain/roll-halves.ts";
+import { canDrain, refuseUnacceptedOutage } from "../../plan/drain/roll-halves.ts";
 import { clusterState } from "../../plan/node-states.ts";
 import { findTask, runsAction } from "../../plan/phase-kinds.ts";
 import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../plan/plan-types.ts";
@@ -295,12 +295,7 @@ async function previewCluster(
     const refused = [...plan.refused, ...late.filter(() => plan.refused.every(({ rule }) => rule !== TRIAL_FAILED))];
     return { ...about, mode: "roll", plan: { ...plan, refused, notes: [...plan.notes, ...offer] } };
   }
-  const refusal = {
-    rule: "cannot-roll",
-    message: `${definition.title} has no rolling restart, so patching ${cluster.name} takes an outage: stop, patch, start`,
-    passesWhen: `the outage is accepted: ${flag}`,
-    override: null,
-  };
+  const refusal = refuseUnacceptedOutage(definition, cluster.name);
   const refused = outage.includes(cluster.name) ? plan.refused : [refusal, ...plan.refused];
   return {
     ...about,

@@ -3,7 +3,7 @@ import { isCheckAction } from "../../../shared/definition/procedures.ts";
 import type { Definition, PhaseDefinition, SelectorDefinition } from "../../../shared/definition/schema.ts";
 import { readVerb, type Verb } from "../../../shared/verbs.ts";
 import { goalOf } from "../node-states.ts";
-import type { Plan, PlanRequest } from "../plan-types.ts";
+import type { Plan, PlanRequest, Refusal } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
 
 type ProcedureDefinition = Definition["procedures"][string];
@@ -59,6 +59,16 @@ export function whyNotDrainable(definition: Definition): string | null {
 }
 
 export const canDrain = (definition: Definition): boolean => whyNotDrainable(definition) === null;
+
+export const CANNOT_ROLL = "cannot-roll";
+
+/** For the patch of a running cluster that cannot be drained. */
+export const refuseUnacceptedOutage = ({ title }: Definition, cluster: string): Refusal => ({
+  rule: CANNOT_ROLL,
+  message: `${title} has no rolling restart, so patching ${cluster} takes an outage: stop, patch, start`,
+  passesWhen: `the outage is accepted: --outage ${cluster}`,
+  override: null,
+});
 
 /** Whether a rule or note applies. A return has those of a start, and those that a roll checks again before it starts a node. */
 export function appliesTo(

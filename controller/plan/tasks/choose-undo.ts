@@ -4,7 +4,7 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { partsOf } from "../phases/phases.ts";
 import type { PlannedNode, PlanOptions } from "../plan-types.ts";
 import { listUndoable } from "../unfinished/changes.ts";
-import type { ClusterFacts } from "../unfinished/unfinished.ts";
+import { type ClusterFacts, listHostDrains } from "../unfinished/unfinished.ts";
 
 export interface PresentCluster extends ClusterFacts {
   readonly definition: Definition;
@@ -18,7 +18,7 @@ export interface UndoRequest {
 
 /** The requests that could undo it, best first: in turns while the cluster serves, otherwise by a restart. */
 export function listUndoRequests(
-  { definition, facts, nodes }: PresentCluster,
+  { cluster, definition, facts, nodes }: PresentCluster,
   job: string,
 ): [UndoRequest, ...UndoRequest[]] {
   const undoable = listUndoable(facts.changes, job);
@@ -38,5 +38,8 @@ export function listUndoRequests(
   // Only a patch returns the hosts that a patch has drained.
   const inTurns = { verb: changes.some(({ during }) => during === "drains") ? "patch" : "roll", options } as const;
   const isHalfStarted = facts.takenDown && up.length + without.length < nodes.length;
-  return isHalfStarted ? [inTurns, restart] : [inTurns];
+  if (isHalfStarted) return [inTurns, restart];
+  // A patch takes whole hosts, which a neighbour may not spare without an outage.
+  const mayRoll = inTurns.verb === "patch" && listHostDrains({ cluster, facts }).length === 0;
+  return mayRoll ? [inTurns, { verb: "roll", options }] : [inTurns];
 }

@@ -1,6 +1,9 @@
 /** Two clusters on the same hosts, where the way on for one leads through the other. */
 
 import { expect, test } from "vitest";
+import { NO_OPTIONS } from "../../../controller/advice/bring-back.ts";
+import { judgeRequest } from "../../../controller/advice/judge-request.ts";
+import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { dice } from "../../simulation/kernel/dice.ts";
 import { buildGenericScene, modelDefinition } from "../../simulation/products/any-product.ts";
@@ -16,7 +19,7 @@ import { wrapStage } from "../drain/virtual-cli.ts";
 import { attachSite, openSharedSite, type SiteSetup } from "../unfinished/site.ts";
 
 /** A product on its own simulator, and an etcd `keys` on three of its hosts. */
-async function openSiteWith(model: ProductModel, hosts: string[], prepare?: SiteSetup["prepare"]) {
+async function openSiteWith(model: ProductModel, hosts: string[], prepare?: SiteSetup["prepare"], tasks = {}) {
   const etcd = modelDefinition(loadBundled("etcd"));
   const nodes = Object.fromEntries(hosts.map((host) => [`keys-${host}`, { roles: ["member"], host }]));
   const scene = buildGenericScene(etcd.definition, writeCluster("keys", "etcd", nodes), dice(1), "roll", 6, true);
@@ -33,7 +36,7 @@ async function openSiteWith(model: ProductModel, hosts: string[], prepare?: Site
   );
   prepare?.(storm.stage);
   await storm.open();
-  return { ...(await attachSite(wrapStage(storm.stage), { change: {}, other: {} })), main: storm.main.world };
+  return { ...(await attachSite(wrapStage(storm.stage), { change: {}, other: {}, ...tasks })), main: storm.main.world };
 }
 
 test("a patch that waits for another job of its neighbour points to that job", async () => {
@@ -237,4 +240,34 @@ test("a restart that was finished in one cluster alone is not resumed again thro
       .runs("keys")
       .filter(({ verb }) => verb === "restart"),
   ).toHaveLength(1);
+});
+
+test("the tasks of a patch that took a neighbour's outage are undone without another outage", async () => {
+  const site = await openSiteWith(atscale, ["c1", "e1", "e2"], undefined, { change: { undo: ["/opt/undo"] } });
+  await site.carryOut("patch keys --reboot never --outage bi --while-down change");
+  const [commands, tasks] = [site.commands().length, site.tasks.begun.length];
+  await site.exits(0, "abort order.1 --undo --yes");
+  expect(site.tasks.begun.slice(tasks)).toHaveLength(3);
+  expect(
+    site
+      .commands()
+      .slice(commands)
+      .filter((line) => !line.startsWith("keys-")),
+  ).toEqual([]);
+  await site.exits(0, "status --check");
+});
+
+test("the advice knows that an undo by a patch would need a neighbour's outage", async () => {
+  const undoable = { undo: ["/opt/undo"] };
+  const site = await openSiteWith(atscale, ["c1", "e1", "e2"], undefined, { change: undoable, other: undoable });
+  site.failTask(4);
+  await site.carryOut("patch bi keys --reboot never --outage bi --hosts e2 --while-down change --after other");
+  for (const work of ["bi", "order.1"]) await site.muster(`abort ${work}`).then(site.settle);
+  await site.carryOut("restart bi --undo order.1");
+  const now = readFleetState(site.office());
+  const options = { ...NO_OPTIONS, undo: "order.1" };
+  const listRules = (verb: "patch" | "roll") =>
+    judgeRequest(now, { verb, clusters: ["keys"], options }, 0).map(({ rule }) => rule);
+  expect([listRules("patch"), listRules("roll")]).toEqual([["cannot-roll"], []]);
+  expect(await site.exits(3, "patch keys --undo order.1 --yes")).toContain("cannot-roll");
 });
