@@ -171,3 +171,17 @@ test("after the outage, a cluster with a held node waits for the cluster that it
   const starts = site.ran.filter((command) => command.startsWith("start "));
   expect(starts).toEqual(["start keys-a", "start keys-b", "start keys-c", "start db-c", "start db-b"]);
 });
+
+test("a stop that has waited past its deadline for another stop takes over when that one pauses", async () => {
+  const site = await openSite({ product: "singlestore" });
+  const run = site.stage.world.run.bind(site.stage.world);
+  site.stage.world.run = async () => {
+    site.stage.world.run = run;
+    await site.stage.clock.sleep(90_000);
+    return 1;
+  };
+  await site.begin("stop db");
+  await site.begin("stop db --within 40s");
+  await site.pass(240_000);
+  expect([site.listRunning(), site.office().openRuns(null)]).toEqual([[], []]);
+});
