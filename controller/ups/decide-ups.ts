@@ -24,6 +24,8 @@ export const BLIND_STOP_MS = 600_000;
 const SHORTEST_STOP_MS = 30_000;
 /** How long a start waits for hosts, agents and needed clusters. */
 const START_WITHIN_MS = 3_600_000;
+/** After a boot, an agent answers calls before its first heartbeat has arrived. */
+const FIRST_HEARTBEAT_MS = 30_000;
 /** How long hosts that may have booted during a brief return of mains power get to report. */
 const BOOT_REPORT_MS = 30_000;
 
@@ -50,6 +52,8 @@ export interface ClusterView {
   readonly lastLeader?: string | undefined;
   /** Newest first. */
   readonly runs: readonly RunOutline[];
+  /** Since the last event of the newest run. */
+  readonly sinceRunMs: number;
   /** The verb of the order or run that a person has under way there. */
   readonly intent: string | null;
 }
@@ -255,6 +259,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     .filter(({ name }) => ordered.has(name) && !aborted.has(name))
     .flatMap((view) => stopSurvivors(view, stops) ?? []);
   if (stop) return stop;
+  if (owed.some(awaitsHeartbeat)) return null;
   const { started = [], failed = [] } = Object.groupBy(owed, ({ runs, nodes, without }) =>
     // It may have lost its power again while other clusters were waited for.
     nodes.every(({ node, isNow }) => isNow === "up" || without.includes(node)) &&
@@ -279,6 +284,12 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     started: started.map(({ name }) => name),
     failed: failed.map(({ name }) => name),
   });
+}
+
+/** Its start has just seen every node up. One whose agent has not reported yet would be called not started. */
+function awaitsHeartbeat({ runs, sinceRunMs, nodes, without }: ClusterView & Pick<StoppedCluster, "without">): boolean {
+  if (!isDone(runs[0], "start") || sinceRunMs >= FIRST_HEARTBEAT_MS) return false;
+  return nodes.some(({ node, isNow }) => isNow === "unknown" && !without.includes(node));
 }
 
 /** Once, for nodes that the stop could not reach, and that now refuse the start. The definition refuses it while any node takes writes. */

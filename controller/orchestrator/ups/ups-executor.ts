@@ -303,6 +303,7 @@ export class UpsExecutor implements UpsApi {
     const [bound] = Object.values(this.#dependencies.store.state.facts.get(name)?.bindings ?? {});
     return {
       ...{ name, runs, intent, allowances, lastLeader: options[LEADERLESS]?.perRun ? bound?.node : undefined },
+      sinceRunMs: Math.abs(this.#dependencies.clock.wall() - (runs[0]?.lastAtMs ?? 0)),
       get missingNeeds() {
         return listMissingNeeds();
       },
