@@ -87,7 +87,8 @@ function findPrerequisite(
   // A host that the order has taken over stays drained for the cluster of its outage.
   const isOutageHeldUp = isDrainRefused && Boolean(order.options.outage?.length);
   const finishedDrains = drains.filter(({ by, verb }) => isOutageHeldUp && by === order.id && verb === "return");
-  const hasReturnFailed = paused?.verb === "return" && paused.state === "broken";
+  const isAboutStart = clusters.some(({ definition }) => definition.rules[rule]?.about === "starting");
+  const hasReturnFailed = paused?.verb === "return" && (paused.state === "broken" || isAboutStart);
   const needsEveryNode =
     hasReturnFailed ||
     rule === CANNOT_FINISH ||

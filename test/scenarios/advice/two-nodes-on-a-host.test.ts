@@ -83,7 +83,7 @@ test("a patch does not start the master with the leaf of its host while another 
   );
 });
 
-test("after a failed return, the advice is to start the nodes that a stop has left down", async () => {
+test.for(["refused", "failed"])("after a %s return, the advice is to start the stopped nodes", async (how) => {
   const site = await stopAllButChild();
   const { world } = site.stage;
   // The package starts the servers of its host.
@@ -92,8 +92,9 @@ test("after a failed return, the advice is to start the nodes that a stop has le
       await world.run(node, "start-node", ["memsqlctl", "start-node", "--memsql-id", nodes[node].id, "--yes"]);
     return 0;
   };
-  await site.carryOut("patch db --hosts m1,l2 --reboot never --override out-of-order:m1 --reason test");
-  await site.exits(0, `abort ${site.office().runs("db")[0]?.id}`).then(site.settle);
+  const waiver = how === "failed" ? " --override leaves-missing:m1" : "";
+  await site.carryOut(`patch db --hosts m1,l2 --reboot never --override out-of-order:m1${waiver} --reason test`);
+  if (how === "failed") await site.exits(0, `abort ${site.office().runs("db")[0]?.id}`).then(site.settle);
   expect(readAdvice((await site.muster("why order.2")).out)).toMatch(/^start db/);
 });
 
