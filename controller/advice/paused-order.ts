@@ -88,9 +88,9 @@ function findPrerequisite(
   const isOutageHeldUp = isDrainRefused && Boolean(order.options.outage?.length);
   const finishedDrains = drains.filter(({ by, verb }) => isOutageHeldUp && by === order.id && verb === "return");
   const isAboutStart = clusters.some(({ definition }) => definition.rules[rule]?.about === "starting");
-  const hasReturnFailed = paused?.verb === "return" && (paused.state === "broken" || isAboutStart);
+  const isReturnHeldUp = paused?.verb === "return" && (paused.state === "broken" || isAboutStart);
   const needsEveryNode =
-    hasReturnFailed ||
+    isReturnHeldUp ||
     rule === CANNOT_FINISH ||
     judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
   const fallen = clusters.filter(
