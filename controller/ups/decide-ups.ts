@@ -4,6 +4,7 @@ import { listNames } from "../../shared/document/nearest.ts";
 import { isVerbAmong, type Verb } from "../../shared/verbs.ts";
 import { numberOf } from "../journal/chain.ts";
 import { isRun, listOpenCommands, type Order } from "../orders/order.ts";
+import { FIRST_HEARTBEAT_MS } from "../orders/policies/unattended.ts";
 import { clusterState } from "../plan/node-states.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
@@ -24,8 +25,6 @@ export const BLIND_STOP_MS = 600_000;
 const SHORTEST_STOP_MS = 30_000;
 /** How long a start waits for hosts, agents and needed clusters. */
 const START_WITHIN_MS = 3_600_000;
-/** After a boot, an agent answers calls before its first heartbeat has arrived. */
-const FIRST_HEARTBEAT_MS = 30_000;
 /** How long hosts that may have booted during a brief return of mains power get to report. */
 const BOOT_REPORT_MS = 30_000;
 
@@ -259,15 +258,20 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     .filter(({ name }) => ordered.has(name) && !aborted.has(name))
     .flatMap((view) => stopSurvivors(view, stops) ?? []);
   if (stop) return stop;
-  if (owed.some(awaitsHeartbeat)) return null;
-  const { started = [], failed = [] } = Object.groupBy(owed, ({ runs, nodes, without }) =>
+  return owed.some(awaitsHeartbeat) ? null : append(accountForStart(site, outage));
+}
+
+function accountForStart(site: Site, outage: Outage): UpsEventBody {
+  const owed = listOwed(site);
+  const groups = Object.groupBy(owed, ({ runs, nodes, without }) => {
+    const last = runs.find(isWhole);
+    if (!isDone(last, "start") || readNumber(last?.order) <= outage.afterOrder) return "failed";
     // It may have lost its power again while other clusters were waited for.
-    nodes.every(({ node, isNow }) => isNow === "up" || without.includes(node)) &&
-    isDone(runs.find(isWhole), "start") &&
-    readNumber(runs.find(isWhole)?.order) > outage.afterOrder
-      ? "started"
-      : "failed",
-  );
+    const missing = nodes.filter(({ node, isNow }) => isNow !== "up" && !without.includes(node));
+    if (missing.length === 0) return "started";
+    return missing.every(({ isNow }) => isNow === "unknown") ? "unknown" : "failed";
+  });
+  const { started = [], failed = [], unknown = [] } = groups;
   const others = site.clusters.filter((view) => !owed.some(({ name }) => name === view.name));
   const causes = owed.flatMap((view) => {
     const held = view.nodes.filter(({ hold, isNow }) => hold && isNow !== "up");
@@ -278,15 +282,20 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
       ? `. ${view.name} cannot start without ${node}, which was drained or stopped before the power cut`
       : [];
   });
-  return append({
+  const exceptions = [
+    listUnder("not started", failed),
+    listUnder("started, but no longer seen on every node", unknown),
+    listUnder("left alone", others),
+  ];
+  return {
     type: "ups-outage-ended",
-    verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${listUnder("not started", failed)}${listUnder("left alone", others)}${causes.join("")}`,
+    verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${exceptions.join("")}${causes.join("")}`,
     started: started.map(({ name }) => name),
-    failed: failed.map(({ name }) => name),
-  });
+    failed: [...failed, ...unknown].map(({ name }) => name),
+  };
 }
 
-/** Its start has just seen every node up. One whose agent has not reported yet would be called not started. */
+/** Its start has just seen every node up. One whose agent has not reported yet would be called unseen. */
 function awaitsHeartbeat({ runs, sinceRunMs, nodes, without }: ClusterView & Pick<StoppedCluster, "without">): boolean {
   if (!isDone(runs[0], "start") || sinceRunMs >= FIRST_HEARTBEAT_MS) return false;
   return nodes.some(({ node, isNow }) => isNow === "unknown" && !without.includes(node));

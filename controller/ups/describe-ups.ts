@@ -170,10 +170,18 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
     .filter(({ name, runs }) => last.failed.includes(name) && !runs.some(isTakenOver))
     .flatMap(({ name, nodes }) => (clusterState(nodes.filter(({ isDrained }) => !isDrained)) === "up" ? [] : name));
   if (down.length === 0) return alarms;
-  const message = `not started after the power cut: ${listed(down)}`;
+  const isOnlyUnseen = clusters.every((view) => !down.includes(view.name) || isStartedButUnseen(view));
+  const message = `${isOnlyUnseen ? "not seen up on every node" : "not started"} after the power cut: ${listed(down)}`;
   const needed = clusters.flatMap((view) => (down.includes(view.name) && view.missingNeeds) || []);
   const command = `muster plan start ${[...new Set([...needed, ...down])].join(" ")}`;
   return [...alarms, raise("ups-not-started", message, command)];
+}
+
+function isStartedButUnseen({ runs: [last], nodes }: Site["clusters"][number]): boolean {
+  const isStarted = last?.byUps && last.verb === "start" && last.life.is === "ended" && last.life.how === "done";
+  return (
+    Boolean(isStarted) && nodes.every(({ isNow, isDrained }) => isDrained || isNow === "up" || isNow === "unknown")
+  );
 }
 
 const raise = (reason: UpsAlarm, message: string, command = "muster ups") => ({

@@ -26,7 +26,7 @@ const MOST_RUNS = 3;
 /** How often hosts are powered on again. */
 const MOST_POWER_REPEATS = 2;
 /** After a boot, an agent answers calls before its first heartbeat has arrived. */
-const FIRST_HEARTBEAT_MS = 30_000;
+export const FIRST_HEARTBEAT_MS = 30_000;
 
 export const UNATTENDED_POLICY: Partial<Policy> = {
   decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherOrders, cutWaitsShort, answerRuns, makeWay],

@@ -148,27 +148,34 @@ test.each(["says on", "fails"])("the UPS stops no leaf under a silent master who
 });
 
 test.each([
-  [2_000, ["wh"]],
-  [900_000, []],
-])("if a host's heartbeats return %i ms after the start, the UPS reports %j as started", async (lateMs, started) => {
-  const site = await openSite();
-  const { stage } = site;
-  const reports: unknown[] = [];
-  stage.witness.onUpsEvent.add((event) => event.type === "ups-outage-ended" && reports.push(event.started));
-  await site.setPower("OB LB");
-  let heardFromMs = Number.POSITIVE_INFINITY;
-  for (const hearer of stage.nats.hearers) {
-    const { beat } = hearer;
-    const dropBeats: typeof beat = (one) => {
-      if (one.host !== "c1" || stage.clock.nowMs >= heardFromMs) beat(one);
-    };
-    Object.assign(hearer, { beat: dropBeats });
-  }
-  stage.witness.onEvent.add((_log, _n, { type }) => {
-    if (type === "run-ended") heardFromMs = stage.clock.nowMs + lateMs;
-  });
-  await stage.pass(120_000);
-  await site.setPower("OL");
-  await stage.pass(150_000);
-  expect([site.listRunning(), reports]).toEqual([NODES, [started]]);
-});
+  [2_000, ["wh"], "Started: wh"],
+  [900_000, [], "started, but no longer seen on every node: wh"],
+])(
+  "if a host's heartbeats return %i ms after the start, the UPS reports %j as started",
+  async (lateMs, started, text) => {
+    const site = await openSite();
+    const { stage } = site;
+    const reports: unknown[] = [];
+    stage.witness.onUpsEvent.add((event) => event.type === "ups-outage-ended" && reports.push(event));
+    await site.setPower("OB LB");
+    let heardFromMs = Number.POSITIVE_INFINITY;
+    for (const hearer of stage.nats.hearers) {
+      const { beat } = hearer;
+      const dropBeats: typeof beat = (one) => {
+        if (one.host !== "c1" || stage.clock.nowMs >= heardFromMs) beat(one);
+      };
+      Object.assign(hearer, { beat: dropBeats });
+    }
+    stage.witness.onEvent.add((_log, _n, { type }) => {
+      if (type === "run-ended") heardFromMs = stage.clock.nowMs + lateMs;
+    });
+    await stage.pass(120_000);
+    await site.setPower("OL");
+    await stage.pass(150_000);
+    expect(site.listRunning()).toEqual(NODES);
+    expect(reports).toMatchObject([{ started, verdict: expect.stringContaining(text) }]);
+    const alarms = site.describeUps()?.alarms.filter(({ reason }) => reason === "ups-not-started");
+    const expected = started.length > 0 ? [] : ["not seen up on every node after the power cut: wh"];
+    expect(alarms?.map(({ message }) => message)).toEqual(expected);
+  },
+);
