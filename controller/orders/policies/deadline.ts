@@ -121,9 +121,9 @@ function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
 /** A run that makes progress is not given up, whether it is the step's own or one that the step waits for. */
 function awaitsOtherRun({ verb, cluster, work }: RunStep, { findLastRun, wallMs }: Situation): boolean {
   const run = verb === "stop" && !work ? findLastRun(cluster) : null;
-  if (!run || (run.verb !== "stop" && run.life.is !== "ended")) return false;
-  // The step needs a moment to abort a stop that has paused, and to plan its own run.
-  return run.life.is === "running" || Math.abs(wallMs - run.life.atMs) < PATIENCE_MS;
+  if (!run) return false;
+  // The step needs a moment to abort any run but a running stop, and to plan its own.
+  return run.life.is === "running" || run.life.is === "paused" || Math.abs(wallMs - run.life.atMs) < PATIENCE_MS;
 }
 
 function findOverrun(run: RunOutline | null, timing: ClusterTiming | undefined, wallMs: number): string | null {

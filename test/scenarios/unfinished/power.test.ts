@@ -185,3 +185,18 @@ test("a stop that has waited past its deadline for another stop takes over when 
   await site.pass(240_000);
   expect([site.listRunning(), site.office().openRuns(null)]).toEqual([[], []]);
 });
+
+test.for(["running", "paused"])(
+  "a stop takes over from a %s roll if the clock steps past its deadline",
+  async (state) => {
+    const site = await openSite();
+    await site.begin("roll db --canary --soak 20m");
+    await site.pass(60_000);
+    if (state === "paused") await site.exits(0, "pause db");
+    await site.begin("stop db --within 10m");
+    await site.pass(5_000);
+    for (const one of [...site.stage.controllers, ...site.stage.hosts.values()]) one.wallOffsetMs += 3_600_000;
+    await site.pass(120_000);
+    expect([site.listRunning(), site.office().openRuns(null)]).toEqual([[], []]);
+  },
+);
