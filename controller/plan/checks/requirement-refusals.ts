@@ -32,13 +32,20 @@ export function requirementRefusals(
   const gates = new Set(phases.flatMap((phase) => phase.enough ?? []));
   const counted = [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
   const returns = findReturns(request, snapshot, phases);
-  const isRepair = Boolean(request.options.undo || (request.options.resumes && returns.size > 0));
+  const { undo, resumes } = request.options;
+  const mayRepair = (name: string, index: number): boolean => {
+    if (returns.size > 0) return Boolean(undo || resumes);
+    // If no node is brought back, a condition that only later phases wait for will be as it is now.
+    const { show } = request.definition.requirements[name] ?? {};
+    return Boolean(undo) && (request.verb !== "roll" || phases.findIndex(({ until }) => until === show) < index);
+  };
   const guards = phases.flatMap((phase, index) =>
     (phase.requires ?? [])
       .filter((name) => !isReachedByRun(request.definition, name) && !request.definition.requirements[name]?.crossedIf)
       // A stop that continues an earlier one asks at the same point as that one did.
       .filter((name) => !(phase.part === "stop" && request.facts.takenDown && isBrokenByStop(request.definition, name)))
       .flatMap((name) => {
+        const isRepair = mayRepair(name, index);
         const step = { phase, boundNodes, isRepair, isBack: (node: string) => (returns.get(node) ?? index) < index };
         return phase.nodes.flatMap((node) => guardRefusal(request, snapshot, name, node, step));
       }),
@@ -77,7 +84,7 @@ function findReturns(
 interface GuardedStep {
   readonly phase: PlannedPhase;
   readonly boundNodes: BoundNodes;
-  /** The plan undoes a change, or first brings back a node that an earlier run has left down. */
+  /** The plan may meet the requirement by undoing a change, or by bringing back a node that an earlier run has left down. */
   readonly isRepair: boolean;
   /** An earlier turn brings this node back, so its present state does not count. The run checks it before the command. */
   readonly isBack: (node: string) => boolean;

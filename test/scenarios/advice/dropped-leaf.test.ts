@@ -86,13 +86,42 @@ test("a start that has waited in vain for a left-out leaf is not resumed without
   expect([out, readAdvice(out)]).toEqual([expect.stringContaining("partitions OFFLINE"), "start db"]);
 });
 
-test("the pause of an undo says how to balance the partitions", { tags: ["long"] }, async () => {
+async function openChangedSite(nodes: string) {
   const site = await openHistorySite({ product: "singlestore", tasks: { change: { undo: ["/opt/undo"] } } });
-  await site.carryOut("roll db --nodes l1 --while-down change");
-  for (const partition of (site.stage.world as SingleStoreHosts).world.metadata.partitions)
-    Object.assign(partition, { home: partition.replica });
-  await site.carryOut("roll db --undo db.1");
+  await site.carryOut(`roll db --nodes ${nodes} --while-down change --no-canary`);
+  const unbalance = () => {
+    for (const partition of (site.stage.world as SingleStoreHosts).world.metadata.partitions)
+      Object.assign(partition, { home: partition.replica });
+  };
+  return { site, unbalance };
+}
+
+test("the pause of an undo says how to balance the partitions", { tags: ["long"] }, async () => {
+  const { site, unbalance } = await openChangedSite("l1,m1");
+  await site.begin("roll db --undo db.1 --no-canary");
+  unbalance();
+  await site.settle();
   expect((await site.muster("why db")).out).toMatch(/^PAUSED.*passes when REBALANCE PARTITIONS/ms);
+});
+
+test("the status of an unfinished undo says that the partitions must be balanced first", async () => {
+  const { site, unbalance } = await openChangedSite("l1,l2");
+  await site.begin("roll db --undo db.1 --canary --soak 10m");
+  await site.pass(60_000);
+  await site.exits(0, "abort db");
+  unbalance();
+  await site.pass(40_000);
+  const { out } = await site.muster("status");
+  expect(out).toContain("not balanced");
+  expect(readAdvice(out)).not.toBe("resume db");
+});
+
+test.for(["l1", "l1,m1"])("the undo on %s of an unbalanced cluster is refused before any restart", async (nodes) => {
+  const { site, unbalance } = await openChangedSite(nodes);
+  unbalance();
+  expect(await site.exits(3, "plan roll db --undo db.1")).toMatch(/partitions-balanced .*REBALANCE PARTITIONS/);
+  await site.carryOut("roll db --undo db.1 --override partitions-balanced");
+  expect([...site.tasks.changes]).toEqual([]);
 });
 
 test("a drained leaf that is back in the file counts as declared as soon as its host has booted", async () => {

@@ -44,7 +44,7 @@ test("an interrupted undo first pays what its job owes, if every node is up", as
   await site.until(() => site.commands().some((line) => line.endsWith("attach-leaf")));
   await site.exits(0, "abort db");
   await site.pass(30_000);
-  await site.begin("roll db --undo db.1");
+  await site.begin("roll db --undo db.1 --override partitions-balanced");
   await site.exits(0, "abort db");
   await site.pass(30_000);
   expect((await site.muster("status db")).out).toContain("with the start of db, then the undo");
