@@ -80,6 +80,8 @@ export interface OpenJob {
 /** Ask `listUnfinished` about its trials, drains, patches, commands and open jobs. */
 export interface Facts {
   readonly bindings: Readonly<Record<string, BindingFact>>;
+  /** The bindings of which a copy could be read before the last stop. That counts if the stop was interrupted before its record. */
+  readonly readableBindings?: readonly string[];
   /** By node: what the last stop found there. */
   readonly baseline: Readonly<Record<string, Baseline>>;
   /** The resource limits that nodes had before a run stopped them, until a run has compared them. */
@@ -321,6 +323,8 @@ export interface PlannedBinding {
   readonly copies?: readonly Copy[];
   /** For a start: the nodes that are left out, and were seen stopped with a copy that is no newer. That is checked again too. */
   readonly spared?: readonly string[];
+  /** A copy could be read before the cluster stopped. */
+  readonly wasReadable?: true;
 }
 
 export interface PlannedNode {

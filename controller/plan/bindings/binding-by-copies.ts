@@ -64,7 +64,23 @@ export function copiesToGoBy(
   const fact = facts.bindings[name];
   const recorded = fact?.copies ?? [];
   const identity = recorded.find(({ node }) => node === fact?.node)?.of ?? fact?.identity ?? null;
-  return copies && { name, copies: rankWithRecord(copies, recorded), recorded, identity };
+  const wasReadable = facts.readableBindings?.includes(name) ?? false;
+  return copies && { name, copies: rankWithRecord(copies, recorded), recorded, identity, wasReadable };
+}
+
+/** The stop of a serving cluster finds out whether its copies can be read. Any other plan goes by what is remembered. */
+export function markReadable(
+  { cluster, definition, options, facts, readObservation }: PlanRequest,
+  name: string,
+  parts: readonly Part[],
+  bound: PlannedBinding,
+): PlannedBinding {
+  if (definition.bindings[name]?.furthest?.afterStart) return bound;
+  const wasReadable =
+    parts[0] === "stop" && bound.standing === "seen"
+      ? Boolean(copiesOf(cluster, definition, name, readObservation, options.without)?.read.length)
+      : facts.readableBindings?.includes(name);
+  return wasReadable ? { ...bound, wasReadable } : bound;
 }
 
 /** The candidates that are not seen stopped. After a confirmed stop of the bound node, those that the plan leaves out count as down. */

@@ -21,6 +21,8 @@ export interface CopyEvidence {
   readonly recorded: readonly Copy[];
   /** What the cluster's data are a copy of, if that is known. */
   readonly identity: string | null;
+  /** Copies can normally be read at this site, even if none is recorded. */
+  readonly wasReadable?: boolean;
 }
 
 interface Defect {
@@ -84,11 +86,16 @@ export const refuseNeeded = ({ name, copies }: CopyEvidence, node: string): Refu
  * Some sites let Muster read no copy at all, and a cluster may be rebuilt on purpose. There is then no better copy to protect, and the plan
  * warns instead.
  */
-function isTolerated({ copies, recorded, identity }: CopyEvidence, node: string, { kind }: Defect): boolean {
+function isTolerated(
+  { copies, recorded, identity, wasReadable }: CopyEvidence,
+  node: string,
+  { kind }: Defect,
+): boolean {
   if (kind === "outdated") return false;
   if (kind === "foreign") return copies.unread.length === 0 && copies.read.every(({ of }) => of !== identity);
   if (copies.unread.some(({ is }) => is === "needed")) return false;
   if (copies.read.length > 0 || recorded.some((one) => one.node === node)) return false;
+  if (wasReadable && copies.unread.some((one) => one.node === node && one.is === "unread")) return false;
   const empty = copies.unread.filter(({ is }) => is === "empty");
   return empty.length === copies.unread.length || !empty.some((one) => one.node === node);
 }

@@ -11,7 +11,7 @@ import type { ClusterSnapshot } from "../node-states.ts";
 import { type BoundNodes, bindingOf } from "../phases/select.ts";
 import { findProcedureOfPart } from "../phases/turns.ts";
 import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
-import { byCopies, checkCopies, copiesToGoBy, listPossiblyBound } from "./binding-by-copies.ts";
+import { byCopies, checkCopies, copiesToGoBy, listPossiblyBound, markReadable } from "./binding-by-copies.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import { contradicted, notACandidate, refuseUndeclared, silentProbe, unconfirmed } from "./binding-refusals.ts";
 import { type CopyEvidence, findSurvivor, hasPassedRecord, listCopies } from "./first-copy.ts";
@@ -48,7 +48,7 @@ export function resolveBindings(
     if (!outcome.bound) continue;
     if (parts.includes("start")) refused.push(...leftOut(request, name, outcome.bound, evidence));
     boundNodes[name] = outcome.bound.node;
-    bindings[name] = outcome.bound;
+    bindings[name] = markReadable(request, name, parts, outcome.bound);
   }
   return { boundNodes, bindings, refused, notes, warnings };
 }

@@ -63,6 +63,7 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
         ...withdrawShown(run),
         waited: waitedUntil(run, event.atMs),
         epoch: event.epoch,
+        wasTakenOver: true,
         floor: event.token,
         reverify: true,
         gapMs: worse(run.gapMs, event.atMs - run.lastAtMs),

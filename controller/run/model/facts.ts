@@ -15,7 +15,7 @@ import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/v
 import { evolveChanges, judgeEnding, nameJob } from "./evolve-changes.ts";
 import { listLastingTrials } from "./evolve-trials.ts";
 import { listReturnedNodes } from "./returned-nodes.ts";
-import type { Run } from "./run.ts";
+import { expectsReadableCopies, type Run } from "./run.ts";
 import type { Ended, RunEvent } from "./run-events.ts";
 
 /** Events of CLUSTER.facts. */
@@ -120,7 +120,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
   if (run.approval?.is === "autostart" && run.plan.verb === "stop") return facts;
   switch (event.type) {
     case "run-created":
-      return recordBaseline(recordUndeclared(facts, run), run);
+      return recordBaseline(recordUndeclared(recordReadable(facts, run), run), run);
     case "command-issued":
     case "command-shown": {
       const { phase, node } = event.type === "command-shown" ? event.command : event;
@@ -137,7 +137,9 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       // At once, since a restart or an aborted stop never confirms it.
       const binding = run.phases[event.phase]?.plan.remembers ?? "";
       const last = run.remembered[binding];
-      return last && event.copies ? withBinding(facts, { binding, ...last, standing: "seen", run: run.id }) : facts;
+      if (!last) return facts;
+      if (!event.copies) return recordReadable(facts, run);
+      return withBinding(facts, { binding, ...last, standing: "seen", run: run.id });
     }
     case "step-seen": {
       if (!event.keeps) return facts;
@@ -172,6 +174,13 @@ function noteCommand(facts: Facts, run: Run, phase: number, node: string): Facts
 
 const recordUndeclared = (facts: Facts, { plan: { undeclared } }: Run): Facts =>
   undeclared ? { ...facts, undeclared } : facts;
+
+function recordReadable(facts: Facts, run: Run): Facts {
+  const planned = Object.keys(run.plan.bindings);
+  const others = facts.readableBindings?.filter((name) => !planned.includes(name)) ?? [];
+  const readableBindings = [...others, ...planned.filter((name) => expectsReadableCopies(run, name))];
+  return facts.readableBindings || readableBindings.length > 0 ? { ...facts, readableBindings } : facts;
+}
 
 function recordBaseline(facts: Facts, run: Run): Facts {
   if (halfOf(run) === "drain") {

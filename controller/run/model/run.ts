@@ -291,6 +291,8 @@ export interface Run {
   readonly gapMs: number | null;
   /** Once it has ended: its verdict in parts. Missing in older logs. */
   readonly verdictRows?: readonly VerdictRow[];
+  /** Another controller has continued it, or the same one after a restart. */
+  readonly wasTakenOver?: true;
   /** How often the run has paused. */
   readonly pauses: number;
   /** Where it last paused and why, and whether the pause before that was the same, with no command in between. */
@@ -322,3 +324,9 @@ export const getActingNode = (id: string): string => id.split("/")[2] ?? "";
 
 export const listBoundNodes = ({ bound }: Run): BoundNodes =>
   Object.fromEntries(Object.entries(bound).map(([binding, { node }]) => [binding, node]));
+
+/** Whether copies can normally be read. Some sites can read only those of running nodes, which an uninterrupted stop without a record shows. */
+export function expectsReadableCopies({ plan, remembered, pauses, wasTakenOver }: Run, binding: string): boolean {
+  const isUnrecorded = remembered[binding] !== undefined && !remembered[binding].copies;
+  return Boolean(plan.bindings[binding]?.wasReadable && (!isUnrecorded || pauses > 0 || wasTakenOver));
+}

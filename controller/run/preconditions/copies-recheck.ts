@@ -21,7 +21,7 @@ import { pause, type SeenInstead } from "../base/pause-run.ts";
 import { describeBound } from "../model/bound-node.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
-import type { BoundNow, Run, RunPhase } from "../model/run.ts";
+import { type BoundNow, expectsReadableCopies, type Run, type RunPhase } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { evaluateNode, isStopped } from "../nodes/evaluate-node.ts";
@@ -187,7 +187,8 @@ function gatherEvidence(run: Run, input: DecisionInput, name: string): CopyEvide
   const recorded = run.remembered[name]?.copies ?? run.plan.bindings[name]?.copies ?? atFirstStart ?? [];
   const expected = run.bound[name];
   const identity = expected?.identity ?? recorded.find(({ node }) => node === expected?.node)?.of ?? null;
-  return { name, copies: rankWithRecord(copies, recorded), recorded, identity };
+  const wasReadable = expectsReadableCopies(run, name);
+  return { name, copies: rankWithRecord(copies, recorded), recorded, identity, wasReadable };
 }
 
 /** A stop never runs a probe that opens the data. */
