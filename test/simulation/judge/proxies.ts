@@ -115,6 +115,10 @@ export class ProxyJudge {
     const runsTask = last?.type === "command-issued" && /\/(task|undo)\./.test(last.id);
     const isOverdue =
       last?.type === "command-issued" && world.hasStormFault(last.node, "commands-return-late") === true;
-    return this.#proxies.findLeader() === undefined && (isHalted || wasHindered || runsTask || isOverdue);
+    // A task of an outage waits until every node is seen stopped.
+    const hasTasks = run?.events().some((event) => event.type === "run-created" && event.plan.tasks) === true;
+    const awaitsUnseen = hasTasks && nodes.some((node) => world.hasStormFault?.(node, "probes-denied"));
+    const isHeldUp = isHalted || wasHindered || runsTask || isOverdue || awaitsUnseen;
+    return this.#proxies.findLeader() === undefined && isHeldUp;
   }
 }
