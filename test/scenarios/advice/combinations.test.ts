@@ -181,7 +181,9 @@ test("an undo is refused if its turns need a member that stays down", async () =
   await site.carryOut("roll db --nodes b --while-down change");
   await site.byHand("c", "stop");
   await site.pass(10_000);
-  expect(await site.exits(3, "plan roll db --undo db.1")).toMatch(/b needs every other member up: .*c: simulated: stopped/);
+  expect(await site.exits(3, "plan roll db --undo db.1")).toMatch(
+    /b needs every other member up: .*c: simulated: stopped/,
+  );
 });
 
 test("a stop with a deadline that waits for other work warns of a silent agent", async () => {
