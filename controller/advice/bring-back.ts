@@ -10,9 +10,9 @@ import type { OrderScope } from "../orders/plans/scope.ts";
 import { hasLeftCluster, listStartRisks } from "../plan/checks/start-risks.ts";
 import { isDebtOf } from "../plan/debt.ts";
 import { select } from "../plan/phases/select.ts";
-import type { PlanOptions } from "../plan/plan-types.ts";
+import type { PlannedNode, PlanOptions } from "../plan/plan-types.ts";
 import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
-import { listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { type ClusterNow, type FleetState, readState } from "./fleet-state.ts";
 
 export const NO_OPTIONS: PlanOptions = { overrides: [], without: [], leader: null };
@@ -121,3 +121,6 @@ export function addLeaderlessWays<Request extends OrderScope>(
 
 const isHalfUp = ({ nodes }: ClusterNow): boolean =>
   nodes.some(({ isNow }) => isNow !== "stopped") && nodes.some(({ isNow }) => isNow !== "up");
+
+export const listMissing = (now: ClusterNow): PlannedNode[] =>
+  now.nodes.filter(({ node, host }) => !isBack(now, node) && !findHostDrain(now, host));

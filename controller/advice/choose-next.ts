@@ -9,7 +9,7 @@ import type { OrderScope } from "../orders/plans/scope.ts";
 import { PATCH_JOB } from "../plan/drain/drained-nodes.ts";
 import { canDrain } from "../plan/drain/roll-halves.ts";
 import { partsOf } from "../plan/phases/phases.ts";
-import type { DrainedHost, PlannedNode } from "../plan/plan-types.ts";
+import type { DrainedHost } from "../plan/plan-types.ts";
 import { hasHadTask, type TaskChange } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import {
@@ -22,9 +22,9 @@ import {
 import { WINDOW_RULE } from "../windows/window-rule.ts";
 import {
   addLeaderlessWays,
-  isBack,
   isWantedDown,
   keepRestrictions,
+  listMissing,
   listStarts,
   NO_OPTIONS,
   waitsForLeftOut,
@@ -40,6 +40,7 @@ import {
   listWork,
   type Work,
 } from "./fleet-state.ts";
+import { offerNeeded, offerStopOfDependents } from "./needs-ways.ts";
 import type { Candidate, Judge, NextStep } from "./next-step.ts";
 import { findLastWork, listResumeStages } from "./resume-job.ts";
 import { listFailedTasks, type Stage } from "./resume-run.ts";
@@ -108,7 +109,10 @@ export function listNextSteps(
   const best = chooseFirst([...forward, ...offerNeeded(fleet, now, forward, judge)], judge);
   const ofBlocker = best?.request && best.needs === "repair" && findStepOfBlocker(fleet, best.request, judge, asked);
   if (ofBlocker) return [ofBlocker];
-  const first = offerAcceptance(now, findStrandedChange(fleet, now, best, judge)) ?? best;
+  const first =
+    offerAcceptance(now, findStrandedChange(fleet, now, best, judge)) ??
+    findStopOfDependents(fleet, now, best, judge) ??
+    best;
   if (first && !first.request?.options.powerOn && now.hostsOff.length > 0)
     return [{ command: "muster hosts", says: `First switch on ${listNames(now.hostsOff)}`, needs: "repair" }];
   // Work that is open in another cluster of the request, or in one that it needs, comes first.
@@ -141,6 +145,20 @@ function findStepOfBlocker(
     .flatMap((name) => fleet.readCluster(name) ?? [])
     .map((other) => listNextSteps(fleet, other, judge, [...asked, ...blockers])[0])
     .find((step) => step && step.needs !== "repair");
+}
+
+/** An outage of other clusters is advised only if an unfinished change waits for nothing else. */
+function findStopOfDependents(
+  fleet: FleetState,
+  now: ClusterNow,
+  best: NextStep | undefined,
+  judge: Judge,
+): NextStep | undefined {
+  if (best?.needs !== "repair" || !best.request || !listUnfinished(now).some(isUnfinishedChange)) return undefined;
+  const refused = judge(best.request).filter(({ rule }) => !ADVISABLE_OVERRIDES.includes(rule));
+  if (refused.length === 0 || refused.some(({ rule }) => rule !== "needed-by")) return undefined;
+  const stop = offerStopOfDependents(fleet, best.request);
+  return findAccepted(stop, judge) ?? findOverridable(stop, judge);
 }
 
 /** The clusters that these candidates concern, this one first. Empty if they have no request. */
@@ -303,9 +321,6 @@ function offerNewTrial(now: ClusterNow, opening: string): Candidate {
   };
 }
 
-export const listMissing = (now: ClusterNow): PlannedNode[] =>
-  now.nodes.filter(({ node, host }) => !isBack(now, node) && !findHostDrain(now, host));
-
 export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | undefined): Candidate {
   const missing = listMissing(now);
   const isStopped = now.nodes.every(({ node, isNow }) => isNow === "stopped" && isWantedDown(now, node));
@@ -343,20 +358,6 @@ function offerStartBeforeReturn(now: ClusterNow): Candidate {
     requests: isWanted ? listStarts(now).slice(0, 1) : [],
     describe: () => `Brings back ${listNames(down.map(({ node }) => node))}, so that the host can return`,
   };
-}
-
-/** The start of a cluster without which the way on is refused. */
-function offerNeeded(fleet: FleetState, now: ClusterNow, ways: readonly Candidate[], judge: Judge): Candidate[] {
-  const { name, needs = [] } = now.cluster;
-  const down = needs
-    .flatMap((one) => fleet.readCluster(one) ?? [])
-    .filter((one) => listMissing(one).length > 0 || one.nodes.some(({ isNow }) => isNow === "stopped"));
-  const isHeldUp = (request: Stage): boolean => judge(request).some(({ rule }) => rule === "needs-down");
-  if (down.length === 0 || !ways.some(({ requests }) => requests.some(isHeldUp))) return [];
-  return down.map((needed) => ({
-    requests: listStarts(needed),
-    describe: () => `First starts ${needed.cluster.name}, which ${name} needs`,
-  }));
 }
 
 /** A return may leave a stopped cluster as it is, so nodes are promised only to clusters that run. */

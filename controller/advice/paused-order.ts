@@ -11,8 +11,8 @@ import { findUnplannedNode } from "../orders/unplanned-nodes.ts";
 import { CANNOT_FINISH } from "../plan/checks/unreachable-gates.ts";
 import type { Refusal } from "../plan/plan-types.ts";
 import { findHostDrain, listHostDrains, listUnfinished, omitOpenWork } from "../plan/unfinished/unfinished.ts";
-import { isWantedDown, NO_OPTIONS } from "./bring-back.ts";
-import { chooseFirst, listMissing, listNextSteps, offerReturn, offerStart } from "./choose-next.ts";
+import { isWantedDown, listMissing, NO_OPTIONS } from "./bring-back.ts";
+import { chooseFirst, listNextSteps, offerReturn, offerStart } from "./choose-next.ts";
 import { type ClusterNow, type FleetState, findJob, readState } from "./fleet-state.ts";
 import type { Judge, NextStep } from "./next-step.ts";
 

@@ -271,3 +271,19 @@ test("the advice knows that an undo by a patch would need a neighbour's outage",
   expect([listRules("patch"), listRules("roll")]).toEqual([["cannot-roll"], []]);
   expect(await site.exits(3, "patch keys --undo order.1 --yes")).toContain("cannot-roll");
 });
+
+test("a failed tool that must run again first needs the stop of the cluster that reads from it", async () => {
+  const site = await openSharedSite({ upgrade: { once: true } }, ["keys"]);
+  site.failTask(1);
+  await site.carryOut("restart keys --by-task upgrade --no-canary --override needed-by");
+  await site.exits(0, "abort keys");
+  await site.carryOut("stop keys --override needed-by");
+  for (const advice of [/^stop db$/, /^resume keys/]) {
+    await site.pass(30_000);
+    const line = readAdvice((await site.muster("status keys")).out) ?? "";
+    expect(line).toMatch(advice);
+    await site.carryOut(line);
+  }
+  expect(site.tasks.begun).toHaveLength(2);
+  expect(site.ran.filter((command) => command.startsWith("stop db-"))).toHaveLength(3);
+});
