@@ -91,6 +91,8 @@ export interface RelatedCluster {
   readonly run: string | null;
   /** It is partly up, and that is enough to start a cluster that needs it. */
   readonly serves?: boolean;
+  /** An order that is about to start the rest of it, and that goes first. */
+  readonly startingOrder?: string | undefined;
 }
 
 /** Apart from drained hosts, most nodes of each role are up and the rest is stopped, and no stop has begun. */
@@ -141,7 +143,7 @@ export function withNeedsRefusals(
 /** Unknown counts as running for a dependent, and as not up for a cluster that is needed. */
 export function needsRefusals(verb: Verb, cluster: string, { dependents, needs }: RelatedClusters): Refusal[] {
   const isEnough = (one: RelatedCluster): boolean =>
-    settled(one, "up") || (verb === "start" && one.serves === true && one.run === null);
+    settled(one, "up") || (verb === "start" && one.serves === true && one.run === null && !one.startingOrder);
   return [
     ...(TAKES_DOWN.includes(verb)
       ? dependents.filter((n) => !settled(n, "stopped")).map((n) => neededBy(verb, cluster, n))
@@ -166,7 +168,7 @@ const needsDown = (verb: Verb, cluster: string, needed: RelatedCluster): Refusal
   override: `needs-down:${needed.cluster}`,
 });
 
-function stands({ state, run }: RelatedCluster): string {
+function stands({ state, run, startingOrder }: RelatedCluster): string {
   if (run !== null) return `has the open run ${run}`;
   switch (state) {
     case "up":
@@ -174,7 +176,7 @@ function stands({ state, run }: RelatedCluster): string {
     case "stopped":
       return "is stopped";
     case "partial":
-      return "is partly up";
+      return startingOrder ? `is partly up, and is being started by ${startingOrder}` : "is partly up";
     case "unknown":
       return "is in an unknown state";
   }

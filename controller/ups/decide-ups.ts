@@ -6,14 +6,13 @@ import { numberOf } from "../journal/chain.ts";
 import { isRun, listOpenCommands, type Order } from "../orders/order.ts";
 import { FIRST_HEARTBEAT_MS } from "../orders/policies/unattended.ts";
 import { clusterState } from "../plan/node-states.ts";
-import type { PlannedNode } from "../plan/plan-types.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
-import type { Unfinished } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { isCausedBy } from "../run/model/pause-reasons.ts";
 import { type Battery, findRuntimeLeft, findStartObstacle, findStopReason, isMainsBack } from "./judge-battery.ts";
 import { isPowerCut } from "./nut-protocol.ts";
-import { isArmed, type Outage, type StoppedCluster, type UpsEventBody, type UpsState } from "./ups-state.ts";
+import type { ClusterView, Site } from "./ups-site.ts";
+import { isArmed, type Outage, type StoppedCluster, type UpsEventBody } from "./ups-state.ts";
 
 /** A second order takes what the first did not reach: a battery often outlasts its estimate. */
 const MOST_DEADLINES = 2;
@@ -28,44 +27,7 @@ const START_WITHIN_MS = 3_600_000;
 /** How long hosts that may have booted during a brief return of mains power get to report. */
 const BOOT_REPORT_MS = 30_000;
 
-export interface ClusterView {
-  readonly name: string;
-  /** Empty if its file or definition is invalid. */
-  readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & {
-    readonly isDrained: boolean;
-    /** A run or order of a person has taken it down, and means to bring it back. */
-    readonly isHeld?: boolean;
-    /** The other nodes are managed through it (`via`), and none can take its place. */
-    readonly isEssential?: boolean;
-    /** The unfinished change that forbids its start, and whether the others must then wait for a person too. */
-    readonly hold?: Unfinished;
-    readonly isNeeded?: boolean;
-    /** Its host was powered on or has booted after the last run, and the node is not seen yet: it may have started at boot. */
-    readonly isBooting?: boolean;
-  })[];
-  /** The requirements that a start relaxes for nodes that stay down. The definition limits how many may be missing. */
-  readonly allowances?: readonly string[];
-  /** The clusters that it needs, directly or not, and that are stopped. */
-  readonly missingNeeds?: readonly string[];
-  /** Only if its definition can stop nodes that run without a leader. */
-  readonly lastLeader?: string | undefined;
-  /** Newest first. */
-  readonly runs: readonly RunOutline[];
-  /** Since the last event of the newest run. */
-  readonly sinceRunMs: number;
-  /** The verb of the order or run that a person has under way there. */
-  readonly intent: string | null;
-}
-
-export interface Site extends Battery {
-  readonly state: UpsState;
-  /** Those that the UPS feeds. */
-  readonly clusters: readonly ClusterView[];
-  /** Newest first. */
-  readonly orders: readonly Order[];
-  /** Since the power source last changed, or since this controller began to lead. */
-  readonly unchangedMs: number;
-}
+type OwedCluster = ClusterView & Pick<StoppedCluster, "without" | "draining">;
 
 export type UpsAction =
   | { readonly do: "append"; readonly event: UpsEventBody }
@@ -243,9 +205,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   const left = owed.filter((view) => view.nodes.length > 0 && !ordered.has(view.name) && !findLackingNode(view));
   if (left.length > 0) {
     if (findStartObstacle(site) !== null) return null;
-    // `without` names nodes of one cluster, which therefore gets its own order.
-    const whole = left.filter(({ without }) => without.length === 0);
-    const next = whole.length > 0 ? whole : left.slice(0, 1);
+    const next = chooseNextStart(left);
     const about = { clusters: next.map(({ name }) => name), without: next[0]?.without ?? [] };
     const overrides = next.flatMap(({ draining, without, allowances = [] }) => [
       ...draining.map((node) => `host-drained:${node}`),
@@ -259,6 +219,14 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     .flatMap((view) => stopSurvivors(view, stops) ?? []);
   if (stop) return stop;
   return owed.some(awaitsHeartbeat) ? null : append(accountForStart(site, outage));
+}
+
+/** `without` names nodes of one cluster, which therefore gets its own order, before those of the clusters that need it. */
+function chooseNextStart(left: readonly OwedCluster[]): OwedCluster[] {
+  const partial = left.filter(({ without }) => without.length > 0);
+  const ready = left.filter(({ needs = [] }) => !partial.some(({ name }) => needs.includes(name)));
+  const whole = ready.filter((view) => !partial.includes(view));
+  return whole.length > 0 ? whole : [...ready, ...partial].slice(0, 1);
 }
 
 function accountForStart(site: Site, outage: Outage): UpsEventBody {
@@ -296,14 +264,14 @@ function accountForStart(site: Site, outage: Outage): UpsEventBody {
 }
 
 /** Its start has just seen every node up. One whose agent has not reported yet would be called unseen. */
-function awaitsHeartbeat({ runs, sinceRunMs, nodes, without }: ClusterView & Pick<StoppedCluster, "without">): boolean {
+function awaitsHeartbeat({ runs, sinceRunMs, nodes, without }: OwedCluster): boolean {
   if (!isDone(runs[0], "start") || sinceRunMs >= FIRST_HEARTBEAT_MS) return false;
   return nodes.some(({ node, isNow }) => isNow === "unknown" && !without.includes(node));
 }
 
 /** Once, for nodes that the stop could not reach, and that now refuse the start. The definition refuses it while any node takes writes. */
 function stopSurvivors(
-  { name, nodes, runs, lastLeader, without }: ClusterView & Pick<StoppedCluster, "without">,
+  { name, nodes, runs, lastLeader, without }: OwedCluster,
   stops: readonly Order[],
 ): UpsAction | null {
   const last = runs.find(isWhole);
@@ -316,7 +284,7 @@ function stopSurvivors(
 }
 
 /** A node that stays down, and without which a start would fail over, have nothing to do, or only wait for its deadline. */
-function findLackingNode({ nodes, without }: ClusterView & Pick<StoppedCluster, "without">): string | undefined {
+function findLackingNode({ nodes, without }: OwedCluster): string | undefined {
   const down = nodes.filter(({ node, isNow }) => isNow !== "up" && without.includes(node));
   const areAllHeld = nodes.every(({ hold }) => hold);
   return down.find(({ isEssential, isNeeded }) => isEssential || isNeeded || areAllHeld)?.node;
@@ -332,7 +300,7 @@ function abandonOutage(site: Site): UpsAction | null {
 }
 
 /** The clusters that are started when power is back: also those that the battery did not last for. */
-export function listOwed({ state, clusters }: Site): (ClusterView & Pick<StoppedCluster, "without" | "draining">)[] {
+export function listOwed({ state, clusters }: Site): OwedCluster[] {
   return clusters.flatMap((view) => {
     const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
     if (!known || known.was === "stopping" || isTakenOver(view, known)) return [];
@@ -355,6 +323,15 @@ export const isByUps = (order: Order | undefined): boolean => order?.approval?.i
 
 export const listOpenOrders = (orders: readonly Order[]): Order[] =>
   orders.filter((order) => isByUps(order) && order.life.is !== "ended");
+
+/** The running order of the UPS that has yet to start this cluster. */
+export const findUpsStart = (orders: readonly Order[], name: string): Order | undefined =>
+  listOpenOrders(orders).find(
+    ({ verb, life, steps }) =>
+      verb === "start" &&
+      life.is === "running" &&
+      steps.filter(isRun).some(({ cluster, state }) => cluster === name && state === "ahead"),
+  );
 
 /** A person has stopped or started it since. */
 const isTakenOver = ({ runs }: ClusterView, { afterRun }: StoppedCluster): boolean =>

@@ -6,7 +6,7 @@ import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.t
 import { clusterState } from "../plan/node-states.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
-import { BLIND_STOP_MS, listOpenOrders, listOwed, type Site } from "./decide-ups.ts";
+import { BLIND_STOP_MS, listOpenOrders, listOwed } from "./decide-ups.ts";
 import {
   DEAD_AFTER_MS,
   findBatteryFault,
@@ -16,6 +16,7 @@ import {
   judgeFit,
 } from "./judge-battery.ts";
 import { isPowerCut } from "./nut-protocol.ts";
+import type { Site } from "./ups-site.ts";
 import { isArmed, type UpsState } from "./ups-state.ts";
 
 /** Beyond the stop's deadline: for noticing the forced shutdown, probing and logging out. */

@@ -29,6 +29,7 @@ import { narrowToUndo } from "../../plan/tasks/wanted-tasks.ts";
 import { readHistory, sumTimings, timePhases } from "../../run/earlier/estimate-run.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
+import { findUpsStart } from "../../ups/decide-ups.ts";
 import { applyWindowRule } from "../../windows/window-rule.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
@@ -110,7 +111,7 @@ export class Planner {
     pin = "",
   ): Promise<Plan> {
     const { clusters, runs, clock, facts } = this.#dependencies;
-    const { observations } = this.#dependencies;
+    const { observations, orderRegistry } = this.#dependencies;
     const planning = {
       ...(await this.#probing()),
       facts,
@@ -120,6 +121,9 @@ export class Planner {
       known: clusters.known,
       unusable: clusters.listUnusable(),
       openRun: (other: string) => runs.openOf(other)?.id ?? null,
+      // Two orders of the UPS keep the sequence that a single one would have.
+      findStartingOrder: (other: string) =>
+        findUpsStart(orderRegistry.openOrders, name) && findUpsStart(orderRegistry.openOrders, other)?.id,
     };
     // A plan may show what an order would wait for.
     mustFitRun(verb, { ...options, inWindow: false });

@@ -20,6 +20,7 @@ interface DependencyCheckDependencies extends LivePlannerDependencies {
   readonly unusable: readonly Unusable[];
   readonly facts: (name: string) => Facts;
   readonly openRun: (name: string) => string | null;
+  readonly findStartingOrder: (name: string) => string | undefined;
 }
 
 interface PlanParameters {
@@ -99,5 +100,8 @@ async function relatedCluster(
   { cluster, definition }: KnownCluster,
 ): Promise<RelatedCluster> {
   const nodes = await liveNodes(dependencies, cluster, definition, dependencies.facts(cluster.name));
-  return relateCluster({ cluster, facts: dependencies.facts(cluster.name) }, nodes, dependencies.openRun(cluster.name));
+  return {
+    ...relateCluster({ cluster, facts: dependencies.facts(cluster.name) }, nodes, dependencies.openRun(cluster.name)),
+    startingOrder: dependencies.findStartingOrder(cluster.name),
+  };
 }

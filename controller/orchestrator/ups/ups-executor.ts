@@ -26,9 +26,10 @@ import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { EventStore } from "../../store/event-store.ts";
 import { readWanted } from "../../store/projection.ts";
-import { type ClusterView, decideUps, isByUps, listOpenOrders, type UpsAction } from "../../ups/decide-ups.ts";
+import { decideUps, isByUps, listOpenOrders, type UpsAction } from "../../ups/decide-ups.ts";
 import { type DescribedSite, describeMissingUps, describeUps } from "../../ups/describe-ups.ts";
 import { findAutostartObstacle } from "../../ups/judge-battery.ts";
+import type { ClusterView } from "../../ups/ups-site.ts";
 import { isArmed, UPS_ACTOR, UPS_LOG, type UpsEventBody } from "../../ups/ups-state.ts";
 import type { Leadership } from "../leadership.ts";
 import type { OrderApi, UpsApi } from "../orchestrator-api.ts";
@@ -299,13 +300,17 @@ export class UpsExecutor implements UpsApi {
     const intent = isOutage ? "restart" : (open?.verb ?? null);
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
-    const listMissingNeeds = () => this.#listMissingNeeds(name);
+    const listNeeds = () => this.#listNeeds(name);
+    const isStopped = (other: string) => clusterState(this.#viewNodes(other, undefined)) === "stopped";
     const [bound] = Object.values(this.#dependencies.store.state.facts.get(name)?.bindings ?? {});
     return {
       ...{ name, runs, intent, allowances, lastLeader: options[LEADERLESS]?.perRun ? bound?.node : undefined },
       sinceRunMs: Math.abs(this.#dependencies.clock.wall() - (runs[0]?.lastAtMs ?? 0)),
+      get needs() {
+        return listNeeds();
+      },
       get missingNeeds() {
-        return listMissingNeeds();
+        return listNeeds().filter(isStopped);
       },
       // Only an outage needs them, and every status would pay for them.
       get nodes() {
@@ -314,9 +319,9 @@ export class UpsExecutor implements UpsApi {
     };
   }
 
-  #listMissingNeeds(name: string): string[] {
+  #listNeeds(name: string): string[] {
     const needs = needsOf([...this.#dependencies.clusters.known.values()].map(({ cluster }) => cluster));
-    return [...allNeedsOf(needs, name)].filter((one) => clusterState(this.#viewNodes(one, undefined)) === "stopped");
+    return [...allNeedsOf(needs, name)];
   }
 
   #viewNodes(name: string, last: RunOutline | undefined): ClusterView["nodes"] {
