@@ -174,28 +174,33 @@ test("after the outage, a cluster with a held node waits for the cluster that it
   expect(starts).toEqual(["start keys-a", "start keys-b", "start keys-c", "start db-c", "start db-b"]);
 });
 
-test("after the outage, a cluster waits for the separate order that starts the rest of the cluster that it needs", async () => {
-  let upsd: SimUpsd | undefined;
-  const clusters = [
-    { name: "db", product: "patroni", hosts: ["a", "b", "c"], needs: ["keys"] },
-    { name: "keys", product: "etcd", hosts: ["d", "e", "f", "g", "h"] },
-  ];
-  const { world, ran } = await stageSharedHosts(clusters, 1, (stage) => {
-    upsd = new SimUpsd(stage.controllers, { onlineFor: "5s", onBatteryFor: "20s", powerOff: true });
-    new SimPowerDevices(stage);
-  });
-  const site = await attachSite(wrapStage(world.stage), {});
-  await site.exits(0, "ups arm --reason test");
-  await site.carryOut("host drain h");
-  const run = site.stage.world.run.bind(site.stage.world);
-  site.stage.world.run = (...command) => site.stage.clock.sleep(15_000).then(() => run(...command));
-  Object.assign(upsd ?? {}, { status: "OB", runtimeSeconds: 900 });
-  await site.until(() => ran.some((command) => command.startsWith("stop db-")));
-  await site.cutPower(["g"], 1_000);
-  Object.assign(upsd ?? {}, { status: "OL", runtimeSeconds: 3600 });
-  await site.until(() => ran.some((command) => command.startsWith("start db-")));
-  expect(ran.filter((command) => command.startsWith("start "))).toEqual(["start keys-g", "start db-a"]);
-});
+test.for(["has booted", "is off"])(
+  "the UPS keeps the sequence of needs between two orders if a host %s",
+  async (state) => {
+    let upsd: SimUpsd | undefined;
+    const clusters = [
+      { name: "db", product: "patroni", hosts: ["a", "b", "c"], needs: ["keys"] },
+      { name: "keys", product: "etcd", hosts: ["d", "e", "f", "g", "h"] },
+    ];
+    const { world, ran } = await stageSharedHosts(clusters, 1, (stage) => {
+      upsd = new SimUpsd(stage.controllers, { onlineFor: "5s", onBatteryFor: "20s", powerOff: true });
+      // The host is up long before its order learns of that.
+      new SimPowerDevices(stage).switchMs = 90_000;
+    });
+    const site = await attachSite(wrapStage(world.stage), {});
+    await site.exits(0, "ups arm --reason test");
+    await site.carryOut("host drain h");
+    const run = site.stage.world.run.bind(site.stage.world);
+    site.stage.world.run = (...command) => site.stage.clock.sleep(15_000).then(() => run(...command));
+    Object.assign(upsd ?? {}, { status: "OB", runtimeSeconds: 900 });
+    await site.until(() => ran.some((command) => command.startsWith("stop db-")));
+    if (state === "is off") site.stage.hosts.get("g")?.switchOff();
+    else await site.cutPower(["g"], 1_000);
+    Object.assign(upsd ?? {}, { status: "OL", runtimeSeconds: 3600 });
+    await site.until(() => ran.some((command) => command.startsWith("start db-")));
+    expect(ran.filter((command) => command.startsWith("start "))).toEqual(["start keys-g", "start db-a"]);
+  },
+);
 
 test("a stop that has waited past its deadline for another stop takes over when that one pauses", async () => {
   const site = await openSite({ product: "singlestore" });

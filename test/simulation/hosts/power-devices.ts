@@ -12,6 +12,8 @@ export class SimPowerDevices {
   readonly unanswered = new Set<string>();
   /** Called before a device switches. */
   onSwitch: (host: string, action: string) => void = () => undefined;
+  /** How long a device takes to confirm that it has switched. */
+  switchMs = CALL_MS;
   readonly #stage: Stage;
 
   constructor(stage: Stage, last: readonly string[] = []) {
@@ -24,7 +26,7 @@ export class SimPowerDevices {
           call: async (host, action, isWanted = () => true) => {
             if (this.missing.has(host) || !isWanted()) return { is: "unknown", reason: "no power device was asked" };
             const reading = await process.call(`device.${action}`, () => this.#answer(host, action));
-            await process.clock.sleep(CALL_MS);
+            await process.clock.sleep(action === "status" ? CALL_MS : this.switchMs);
             return reading;
           },
         },
