@@ -162,7 +162,14 @@ function showsMovingNode({ stage: { witness, clock }, world }: StormSite, screen
     const wasRecovering = new RegExp(` ${node} is only partly up .*recovering`).test(screen);
     return wasRecovering && hosts instanceof SingleStoreHosts && isRecovered(hosts.world, node);
   };
-  return / {2}starting {2}/.test(screen) || world.listNodes().some(hasRecovered) || witness.starts.some(isUnfinished);
+  // An agent's first heartbeat may come before the node's unit has started it.
+  const hasStartedAtBoot = (node: string): boolean =>
+    clock.nowMs - world.bootedMs < 2 * WAIT_MS &&
+    world.startsAtBoot(node) &&
+    world.isRunning(node) &&
+    screen.includes(` ${node} is stopped`);
+  const hasChanged = world.listNodes().some((node) => hasRecovered(node) || hasStartedAtBoot(node));
+  return / {2}starting {2}/.test(screen) || hasChanged || witness.starts.some(isUnfinished);
 }
 
 /** The window has closed after some of the work was done. */
