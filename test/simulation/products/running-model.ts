@@ -83,7 +83,7 @@ export class RunningModel<W extends ModelWorld, X> {
   }
 
   /** This node changes without a command. */
-  protected disturb(node: string): void {
+  disturb(node: string): void {
     this.#catchUp();
     this.#surprises.unshift({ node, atMs: this.clock.nowMs });
   }

@@ -27,7 +27,11 @@ export const patches: Feature = {
         return startsNext && model instanceof AnyHosts && world.isStopped(node) && nodes.some(world.isRunning);
       });
       [failsNext, startsNext] = [false, false];
-      for (const node of joining) await world.startByHand(node);
+      for (const node of joining) {
+        // A stop with a deadline does not wait for the patch. Any later run must see the node by itself.
+        if (isStopOpen(site, node)) (world.findCluster(node).world as AnyHosts).disturb(node);
+        await world.startByHand(node);
+      }
       return exit;
     };
     stage.witness.onEvent.add((_log, _n, event) => {
@@ -84,6 +88,11 @@ export const patches: Feature = {
     };
   }),
 };
+
+function isStopOpen({ office, world }: StormSite, node: string): boolean {
+  const runs = office?.openRuns(world.findCluster(node).name) ?? [];
+  return runs.some(({ run }) => run.plan.verb === "stop");
+}
 
 /** Muster repeats no reboot whose start is in doubt. Where it really never began, the person does what the pause asks. */
 function followLostReboots({ stage, pass }: StormSite): (screen: string) => Promise<string | undefined> {
