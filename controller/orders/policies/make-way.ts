@@ -27,6 +27,9 @@ export function makeWay(order: Order, situation: Situation): OrderEffect[] {
     // Paused, it keeps following its commands, and a person can resume it.
     if (held && !held.rests && held.order.verb !== "stop" && held.order.life.is === "running")
       return [{ do: "ask-order", order: held.order, request: { do: "pause", who, reason } }, { do: "decide-again" }];
+    // The UPS deals with the pauses of its own stop.
+    if (held?.order.approval?.is === "armed" && held.order.life.is === "running" && !order.options.unattended)
+      return [];
     const run = situation.findOpenRun(cluster);
     const isReplaced = run !== null && order.forgotten.has(run.id);
     if (!run || (run.order?.id === id && !isReplaced)) return [];

@@ -10,6 +10,7 @@ import { listed } from "../../run/model/truncate-evidence.ts";
 import { isResting } from "../occupancy.ts";
 import type { Order, RunStep } from "../order.ts";
 import { beganAfter, isPower, isRun } from "../order.ts";
+import { readOrderNumber } from "../past-orders.ts";
 import { mergeFlags } from "../plans/estimate-stop.ts";
 import { endOrder } from "../steps.ts";
 import { decideDeadline } from "./deadline.ts";
@@ -88,8 +89,12 @@ function powerOnAgain({ life, steps }: Order, { findPresence, findOpenRun, wallM
 
 function abortOtherOrders({ id, verb, who, clusters, life }: Order, { openOrders }: Situation): OrderEffect[] {
   if (verb !== "stop" || life.is !== "running") return [];
+  // A later stop waits in line, and keeps its clusters down when the power is back.
+  const isSpared = (other: Order): boolean =>
+    other.verb === "stop" &&
+    Boolean(other.options.unattended || (other.deadline && readOrderNumber(other.id) > readOrderNumber(id)));
   return openOrders
-    .filter((other) => !(other.options.unattended && other.verb === "stop") && !isResting(other))
+    .filter((other) => !isSpared(other) && !isResting(other))
     .filter((other) => other.clusters.some((name) => clusters.includes(name)))
     .map((other) => ({
       do: "ask-order",

@@ -230,3 +230,23 @@ test.for(["running", "paused"])(
     expect([site.listRunning(), site.office().openRuns(null)]).toEqual([[], []]);
   },
 );
+
+test.for(["", " --power-off"])(
+  "a stop%s that is asked for during that of the UPS outlasts the power cut",
+  async (flag) => {
+    let upsd: SimUpsd | undefined;
+    const site = await openSharedSite({}, ["keys"], (stage) => {
+      upsd = new SimUpsd(stage.controllers, { onlineFor: "5s", onBatteryFor: "20s", powerOff: true });
+      new SimPowerDevices(stage);
+    });
+    await site.exits(0, "ups arm --reason test");
+    Object.assign(upsd ?? {}, { status: "OB", runtimeSeconds: 900 });
+    await site.until(() => site.ran.some((command) => command.startsWith("stop db-")));
+    await site.begin(`stop db keys --within 3m${flag}`);
+    await site.pass(flag ? 40_000 : 1_000);
+    Object.assign(upsd ?? {}, { status: "OL", runtimeSeconds: 3600 });
+    await site.pass(300_000);
+    expect(site.ran.filter((command) => command.startsWith("start "))).toEqual([]);
+    expect(site.ran.filter((command) => command.startsWith("stop "))).toHaveLength(6);
+  },
+);
