@@ -129,8 +129,9 @@ function continueUndo(now: ClusterNow, work: Work): Stage[] {
   const starts = isStartDue ? listStarts(now, options) : [];
   const undoable = listUndoable(now.facts.changes, job);
   if (undoable.length === 0) {
-    // A node that nobody sees may still be down from the undo.
-    const isOpen = isStartDue && starts.length === 0 && now.nodes.some(({ isNow }) => isNow === "unknown");
+    // A node that nobody sees may still be down from the undo, and an outage ends only with the last checks of a start.
+    const isInDoubt = now.facts.takenDown || now.nodes.some(({ isNow }) => isNow === "unknown");
+    const isOpen = isStartDue && starts.length === 0 && isInDoubt;
     return isOpen ? [{ verb: "start", clusters: [now.cluster.name], options }] : starts;
   }
   const requests = listUndoRequests(now, job);

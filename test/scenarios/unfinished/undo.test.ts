@@ -126,3 +126,15 @@ test("the tasks of a paused order are undone only together with its abort", asyn
   await site.exits(0, "abort order.1 --undo --yes");
   expect([...site.tasks.changes]).toEqual([]);
 });
+
+test("an undo that was aborted in the last checks of its start is resumed with those", async () => {
+  const site = await openSite({ product: "singlestore" });
+  await site.carryOut("restart db --while-down change --no-canary");
+  await site.begin("restart db --undo db.1 --no-canary");
+  await site.until(() => site.commands().filter((one) => one === "m1 start-node").length === 2);
+  await site.exits(0, "abort db").then(site.settle);
+  await site.pass(120_000);
+  await site.carryOut("resume db.1");
+  expect(site.office().runs("db")[0]).toMatchObject({ verb: "start", life: { how: "done" } });
+  await site.exits(3, "resume db.1 --yes");
+});
