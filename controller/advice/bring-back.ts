@@ -5,12 +5,12 @@ import { hasTasks } from "../../shared/tasks.ts";
 import { isVerbAmong } from "../../shared/verbs.ts";
 import { LEADERLESS } from "../autostart/leaderless-stop.ts";
 import { readIntent } from "../autostart/wanted-record.ts";
-import { resolveBinding } from "../observations/bindings.ts";
+import { candidates, resolveBinding } from "../observations/bindings.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { hasLeftCluster, listStartRisks } from "../plan/checks/start-risks.ts";
 import { isDebtOf } from "../plan/debt.ts";
 import { select } from "../plan/phases/select.ts";
-import type { PlannedNode, PlanOptions } from "../plan/plan-types.ts";
+import type { BindingFact, PlannedNode, PlanOptions } from "../plan/plan-types.ts";
 import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
 import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { type ClusterNow, type FleetState, readState } from "./fleet-state.ts";
@@ -106,7 +106,7 @@ export function addLeaderlessWays<Request extends OrderScope>(
     const { powerOn: _, ...options } = request.options;
     const isFitting = clusters.length === 1 && isVerbAmong(verb, ["stop", "start", "restart", "patch"]);
     const now = isFitting ? fleet.readCluster(clusters[0] ?? "") : undefined;
-    const [remembered] = Object.values(now?.facts.bindings ?? {});
+    const remembered = now && findLastLeader(now);
     if (!now?.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp(now)) return [];
     // A store that still names a leader works, and holds an election once that leader's key expires.
     if (resolveBinding(now.cluster, now.definition, remembered.binding, now.readObservation).is === "seen") return [];
@@ -117,6 +117,15 @@ export function addLeaderlessWays<Request extends OrderScope>(
     };
   });
   return [...requests, ...ways];
+}
+
+/** If none was ever seen, the only candidate that runs. The copies are compared again before it starts. */
+function findLastLeader(now: ClusterNow): Pick<BindingFact, "binding" | "node"> | undefined {
+  const [remembered] = Object.values(now.facts.bindings);
+  const [binding, declared] = Object.entries(now.definition.bindings)[0] ?? [];
+  if (remembered || !binding || !declared?.furthest) return remembered;
+  const [running, another] = candidates(now.cluster, declared).filter(({ name }) => readState(now, name) !== "stopped");
+  return running && !another ? { binding, node: running.name } : undefined;
 }
 
 const isHalfUp = ({ nodes }: ClusterNow): boolean =>

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { openGroup } from "../../products/mysql/group.ts";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 import { attachSite, openSite } from "../unfinished/site.ts";
@@ -26,4 +27,26 @@ test("a start whose named copy turns out to be behind has a way on", async () =>
   await site.exits(0, "abort toy.1").then(site.settle);
   await site.carryOut("resume toy");
   expect(hosts.listCommands(/bootstrap/)).toEqual(["bootstrap n2"]);
+});
+
+test("a first start that loses its coordinator has a way on, although no leader was ever seen", async () => {
+  const site = await openHistorySite({
+    product: "atscale",
+    prepare: ({ world }) => {
+      for (const node of ["q1", "e2", "e1", "c1"]) {
+        world.killed?.(node);
+        world.revived?.(node);
+      }
+    },
+  });
+  await site.pass(60_000);
+  await site.begin("start db --leader e1");
+  await site.until(() => site.commands().includes("e1 start"));
+  await site.cutPower(["c1"], 240_000);
+  await site.exits(0, "abort db").then(site.settle);
+  await site.pass(60_000);
+  expect(site.office().facts("db").bindings).toEqual({});
+  expect(readAdvice((await site.muster("status")).out)).toBe("resume db");
+  await site.carryOut("resume db");
+  await site.exits(0, "status --check");
 });
