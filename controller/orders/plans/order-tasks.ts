@@ -38,7 +38,7 @@ export function pinTasks(planned: PlannedOrder, options: PlanOptions): PlannedOr
 export function addTaskJob(
   options: PlanOptions,
   order: Order,
-  { tasks, cluster, index }: RunStep,
+  { tasks, cluster, index, nodes: turn }: RunStep,
   declared: Cluster,
 ): PlanOptions {
   if (!tasks) return options;
@@ -63,6 +63,8 @@ export function addTaskJob(
   // One that still runs is returned, which takes no command.
   return {
     ...options,
+    // A node that has been stopped or restarted since the plan needs no restart, and still lacks the task.
+    ...(options.ifNeeded && turn && { ifNeeded: false }),
     taskJob,
     nodes: options.nodes.filter((node) => !leftOut.some((one) => one.node === node && one.isDown)),
   };
