@@ -1,6 +1,6 @@
 /** The next steps for a cluster, judged on the observations at hand. Starts no probe. */
 
-import { isLarge } from "../../../shared/cluster/cluster.ts";
+import { isLarge, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
@@ -14,7 +14,8 @@ import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { isPower, type Order } from "../../orders/order.ts";
 import { hasDeadline, type OrderScope } from "../../orders/plans/scope.ts";
-import type { Refusal } from "../../plan/plan-types.ts";
+import { nodeStateNow } from "../../plan/node-states.ts";
+import type { PlannedNode, Refusal } from "../../plan/plan-types.ts";
 import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { isCausedBy } from "../../run/model/pause-reasons.ts";
 import { judgeWindow, WINDOW_RULE } from "../../windows/window-rule.ts";
@@ -133,10 +134,18 @@ function findMovingNode(
   { known, nodes }: CurrentCluster,
   wallMs: number,
 ): string | undefined {
-  const { life } = orchestrator.runs(known.cluster.name)[0] ?? {};
+  const { cluster, definition } = known;
+  const { life, left, floor = 0 } = orchestrator.runs(cluster.name)[0] ?? {};
   const wasJustAborted =
     life?.is === "ended" && life.how === "aborted" && Math.abs(wallMs - life.atMs) < MOVES_WITHIN_MS;
-  return wasJustAborted ? nodes.find(({ isNow }) => isNow === "moving")?.node : undefined;
+  if (!wasJustAborted) return undefined;
+  const readObservation = latestObservations(orchestrator.observations, cluster.name, orchestrator.now(), { floor });
+  const sinceCommand = { cluster, definition, readObservation, baseline: orchestrator.facts(cluster.name).baseline };
+  const isOutdated = ({ node, isNow }: PlannedNode): boolean =>
+    isNow !== "unknown" &&
+    Boolean(left?.unconfirmed?.includes(node)) &&
+    nodeStateNow(sinceCommand, nodeNamed(cluster, node)).isNow === "unknown";
+  return nodes.find((one) => one.isNow === "moving" || isOutdated(one))?.node;
 }
 
 /** A host that is going down looks as it did before, until its agent is missed. */
@@ -156,7 +165,11 @@ export function findAdvice(
   const { name } = current.known.cluster;
   const moving = findMovingNode(orchestrator, current, wallMs);
   if (moving)
-    return { command: `muster nodes ${name}`, says: `Wait: ${moving} is still starting or stopping`, needs: "wait" };
+    return {
+      command: `muster nodes ${name}`,
+      says: `Wait: ${moving} may still be starting or stopping`,
+      needs: "wait",
+    };
   const known = kept.get(current.known);
   const isValid = known && orchestrator.now() - known.atMs < KEPT_MS;
   if (isValid && known.key === describeSituation(orchestrator, known.sources, wallMs)) return known.steps[0];

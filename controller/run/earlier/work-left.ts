@@ -22,6 +22,8 @@ export interface WorkLeft {
   readonly onceTasks: readonly string[];
   /** The nodes that were left out while they ran. */
   readonly spared?: readonly string[];
+  /** The nodes whose last command has ended, without its effect being seen. */
+  readonly unconfirmed?: readonly string[];
 }
 
 interface TurnProgress {
@@ -39,6 +41,9 @@ export function describeWorkLeft(run: Run): WorkLeft {
   const members = listRunTurns(run).flatMap(({ nodes, phases: own }) => nodes.map((node) => ({ node, own })));
   const unfinished = members.filter(({ node, own }) => !own.every((phase) => isDoneFor(phase, node)));
   const progress = unfinished.map(({ node, own }) => [node, measureTurn(own, node)] as const);
+  const unconfirmed = [...(currentPhase(run)?.phase.steps ?? [])].flatMap(([node, { is }]) =>
+    is === "ended" ? node : [],
+  );
   return {
     options: { ...given, overrides: [], leader: newLeader ?? (isLeaderOutdated(run) ? null : given.leader) },
     turns: unfinished.map(({ node }) => node),
@@ -50,6 +55,7 @@ export function describeWorkLeft(run: Run): WorkLeft {
     hasPassedCanary: Boolean(plan.rollout?.canary) && !isInCanary(run) && unfinished.length === 0,
     onceTasks: plan.tasks?.flatMap(({ name, isOnce }) => (isOnce ? name : [])) ?? [],
     ...(plan.spared && { spared: plan.spared }),
+    ...(unconfirmed.length > 0 && { unconfirmed }),
   };
 }
 

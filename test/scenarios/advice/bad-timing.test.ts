@@ -279,3 +279,27 @@ test("a stop of one node after the other first waits for a node that is already 
   expect(overlapping).toEqual([]);
   expect(site.office().runs("keys")[0]?.life).toMatchObject({ how: "done" });
 });
+
+test("a roll --if-needed that waits for windows owes its task also to nodes that were stopped between its turns", async () => {
+  const site = await openSite();
+  await site.apply(`${site.stage.scene.text}windows: { zone: UTC, open: ["daily 19:00 for 5h"] }\n`);
+  await site.begin("roll db --if-needed --while-down change --no-canary --in-window");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.carryOut("stop db --within 10m");
+  await site.pass(30_000);
+  await site.exits(1, "status --check");
+  await site.carryOut("start db");
+  await site.exits(0, "resume order.1 --detach").then(site.settle);
+  expect(site.tasks.begun).toHaveLength(3);
+});
+
+test("the status advises a wait until the last command of an aborted run has been observed", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.begin("stop db");
+  await site.until(() => site.commands().includes("e2 stop"));
+  await site.exits(0, "abort db");
+  while (site.isMoving()) await site.pass(1);
+  expect(readAdvice((await site.muster("status")).out)).toBe("nodes db");
+  await site.pass(31_000);
+  expect(readAdvice((await site.muster("status")).out)).toBe("resume db");
+});
