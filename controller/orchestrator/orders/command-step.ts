@@ -24,6 +24,11 @@ import type { OrderContext } from "./inspect-hosts.ts";
 import { inspectHost, refuseOwnMajority } from "./inspect-hosts.ts";
 import { refuseUncheckedHost } from "./removed-nodes.ts";
 
+/** Other hosts may answer long after the one that gets the command. */
+const PROBE_AGAIN_AFTER_MS = 1_000;
+
+type RunningNode = Awaited<ReturnType<typeof findRunningNodes>>[number];
+
 /** Throws run-open, in-order, and planning errors. */
 export async function attemptCommand(context: OrderContext, order: Order, step: CommandStep): Promise<Attempt> {
   const { verb: action, host, index } = step;
@@ -50,6 +55,8 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
   if (ofRemoved.length > 0) return { refused: ofRemoved };
   const probedMs = context.clock.now();
   const running = isQuestion(action) ? [] : await findRunningNodes(context, order, step);
+  if (running.length === 0 && context.clock.now() - probedMs > PROBE_AGAIN_AFTER_MS)
+    running.push(...(await findStartedNodes(context, host)));
   if (running.length > 0 && running.every(({ isInOrder }) => isInOrder)) {
     const message = `${running.map(({ node }) => node).join(", ")} started at boot, and is not up yet`;
     return { refused: [refuse(STILL_STARTING, message, "it is up, or stopped")] };
@@ -114,6 +121,17 @@ async function findRunningNodes({ clusters, planner, orderRegistry }: OrderConte
       .filter((one) => one.isNow !== "stopped" && (one.host === host || (isWhole && !without.includes(one.node))))
       .map((one) => ({ ...one, cluster: name, isInOrder }));
   });
+  return (await Promise.all(found)).flat();
+}
+
+/** Probes only this host, so a state that needs other nodes is unknown, and says nothing new. */
+async function findStartedNodes({ clusters, planner }: OrderContext, host: string): Promise<RunningNode[]> {
+  const known = clusters.listOn(host).filter((name) => clusters.known.has(name));
+  const found = known.map(async (cluster) =>
+    (await planner.observeNodes(cluster, [host]))
+      .filter((one) => one.host === host && one.isNow !== "stopped" && !one.isUnseen)
+      .map((one) => ({ ...one, cluster, isInOrder: false })),
+  );
   return (await Promise.all(found)).flat();
 }
 
