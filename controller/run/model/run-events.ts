@@ -62,7 +62,7 @@ export interface IssuedCommand {
   readonly parameters?: Readonly<Record<string, string>>;
   /** Values that conditions read as `mark`. */
   readonly marks?: Readonly<Record<string, unknown>>;
-  /** The node's debts that this start may undo before they are seen paid, each with the action that caused it. */
+  /** The node's debts that a start may undo before they are seen paid, each with the action that caused it. */
   readonly mayRestore?: Readonly<Record<string, string>>;
   /** Of a reboot: the host's boot id before it. Missing in older logs. */
   readonly boot?: string;

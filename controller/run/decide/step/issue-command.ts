@@ -3,6 +3,7 @@
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { findActingNode } from "../../../../shared/definition/coordinator.ts";
 import type { ActionDefinition } from "../../../../shared/definition/schema.ts";
+import { takesDown } from "../../../plan/checks/stop-checks.ts";
 import { isStartAction } from "../../../plan/phases/turns.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../../base/decision.ts";
 import { itemOf } from "../../model/evolve-command.ts";
@@ -68,7 +69,7 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   };
 }
 
-/** A node that runs again may rejoin its cluster by itself, although it was detached. */
+/** A node that runs again may rejoin its cluster by itself, although it was detached. One that a stop finds running may have done so. */
 function findRestorable(
   { debts }: Run,
   { definition }: DecisionInput,
@@ -76,7 +77,9 @@ function findRestorable(
   node: string,
 ): Pick<IssuedCommand, "mayRestore"> {
   const { roll } = definition.procedures;
-  if (!roll || !("phases" in roll) || !isStartAction(definition, plan.action, plan.until)) return {};
+  const mayRejoin =
+    isStartAction(definition, plan.action, plan.until) || (plan.part === "stop" && takesDown(definition, plan));
+  if (!roll || !("phases" in roll) || !mayRejoin) return {};
   const causes = roll.phases.flatMap(({ do: action }) => {
     const what = definition.actions[action]?.owes?.what;
     return debts.some((debt) => debt.node === node && debt.what === what && !debt.unconfirmed) ? [[what, action]] : [];
