@@ -259,7 +259,9 @@ function accountForStart(site: Site, outage: Outage): UpsEventBody {
     type: "ups-outage-ended",
     verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${exceptions.join("")}${causes.join("")}`,
     started: started.map(({ name }) => name),
-    failed: [...failed, ...unknown].map(({ name }) => name),
+    failed: [...failed, ...unknown, ...listUnstarted(site).filter((view) => others.includes(view))].map(
+      ({ name }) => name,
+    ),
   };
 }
 
@@ -296,7 +298,8 @@ function abandonOutage(site: Site): UpsAction | null {
   if (site.clusters.some(isStopping)) return null;
   const left = listOwed(site).filter(({ nodes }) => clusterState(nodes) !== "up");
   const verdict = `Disarmed during an outage${listUnder("left for a person to start", left)}`;
-  return append({ type: "ups-outage-ended", verdict, started: [], failed: left.map(({ name }) => name) });
+  const failed = new Set([...left, ...listUnstarted(site)].map(({ name }) => name));
+  return append({ type: "ups-outage-ended", verdict, started: [], failed: [...failed] });
 }
 
 /** The clusters that are started when power is back: also those that the battery did not last for. */
@@ -316,6 +319,17 @@ export function listOwed({ state, clusters }: Site): OwedCluster[] {
       ),
     };
   });
+}
+
+/** The clusters that the last outage has left down, and that nobody has dealt with since. */
+export function listUnstarted({ state: { last }, clusters }: Site): ClusterView[] {
+  if (last?.type !== "ups-outage-ended") return [];
+  // Work on single nodes or hosts of a stopped cluster starts nothing, and does not say that it is to stay stopped.
+  const isDecisive = ({ verb, startedAtMs, byUps }: RunOutline): boolean =>
+    startedAtMs > last.atMs && !byUps && !isVerbAmong(verb, ["return", "drain", "quiesce"]);
+  return clusters
+    .filter(({ name, runs }) => last.failed.includes(name) && !runs.some(isDecisive))
+    .filter(({ nodes }) => clusterState(nodes.filter(({ isDrained }) => !isDrained)) !== "up");
 }
 
 /** Not by `who`: a user may have any name. */

@@ -1,12 +1,9 @@
 /** What status, metrics, notifications and doctor say about the UPS. Pure. */
 
 import { inTwoUnits } from "../../shared/duration-text.ts";
-import { isVerbAmong } from "../../shared/verbs.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
-import { clusterState } from "../plan/node-states.ts";
-import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
-import { BLIND_STOP_MS, listOpenOrders, listOwed } from "./decide-ups.ts";
+import { BLIND_STOP_MS, listOpenOrders, listOwed, listUnstarted } from "./decide-ups.ts";
 import {
   DEAD_AFTER_MS,
   findBatteryFault,
@@ -146,7 +143,7 @@ function listWarnings(site: Site): Ups["alarms"] {
 
 function listAlarms(site: DescribedSite): Ups["alarms"] {
   const { state, power, clusters } = site;
-  const { outage, last, arming } = state;
+  const { outage, arming } = state;
   const alarms: Ups["alarms"] = [];
   if (isPowerCut(power.reading?.source))
     alarms.push(raise("ups-on-battery", `${describePower(site)}. ${describeNext(site)}`));
@@ -163,13 +160,7 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
   const stop = outage?.phase === "stopped" && isPowerCut(power.reading?.source) ? outage.stop : null;
   if (stop && (stop.running.length + stop.unknown.length > 0 || stop.powerObstacles))
     alarms.push(raise("ups-not-stopped", stop.verdict));
-  if (outage || last?.type !== "ups-outage-ended") return alarms;
-  // Work on single nodes or hosts of a stopped cluster starts nothing, and does not say that it is to stay stopped.
-  const isTakenOver = ({ verb, startedAtMs }: RunOutline): boolean =>
-    startedAtMs > last.atMs && !isVerbAmong(verb, ["return", "drain", "quiesce"]);
-  const down = clusters
-    .filter(({ name, runs }) => last.failed.includes(name) && !runs.some(isTakenOver))
-    .flatMap(({ name, nodes }) => (clusterState(nodes.filter(({ isDrained }) => !isDrained)) === "up" ? [] : name));
+  const down = outage ? [] : listUnstarted(site).map(({ name }) => name);
   if (down.length === 0) return alarms;
   const isOnlyUnseen = clusters.every((view) => !down.includes(view.name) || isStartedButUnseen(view));
   const message = `${isOnlyUnseen ? "not seen up on every node" : "not started"} after the power cut: ${listed(down)}`;
