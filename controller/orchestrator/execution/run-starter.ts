@@ -60,7 +60,7 @@ type ApprovedRequest = Omit<StartRunRequest, "approval"> & { readonly approval: 
 export class RunStarter {
   readonly #dependencies: RunStarterDependencies;
   /** Clusters whose run is being started, so that two callers never plan the same one at once. */
-  readonly #starting = new Set<string>();
+  readonly #starting = new Map<string, { plansFor: string | undefined }>();
   readonly #keys = new RequestKeys<StartedRun>();
 
   constructor(dependencies: RunStarterDependencies) {
@@ -76,7 +76,11 @@ export class RunStarter {
     );
   }
 
-  isStarting = (cluster: string): boolean => this.#starting.has(cluster);
+  /** A plan for an order that has ended may still wait for probes, but starts nothing. */
+  isStarting(cluster: string): boolean {
+    const claim = this.#starting.get(cluster);
+    return claim !== undefined && this.#dependencies.orderRegistry.find(claim.plansFor ?? "")?.life.is !== "ended";
+  }
 
   /** What the same request has started before, also at another controller. */
   async #startedBefore({ cluster, key }: StartRunRequest): Promise<RequestedBefore<StartedRun> | null> {
@@ -110,12 +114,13 @@ export class RunStarter {
     orderRegistry.mustBeFree(name, { order: request.order?.id ?? null });
     orderRegistry.mustAdmitUndo(request.options.undo);
     const approval = mustBeApproved(request);
-    if (this.#starting.has(name))
+    if (this.isStarting(name))
       throw new MusterError(
         "run-open",
         `someone else is starting a run of ${name} right now; see whose: muster runs ${name}`,
       );
-    this.#starting.add(name);
+    const claim = { plansFor: request.order?.id };
+    this.#starting.set(name, claim);
     try {
       const pin = request.order || approval ? "" : request.pin;
       const made = await planner.plan(name, request.verb, request.options, new Set(), pin);
@@ -137,10 +142,11 @@ export class RunStarter {
       if (clusters.get(name).cluster.fileDigest !== stored.cluster.fileDigest)
         throw new MusterError("plan-changed", `another file of ${name} was applied while this was planned; plan again`);
       if (request.order) orderRegistry.mustStillWant(request.order);
+      claim.plansFor = undefined;
       const id = await this.#create(lease, known, plan, { ...request, approval });
       return { run: await runs.get(id), plan };
     } finally {
-      this.#starting.delete(name);
+      if (this.#starting.get(name) === claim) this.#starting.delete(name);
     }
   }
 
