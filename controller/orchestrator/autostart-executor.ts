@@ -93,6 +93,7 @@ interface Memory {
   refusal: {
     readonly refused: readonly Refusal[];
     readonly isStopAhead: boolean;
+    readonly nodes: number;
     readonly facts: string;
     readonly atMs: number;
     readonly againMs: number;
@@ -187,10 +188,13 @@ export class AutostartExecutor implements AutostartApi {
 
   /** An order keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
   async #start(name: string, start: StartRequest, facts: string): Promise<void> {
-    const { clock } = this.#dependencies;
+    const { clock, clusters } = this.#dependencies;
     const memory = this.#remember(name);
     const attempt = { without: start.without, isOrdering: false };
     memory.attempt = attempt;
+    // The refusal of a plan with fewer nodes says nothing about this one.
+    const nodes = (clusters.known.get(name)?.cluster.nodes.length ?? 0) - start.without.length;
+    if (memory.refusal && memory.refusal.nodes < nodes) memory.refusal = null;
     let refused: readonly Refusal[];
     let isStopAhead = false;
     try {
@@ -204,7 +208,7 @@ export class AutostartExecutor implements AutostartApi {
     if (memory.attempt !== attempt) return;
     const before = memory.refusal?.facts === facts ? memory.refusal.againMs : 0;
     const againMs = Math.min(Math.max(PLAN_AGAIN_MS, 2 * before), LONGEST_PLAN_AGAIN_MS);
-    memory.refusal = refused.length > 0 ? { refused, isStopAhead, facts, atMs: clock.now(), againMs } : null;
+    memory.refusal = refused.length > 0 ? { refused, isStopAhead, nodes, facts, atMs: clock.now(), againMs } : null;
     memory.attempt = null;
   }
 
