@@ -157,6 +157,7 @@ function writeAccount(order: Order): ReturnType<Policy["conclude"]> {
   const list = (title: string, items: readonly string[]) => (items.length > 0 ? [`${title}: ${items.join(", ")}`] : []);
   const parts = [
     ...list(capitalize(goal), listReached(order)),
+    ...list("Left out", verb === "start" ? options.without : []),
     ...list("Stopped except for nodes that are NOT VERIFIED", partly),
     ...list(`NOT ${goal.toUpperCase()}`, missed),
     ...list("NOT DONE", undone),

@@ -231,7 +231,9 @@ export class PowerJudge {
         );
     }
     if (event.type !== "order-ended") return;
-    const listNotStarted = (name: string) => (order.upBeforeCut.has(name) ? [] : this.#listDown(name));
+    const leftOut = /\. Left out: ([^.]+)/.exec(event.verdict)?.[1]?.split(", ") ?? [];
+    const listNotStarted = (name: string) =>
+      order.upBeforeCut.has(name) ? [] : this.#listDown(name).filter((node) => !leftOut.includes(node));
     const explainRunning: Explain = (node) => this.causes.explainRunning(node, order.atMs);
     if (order.verb === "stop") this.#judgeAccount(log, event.account?.reached, this.#listRunning, explainRunning);
     else this.#judgeAccount(log, event.account?.reached, listNotStarted, this.#explainDown);
