@@ -78,6 +78,9 @@ function findPrerequisite(
     hosts.length > 0
       ? judge({ verb, clusters: [], options: { ...NO_OPTIONS, hosts, job: order.options.job ?? "" } })
       : [];
+  // The journal may have lost the end of this drain, and its host may be under maintenance already.
+  const mayBeDrained = order.verb === "drain" && clusters.some(({ facts }) => facts.lastLostRun);
+  if (mayBeDrained && judgeHosts("drain", order.options.hosts ?? []).length === 0) return undefined;
   const drains = clusters.flatMap((now) => listHostDrains(now));
   const ownHosts = drains.flatMap(({ by, host }) => (by === order.id ? host : []));
   const isDrainRefused = paused?.verb === "drain" && judgeHosts("drain", paused.host?.split(", ") ?? []).length > 0;

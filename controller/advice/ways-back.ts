@@ -95,7 +95,8 @@ export function findStrandedChange(
   const halfDone = changes.filter(({ kind }) => kind === "half-changed");
   // A start repeats a task only on a stopped node, and a node that is partly up can be no canary.
   const started = halfDone.find(({ nodes }) => nodes.some((node) => readState(now, node) === "partial"));
-  if (!rules.includes("task-unfinished")) return rules.includes("trial-failed") ? started : undefined;
+  if (!rules.includes("task-unfinished"))
+    return rules.includes("trial-failed") || rules.includes("no-canary") ? started : undefined;
   // Such as a job that the journal has lost.
   return started ?? halfDone.find(({ job }) => listResumeStages(fleet, now, findJobOf(fleet, job)).length === 0);
 }

@@ -13,7 +13,7 @@ import { isOrderId } from "../../orders/order-events.ts";
 import { needsOrder, resolveScope } from "../../orders/plans/scope.ts";
 import type { PlannedNode, Refusal } from "../../plan/plan-types.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
-import { adviseOn, readFleetState } from "../messages/next-steps.ts";
+import { adviseOn, foreseeRefusal, readFleetState } from "../messages/next-steps.ts";
 import { encodePlanOptions } from "../messages/plan-options.ts";
 
 export function resumeCalls(context: ApiContext): Pick<Answers, "GetResume"> {
@@ -34,13 +34,13 @@ async function findResume(context: ApiContext, name: string, overrides: readonly
       .filter((run) => run.life.is !== "ended" && findJob(run) === job),
   ];
   if (open.length > 0) return { job, open: open.map(({ id }) => id) };
+  const addOverrides = (stage: Stage): Stage => ({ ...stage, options: { ...stage.options, overrides } });
   // The status has advised from older observations. If the job's node has come up since, its start still holds for the other nodes.
-  const advised = listStages(readFleetState(orchestrator), clusters, job).filter(isPlainStart);
+  const advised = listStages(readFleetState(orchestrator), clusters, job)
+    .filter(isPlainStart)
+    .filter((stage) => !foreseeRefusal(orchestrator, addOverrides(stage), clock.wall()));
   const stages = listStages(await observeFleet(orchestrator, clusters), clusters, job);
-  const [first, ...others] = (stages.length > 0 ? stages : advised).map((stage) => ({
-    ...stage,
-    options: { ...stage.options, overrides },
-  }));
+  const [first, ...others] = (stages.length > 0 ? stages : advised).map(addOverrides);
   if (!first) {
     const [next] = adviseOn(orchestrator, clusters[0] ?? "", clock.wall());
     const subject = isOrderId(name) || name === work.id ? job : `${job}, the latest work on ${name},`;
