@@ -108,7 +108,7 @@ export class ProxyJudge {
     if (!world.hasStormFault) return false;
     const nodes = Object.keys(scene.hosts);
     if (nodes.some((node) => world.hasStormFault?.(node, "never-reaches"))) return true;
-    const run = witness.findOpenRun();
+    const run = witness.logs.all().findLast(({ name, isOpen }) => isOpen && name.startsWith(`${scene.cluster}.`));
     const isHalted = !run || run.pausedMs !== null || run.events().some(({ type }) => type === "abort-asked");
     const wasHindered = Number.isFinite(this.#hinderedMs);
     const last = run?.events().findLast(({ type }) => type === "command-issued" || type === "command-ended");
