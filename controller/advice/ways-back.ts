@@ -87,11 +87,12 @@ export function findStrandedChange(
   if (resumed && refused.some(({ isPermanent }) => isPermanent) && isWholeAndUp(now)) return resumed;
   // An undo under a newer change may never fit again, since that need not have an undo.
   if (!best || rules[0] === "newer-change") return changes[0];
-  // A tool may run again only on a whole cluster, and no node starts until it has.
+  // A task for the whole cluster may run again only once that is whole, and no node starts until it has.
   const states = new Set(now.nodes.map(({ isNow }) => isNow));
   const isHalfUp = states.size > 1 && states.has("stopped") && !states.has("unknown") && !states.has("moving");
-  if (best.request?.options.byTask && isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule)))
-    return changes.find((one) => one.kind === "half-changed" && one.change.scope === "cluster");
+  const ofCluster = changes.find((one) => one.kind === "half-changed" && one.change.scope === "cluster");
+  const isRepeated = best.request?.options.byTask || (ofCluster && best.request?.options.before);
+  if (isRepeated && isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule))) return ofCluster;
   const halfDone = changes.filter(({ kind }) => kind === "half-changed");
   // A start repeats a task only on a stopped node, and a node that is partly up can be no canary.
   const started = halfDone.find(({ nodes }) => nodes.some((node) => readState(now, node) === "partial"));

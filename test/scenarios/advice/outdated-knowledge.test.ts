@@ -141,3 +141,15 @@ test("the verdict of autostart names the nodes that it has left out", async () =
   await site.cutPower(["s1"]);
   expect(site.office().orders.all()[0]?.life).toMatchObject({ verdict: "Up: db. Left out: a2" });
 });
+
+test("a half done task for the whole cluster has a way on if a boot has started all nodes but one", async () => {
+  const site = await openHistorySite({ product: "singlestore", tasks: { backup: { once: true }, change: {} } });
+  await site.carryOut("stop db");
+  site.failTask(1);
+  await site.carryOut("restart db --before backup --while-down change");
+  await site.exits(0, "abort db").then(site.settle);
+  for (const node of ["l1", "l2", "m1"]) site.simulation.hosts.fault(`${node}:autostart-race`);
+  await site.pass(90_000);
+  await site.exits(3, "resume db --dry-run");
+  expect(readAdvice((await site.muster("status")).out)).toContain("--accept");
+});
