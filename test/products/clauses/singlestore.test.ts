@@ -104,6 +104,9 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["l1", CRASHED, "no: stopped"],
     ["l1", onMaster(leaves("detached")), "no: the master lists it as detached"],
   ],
+  "conditions.attached": [
+    ["l1", onMaster({ master: { nodes: { recovery: "recovering" } } }), "no: the master is not online"],
+  ],
   "conditions.settled": [["l1", databases("transition"), "no: sales_0 transition"]],
   "conditions.balanced": [
     ["m1", {}, "yes"],
