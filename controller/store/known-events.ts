@@ -94,6 +94,7 @@ const KNOWN: Readonly<
   "ups-start-decided": true,
   "ups-outage-ended": true,
   "members-compared": true,
+  "debt-doubted": true,
   "releases-seen": true,
   "nodes-seen": true,
   "nodes-serving": true,

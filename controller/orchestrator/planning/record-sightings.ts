@@ -1,4 +1,4 @@
-/** Writes to the journal what must still be known once a cluster is down: members that its file lacks, versions that have changed, and nodes that served again after a stop. */
+/** Writes to the journal what must still be known once a cluster is down: members that its file lacks, versions that have changed, and nodes that served or rejoined by themselves. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { bootsLog, readRunNumber } from "../../autostart/boot-record.ts";
@@ -6,10 +6,11 @@ import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { compareLayout, listUndeclared } from "../../observations/layout/compare-layout.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
-import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "../../plan/node-states.ts";
+import { listStartRisks } from "../../plan/checks/start-risks.ts";
+import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, nodeStateNow } from "../../plan/node-states.ts";
 import { readRelease } from "../../plan/pending-restart.ts";
 import { noFacts } from "../../plan/plan-types.ts";
-import { findHostDrain } from "../../plan/unfinished/unfinished.ts";
+import { findHostDrain, listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { factsLog, readWanted } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
 
@@ -31,6 +32,7 @@ export async function recordSightings(dependencies: BindingRecorderDependencies)
       ...snapshot,
       readObservation: (node, probe) => (probe === ROLL_CALL_PROBE ? readAny : readObservation)(node, probe),
     });
+    if (!open) await recordRejoined(dependencies, snapshot);
     if (!open) await recordReleases(dependencies, snapshot);
     // Autostart keeps its own record of the nodes that run.
     if (!cluster.autostart && !open) await recordServing(dependencies, snapshot);
@@ -50,6 +52,26 @@ async function recordUndeclared(
   const names = new Set(known.map((member) => member.name));
   if (undeclared.length === known.length && undeclared.every((member) => names.has(member.name))) return;
   await store.write(factsLog(name), { type: "members-compared", atMs: clock.wall(), ignorable: true, undeclared });
+}
+
+/** A start may leave out a node that was detached, but no longer once the cluster counts on it again. */
+async function recordRejoined({ store, clock }: BindingRecorderDependencies, snapshot: ClusterSnapshot): Promise<void> {
+  const { cluster, definition } = snapshot;
+  const facts = store.state.facts.get(cluster.name) ?? noFacts;
+  for (const { debt } of listUnfinished({ cluster, facts }, { kind: "debt" })) {
+    const node = findNode(cluster, debt.node);
+    if (!node || debt.unconfirmed || listStartRisks(snapshot, [node]).length === 0) continue;
+    const [action, cause] = Object.entries(definition.actions).find(([, { owes }]) => owes?.what === debt.what) ?? [];
+    if (!action || !cause?.goal || !isSeenFalse(evaluateState(snapshot, node, cause.goal))) continue;
+    await store.write(factsLog(cluster.name), {
+      type: "debt-doubted",
+      atMs: clock.wall(),
+      ignorable: true,
+      node: node.name,
+      what: debt.what,
+      action,
+    });
+  }
 }
 
 async function recordReleases({ store, clock }: BindingRecorderDependencies, snapshot: ClusterSnapshot): Promise<void> {

@@ -75,6 +75,15 @@ export type FactEvent =
       readonly ignorable: true;
       readonly releases: Readonly<Record<string, Release>>;
     }
+  /** The goal of the action that caused this debt no longer holds, as with a detached node that has rejoined by itself. */
+  | {
+      readonly type: "debt-doubted";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly node: string;
+      readonly what: string;
+      readonly action: string;
+    }
   /** A candidate has been up since the stop that confirmed the binding. */
   | { readonly type: "fact-doubted"; readonly atMs: number; readonly binding: string; readonly node: string };
 
@@ -99,6 +108,12 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
     case "rollout-announced":
     case "tasks-announced":
       return facts;
+    case "debt-doubted": {
+      const debts = facts.debts.map((debt) =>
+        debt.node === event.node && debt.what === event.what ? { ...debt, unconfirmed: event.action } : debt,
+      );
+      return { ...facts, debts };
+    }
     case "fact-doubted": {
       const known = facts.bindings[event.binding];
       return known ? withBinding(facts, { ...known, standing: "seen" }) : facts;

@@ -153,3 +153,18 @@ test("a half done task for the whole cluster has a way on if a boot has started 
   await site.exits(3, "resume db --dry-run");
   expect(readAdvice((await site.muster("status")).out)).toContain("--accept");
 });
+
+test.for([true, false])(
+  "after a power cut, a start leaves out a drained leaf unless that had attached itself: %s",
+  async (hasAttached) => {
+    const site = await openHistorySite({ product: "singlestore" });
+    await site.carryOut("host drain l1");
+    await site.pass(600_000);
+    if (hasAttached) site.simulation.hosts.fault("l1:attaches-itself");
+    site.simulation.hosts.fault("l1:autostart-race");
+    await site.pass(120_000);
+    await site.cutPower();
+    expect((await site.exits(0, "plan start db --without l1")).includes("Risk of failover")).toBe(hasAttached);
+    expect(readAdvice((await site.muster("status")).out) === "start db --without l1").toBe(!hasAttached);
+  },
+);
