@@ -2,10 +2,13 @@
 
 import { agentConfigSchema } from "../../../../shared/config/agent.ts";
 import type { Dice } from "../../kernel/dice.ts";
+import { SingleStoreHosts } from "../../products/singlestore.ts";
 import { type Feature, withoutSetup } from "../feature.ts";
 import { TaskJudge } from "../judges/tasks.ts";
+import type { StormSite } from "../storm-site.ts";
 
 const TASK_MS = 2_000;
+const TASK_AFTER_START_MS = 20_000;
 const HANG_MS = 3_600_000;
 /** Each job has tasks of its own, so that a second run of one is a repeat. */
 const KINDS = { change: {}, check: {}, backup: { once: true }, upgrade: { once: true } };
@@ -20,6 +23,21 @@ const WRITTEN = agentConfigSchema.shape.tasks.parse(
     ),
   ),
 );
+
+/** The excuse covers only the order of this start, and the nodes that were already down. */
+async function startServer({ world, stage: { clock }, harmExcuses }: StormSite, node: string): Promise<void> {
+  const beganMs = clock.nowMs;
+  const { nodes, world: hosts } = world.findCluster(node);
+  const down = nodes.filter((one) => !world.isRunning(one));
+  if (hosts instanceof SingleStoreHosts && hosts.world.metadata.master === node)
+    harmExcuses.push((harm) => {
+      const isMeanwhile = harm.atMs >= beganMs && harm.atMs <= beganMs + TASK_AFTER_START_MS;
+      const isOfStart = /^(master-started-before-|failover|database-offline)/.test(harm.harm);
+      return isMeanwhile && isOfStart && down.includes(harm.node) ? "task-started-master" : null;
+    });
+  await world.startByHand(node);
+  await clock.sleep(TASK_AFTER_START_MS);
+}
 
 export const tasks: Feature = {
   chance: 0.55,
@@ -39,7 +57,7 @@ export const tasks: Feature = {
       const isServing =
         world.findCluster(node).nodes.some(world.isRunning) && site.main.definition.product !== "atscale";
       if (fate === "starts the server" && action.startsWith("task.change") && isServing && world.isStopped(node))
-        await world.startByHand(node).then(() => stage.clock.sleep(20_000));
+        await startServer(site, node);
       return Number(fate === "fails");
     };
     for (const host of stage.hosts.values()) {
