@@ -787,15 +787,19 @@ conditions:
           !@connectable || databases.databases.exists(d, d.state == "recovering")
   attached:
     says: online in SHOW LEAVES
-    byHand: { cluster.leaves: State online for this leaf, master: Recovery State Online }
+    byHand:
+      cluster.leaves: State online for this leaf
+      master: Recovery State Online
     all:
       - { that: "@running", else: '"stopped"' }
       - that: '@leaf.state == "online"'
         says: '"attached"'
         else: '"the master lists it as " + @leaf.state'
         source: W
-      # Until then SHOW LEAVES may list the states from before the master's stop.
-      - that: master.nodes.exists(n, n.role == "master" && n.recovery == "online")
+      # A master that is still starting may list the state from before the leaf's restart.
+      - that: >-
+          !databases.databases.exists(d, d.state == "pending") ||
+          master.nodes.exists(n, n.role == "master" && n.recovery == "online")
         else: '"the master is not online"'
     progress:
       cases:

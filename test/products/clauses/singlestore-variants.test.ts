@@ -130,7 +130,11 @@ await testVariants("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["l1", MASTER_LISTS_NONE, "yes."],
   ],
   "conditions.attached": [
-    ["l1", onMaster({ master: { nodes: { role: "aggregator" } } }), "no: the master is not online"],
+    [
+      "l1",
+      { ...databases("pending"), ...onMaster({ master: { nodes: { role: "aggregator" } } }) },
+      "no: the master is not online",
+    ],
     ["l1", listedAs({ port: 3307 }), UNSHOWN],
     ["l1", { numbers: { numbers: { id: NEIGHBOUR.id } } }, UNSHOWN],
     ["l1", onMaster({ cluster: { leaves: { nodeid: 3 } } }), UNSHOWN],

@@ -20,6 +20,8 @@ import {
 } from "./singlestore-changes.ts";
 import { FAULT, listDataCases, testCases } from "./test-cases.ts";
 
+const MASTER_RECOVERS = onMaster({ master: { nodes: { recovery: "recovering" } } });
+
 await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
   "conditions.stopped": [
     ["l1", STOPPED, "yes"],
@@ -105,7 +107,9 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["l1", onMaster(leaves("detached")), "no: the master lists it as detached"],
   ],
   "conditions.attached": [
-    ["l1", onMaster({ master: { nodes: { recovery: "recovering" } } }), "no: the master is not online"],
+    ["l1", { ...databases("pending"), ...MASTER_RECOVERS }, "no: the master is not online"],
+    ["l1", databases("pending"), "yes"],
+    ["l1", MASTER_RECOVERS, "yes"],
   ],
   "conditions.settled": [["l1", databases("transition"), "no: sales_0 transition"]],
   "conditions.balanced": [
