@@ -48,7 +48,7 @@ export class PowerJudge {
   readonly #givenUp = new Set<string>();
   /** Clusters whose stop by the UPS has paused at a failed command, since the last start. */
   readonly #failedToStop = new Set<string>();
-  /** Clusters that an outage reported as not started, and that no later one has started. */
+  /** Clusters that an outage or autostart reported as not started, and that no later outage has started. */
   readonly #reported = new Set<string>();
   /** Lost power before their stop had ended. Their copies may not settle who starts first. */
   readonly #crashed = new Set<string>();
@@ -230,7 +230,14 @@ export class PowerJudge {
           () => this.#explainPassed(cluster, event),
         );
     }
-    if (event.type !== "order-ended") return;
+    if (event.type === "order-ended") this.#judgeVerdict(order, event);
+  }
+
+  #judgeVerdict(order: SeenOrder, event: Extract<OrderEvent, { type: "order-ended" }>): void {
+    const { hosts } = this.#world.stage;
+    const log = order.id;
+    // After a cut that came before any decision, autostart reports instead of the UPS.
+    for (const name of order.verb === "start" && !this.isInOutage ? order.passed : []) this.#reported.add(name);
     const leftOut = /\. Left out: ([^.]+)/.exec(event.verdict)?.[1]?.split(", ") ?? [];
     const listNotStarted = (name: string) =>
       order.upBeforeCut.has(name) ? [] : this.#listDown(name).filter((node) => !leftOut.includes(node));
