@@ -103,6 +103,8 @@ export class SimController {
 
   /** Its next process takes the journal for that of this backup. */
   restore: Restore | null = null;
+  /** As with a standby that has not copied the last events. */
+  loseJournalCopy = (): void => this.#disk.files.clear();
   findUnrestored = (): string | null => findUnrestored(this.#disk.files, this.#ports.nats);
 
   /** Its process is dead: nothing that it started continues. */

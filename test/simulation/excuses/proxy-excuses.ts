@@ -29,7 +29,7 @@ export const PROXY_EXCUSES = {
     ceiling: 0.01,
   },
   "drain-of-lost-run": {
-    reason: "NATS lost the whole run that drained the server. The next plan warns of that.",
+    reason: "NATS lost the whole run that drained the server or host. The next plan warns of that.",
     ceiling: 0.01,
   },
   "proxies-not-used": {

@@ -22,6 +22,11 @@ export const proxies: Feature = {
       own.lingerMs = dice.pick([0, 0, 4_000, 600_000]);
       new ProxyJudge(stage, own);
       stage.witness.onEvent.add((_log, _n, { type }) => type === "proxy-command-issued" && noteActive());
+      let wasWarned = false;
+      stage.witness.onEvent.add((_log, _n, event) => {
+        if (event.type !== "run-created" || event.cluster.name !== site.main.name) return;
+        wasWarned ||= event.plan.warnings.some((text) => text.includes("which is missing from the journal"));
+      });
       return {
         disturbances: {
           "a transaction stays open"(draw) {
@@ -49,7 +54,7 @@ export const proxies: Feature = {
           if (left.length === 0) return;
           const cause = `the status is green, and ${left} is up and still drained`;
           const { lastLostRun = 0 } = site.office?.facts(site.main.name) ?? {};
-          if (lastLostRun > 0) stage.witness.excuse("drain-of-lost-run", { node: "lb", run: null, cause });
+          if (lastLostRun > 0 || wasWarned) stage.witness.excuse("drain-of-lost-run", { node: "lb", run: null, cause });
           else site.fault(`proxies: ${cause}`);
         },
       };

@@ -1,5 +1,6 @@
 /** A drained host belongs to the job that drained it: until its return, Muster starts, patches and reboots nothing there. */
 
+import { JOURNAL_STREAM } from "../../../../controller/journal/streams.ts";
 import type { StormSite } from "../storm-site.ts";
 import { forgetLostOrders } from "./reused-ids.ts";
 
@@ -14,6 +15,9 @@ export function judgeDrainedHosts({ stage, world, fault }: StormSite): void {
   const waived = new Set<string>();
   /** Those whose override takes the host from its job, which then has no return to make. */
   const taking = new Set<string>();
+  /** Drains that NATS has lost whole, and of which the plan of a person's run has warned since. */
+  const warnedOf = new Set<string>();
+  const isLost = (order: string): boolean => stage.nats.all(JOURNAL_STREAM, `muster.journal.${order}.*`).length === 0;
   const noteOverrides = (log: string, rules: readonly string[]): void => {
     if (rules.some((rule) => DRAIN_RULES.test(rule))) waived.add(log);
     if (rules.includes("drained-by-other")) taking.add(log);
@@ -30,13 +34,21 @@ export function judgeDrainedHosts({ stage, world, fault }: StormSite): void {
       for (const host of drains.get(log) ?? []) lent.set(host, log);
   });
   stage.witness.onEvent.add((log, _n, event) => {
-    if (event.type === "run-created") noteOverrides(log, event.plan.overrides ?? []);
     if (event.type === "resumed") noteOverrides(log, event.accept);
+    if (event.type !== "run-created") return;
+    noteOverrides(log, event.plan.overrides ?? []);
+    const isOfPerson = !["armed", "autostart"].includes(event.approval?.is ?? "");
+    if (isOfPerson && event.plan.warnings.some((text) => text.includes("If it was a drain")))
+      for (const order of [...lent.values()].filter(isLost)) warnedOf.add(order);
   });
   world.onCommand.add(({ host, action, kind, log }) => {
     const isIntrusive = kind === "start" || action === "patch" || action === "reboot";
     if (isIntrusive && log && taking.has(log)) lent.delete(host);
-    if (isIntrusive && log && lent.has(host) && !waived.has(log))
-      fault(`drain: ${log} ran ${action} on ${host}, which ${lent.get(host)} has drained`);
+    const order = lent.get(host);
+    if (!isIntrusive || !log || !order || waived.has(log)) return;
+    const cause = `${log} ran ${action} on ${host}, which ${order} has drained`;
+    if (!warnedOf.delete(order)) return fault(`drain: ${cause}`);
+    stage.witness.excuse("drain-of-lost-run", { node: host, run: log, cause });
+    lent.delete(host);
   });
 }
