@@ -53,12 +53,17 @@ function isNeededForDebts(now: ClusterNow, held: readonly string[], leftOut: rea
   );
 }
 
-/** Whether this start may wait in vain: a node runs without serving, and needs one that is left out. A task on a stopped node goes first. */
+/** Whether this start or restart may wait in vain: a node does not serve yet, and needs one that is left out. A task on a stopped node goes first. */
 export function waitsForLeftOut(now: ClusterNow, { verb, options: { without, whileDown } }: OrderScope): boolean {
-  if (verb !== "start" || whileDown) return false;
+  if (verb !== "restart" && (verb !== "start" || whileDown)) return false;
   const stopped = now.cluster.nodes.filter(({ name }) => without.includes(name) && readState(now, name) === "stopped");
-  const waiting = now.nodes.flatMap(({ node, isNow }) => (isNow === "partial" ? node : []));
-  return listStartRisks(now, stopped, waiting).length > 0;
+  const listNodes = (state: PlannedNode["isNow"]): string[] =>
+    now.nodes.flatMap(({ node, isNow }) => (isNow === state && !without.includes(node) ? node : []));
+  const members = stopped.filter(({ name }) => !hasLeftCluster(now, name));
+  return (
+    listStartRisks(now, stopped, listNodes("partial")).length > 0 ||
+    listStartRisks(now, members, listNodes("stopped")).length > 0
+  );
 }
 
 /** First of every node, then without those that a drain or an unfinished change holds. Empty if a start would do nothing. */
