@@ -80,6 +80,9 @@ export function findStrandedChange(
   judge: Judge,
 ): Unfinished | undefined {
   const changes = listUnfinished(now).filter(isUnfinishedChange);
+  // A task that only a host's ledger knows may well have succeeded, so a person checks it instead of repeating it.
+  const lost = changes.find((one) => one.kind === "half-changed" && one.attempt.command.endsWith("/"));
+  if (lost && findJobOf(fleet, lost.job) === best?.request?.options.resumes) return lost;
   const refused = best?.request && best.needs === "repair" ? judge(best.request) : [];
   const rules = refused.map(({ rule }) => rule);
   // A cluster that can spare no node may have begun a roll of nodes that were stopped then.

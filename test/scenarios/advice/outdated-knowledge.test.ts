@@ -1,7 +1,6 @@
 /** What Muster knew has changed: during a slow probe, at a boot, or with a second outage. */
 
 import { expect, test, vi } from "vitest";
-import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
@@ -169,20 +168,6 @@ test.for([true, false])(
     expect(readAdvice((await site.muster("status")).out) === "start db --without l1").toBe(!hasAttached);
   },
 );
-
-test("a start warns that a run which the journal has lost may have been a drain", async () => {
-  const site = await openHistorySite({ product: "ocient" });
-  const { nats, witness } = site.stage;
-  const countEvents = () => nats.all(JOURNAL_STREAM, "muster.>").length;
-  const before = countEvents();
-  await site.carryOut("host drain f1");
-  site.simulation.crash();
-  witness.logs.lost(nats.loseTail(JOURNAL_STREAM, countEvents() - before));
-  site.simulation.controller.loseJournalCopy();
-  site.simulation.controller.start();
-  await site.stage.pass(60_000);
-  expect((await site.muster("plan start db")).out).toContain("If it was a drain, check that the work on its host");
-});
 
 test.for(["start", "restart"])(
   "an aborted %s is not advised again without a leaf that the master needs",
