@@ -80,22 +80,27 @@ function findHolds(order: Order, due: readonly OrderStep[], situation: Situation
   return holds;
 }
 
+/** What has happened to the cluster that no person has agreed to. Its file and its stop are agreed to separately. */
+function describeChange(order: Order, cluster: Cluster, situation: Situation): string | undefined {
+  const { name } = cluster;
+  const agreed = [order.digests, order.firstDigests].map((known) => known?.[name]?.split(" ") ?? []);
+  const [layout, state] = digestCluster(cluster, order.verb, situation).split(" ");
+  const last = order.verb === "restart" ? situation.findLastRun(name) : null;
+  // A stop of a cluster that was stopped already changes no digest.
+  const wasStoppedSince = last?.verb === "stop" && !last.isUnattended && beganAfterResume(last, order);
+  const hasAgreedState = agreed.some((one) => one.length > 0 && one[1] === state) || order.verb !== "restart";
+  const changes = [
+    ...(wasStoppedSince || !hasAgreedState ? ["was stopped or started"] : []),
+    ...(agreed.some(([one]) => one === layout) ? [] : ["has had its cluster file changed"]),
+  ];
+  return changes.length > 0 ? `${name} ${changes.join(" and ")}` : undefined;
+}
+
 function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | null {
   const clusters = order.options.inWindow ? findClusters(unit, situation) : [];
-  const isAgreed = (cluster: Cluster): boolean =>
-    [order.digests, order.firstDigests].some(
-      (known) => known?.[cluster.name] === digestCluster(cluster, order.verb, situation),
-    );
-  // A stop of a cluster that was stopped already changes no digest.
-  const wasStoppedSince = ({ name }: Cluster): boolean => {
-    const last = order.verb === "restart" ? situation.findLastRun(name) : null;
-    return last?.verb === "stop" && !last.isUnattended && beganAfterResume(last, order);
-  };
-  const changed = clusters.find((one) => !isAgreed(one) || wasStoppedSince(one));
-  if (changed) {
-    const what =
-      order.verb === "restart" ? "was stopped or started, or its file has changed" : "has had its cluster file changed";
-    const reason = `${changed.name} ${what} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
+  const [change] = clusters.flatMap((cluster) => describeChange(order, cluster, situation) ?? []);
+  if (change) {
+    const reason = `${change} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }
   const [risen] = listNewlyRunning(order, clusters, situation);

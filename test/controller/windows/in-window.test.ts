@@ -152,6 +152,20 @@ test("a cluster whose file is put back does not pause a waiting order a second t
   await fleet.reaches("ended");
 });
 
+test("a waiting restart asks once about a stop, although the file is put back after that", async () => {
+  const fleet = await openFleet(STORE, DB);
+  await fleet.order("restart", WAIT);
+  await fleet.apply({ ...DB, needs: [] });
+  await fleet.read();
+  await fleet.order("stop", NOW, "flood");
+  await fleet.reaches("ended", "order.2");
+  await fleet.call("AskOrder", { order: "order.1", what: "resume" });
+  expect((await fleet.read()).pause?.reason).toContain("was stopped or started");
+  await fleet.apply(DB);
+  await fleet.call("AskOrder", { order: "order.1", what: "resume" });
+  expect((await fleet.read()).sentence).toContain("Waiting for the window");
+});
+
 test("a waiting stop asks before it goes around a left-out node that runs again", async () => {
   const fleet = await openFleet(STORE);
   void fleet.world.run("store-h3", "stop");
