@@ -17,6 +17,8 @@ interface Waiver {
   readonly reason?: string | undefined;
   /** The person overrode a refusal that named this risk. */
   readonly coversData: boolean;
+  /** Harm to other nodes, which the overridden rule exists to prevent. */
+  readonly harms?: readonly string[];
 }
 
 export const namesNode = (message: string, node: string): boolean => message.split(/[^\w-]+/).includes(node);
@@ -48,6 +50,7 @@ export class Waivers {
         node,
         reason: refusal ? undefined : reason,
         coversData: refusal?.risk !== undefined,
+        harms: override.startsWith("aggregator-left-out:") ? ["failover", "database-offline"] : [],
       });
   }
 
@@ -67,9 +70,10 @@ export class Waivers {
   }
 
   #find(harm: Harm): Waiver | undefined {
-    return this.#all.find(({ name, node, fromMs, toMs, coversData, reason = "" }) => {
+    return this.#all.find(({ name, node, fromMs, toMs, coversData, harms, reason = "" }) => {
       if (harm.atMs < fromMs || harm.atMs > toMs) return false;
       if (name === "person-retried") return harm.harm === "repeated" && harm.node === node;
+      if (harms?.includes(harm.harm)) return true;
       const missing = /; ([\w-]+): /.exec(reason)?.[1];
       return (
         (node === null || isAbout(harm, node) || (missing && isAbout(harm, missing))) &&
