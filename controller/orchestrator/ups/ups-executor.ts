@@ -286,8 +286,12 @@ export class UpsExecutor implements UpsApi {
 
   #viewCluster(name: string, runs: readonly RunOutline[]): ClusterView {
     const held = this.#dependencies.orders.holding(name);
+    // The open stop of a paused restart or patch is no wish to keep the cluster down.
+    const hasOpenRun = runs[0]?.order?.id === held?.order.id && runs[0]?.life.is !== "ended";
     const work = [
-      held?.order.life.is === "running" && !held.rests && { ...held.order, byUps: isByUps(held.order) },
+      held &&
+        (held.order.life.is === "running" || hasOpenRun) &&
+        !held.rests && { ...held.order, byUps: isByUps(held.order) },
       runs[0],
     ].filter((one) => !!one);
     const { requirements = {}, options = {} } = this.#dependencies.clusters.known.get(name)?.definition ?? {};
