@@ -94,7 +94,10 @@ export async function storeClusterFile(
   const { store, clusters, clock } = dependencies;
   const { known, changed } = previewClusterFile(dependencies, file, text, needsAmong(clusters.known));
   const { name } = known.cluster;
-  if (!changed) return { name, changed };
+  if (!changed) {
+    await store.confirmHead(inventoryLog(name));
+    return { name, changed };
+  }
   const dropped = listDroppedMembers(clusters.known.get(name)?.cluster, known);
   await store.write(inventoryLog(name), {
     type: "applied",

@@ -122,6 +122,16 @@ export class EventStore {
     return written;
   }
 
+  /** For an answer that needs no write. Rejects like `write` if the previous leader has added to this log after the takeover. */
+  confirmHead(log: string): Promise<void> {
+    const confirmed = this.#writing.then(async () => {
+      const n = this.#head(log) + 1;
+      if (await this.#dependencies.journal.peek(log, n)) this.#lost(`event ${n} of ${log}`);
+    });
+    this.#writing = confirmed.catch(() => undefined);
+    return confirmed;
+  }
+
   /**
    * Fills the gap of a run that this leader has continued, so that its next event comes after those behind the gap. Otherwise a later
    * write, such as a person's abort, would find its number taken, and cost the lease.

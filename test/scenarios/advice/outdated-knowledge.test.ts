@@ -1,6 +1,9 @@
 /** What Muster knew has changed: during a slow probe, at a boot, or with a second outage. */
 
 import { expect, test, vi } from "vitest";
+import { encodeBody } from "../../../controller/journal/journal-entry.ts";
+import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
+import { inventoryLog } from "../../../controller/store/projection.ts";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
@@ -184,3 +187,44 @@ test.for(["start", "restart"])(
     expect(site.listRunning()).toContain("l2");
   },
 );
+
+test.for(["patch db --outage db --reboot never", "restart db keys"])(
+  "the UPS starts a cluster again whose %s was paused during its stop",
+  async (line) => {
+    let upsd = {};
+    const site = await openSharedSite({}, ["keys"], (stage) => {
+      upsd = new SimUpsd(stage.controllers, { onlineFor: "5s", onBatteryFor: "20s" });
+    });
+    await site.exits(0, "ups arm --reason test");
+    await site.begin(line);
+    await site.until(() => site.ran.some((one) => one.startsWith("stop db")));
+    await site.exits(0, "pause order.1");
+    await site.muster("pause db.1");
+    Object.assign(upsd, { status: "OB", runtimeSeconds: 100 });
+    await site.pass(90_000);
+    Object.assign(upsd, { status: "OL", runtimeSeconds: 3600 });
+    await site.pass(120_000);
+    expect(site.ran.filter((one) => one.startsWith("start db"))).toHaveLength(3);
+  },
+);
+
+test("a file is not called unchanged after the previous leader has stored another one late", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  const { nats, scene } = site.stage;
+  const subject = `muster.journal.${inventoryLog("db")}`;
+  const next = nats.all(JOURNAL_STREAM, `${subject}.*`).length + 1;
+  const late = { type: "applied", atMs: 0, who: "bob", file: "db.yaml", text: scene.text.replace(/^ +c1: .*\n/m, "") };
+  nats.put(JOURNAL_STREAM, `${subject}.${next}`, Buffer.from(encodeBody({ instance: "old", epoch: 0 }, late)));
+  const applying = site.office().apply("db.yaml", site.office().cluster("db").text, "ann");
+  const answer = applying.then(
+    () => "applied",
+    (error) => error.code,
+  );
+  await site.stage.pass(60_000);
+  expect(await answer).toBe("lease-lost");
+  site.simulation.controller.start();
+  await site.stage.pass(60_000);
+  expect(site.office().cluster("db").text).toBe(late.text);
+  await site.apply(scene.text);
+  expect(site.office().cluster("db").cluster.nodes).toHaveLength(4);
+});
