@@ -34,7 +34,7 @@ import { listed } from "./model/truncate-evidence.ts";
 import { evaluateNode } from "./nodes/evaluate-node.ts";
 import { offerNewTrial, offerRestartOfAll } from "./rollout/rollout-choices.ts";
 import { whyNotSkippable } from "./skippable.ts";
-import { findStrayNodes, type StrayNodes } from "./stray-nodes.ts";
+import { findStrayNodes, listNeededLeftOut, type StrayNodes } from "./stray-nodes.ts";
 import { offerStopAgain } from "./tasks/stop-again.ts";
 import { offerUndo } from "./tasks/undo.ts";
 import { readNodeState } from "./turns/replan-turns.ts";
@@ -100,6 +100,8 @@ function explainEnding(run: Run, input: DecisionInput, stray: StrayNodes, first:
   if (first?.asks === "retry" && failed.length > 1)
     return `end the run; one resume then repeats the command on ${listed(failed)}`;
   if (first?.asks !== "resume" || run.life.is !== "paused") return null;
+  const needed = run.life.rule === "blocked" ? listNeededLeftOut(run, input) : [];
+  if (needed.length > 0) return `end the run, which leaves out ${listed(needed)}, and then start the whole cluster`;
   if (isStillDifferent(run, input, run.life))
     return "end the run: it keeps the cluster file that it began with, which still does not fit";
   const outOfTurn = run.life.rule === OUT_OF_TURN ? listOutOfTurn(run, input) : [];

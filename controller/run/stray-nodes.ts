@@ -1,6 +1,7 @@
 /** The nodes that have left the state in which a paused run needs them, and that it will not bring back there by itself. Pure. */
 
 import { isVerified } from "../../shared/wire/step-states.ts";
+import { listStartRisks } from "../plan/checks/start-risks.ts";
 import { takesDown } from "../plan/checks/stop-checks.ts";
 import { listUnreachableGates } from "../plan/checks/unreachable-gates.ts";
 import { goalOf, isSeenFalse } from "../plan/node-states.ts";
@@ -31,6 +32,17 @@ export function findStrayNodes(run: Run, input: DecisionInput): StrayNodes {
   if (current.plan.part === "stop") return { nodes: listMissedNodes(run, input), need: "start" };
   const fallen = listFallenNodes(run, input, current);
   return { nodes: fallen.length > 0 ? fallen : listAwaitedNodes(run, input), need: "start" };
+}
+
+/** The stopped nodes that a start leaves out, although the definition names that as a risk. */
+export function listNeededLeftOut(run: Run, input: DecisionInput): string[] {
+  if (currentPhase(run)?.phase.plan.part !== "start") return [];
+  const { cluster, plan } = run;
+  const leftOut = [...plan.without, ...skippedIn(run)];
+  return cluster.nodes
+    .filter(({ name }) => leftOut.includes(name) && readNodeState(run, input, name, 0) === "stopped")
+    .filter((node) => listStartRisks({ cluster, definition: input.definition }, [node]).length > 0)
+    .map(({ name }) => name);
 }
 
 /** Those that the run will not start, and without which a gate ahead cannot open. A new plan would be refused for the same reason. */

@@ -454,7 +454,9 @@ probes:
         SELECT HOST, PORT, AVAILABILITY_GROUP, PAIR_HOST, PAIR_PORT, LOWER(STATE) AS STATE, NODE_ID AS NODEID
         FROM information_schema.LEAVES
       aggregators: SELECT HOST, PORT, LOWER(STATE) AS STATE FROM information_schema.AGGREGATORS
-      databases: SELECT DATABASE_NAME, SUMMARY, NUM_PARTITIONS, REPLICATING FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS
+      databases: >-
+        SELECT DATABASE_NAME, SUMMARY, NUM_PARTITIONS, REPLICATING, RECOVERING, PENDING, TRANSITION
+        FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS
       delay: "SHOW VARIABLES LIKE 'attach_rebalance_delay_seconds'"
     byHand:
       <<: *query
@@ -627,8 +629,9 @@ conditions:
           ? "recovered (all databases pending)" : @holdsPartitions ? "recovered (" + @tally + ")" : "holds no partition"
         else: '@tally + ", " + databases.databases.filter(d, !(d.state in option.recoveredStates)).map(d, d.name + " " + d.state).join(", ")'
         source: "T: leaves fully recovered; 5: pending, since nothing attaches partitions while the master is down"
-    blocked: &lost
-      - that: "@lost"
+    blocked:
+      - &lost
+        that: "@lost"
         says: '"stopped, though it was started: neither memsqld nor memsqld_safe runs"'
         passesWhen: "it runs again. To get there, abort this run and start the cluster; a start leaves running nodes alone"
         byHand: false
@@ -700,7 +703,20 @@ conditions:
         unknown: pass
         else: '"cannot serve " + @offline.map(d, d.database_name).join(", ") + " (offline): SHOW LEAVES names the leaves to bring back"'
         source: "13"
-    blocked: *lost
+    blocked:
+      - *lost
+      # Every leaf of the plan is attached, and none of the database's partitions is still on its way.
+      - that:
+          let: { absent: 'declared.filter(n, "leaf" in n.roles && n.name in node.without)' }
+          all:
+            - size(@absent) > 0 && size(@leavesNotOnline) == size(@absent)
+            - cluster.leaves.all(l, l.state in ["online", "offline", "detached"])
+            - '@me.recovery == "online"'
+            - "@offline.exists(d, double(d.recovering) + double(d.pending) + double(d.transition) == 0.0)"
+        on: [master-aggregator]
+        says: '"cannot serve " + @offline.map(d, d.database_name).join(", ") + " (offline), and reports " + @leavesNotOnline.join(", ")'
+        passesWhen: "the leaves that this run leaves out are online. To get there, abort it and start the whole cluster"
+        byHand: false
     hopeless:
       - *recovery-failed
       - that: 'databases.databases.exists(d, d.state == "unrecoverable")'
@@ -751,7 +767,7 @@ conditions:
           leaves: cluster.leaves.map(l, string(l.host) + ":" + string(l.port) + " " + string(l.state))
           aggregators: cluster.aggregators.map(a, string(a.host) + ":" + string(a.port) + " " + string(a.state))
         is: '@leaves + @aggregators + cluster.databases.map(d, d.database_name + " " + d.summary)'
-    blocked: *lost
+    blocked: [*lost]
 
   counted:
     says: partitions and failovers counted
@@ -767,7 +783,7 @@ conditions:
           ? "partitions moved on " + string(size(@movedLeaves)) + " of " + string(size(baseline.holds)) + " leaves, failovers on " + string(size(@failedOverLeaves))
           : "where the partitions were before is not known"
         source: "no metadata changes happen, and partitions remain in the same places, with no failover"
-    blocked: *lost
+    blocked: [*lost]
 
   detached:
     says: detached, so the other availability group serves its partitions
@@ -826,7 +842,7 @@ conditions:
       looks: 3
       forSeconds: "@attachDelay"
       same: cluster.leaves.map(l, l.state)
-    blocked: *lost
+    blocked: [*lost]
   balanced:
     says: partitions balanced, unless a leaf is away
     byHand:

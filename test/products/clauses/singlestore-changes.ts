@@ -42,6 +42,14 @@ export const leaves = (first: string, second = "online"): Change => ({
   },
 });
 export const summary = (word: string): Change => ({ cluster: { databases: { summary: word } } });
+/** The databases are offline, and the run leaves these nodes out. */
+export const offlineWithout = (without: string[], states = ["offline", "online"], partitions = {}): Change => ({
+  node: { without },
+  cluster: {
+    leaves: [L1, L2].map((leaf, index) => ({ ...leaf, state: states[index] })),
+    databases: { summary: "offline", ...partitions },
+  },
+});
 export const ONE_COPY = { needs: { redundancy: { value: "1" } } };
 export const VOTING = { needs: { consensus: { value: "ON" } } };
 export const UNBALANCED = { needs: { rebalance: [{ each: "sales" }] } };

@@ -9,6 +9,7 @@ import {
   listedAs,
   ONE_COPY,
   ORPHAN,
+  offlineWithout,
   onMaster,
   partition,
   SHARED_HOST,
@@ -73,6 +74,11 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["l1", databases("pending"), "no: sales_0 pending"],
     ["l1", { baseline: { databases: ["sales_0", "sales_9"] } }, "no: sales_9 is missing since the stop"],
     ["m1", summary("offline"), "no: cannot serve sales, hr (offline)"],
+    [
+      "m1",
+      offlineWithout(["l1"]),
+      "hopeless: cannot serve sales, hr (offline), and reports leaf 127.9.9.3:3306 offline",
+    ],
     ["l1", databases("unrecoverable"), "hopeless: sales_0 unrecoverable"],
   ],
   "conditions.as-found": [
