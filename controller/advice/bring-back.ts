@@ -12,7 +12,7 @@ import { isDebtOf } from "../plan/debt.ts";
 import { select } from "../plan/phases/select.ts";
 import type { BindingFact, PlannedNode, PlanOptions } from "../plan/plan-types.ts";
 import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
-import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { findHostDrain, listUnfinished, type Unfinished } from "../plan/unfinished/unfinished.ts";
 import { type ClusterNow, type FleetState, readState } from "./fleet-state.ts";
 
 export const NO_OPTIONS: PlanOptions = { overrides: [], without: [], leader: null };
@@ -70,8 +70,11 @@ export function waitsForLeftOut(now: ClusterNow, { verb, options: { without, whi
 export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): OrderScope[] {
   if (!now.definition.procedures.start) return [];
   const leftOut = options.without.filter((node) => readState(now, node) !== "up");
+  // A start repeats the half done tasks of its own job, but never a patch.
+  const isHolding = ({ kind, job }: Unfinished): boolean =>
+    kind === "drain" || kind === "half-patched" || (kind !== "mixed-outage" && job !== options.resumes);
   const held = listUnfinished(now, { effect: "holdsStart" })
-    .filter(({ kind, job }) => kind === "drain" || (kind !== "mixed-outage" && job !== options.resumes))
+    .filter(isHolding)
     .flatMap(({ nodes }) => nodes)
     .filter((node) => !leftOut.includes(node) && !isBack(now, node));
   const maySpare = held.length > 0 && !hasRisk(now, held) && !isNeededForDebts(now, held, leftOut);

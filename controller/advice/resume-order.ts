@@ -75,7 +75,9 @@ function addStarts(stage: Stage, clusters: readonly ClusterNow[], job: string, h
   const starts = clusters.flatMap((now) => {
     const without = options.without.filter((name) => now.nodes.some(({ node }) => node === name));
     const own = listStarts(now, { ...options, without, ...listHalfDoneTasks(now, job) });
-    const isOtherDown = now.nodes.some(({ isNow, host }) => isNow === "stopped" && !findHostDrain(now, host));
+    const isWorkedOn = (host: string): boolean =>
+      findHostDrain(now, host) !== undefined || listUnfinished(now, { kind: "half-patched", host }).length > 0;
+    const isOtherDown = now.nodes.some(({ isNow, host }) => isNow === "stopped" && !isWorkedOn(host));
     return isOtherDown ? own : [];
   });
   const stages = addAfterwards(starts, `the ${stage.verb}`);
