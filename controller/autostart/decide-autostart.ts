@@ -33,7 +33,7 @@ const MOST_TRIES = 10;
 /** A node that has been up for so long is not on a host that keeps rebooting. */
 const STABLE_AFTER_MS = 600_000;
 /** A run that pauses later than this has kept people waiting long enough, even if another try follows. */
-const QUIET_FOR_MS = 120_000;
+export const QUIET_FOR_MS = 120_000;
 /** Times the number of failed starts. */
 const BETWEEN_TRIES_MS = 30_000;
 

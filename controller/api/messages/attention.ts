@@ -27,6 +27,7 @@ import { createOutageFilter } from "../../run/model/expected-outage.ts";
 import { reportLogins, reportProxies } from "./access-alarms.ts";
 import { reportApprovals } from "./approval-alarms.ts";
 import type { Found } from "./attention-reasons.ts";
+import { reportAutostart } from "./autostart-alarms.ts";
 import { bindingNow } from "./bindings-message.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
 import { reportFallen } from "./fallen-cluster.ts";
@@ -82,15 +83,7 @@ export function attention(
 
     ...reportLogins(now),
     ...reportProxies(orchestrator, now),
-    ...(autostart?.state === "blocked"
-      ? [
-          {
-            reason: "autostart-blocked" as const,
-            message: autostart.sentence,
-            ...(autostart.command && { command: autostart.command }),
-          },
-        ]
-      : []),
+    ...reportAutostart(orchestrator, now),
     ...(isComingBack ? [] : [...reportFallen(orchestrator, now), ...owed(recorded, now, away)]),
     ...reportDrift(now),
     ...disagreement(now),

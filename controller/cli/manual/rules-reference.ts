@@ -59,7 +59,8 @@ const ALARMS: Readonly<Record<AttentionReason | RedundancyAlarm | UpsAlarm | "jo
   "agent-silent": "An agent has stopped reporting. That says nothing about its database.",
   "agent-unreachable": "An agent reports, but the controller cannot call it.",
   "approval-waiting": "A change waits for a second person.",
-  "autostart-blocked": "Autostart cannot bring the cluster back without a person.",
+  "autostart-blocked":
+    "Autostart cannot bring the cluster back without a person, or repeats a start that failed after a long wait.",
   "binding-disputed": "The nodes disagree about who leads.",
   "change-incomplete": "A task has reached only some of its nodes.",
   "change-unfinished": "A task or patch has left a node half changed, so Muster does not start it.",

@@ -47,7 +47,7 @@ export const ALERTS: readonly Alert[] = [
     severity: "critical",
     summary: `Muster cannot start ${CLUSTER} after a reboot`,
     description:
-      "A rule refuses the start, a host is silent, or the tries are used up. The command says which, and what the choices are.",
+      "A rule refuses the start, a host is silent, a long try has failed, or the tries are used up. The command says which, and what the choices are.",
     command: `muster why ${CLUSTER}`,
   },
   {
