@@ -43,15 +43,24 @@ test("a cluster that had crashed before the UPS stopped it is reported after the
   await expectAlarmAfterOutage(site);
 });
 
-test("an outage patch that the UPS has aborted during its stop is reported after the outage", async () => {
+test("after aborting a paused outage patch, the UPS starts what was stopping and reports what was down", async () => {
   const site = await openSite();
-  site.world.runOnHost = async () => 0;
+  const onHosts: string[] = [];
+  site.world.runOnHost = async (_host, action) => {
+    onHosts.push(action);
+    return 0;
+  };
   expect(await site.desk.start(["db", "app"], { outage: ["db", "app"], hosts: ["a", "d"], reboot: "never" })).toEqual(
     [],
   );
   await site.stage.clock.until(() => site.ran.length === 2, 60_000);
   await site.desk.call((office) => office.orders.request("order.1", { do: "pause", who: "ann", reason: "" }));
-  await expectAlarmAfterOutage(site);
+  await site.reach("OB LB", "stopped");
+  await site.reach("OL", "idle");
+  await site.hold("OL", 40);
+  expect(site.running()).toEqual(["db-a", "db-b", "db-c"]);
+  expect(onHosts).not.toContain("patch");
+  expect(attentionNow(site.office(), 0)).toMatchObject([{ cluster: "app", reason: "cluster-stopped" }]);
 });
 
 test("a node that is seen running is not left out, although no heartbeat of its host has arrived yet", () => {
