@@ -17,6 +17,10 @@ export function findProbedNode({ cluster, definition }: Site, node: string, prob
 export const findActingNode = ({ cluster, definition }: Site, node: string, action: string): ClusterNode =>
   findByRole(cluster, definition.actions[action]?.via) ?? nodeNamed(cluster, node);
 
+/** The nodes through which commands for other nodes run. */
+export const listManagers = ({ cluster, definition }: Site): ClusterNode[] =>
+  cluster.nodes.filter(({ roles }) => Object.values(definition.actions).some(({ via }) => via && roles.includes(via)));
+
 /** Addresses each probe of a request to the node that runs it. */
 export function routeProbes<T extends { readonly node: string; readonly probes: readonly string[] }>(
   site: Site,

@@ -2,6 +2,7 @@
 
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
+import { listManagers } from "../../../shared/definition/coordinator.ts";
 import { isCheckAction } from "../../../shared/definition/procedures.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
@@ -45,9 +46,12 @@ export function refuseEarlyStarts(
   const byTurn = [...started].flatMap((node) => [node, ...listStartedTogether(request, node)]);
   for (const node of new Set(byTurn.filter((name) => started.has(name)))) {
     for (const name of listStartedTogether(request, node)) if (started.has(name)) stopped.delete(name);
-    const needed = [...listEarlierNodes(request, node, stopped), ...listManagingNodes(request, node, phases)].filter(
-      (name) => stopped.has(name),
-    );
+    const needed = [
+      ...listEarlierNodes(request, node, stopped),
+      ...listManagingNodes(request, node, phases),
+      // A turn ends with its node online, which it cannot be while the manager waits for a later turn.
+      ...listManagers(request).flatMap(({ name }) => (started.has(name) ? name : [])),
+    ].filter((name) => stopped.has(name));
     if (needed.length === 0) continue;
     return [
       {

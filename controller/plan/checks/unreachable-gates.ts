@@ -1,6 +1,7 @@
 /** Refuses a plan whose gates cannot open, instead of letting it wait for their deadline. Pure. */
 
 import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { listManagers } from "../../../shared/definition/coordinator.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
@@ -41,12 +42,8 @@ export function refuseStartWithoutManager(
     (verb !== "return" && nodes.every(({ isNow }) => isNow !== "up")) ||
     (findHostDrain(request, host)?.clusters[cluster.name]?.down === true &&
       !nodes.some(({ node, isNow }) => node === name && isNow === "up"));
-  const managing = Object.values(definition.actions).flatMap(({ via }) =>
-    via && definition.roles[via]?.max === 1 ? via : [],
-  );
-  return cluster.nodes
-    .filter(({ name, roles }) => isLeftOut(name) && roles.some((role) => managing.includes(role)))
-    .filter(({ name, host }) => isDown(name, host))
+  return listManagers(request)
+    .filter(({ name, host }) => isLeftOut(name) && isDown(name, host))
     .map(({ name }) => ({
       rule: CANNOT_FINISH,
       message: `no node can come online without ${name}, which manages the others and is left out`,
