@@ -75,7 +75,7 @@ function isStarting({ request: { verb, options }, snapshot, acted }: RuleInput, 
 }
 
 /** Declarations and options come from the file. Everything else must be observed. */
-function readsFileOnly({ passes, agree }: RuleDefinition): boolean {
+export function readsFileOnly({ passes, agree }: RuleDefinition): boolean {
   return [...freeNames(passes ?? agree ?? "true")].every((name) => name === "node" || name === "option");
 }
 

@@ -18,7 +18,7 @@ import { findProcedureOfPart } from "../phases/turns.ts";
 import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { rollCallAbout, rollCallCondition } from "../roll-call.ts";
 import { listHostDrains } from "../unfinished/unfinished.ts";
-import { evaluateRule } from "./evaluate-rule.ts";
+import { evaluateRule, readsFileOnly } from "./evaluate-rule.ts";
 import { refuseGatesOfLeftOutPhases, requirementRefusals } from "./requirement-refusals.ts";
 import { isInCapture } from "./rule-scope.ts";
 import { refuseEarlyStarts, refuseTurnWithoutMajority } from "./start-order.ts";
@@ -59,7 +59,7 @@ export function refusals(
       own.filter((phase) => !isJudgedNow(phase)),
       boundNodes,
     ),
-    ...ruleRefusals(request, snapshot, nodes, own.filter(isJudgedNow), boundNodes),
+    ...ruleRefusals(request, snapshot, nodes, own, isJudgedNow, boundNodes),
   ];
   if (request.probing === "none") return always;
   const early = refuseEarlyStarts(request, nodes, own);
@@ -345,18 +345,21 @@ function blockedNodes(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]
   );
 }
 
-/** Evaluates the definition's own rules on every node of a plan. */
+/** Evaluates the definition's own rules on the nodes of the phases that are judged now. Those that read only the cluster file cover every phase. */
 function ruleRefusals(
   request: PlanRequest,
   snapshot: ClusterSnapshot,
   nodes: readonly PlannedNode[],
-  phases: readonly PlannedPhase[],
+  all: readonly PlannedPhase[],
+  isJudgedNow: (phase: PlannedPhase) => boolean,
   boundNodes: BoundNodes,
 ): Refusal[] {
+  const phases = all.filter(isJudgedNow);
   const stops = phases.some((phase) => phase.part === "stop");
   const stopped = new Set(nodes.flatMap(({ node, isNow }) => (stops && isNow === "stopped" ? [node] : [])));
-  const named = phases.filter(issuesCommands).flatMap((p) => p.nodes);
-  const acted = new Set(named.filter((name) => !stopped.has(name)));
+  const listActed = (some: readonly PlannedPhase[]): Set<string> =>
+    new Set(some.filter(issuesCommands).flatMap((phase) => phase.nodes.filter((name) => !stopped.has(name))));
+  const [actedNow, actedEver] = [listActed(phases), listActed(all)];
   // A roll first brings a stopped node back. What the run checks again before each stop is judged then.
   const first = phases.find(({ turn }) => turn !== undefined);
   const isRestoring =
@@ -365,6 +368,9 @@ function ruleRefusals(
     isRestoring && phases.some((phase) => phase.action === recheckBefore && takesDown(request.definition, phase));
   return Object.entries(request.definition.rules)
     .filter(([, rule]) => appliesTo(rule, request.verb) && !isDeferred(rule))
-    .flatMap(([name, rule]) => evaluateRule({ request, snapshot, acted, boundNodes }, name, rule))
+    .flatMap(([name, rule]) => {
+      const acted = readsFileOnly(rule) ? actedEver : actedNow;
+      return evaluateRule({ request, snapshot, acted, boundNodes }, name, rule);
+    })
     .map(({ refusal }) => refusal);
 }

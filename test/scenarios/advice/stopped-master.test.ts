@@ -1,4 +1,4 @@
-/** A child aggregator of SingleStore comes online only under a running master, so its turn cannot go first while both are stopped. */
+/** Work on SingleStore goes on while its master is stopped. No other node comes online without it, and it reports what a roll needs. */
 
 import { expect, test } from "vitest";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
@@ -27,21 +27,37 @@ async function followAdvice(site: HistorySite) {
   expect(site.listRunning()).toEqual(["m1", "c1", "l1", "l2"]);
 }
 
-test("an undo whose restart was aborted after the aggregators had stopped does not go on as a roll", async () => {
-  const site = await openHistorySite({ product: "singlestore", tasks });
-  await site.carryOut("roll db --while-down change");
+/** Aborts the undo of a restart when this node gets its stop. */
+async function abortUndoAt(site: HistorySite, node: string) {
+  await site.carryOut("restart db --while-down change");
   const aborted = Promise.withResolvers<unknown>();
   site.stage.witness.onEvent.add((log, _n, event) => {
-    if (log === "db.2" && event.type === "command-issued" && event.node === "c1")
+    if (log === "db.2" && event.type === "command-issued" && event.node === node && event.action === "stop-node")
       aborted.resolve(site.muster("abort db"));
   });
   await site.carryOut("restart db --undo db.1");
   await aborted.promise;
   await site.pass(40_000);
+}
+
+const countUndos = (site: HistorySite) => site.commands().filter((line) => line.includes("undo.change")).length;
+
+test("an undo whose restart was aborted after the aggregators had stopped does not go on as a roll", async () => {
+  const site = await openHistorySite({ product: "singlestore", tasks });
+  await abortUndoAt(site, "c1");
   expect(site.listRunning()).toEqual(["l1", "l2"]);
   expect(await site.exits(3, "roll db --undo db.1 --yes --detach")).toContain("m1 must run first");
   await followAdvice(site);
-  expect(site.commands().filter((line) => line.includes("undo.change"))).toHaveLength(4);
+  expect(countUndos(site)).toBe(4);
+});
+
+test("without replicas, an undo does not go on as a roll that begins with the stopped master", async () => {
+  const site = await openHistorySite({ product: "singlestore", tasks, options: { redundancy: 1 } });
+  await abortUndoAt(site, "m1");
+  expect(site.listRunning()).toEqual(["c1", "l1", "l2"]);
+  expect(await site.exits(3, "roll db --undo db.1 --yes --detach")).toContain("holds the only copy");
+  await followAdvice(site);
+  expect(countUndos(site)).toBe(4);
 });
 
 test("if the master stops after the child's task has failed, the advice works", async () => {
