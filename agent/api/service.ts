@@ -169,8 +169,8 @@ function parameters(json: string): Readonly<Record<string, unknown>> {
 
 /** Encodes commands for the wire (pure). */
 function encodeCommand(command: Command): WireCommand {
-  const { id, startedMs, endedMs, outputBytes, outputCapped } = command;
-  return { id, startedMs, endedMs, outputBytes, outputCapped, ...encodeOutcome(command.is) };
+  const { id, startedMs, endedMs, outputBytes, outputCapped, boot = "" } = command;
+  return { id, startedMs, endedMs, outputBytes, outputCapped, boot, ...encodeOutcome(command.is) };
 }
 
 function encodeOutcome(is: Outcome): Partial<WireCommand> {

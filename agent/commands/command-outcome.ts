@@ -29,4 +29,6 @@ export interface Command {
   /** Output in bytes, with what was dropped. */
   readonly outputBytes: number;
   readonly outputCapped: boolean;
+  /** The host's boot id when it was recorded. */
+  readonly boot?: string;
 }

@@ -17,13 +17,13 @@ export function commandStatus(id: string, record: RecordRead, open: RunningComma
         is: { outcome: "unknown", code: "ledger-corrupt", reason: "its ledger record cannot be read" },
       };
     case "intent": {
-      const startedMs = record.intent.atMs;
+      const { atMs: startedMs, boot } = record.intent;
       if (record.ending) {
         const { ended, atMs, outputBytes, outputCapped } = record.ending;
-        return { id, is: ended, startedMs, endedMs: atMs, outputBytes, outputCapped };
+        return { id, is: ended, startedMs, endedMs: atMs, outputBytes, outputCapped, boot };
       }
       const seen = { outputBytes: open?.output.size() ?? 0, outputCapped: open?.output.capped ?? false };
-      return { ...blank, ...seen, is: underway(open), startedMs };
+      return { ...blank, ...seen, is: underway(open), startedMs, boot };
     }
   }
 }

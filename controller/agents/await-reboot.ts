@@ -14,7 +14,7 @@ export async function awaitOutcome(
   isWanted: () => boolean = () => true,
 ): Promise<Outcome | null> {
   let outcome = first;
-  while (outcome?.ended.outcome === "unknown" && isWanted() && !(await hasRebooted(delivery, boot))) {
+  while (outcome?.ended.outcome === "unknown" && isWanted() && !(await hasRebooted(delivery, outcome.boot ?? boot))) {
     await awaitRetry(delivery);
     outcome = await settle(delivery);
   }
@@ -25,14 +25,14 @@ export async function awaitOutcome(
 export async function awaitReboot(
   delivery: CommandDelivery,
   boot: string,
-  { ended }: Outcome,
+  { ended, boot: recordedIn = boot }: Outcome,
   isWanted: () => boolean = () => true,
 ): Promise<boolean> {
   if (ended.outcome === "void" || ended.outcome === "refused") return false;
   // The shutdown may also have cut the command off.
   const isUnderWay = ended.outcome !== "exited" || ended.code === 0;
   while (!delivery.signal.aborted) {
-    if (await hasRebooted(delivery, boot)) return true;
+    if (await hasRebooted(delivery, recordedIn)) return true;
     if (!isUnderWay || !isWanted()) break;
     await awaitRetry(delivery);
   }

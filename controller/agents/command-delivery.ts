@@ -19,6 +19,8 @@ const TAIL_BYTES = 16 * 1024;
 export interface Outcome {
   readonly ended: Ended;
   readonly tail: readonly string[];
+  /** The boot in which the agent recorded it. If the journal has lost the command and issued it again, that may be an earlier one. */
+  readonly boot?: string;
 }
 
 export interface CommandDelivery {
@@ -99,7 +101,7 @@ function mustStillLead(refusal: MusterError): void {
 
 async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Outcome | null> {
   const known = endedOf(first);
-  if (known && first.outputBytes === 0) return { ended: known, tail: [] };
+  if (known && first.outputBytes === 0) return toOutcome(first, known, "");
   let command = first;
   let offset = 0;
   let tail = "";
@@ -113,10 +115,10 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
         if (update.command) command = update.command;
       }
       const ended = endedOf(command);
-      if (ended) return { ended, tail: lastLines(tail) };
+      if (ended) return toOutcome(command, ended, tail);
     } catch (error) {
       const ended = endedOf(command);
-      if (ended) return { ended, tail: lastLines(tail) };
+      if (ended) return toOutcome(command, ended, tail);
       mustStillLead(error as MusterError);
       delivery.onAway((error as MusterError).message);
     }
@@ -124,6 +126,12 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
   }
   return null;
 }
+
+const toOutcome = ({ boot }: WireCommand, ended: Ended, output: string): Outcome => ({
+  ended,
+  tail: lastLines(output),
+  ...(boot && { boot }),
+});
 
 /** Null while the command runs. */
 export function endedOf(command: WireCommand): Ended | null {

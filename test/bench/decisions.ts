@@ -209,7 +209,7 @@ const unused = {
 };
 const command: WireCommand = {
   ...{ id: "", outcome: "OUTCOME_UNSPECIFIED", exitCode: 0, signal: "", reason: "", code: "" },
-  ...{ startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false },
+  ...{ startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false, boot: "" },
 };
 
 if (import.meta.main)

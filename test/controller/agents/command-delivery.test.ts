@@ -7,7 +7,7 @@ import { MusterError } from "../../../shared/errors.ts";
 const ID = "c.1/0/n1/stop/1";
 const command = (change: Partial<WireCommand>): WireCommand => ({
   ...{ id: ID, outcome: "EXITED", exitCode: 0, signal: "", reason: "", code: "" },
-  ...{ startedMs: 1, endedMs: 2, outputBytes: 0, outputCapped: false, ...change },
+  ...{ startedMs: 1, endedMs: 2, outputBytes: 0, outputCapped: false, boot: "", ...change },
 });
 
 async function delivered(answer: WireCommand, updates: readonly CommandUpdate[], breaksWith?: MusterError) {

@@ -6,13 +6,14 @@ import { type HistorySite, openHistorySite } from "../../simulation/histories/hi
 import { readAdvice } from "../../simulation/storm/follow-advice.ts";
 
 /** Loses the first event that contains this text, and all later ones. */
-async function loseEventsFrom({ stage, simulation }: HistorySite, text: string) {
+async function loseEventsFrom({ stage, simulation }: HistorySite, text: string, downMs = 0) {
   const stored = stage.nats.all(JOURNAL_STREAM, "muster.>");
   const kept = stored.findIndex(({ subject, bytes }) => `${subject} ${Buffer.from(bytes)}`.includes(text));
   expect(kept).toBeGreaterThan(0);
   simulation.crash();
   stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, stored.length - kept));
   simulation.controller.loseJournalCopy();
+  if (downMs > 0) await stage.pass(downMs);
   simulation.controller.start();
   await stage.pass(90_000);
 }
@@ -38,4 +39,15 @@ test("the advice does not repeat a task that a restored journal lacks", async ()
   await site.exits(0, "tasks db --accept db.1 --reason checked");
   await site.exits(0, "resume db.1 --yes");
   expect(site.tasks.begun).toEqual(["f1 task.change down", "f2 task.change down"]);
+});
+
+test("a patch whose reboot the journal has lost does not wait for a second one", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  await site.begin("patch db --hosts f1,f2 --reboot always");
+  await site.until(() => site.stage.witness.starts.some(({ id }) => id.includes("/reboot/")));
+  await loseEventsFrom(site, "host-command-issued", 120_000);
+  await site.settle();
+  expect(site.office().orders.find("order.1")?.life).toMatchObject({ is: "ended", how: "done" });
+  const rebooted = site.stage.witness.starts.filter(({ id }) => id.includes("/reboot/"));
+  expect([site.patched, rebooted.length]).toEqual([["f1", "f2"], 2]);
 });

@@ -252,7 +252,7 @@ function outcomes(agents: Agents, change: (told: WireCommand["outcome"]) => Wire
 /** Treats an unreachable agent as proof that the command did not run. */
 function silenceIsVoid(agents: Agents): Agents {
   const nothing = { outcome: "VOID" as const, exitCode: 0, signal: "", reason: "", code: "" };
-  const blank = { ...nothing, startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false };
+  const blank = { ...nothing, startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false, boot: "" };
   return forgettingVoid(agents, (host, ids) =>
     agents.settle(host, ids).catch(() => ids.map((id) => ({ ...blank, id }))),
   );

@@ -165,7 +165,7 @@ async function* follow(
 const whole = (command: WireCommand): WireCommand => ({ ...BLANK_COMMAND, ...command });
 export const BLANK_COMMAND = {
   ...{ id: "", outcome: "OUTCOME_UNSPECIFIED" as const, exitCode: 0, signal: "", reason: "", code: "" },
-  ...{ startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false },
+  ...{ startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false, boot: "" },
 };
 
 const onWire = <T extends { keysJson?: string; optionsJson?: string }>(node: T) => ({ ...node });
