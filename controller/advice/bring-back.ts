@@ -1,6 +1,7 @@
 /** The starts that could bring back the nodes of a cluster that are down. Pure. */
 
 import type { ClusterNode } from "../../shared/cluster/cluster.ts";
+import { listManagers } from "../../shared/definition/coordinator.ts";
 import { hasTasks } from "../../shared/tasks.ts";
 import { isVerbAmong } from "../../shared/verbs.ts";
 import { LEADERLESS } from "../autostart/leaderless-stop.ts";
@@ -77,7 +78,9 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
     .filter(isHolding)
     .flatMap(({ nodes }) => nodes)
     .filter((node) => !leftOut.includes(node) && !isBack(now, node));
-  const maySpare = held.length > 0 && !hasRisk(now, held) && !isNeededForDebts(now, held, leftOut);
+  // The planner does not probe a left-out node, but no other node comes online without a manager that is seen stopped.
+  const lacksManager = listManagers(now).some(({ name }) => held.includes(name) && readState(now, name) === "stopped");
+  const maySpare = held.length > 0 && !lacksManager && !hasRisk(now, held) && !isNeededForDebts(now, held, leftOut);
   const choices = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
   // Beside nodes that are seen, one that is unknown for a moment is no reason for a start.
   const seen = now.nodes.filter(({ isNow }) => isNow !== "unknown");

@@ -1,6 +1,8 @@
 /** Work on SingleStore goes on while its master is stopped. No other node comes online without it, and it reports what a roll needs. */
 
 import { expect, test } from "vitest";
+import { listStarts } from "../../../controller/advice/bring-back.ts";
+import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
 import { completeAdvice, readAdvice } from "../../simulation/storm/follow-advice.ts";
 
@@ -76,6 +78,21 @@ test("if the master stops after the patch of the child's host has failed, the ad
   await site.exits(0, "abort order.1").then(site.settle);
   site.stage.world.runOnHost = async () => 0;
   await rebootHosts(site, ["m1"]);
+  await followAdvice(site);
+});
+
+test("no start is advised without a stopped master whose drain has not finished", async () => {
+  const site = await openHistorySite({ product: "singlestore", tasks: { backup: { once: true } } });
+  site.failTask(1);
+  await site.carryOut("patch db --hosts m1 --reboot never --before backup");
+  await site.exits(0, "abort order.1").then(site.settle);
+  await site.apply(site.stage.scene.text.replace(/ {2}l2:.*\n/, ""));
+  await site.carryOut("stop db --within 5m");
+  await site.apply(site.stage.scene.text);
+  await site.pass(30_000);
+  expect(site.listRunning()).toEqual(["l2"]);
+  const now = readFleetState(site.office()).readCluster("db") ?? expect.unreachable();
+  expect(listStarts(now).map(({ options }) => options.without)).toEqual([[]]);
   await followAdvice(site);
 });
 

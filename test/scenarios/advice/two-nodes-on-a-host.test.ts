@@ -60,8 +60,10 @@ test("no start without the master is offered for a leaf that is detached", async
   const now = readFleetState(site.office()).readCluster("db") ?? expect.unreachable();
   // After a restore, every leaf may be detached.
   const debts = now.facts.debts.flatMap((debt) => [debt, { ...debt, node: "l2" }]);
+  // Without a master that is seen stopped, none is offered in any case.
+  const unseen = now.nodes.map((one) => (one.node === "m1" ? { ...one, isNow: "unknown" as const } : one));
   const listLeftOut = (facts: typeof now.facts) =>
-    listStarts({ ...now, facts }).map(({ options }) => options.without.length);
+    listStarts({ ...now, nodes: unseen, facts }).map(({ options }) => options.without.length);
   expect(listLeftOut(now.facts)).toEqual([0, 2]);
   expect(listLeftOut({ ...now.facts, debts })).toEqual([0]);
 });
