@@ -234,12 +234,12 @@ const silentAfterMs = ({ heartbeat, pulsedAt }: ReceivedHeartbeat) =>
 export const latestForMs = (agent: ReceivedHeartbeat | undefined): number =>
   (agent?.heartbeat.beatMs || UNHEARD_HEARTBEAT_MS) * MISSED_HEARTBEATS;
 
-/** Observations for display: the newest, unless the agent has fallen silent. */
+/** Observations for display: the newest, unless the agent has fallen silent. One that is not renewed counts for `maxAgeMs` at least. */
 export function latestObservations(
   observations: ObservationStore,
   cluster: string,
   now: number,
-  { floor = 0, digest }: Partial<Pick<Freshness, "floor" | "digest">> = {},
+  { floor = 0, digest, maxAgeMs = 0 }: Partial<Omit<Freshness, "now">> = {},
 ): ObservationReader {
   return (node, probe) => {
     const received = observations.observations.get(observationKey(cluster, node, probe));
@@ -252,7 +252,7 @@ export function latestObservations(
     // An observation is a sign of life too.
     if (agent && ageMs > silentAfterMs(agent) && isUnheard(agent, now))
       return stale(describeSilence(received.observation.host));
-    if (ageMs > latestForMs(agent))
+    if (ageMs > Math.max(latestForMs(agent), maxAgeMs))
       return stale(`${node} not checked for ${Math.round(ageMs / observations.speed / 1000)} s`);
     const other = otherDefinition(received.observation, digest);
     if (other) return other;

@@ -7,7 +7,7 @@ import type { NextStepInput } from "../../../shared/wire/generated/muster/contro
 import type { StartRunRequest } from "../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
 import type { StartRunResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
 import { warnOfRepeat } from "../../advice/choose-next.ts";
-import { freshObservations } from "../../observations/observation-store.ts";
+import { freshObservations, GATE_MAX_AGE_MS } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
@@ -93,9 +93,13 @@ function viewOf(
   };
 }
 
-/** For a refused plan. Advice that only shows a plan would lead back to such a screen. */
-export function adviseInstead({ orchestrator, clock }: ApiContext, { refused, cluster }: Plan): NextStepInput[] {
-  const steps = refused.length > 0 ? adviseOn(orchestrator, cluster, clock.wall()) : [];
+/**
+ * For a refused plan. It is judged on the plan's results, which have aged if a probe hung meanwhile.
+ * Advice that only shows a plan would lead back to such a screen.
+ */
+export function adviseInstead({ orchestrator, clock }: ApiContext, { refused, cluster, nodes }: Plan): NextStepInput[] {
+  const oldestMs = nodes.reduce((oldest, { ageMs }) => Math.max(oldest, ageMs ?? 0), 0);
+  const steps = refused.length > 0 ? adviseOn(orchestrator, cluster, clock.wall(), oldestMs + GATE_MAX_AGE_MS) : [];
   return steps.filter(({ needs, verb }) => needs !== "repair" || !verb);
 }
 

@@ -39,7 +39,12 @@ interface KeptAdvice {
 /** By the known cluster, which a new file replaces. */
 const kept = new WeakMap<object, KeptAdvice>();
 
-export function readFleetState(orchestrator: OrchestratorApi, onRead?: (cluster: string) => void): FleetState {
+/** `maxAgeMs`: results of this age still count, even if the status no longer shows them. */
+export function readFleetState(
+  orchestrator: OrchestratorApi,
+  onRead?: (cluster: string) => void,
+  maxAgeMs = 0,
+): FleetState {
   const known = new Map(orchestrator.clusters().map((one) => [one.cluster.name, one]));
   const read = new Map<string, ClusterNow>();
   const readCluster = (name: string): ClusterNow | undefined => {
@@ -56,7 +61,10 @@ export function readFleetState(orchestrator: OrchestratorApi, onRead?: (cluster:
       runs: orchestrator.runs(name),
       hostsOff: listHostsOff(orchestrator, name),
       isHeard: (host: string) => agentPresence(orchestrator.observations, host, orchestrator.now()).is === "present",
-      readObservation: latestObservations(orchestrator.observations, name, orchestrator.now(), definition),
+      readObservation: latestObservations(orchestrator.observations, name, orchestrator.now(), {
+        digest: definition.digest,
+        maxAgeMs,
+      }),
     };
     read.set(name, now);
     return now;
@@ -95,11 +103,16 @@ function judgeSafely(judge: () => ReturnType<Judge>): ReturnType<Judge> {
 }
 
 /** The way on first. Empty if there is nothing to do. */
-export function adviseOn(orchestrator: OrchestratorApi, name: string, wallMs: number): readonly NextStepInput[] {
+export function adviseOn(
+  orchestrator: OrchestratorApi,
+  name: string,
+  wallMs: number,
+  maxAgeMs = 0,
+): readonly NextStepInput[] {
   const known = orchestrator.clusters().find(({ cluster }) => cluster.name === name);
   if (!known) return [];
   const sources = new Set([name, ...(known.cluster.needs ?? [])]);
-  const fleet = readFleetState(orchestrator, (source) => sources.add(source));
+  const fleet = readFleetState(orchestrator, (source) => sources.add(source), maxAgeMs);
   const steps = chooseSteps(orchestrator, fleet, currentCluster(orchestrator, known), wallMs).map(nextStepView);
   kept.set(known, { sources, key: describeSituation(orchestrator, sources, wallMs), atMs: orchestrator.now(), steps });
   return steps;
