@@ -121,13 +121,26 @@ export function addLeaderlessWays<Request extends OrderScope>(
     if (!now?.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp(now)) return [];
     // A store that still names a leader works, and holds an election once that leader's key expires.
     if (resolveBinding(now.cluster, now.definition, remembered.binding, now.readObservation).is === "seen") return [];
-    return {
+    return listLeaderChoices(now, remembered).map((leader) => ({
       ...request,
       verb: verb === "start" ? "restart" : verb,
-      options: { ...options, leader: remembered.node, set: { ...options.set, [LEADERLESS]: true } },
-    };
+      options: { ...options, leader, set: { ...options.set, [LEADERLESS]: true } },
+    }));
   });
   return [...requests, ...ways];
+}
+
+/**
+ * A failover may have replaced the remembered leader. If no candidate runs, none is named at first, so that the plan compares the copies.
+ * Otherwise the run compares them after its stop.
+ */
+function listLeaderChoices(
+  now: ClusterNow,
+  { binding, node }: Pick<BindingFact, "binding" | "node">,
+): (string | null)[] {
+  const declared = now.definition.bindings[binding];
+  const able = declared ? candidates(now.cluster, declared) : [];
+  return able.every(({ name }) => readState(now, name) === "stopped") ? [null, node] : [node];
 }
 
 /** If none was ever seen, the only candidate that runs. The copies are compared again before it starts. */
