@@ -25,6 +25,14 @@ export function logBefore(log: string, first?: unknown): string | null {
   return before > 0 ? `${series}.${before}` : null;
 }
 
+/** The first and the last of the logs that this one skips. Empty if it skips none. */
+export function listEndsOfGap(log: string, first: unknown): string[] {
+  const { series, number } = numberOf(log);
+  const follows = readFollows(first);
+  if (follows === undefined || number === null) return [];
+  return [...new Set([follows + 1, number - 1])].map((skipped) => `${series}.${skipped}`);
+}
+
 export function readFollows(event: unknown): number | undefined {
   const follows = (event as { follows?: unknown } | null | undefined)?.follows;
   return typeof follows === "number" ? follows : undefined;

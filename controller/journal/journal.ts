@@ -13,7 +13,7 @@ import type { Logger } from "../../shared/log.ts";
 import { ALL_JOURNAL, clusterSubject, journalSubject, logSubject } from "../../shared/subjects.ts";
 import { readBody, readMessage, writeEvent } from "./append-event.ts";
 import { type DurationCounts, Durations } from "./append-times.ts";
-import { chainEntries, hashOf, logBefore } from "./chain.ts";
+import { chainEntries, hashOf, listEndsOfGap, logBefore } from "./chain.ts";
 import { contiguousEvents } from "./contiguous-events.ts";
 import {
   checkLogName,
@@ -211,6 +211,7 @@ class StoredJournal implements Journal {
     const unfiled = await this.#late(log, head, n, retryOptions);
     const commit = () => this.#commit(leading, log, unfiled.splice(0));
     if ((await commit()) === "stale") return "stale";
+    if (n === 1 && (await this.#hasAnyReturned(leading, listEndsOfGap(log, events[0])))) return "stale";
     const earlier = n === 1 ? logBefore(log, events[0]) : null;
     if (earlier !== null && (await this.#fileEnd(leading, earlier)) === "stale") return "stale";
     const before = heads.get(earlier ?? log);
@@ -240,6 +241,15 @@ class StoredJournal implements Journal {
     const [outcome] = await Promise.all([guard.secure(), filed]);
     heads.set(log, last);
     return outcome;
+  }
+
+  /** Whether a previous leader has restored one of these lost logs after the takeover. That run may be open, and must be read first. */
+  async #hasAnyReturned({ heads, retryOptions }: Leading, logs: readonly string[]): Promise<boolean> {
+    for (const log of logs.filter((one) => !heads.has(one))) {
+      const first = await retryWhileUnavailable(() => readBody(this.#bus, journalSubject(log, 1)), retryOptions);
+      if (first !== null) return true;
+    }
+    return false;
   }
 
   /** Files what the previous leader added late to a log whose last event is about to be named. */

@@ -90,6 +90,28 @@ test("after the stream lost its tail and another controller continued, the previ
   expect(await events(successor)).toEqual([event(1), { type: "epoch-began" }]);
 });
 
+test.for([
+  ["bi-prod.43", "the only one"],
+  ["bi-prod.45", "the first"],
+])(
+  "%s does not begin if the previous leader has restored a skipped run, %s, after the takeover",
+  async ([next = ""]) => {
+    const old = await open();
+    await old.begin(1);
+    await old.append("bi-prod.41", 1, event(1));
+    await old.append(RUN, 1, event(1));
+    loseTail(1);
+    const successor = await open(scene.nats.bus(), "c2");
+    await successor.begin(2);
+    expect(await old.secure()).toBe("whole");
+    expect(await successor.append(next, 1, { type: "run-created", follows: 41 })).toBe("stale");
+    expect(await successor.read(next)).toEqual([]);
+    // Once it has read that run, nothing holds the next one back.
+    await successor.begin(3);
+    expect(await successor.append(next, 1, { type: "run-created", follows: 42 })).toBe("written");
+  },
+);
+
 test("if a loss is found in one log, the lost events of other logs are restored too, and first", async () => {
   const journal = await open();
   await journal.begin(1);
