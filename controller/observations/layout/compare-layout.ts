@@ -83,7 +83,14 @@ export function listUndeclared(
   { differences, isListed }: Comparison,
   remembered: readonly ListedMember[] = [],
 ): ListedMember[] {
-  const seen = differences.flatMap(({ member }) => member ?? []);
+  // Only a cluster that serves tells which members may lead.
+  const seen = differences
+    .flatMap(({ member }) => member ?? [])
+    .map((member) =>
+      !member.mayLead && remembered.some((one) => one.mayLead && isSameMember(one, member))
+        ? { ...member, mayLead: true as const }
+        : member,
+    );
   const [anyNode] = input.cluster.nodes;
   if (isListed || remembered.length === 0 || !anyNode) return seen;
   // One node may be remembered twice: as the product has listed it, and as the cluster file has dropped it.

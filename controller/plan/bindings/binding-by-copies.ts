@@ -3,7 +3,7 @@
  * person cannot choose an older copy without being told. Pure.
  */
 
-import { type Cluster, type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, findNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
@@ -32,7 +32,7 @@ import {
   refuseNeeded,
   warnOfLoss,
 } from "./first-copy.ts";
-import { findRollback, rankWithRecord } from "./recorded-copies.ts";
+import { addUndeclaredCopies, findRollback, rankWithRecord } from "./recorded-copies.ts";
 
 interface Question {
   readonly request: PlanRequest;
@@ -65,7 +65,13 @@ export function copiesToGoBy(
   const recorded = fact?.copies ?? [];
   const identity = recorded.find(({ node }) => node === fact?.node)?.of ?? fact?.identity ?? null;
   const wasReadable = facts.readableBindings?.includes(name) ?? false;
-  return copies && { name, copies: rankWithRecord(copies, recorded), recorded, identity, wasReadable };
+  if (!copies) return null;
+  // The node that was bound last has a refusal of its own.
+  const undeclared = recorded.filter(
+    ({ node }) => node !== fact?.node && !findNode(cluster, node) && !cluster.retired?.includes(node),
+  );
+  const compared = addUndeclaredCopies(rankWithRecord(copies, recorded), undeclared);
+  return { name, copies: compared, recorded, identity, wasReadable };
 }
 
 /** The stop of a serving cluster finds out whether its copies can be read. Any other plan goes by what is remembered. */

@@ -32,3 +32,18 @@ export function rankWithRecord({ read, unread, ...others }: Copies, recorded: re
     ],
   };
 }
+
+/** Adds those of the `undeclared` copies that held something which no copy that was read has. Only their records are known. */
+export function addUndeclaredCopies(copies: Copies, undeclared: readonly Copy[]): Copies {
+  const needed = undeclared.filter((before) => {
+    const alike = copies.read.filter(({ of }) => of === before.of);
+    return alike.length > 0 && alike.every((copy) => findRollback({ ...copy, node: before.node }, [before]));
+  });
+  const unread = needed.map(({ node, says }) => ({
+    node,
+    is: "needed" as const,
+    reason: `not a declared node, last read as ${says}`,
+    look: false,
+  }));
+  return { ...copies, unread: [...copies.unread, ...unread] };
+}

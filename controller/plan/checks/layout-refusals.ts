@@ -1,6 +1,7 @@
 /** What a difference between the cluster file and the product means for a plan. Pure. */
 
 import { isVerbAmong } from "../../../shared/verbs.ts";
+import { resolveBinding } from "../../observations/bindings.ts";
 import { compareLayout, listUndeclared } from "../../observations/layout/compare-layout.ts";
 import { type Difference, describeUndeclared, formatDifference } from "../../observations/layout/differences.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
@@ -40,13 +41,15 @@ export function judgeLayout(
     refusesPart(difference, part) && !mustGoAhead ? "refusing" : "others",
   );
   const undeclared = listUndeclared(snapshot, comparison, facts.undeclared);
-  const remembered = undeclared.filter((member) => !comparison.differences.some((one) => one.member === member));
+  const isAmong = (differences: readonly Difference[], { name }: ListedMember): boolean =>
+    differences.some(({ member }) => member?.name === name);
+  const remembered = undeclared.filter((member) => !isAmong(comparison.differences, member));
   // A stopped cluster lists nothing, and a plan already names the probes that its capture lacks.
   const expectsAnswer = part !== "start" && probing === "live" && nodes.some(({ isNow }) => isNow !== "stopped");
   const comparesCopies = Object.values(snapshot.definition.bindings).some(({ furthest }) => furthest);
-  const mayBeNewer = remembered.filter(
-    ({ mayLead }) => mayLead && comparesCopies && isVerbAmong(verb, ["start", "restart"]),
-  );
+  const mayBeNewer = undeclared
+    .filter(({ mayLead }) => mayLead && comparesCopies && isVerbAmong(verb, ["start", "restart"]))
+    .filter((member) => remembered.includes(member) || (!isAmong(refusing, member) && choosesCopy(snapshot)));
   return {
     refused: [
       ...refusing.map(refuseDifference),
@@ -70,6 +73,12 @@ export function judgeLayout(
     undeclared,
   };
 }
+
+/** Whether a start would choose the copy that the others follow. */
+const choosesCopy = ({ cluster, definition, readObservation }: ClusterSnapshot): boolean =>
+  Object.entries(definition.bindings).some(
+    ([name, { furthest }]) => furthest && resolveBinding(cluster, definition, name, readObservation).is !== "seen",
+  );
 
 function refuseStartWithout(
   snapshot: ClusterSnapshot,
