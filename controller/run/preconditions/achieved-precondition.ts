@@ -18,7 +18,7 @@ import { findSoak } from "../model/evolve-rollout.ts";
 import { type Achieved, currentPhase, type Run, type RunPhase } from "../model/run.ts";
 import { findTurn, hasIssued, mayRestartAtOnce } from "../model/run-turns.ts";
 import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
-import { awaitsCurrentNode, evaluateNode, isStopped } from "../nodes/evaluate-node.ts";
+import { awaitsCurrentNode, evaluateNode, isStopped, underway } from "../nodes/evaluate-node.ts";
 import { hasLeadMoved } from "../turns/check-turn.ts";
 import { readKeyRequirements } from "./requirements-precondition.ts";
 import { listStartGates } from "./start-gates.ts";
@@ -31,6 +31,7 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
   const keyNodes = listKeyNodes(run, input, phase);
   const heldMs = countHeldMs(input, "achieved");
   const isOverdue = heldMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed);
+  const mayStillArrive = heldMs <= scaledDeadline(phase.plan.withinMs ?? REVERIFY_WITHIN_MS, input.speed);
   // A quick answer must outlast the wait for a slow one.
   const keyMaxAgeMs = KEY_NODE_MAX_AGE_MS * input.speed + heldMs;
   const waiting: string[] = [];
@@ -54,24 +55,29 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
     const { holds } = evaluation.verdict;
     const isOld = isKey && holds === "yes" && (evaluation.ageMs ?? 0) > keyMaxAgeMs;
     if ((holds === "yes" && !isOld) || awaitsCurrentNode(run, input, evaluation)) continue;
-    if (isSeenFalse(evaluation) && (isOverdue || !mayFollowNewLeader(run, input, node))) {
+    const isAwaited = mayStillArrive && isSeenFalse(evaluation) && isArriving(run, input, phase, node);
+    if (isSeenFalse(evaluation) && !isAwaited && (isOverdue || !mayFollowNewLeader(run, input, node))) {
       const { what, state } = spokenState(input.definition, node, condition);
       const reason = `${what} was ${state}, and is no longer: ${evaluation.verdict.evidence.join(", ")}`;
       return pause(input, "changed", reason, node);
     }
-    missing ??= node;
+    if (!isAwaited) missing ??= node;
     waiting.push(`${node} (${isOld ? "no new result yet" : (evaluation.verdict.evidence[0] ?? "not seen")})`);
     probeRequests.push(evaluation.probeRequest);
   }
   if (waiting.length === 0) return null;
   const timers = holdBack(input, "achieved");
-  if (isOverdue) {
+  if (isOverdue && missing !== null) {
     const reason = `not seen any more, so nothing further is stopped or started: ${shortList(waiting, "; ")}`;
     return pause({ ...input, timers }, "unseen", reason, missing);
   }
   const sentence = `Before the next command, checking that the steps done so far still hold: waiting for ${shortList(waiting, "; ")}.`;
   return { sentence, timers, effects: probeRequests };
 }
+
+/** A node that needed no command in this phase is only on its way to the goal: its probes may have shown different moments. */
+const isArriving = (run: Run, input: DecisionInput, { plan, steps }: RunPhase, node: string): boolean =>
+  steps.get(node)?.is === "already" && underway(run, input, node, plan) === "yes";
 
 /**
  * A node's first command of a phase clears what the run had achieved there. Where that was its start, as with a service that runs beside
