@@ -295,3 +295,17 @@ test("a roll starts no aggregator while the leaves of an aborted stop are still 
   await site.exits(0, "abort db").then(site.settle);
   expect(await site.exits(3, "plan roll db")).toContain("cluster-down");
 });
+
+test("the reboot of another host does not start that node, and a person is called", async () => {
+  const site = await openSite({ autostart: true });
+  await site.begin("roll db");
+  await site.until(() => site.commands().includes("b stop"));
+  await site.pass(500);
+  Object.assign(site.stage.hosts.get("b")?.units ?? {}, { losesReply: "early" });
+  await site.settle();
+  expect(site.office().runs("db")[0]?.life).toMatchObject({ rule: "command-unknown" });
+  await site.cutPower(["c"]);
+  expect(site.listRunning()).toEqual(["a", "c"]);
+  await site.carryOut(readAdvice(await site.exits(1, "status --check")) ?? "");
+  expect(site.listRunning()).toEqual(["a", "b", "c"]);
+});

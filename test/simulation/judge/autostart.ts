@@ -1,6 +1,6 @@
 /**
- * Judges autostart by what really ran on the hosts, when they booted, and what people did. Of Muster it reads only who created a run, and
- * in the end whether an alarm is raised.
+ * Judges autostart by what really ran on the hosts, when they booted, and what people did. Of Muster it reads only who created a run, which
+ * results it could not learn, and in the end whether an alarm is raised.
  */
 
 import type { OrderEvent } from "../../../controller/orders/order-events.ts";
@@ -39,6 +39,8 @@ export class AutostartJudge {
   readonly #ranIn = new Map<string, number>();
   /** By node: the boot in which a person's run last gave it a command. */
   readonly #commandedIn = new Map<string, number>();
+  /** By node: the boot in which its last command had an unknown result. */
+  readonly #unknownIn = new Map<string, number>();
   readonly #own = new Map<string, OwnRun>();
   /** The returns of drained hosts that have not ended as done. */
   readonly #returns = new Set<string>();
@@ -118,8 +120,11 @@ export class AutostartJudge {
         null;
       const obstacle: Obstacle | null = run
         ? { name: "person-took-over", cause: `${run} is ${this.#ofPeople.has(run) ? "unfinished" : "given up"}` }
-        : (this.#findObstacle(node, held, forgotten) ?? this.#findBootLoop(node, held));
-      const unattended = forgotten.includes(node) ? OF_FORGOTTEN_NODES : OF_STUCK_START;
+        : (this.#findObstacle(node, held, forgotten) ??
+          this.#findBootLoop(node, held) ??
+          this.#findUnknownResult(node, held));
+      const unattended =
+        forgotten.includes(node) || obstacle?.name === "command-interrupted" ? OF_FORGOTTEN_NODES : OF_STUCK_START;
       const expected = run ? [...OF_STUCK_START, ...OF_PEOPLES_WORK] : unattended;
       if (!obstacle) witness.fault(`liveness: nothing keeps ${node} down; held: ${held}; alarms: ${said}`);
       else if (alarms.some(({ reason = "" }) => expected.includes(reason)))
@@ -156,10 +161,22 @@ export class AutostartJudge {
     return isAffected ? { name: "host-keeps-rebooting", cause: `the host of ${looping} keeps rebooting` } : null;
   }
 
+  /** Such a command may yet run, so a start in the same boot could repeat it. */
+  #findUnknownResult(node: string, held: readonly string[]): Obstacle | null {
+    const unknown = this.listMissing().filter((one) => this.#unknownIn.get(one) === this.#countBoots(one));
+    const isAffected = unknown.includes(node) || findObstacle(this.#stage, node, [...held, ...unknown]) !== null;
+    return isAffected
+      ? { name: "command-interrupted", cause: `the last command on ${unknown} has no known result` }
+      : null;
+  }
+
   #takeEvent(log: string, event: RunEvent): void {
     if (!log.startsWith(`${this.#stage.scene.cluster}.`)) return;
     if (event.type === "proxy-command-ended" && event.id.includes("/undrain/"))
       this.#hasFailedUndrain = event.ended.outcome !== "exited" || event.ended.code !== 0;
+    if (event.type === "command-issued") this.#unknownIn.delete(event.node);
+    if (event.type === "command-ended" && event.ended.outcome === "unknown")
+      this.#unknownIn.set(findSubject(event.id), this.#countBoots(findSubject(event.id)));
     if (event.type === "skipped") this.#takenOver.set(event.node, log);
     if (event.type === "abort-asked") this.#takeAbort(log, event.who);
     if (event.type === "command-issued" && this.#ofPeople.has(log)) {

@@ -9,7 +9,7 @@ import { SingleStoreHosts } from "../products/singlestore.ts";
 import type { ClusterStage } from "../stage.ts";
 
 export interface Obstacle {
-  readonly name: keyof typeof REBOOT_EXCUSES;
+  readonly name: keyof typeof REBOOT_EXCUSES | "command-interrupted";
   readonly cause: string;
 }
 
