@@ -35,6 +35,7 @@ import {
   findJob,
   findJobOf,
   findLastDecisiveRun,
+  findUnfinishedOutage,
   isOrder,
   listNeighboursOnDrains,
   listWork,
@@ -98,6 +99,10 @@ export function listNextSteps(
     // A trial that was only interrupted matters if it holds what is left of a job.
     ...listClustersOf(fleet, now, resumes).map((one) => offerNewTrial(one, "Gives")),
   ];
+  // The change of an unfinished outage may have been accepted, which leaves nothing to resume.
+  const outage = findUnfinishedOutage(now.cluster.name, now.runs, (id) => fleet.orders.find((one) => one.id === id));
+  if (outage && forward.every(({ requests }) => requests.length === 0))
+    forward.push(offerStart(fleet, now, latest, true));
   if (!judge) return forward.flatMap(offerPreview).slice(0, 1);
   const backward = [
     ...jobs
@@ -321,9 +326,10 @@ function offerNewTrial(now: ClusterNow, opening: string): Candidate {
   };
 }
 
-export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | undefined): Candidate {
+/** `isOwed`: also if every node is stopped and wanted down. */
+export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | undefined, isOwed = false): Candidate {
   const missing = listMissing(now);
-  const isStopped = now.nodes.every(({ node, isNow }) => isNow === "stopped" && isWantedDown(now, node));
+  const isStopped = !isOwed && now.nodes.every(({ node, isNow }) => isNow === "stopped" && isWantedDown(now, node));
   // An unfinished change on a stopped cluster still needs a way on.
   const isWanted =
     missing.some(({ isNow }) => isNow !== "unknown") &&

@@ -90,3 +90,19 @@ export function findJobOf({ orders }: FleetState, id: string): string {
   const order = orders.find((one) => one.id === id);
   return order ? findJob(order) : id;
 }
+
+/** The cluster's last run or order, if that was to bring it back. */
+export function findUnfinishedOutage(
+  cluster: string,
+  runs: readonly RunOutline[],
+  findOrder: (id: string) => Order | null | undefined,
+): string | undefined {
+  const run = findLastDecisiveRun(runs);
+  const work = run?.order ? findOrder(run.order.id) : run;
+  const isUnfinished = work?.life.is === "ended" && work.life.how !== "done";
+  // A patch has no start for a cluster that it leaves stopped.
+  const hasStart =
+    work && "steps" in work && work.steps.some((step) => step.verb === "start" && step.cluster === cluster);
+  const wasToReturn = work?.verb === "restart" || (work?.verb === "patch" && (hasStart || !run?.foundStopped));
+  return isUnfinished && wasToReturn ? work.id : undefined;
+}

@@ -1,6 +1,6 @@
 /** The alarm for a cluster that is down although nobody wants it down, and nothing holds it. */
 
-import { findLastDecisiveRun } from "../../advice/fleet-state.ts";
+import { findLastDecisiveRun, findUnfinishedOutage } from "../../advice/fleet-state.ts";
 import { type NodeIntent, readIntent, releaseNode } from "../../autostart/wanted-record.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { UPS_ACTOR } from "../../ups/ups-state.ts";
@@ -16,7 +16,7 @@ export function reportFallen(orchestrator: OrchestratorApi, { known, state }: Cu
       ? recorded.map(releaseFromUps)
       : recorded;
   if (intents.some(({ heldBy }) => heldBy !== undefined) && intents.every(isLeftDown)) return [];
-  const unfinished = findUnfinishedOutage(orchestrator, name);
+  const unfinished = findUnfinishedOutage(name, orchestrator.runs(name), (id) => orchestrator.orders.find(id));
   if (!unfinished && intents.every(isLeftDown)) return [];
   const cause = unfinished ? `${unfinished} has ended unfinished` : explainFall(orchestrator, name);
   return [{ reason: "cluster-stopped", message: `every node is stopped, and ${cause}` }];
@@ -40,15 +40,3 @@ const explainFall = (orchestrator: OrchestratorApi, cluster: string): string =>
 const releaseFromUps = (intent: NodeIntent): NodeIntent => (intent.heldBy === UPS_ACTOR ? releaseNode(intent) : intent);
 
 const isLeftDown = ({ wanted, heldBy }: NodeIntent): boolean => wanted === "down" || heldBy !== undefined;
-
-/** The cluster's last run or order, if that was to bring it back. */
-function findUnfinishedOutage(orchestrator: OrchestratorApi, cluster: string): string | undefined {
-  const run = findLastDecisiveRun(orchestrator.runs(cluster));
-  const work = run?.order ? orchestrator.orders.find(run.order.id) : run;
-  const isUnfinished = work?.life.is === "ended" && work.life.how !== "done";
-  // A patch has no start for a cluster that it leaves stopped.
-  const hasStart =
-    work && "steps" in work && work.steps.some((step) => step.verb === "start" && step.cluster === cluster);
-  const wasToReturn = work?.verb === "restart" || (work?.verb === "patch" && (hasStart || !run?.foundStopped));
-  return isUnfinished && wasToReturn ? work.id : undefined;
-}
