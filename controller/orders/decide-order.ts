@@ -6,7 +6,7 @@
 import { REVERIFY_GAP_MS } from "../run/decide/reverify.ts";
 import { isResting } from "./occupancy.ts";
 import type { Order, OrderStep } from "./order.ts";
-import { evolveOrder, INTERRUPTED_RULE, isRun, listOpenCommands } from "./order.ts";
+import { beganAfterResume, evolveOrder, INTERRUPTED_RULE, isRun, listOpenCommands } from "./order.ts";
 import { FAILED_STEP_RULE, nameStep } from "./order-events.ts";
 import type { Decide, OrderEffect, Situation } from "./policies/policy.ts";
 import { append } from "./policies/policy.ts";
@@ -93,6 +93,9 @@ export function decideTakeover(order: Order, { wallMs, findOpenRun }: Situation)
   const withdrawals = commands.filter(({ last }) => last).map(withdrawCommand);
   const withdrawn = withdrawals.map(append);
   const times = order.steps.filter(isRun).map(({ cluster, work }) => {
+    // A person has resumed the order since that run began, so a clock that was ahead then is no news.
+    const isResumedSince = work?.life.is === "ended" && order.runsBeforeResume && !beganAfterResume(work, order);
+    if (isResumedSince && work.lastAtMs > wallMs) return 0;
     const open = work?.life.is === "ended" ? null : findOpenRun(cluster);
     return (open?.id === work?.id ? open : work)?.lastAtMs ?? 0;
   });

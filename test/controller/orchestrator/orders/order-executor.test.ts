@@ -279,6 +279,22 @@ describe("an order", () => {
     }
   });
 
+  it("asks only once about a clock that is behind that of its earlier runs", async () => {
+    const world = new World();
+    const first = await world.controller();
+    await first.orders.start(REQUEST);
+    await soon(world.runs).toEqual(["bi.1 stop"]);
+    await first.end("bi.1");
+    await soon(world.runs).toEqual(["bi.1 stop", "wh.1 stop"]);
+    await first.orders.request("order.1", { do: "pause", who: "ann", reason: "lunch" });
+    await first.end("wh.1");
+    world.wallMs -= 300_000;
+    const second = await world.controller();
+    expect(second.life()).toMatchObject({ is: "paused" });
+    await second.orders.request("order.1", { do: "resume", who: "ann" });
+    expect((await world.controller()).life()).toMatchObject({ is: "running" });
+  });
+
   it("with --on-pause abort ends where a run ended badly", async () => {
     const world = new World();
     const now = await world.controller();
