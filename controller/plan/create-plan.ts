@@ -28,7 +28,7 @@ import { warnOfStartRisks } from "./checks/start-risks.ts";
 import { judgeChecks } from "./checks/stop-checks.ts";
 import { warnOfUncheckedRules } from "./checks/unchecked-rules.ts";
 import { planWarnings, vendorWarnings } from "./checks/warnings.ts";
-import { listDrainedNodes, staysStopped, warnOfDrains } from "./drain/drained-nodes.ts";
+import { listDrainedLeftOut, listDrainedNodes, staysStopped, warnOfDrains } from "./drain/drained-nodes.ts";
 import { procedureOf, renameOwnProcedure } from "./drain/roll-halves.ts";
 import { listFoundOptions, withFound } from "./found-options.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "./node-states.ts";
@@ -77,7 +77,7 @@ function planProcedure(request: PlanRequest): Plan {
   const nodes = cluster.nodes.map((node) => nodeStateNow(snapshot, node));
   const procedure = procedureOf(definition, verb);
   const parts = partsOf(definition, verb);
-  const drained = listDrainedNodes(request);
+  const drained = [...listDrainedNodes(request), ...listDrainedLeftOut(request)];
   const bound = resolveBindings(request, snapshot, staysStopped(request, snapshot) ? [] : parts);
   const built = parts.flatMap((part, index) => buildPhases(snapshot, request, part, bound.boundNodes, index === 0));
   const { phases: allPhases, warnings: ofPassed } = omitPassedChecks(request, nodes, built);

@@ -45,6 +45,15 @@ export function listDrainedNodes(request: PlanRequest): string[] {
   });
 }
 
+/** The drained nodes that a stop or restart leaves out. Its run pauses if one of them is seen up. */
+export function listDrainedLeftOut(request: PlanRequest): string[] {
+  const { cluster, verb, options } = request;
+  if (!isVerbAmong(verb, ["stop", "restart"]) || options.checks === "skip" || options.job === PATCH_JOB) return [];
+  return cluster.nodes.flatMap(({ name, host }) =>
+    options.without.includes(name) && findHostDrain(request, host) ? name : [],
+  );
+}
+
 /** A patch is done with that host, which stays drained only for stopped clusters, such as one in the patch's outage. */
 export function hasPatchReturned({ cluster, options }: DrainRequest, { job, verb, clusters }: DrainedHost): boolean {
   if (options.job !== PATCH_JOB || job !== PATCH_JOB || verb !== "return") return false;

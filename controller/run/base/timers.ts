@@ -167,6 +167,7 @@ export type PreconditionName =
   | "requirements"
   | "cluster-runs"
   | "achieved"
+  | "left-out"
   | "copies"
   | "leader";
 

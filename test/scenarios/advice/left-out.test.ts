@@ -272,3 +272,20 @@ test.for([true, false])(
     expect(site.listRunning()).toEqual(wasDown ? [] : ["s1"]);
   },
 );
+
+test("a stop pauses if a boot starts the drained node that it leaves out, and its resume stops that node in order", async () => {
+  const site = await openHistorySite({ product: "ocient", startsAtBoot: true });
+  await site.carryOut("host drain s1");
+  await site.begin("stop db --without s1");
+  await site.exits(0, "pause db");
+  await site.settle();
+  await site.cutPower(["s1"]);
+  await site.exits(0, "resume db");
+  await site.settle();
+  const paused = (await site.muster("why db")).out;
+  expect(paused).toContain("s1 is drained and left out, but it is up");
+  await site.exits(0, readAdvice(paused) ?? "");
+  await site.pass(40_000);
+  await site.carryOut("resume db");
+  expect([site.listRunning(), site.simulation.hosts.harms]).toEqual([[], []]);
+});

@@ -18,8 +18,8 @@ test.for([
   [
     "restart",
     [
-      "take-checkpoint: trials site checks rules requirements achieved",
-      "stop: trials site checks layout roles rules requirements achieved leader",
+      "take-checkpoint: trials site checks rules requirements achieved left-out",
+      "stop: trials site checks layout roles rules requirements achieved left-out leader",
       "start: rules requirements achieved copies",
       "start: rules requirements achieved",
     ],
