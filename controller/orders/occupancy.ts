@@ -5,6 +5,7 @@ import type { Procedure } from "../../shared/definition/procedures.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { isDisruptive } from "../../shared/order-need.ts";
 import type { Verb } from "../../shared/verbs.ts";
+import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { nameJob } from "../run/model/evolve-changes.ts";
 import type { Run } from "../run/model/run.ts";
 import type { Order, OrderStep, Unit } from "./order.ts";
@@ -31,9 +32,15 @@ export type Wanting = "an order" | "a return" | "a removal" | { readonly order: 
 export const waitsForWindows = ({ verb, options }: { readonly verb: Verb } & Pick<Order, "options">): boolean =>
   options.inWindow === true && isDisruptive(verb);
 
+/** A drain or stop that found nothing running, and is to be repeated, has taken nothing down. No window need have been open for it. */
+const wasWithoutEffect = ({ forgotten }: Order, { id, verb, foundStopped }: RunOutline): boolean =>
+  foundStopped === true && (verb === "drain" || verb === "stop") && forgotten.has(id);
+
 /** Also if its runs are being repeated. */
 export const hasBegun = (order: Order, { steps }: Unit): boolean =>
-  pickSteps(order, steps).some((step) => (step.kind === "run" ? step.runs.length > 0 : step.work !== null));
+  pickSteps(order, steps).some((step) =>
+    step.kind === "run" ? step.runs.some((run) => !wasWithoutEffect(order, run)) : step.work !== null,
+  );
 
 /** Whether a unit has begun and is not finished; with `cluster`, one that may concern it. */
 export function isUnderWay(order: Order, cluster = ""): boolean {
