@@ -95,7 +95,12 @@ export function findStrandedChange(
   const isHalfUp = states.size > 1 && states.has("stopped") && !states.has("unknown") && !states.has("moving");
   const ofCluster = changes.find((one) => one.kind === "half-changed" && one.change.scope === "cluster");
   const isRepeated = best.request?.options.byTask || (ofCluster && best.request?.options.before);
-  if (isRepeated && isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule))) return ofCluster;
+  const isTooFewUp = isHalfUp && rules.some((rule) => Object.hasOwn(now.definition.rules, rule));
+  if (isRepeated && isTooFewUp) return ofCluster;
+  // Likewise the outage of a patch, once the others run again without the nodes of a half patched host.
+  const halfPatched = changes.find(({ kind, job }) => kind === "half-patched" && job === best.request?.options.resumes);
+  const isHeldDown = halfPatched?.nodes.some((node) => readState(now, node) === "stopped");
+  if (isHeldDown && isTooFewUp && best.request?.options.outage?.includes(now.cluster.name)) return halfPatched;
   const halfDone = changes.filter(({ kind }) => kind === "half-changed");
   // A start repeats a task only on a stopped node, and a node that is partly up can be no canary.
   const started = halfDone.find(({ nodes }) => nodes.some((node) => readState(now, node) === "partial"));
