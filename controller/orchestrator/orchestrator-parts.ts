@@ -11,7 +11,7 @@ import { connectPower, type PowerSetup } from "../agents/power-devices.ts";
 import type { PresenceCollector } from "../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../agents/probe-scheduler.ts";
 import type { FleetIdentity } from "../identity/fleet-identity.ts";
-import type { Journal } from "../journal/journal.ts";
+import type { Journal } from "../journal/journal-api.ts";
 import { hostsWithout } from "../observations/held-by-host.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";

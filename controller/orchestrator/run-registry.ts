@@ -11,7 +11,7 @@ import { readNodeCommand } from "../../shared/node-command.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
 import { numberNext, numberOf } from "../journal/chain.ts";
-import type { Journal } from "../journal/journal.ts";
+import type { Journal } from "../journal/journal-api.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { select } from "../plan/phases/select.ts";
 import type { Facts } from "../plan/plan-types.ts";

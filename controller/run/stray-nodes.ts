@@ -17,7 +17,7 @@ import { findTurn } from "./model/run-turns.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { evaluateNode } from "./nodes/evaluate-node.ts";
 import { mustLast } from "./preconditions/achieved-precondition.ts";
-import { listRisenLeftOut } from "./preconditions/left-out-precondition.ts";
+import { listRunningDrained } from "./preconditions/left-out-precondition.ts";
 import { readNodeState } from "./turns/replan-turns.ts";
 
 export interface StrayNodes {
@@ -28,7 +28,7 @@ export interface StrayNodes {
 export function findStrayNodes(run: Run, input: DecisionInput): StrayNodes {
   const current = currentPhase(run)?.phase;
   if (!current) return { nodes: [], need: "start" };
-  const risen = [...listRisenNodes(run, input, current), ...listRisenLeftOut(run, input)];
+  const risen = [...listRisenNodes(run, input, current), ...listRunningDrained(run, input)];
   if (risen.length > 0) return { nodes: risen, need: "stop" };
   if (current.plan.part === "stop") return { nodes: listMissedNodes(run, input), need: "start" };
   const fallen = listFallenNodes(run, input, current);

@@ -6,7 +6,7 @@
 
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
-import type { Journal, WholeJournal } from "../journal/journal.ts";
+import type { Journal, WholeJournal } from "../journal/journal-api.ts";
 import type { Snapshot } from "../journal/snapshots/snapshot.ts";
 import { isOrderId } from "../orders/order-events.ts";
 import type { UnstampedEvent } from "../run/base/decision.ts";

@@ -6,7 +6,7 @@ import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { trace } from "../../../shared/trace.ts";
-import type { Journal } from "../../journal/journal.ts";
+import type { Journal } from "../../journal/journal-api.ts";
 import type { UnstampedEvent } from "../../run/base/decision.ts";
 import { copyOnce } from "../../run/model/edit-maps.ts";
 import { acknowledge } from "../../run/model/evolve-command.ts";

@@ -9,7 +9,7 @@ import { listHeldBy, selectStartable } from "../../autostart/wanted-record.ts";
 import type { FleetIdentity } from "../../identity/fleet-identity.ts";
 import { rightsOfActor } from "../../identity/members.ts";
 import { numberNext } from "../../journal/chain.ts";
-import type { Journal } from "../../journal/journal.ts";
+import type { Journal } from "../../journal/journal-api.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { latestObservations } from "../../observations/observation-store.ts";

@@ -7,7 +7,7 @@ import { currentPhase, type Run } from "../model/run.ts";
 import { readNodeState } from "../turns/replan-turns.ts";
 
 /** Requests no probes: heartbeats show it. */
-export function listRisenLeftOut(run: Run, input: DecisionInput): string[] {
+export function listRunningDrained(run: Run, input: DecisionInput): string[] {
   const { plan, options } = run;
   if (options?.manual || halfOf(run) || currentPhase(run)?.phase.plan.part !== "stop") return [];
   return (plan.drained ?? [])
@@ -17,7 +17,7 @@ export function listRisenLeftOut(run: Run, input: DecisionInput): string[] {
 }
 
 export function checkLeftOut(run: Run, input: DecisionInput): Decision | null {
-  const [node] = listRisenLeftOut(run, input);
+  const [node] = listRunningDrained(run, input);
   if (node === undefined) return null;
   return pause(
     input,

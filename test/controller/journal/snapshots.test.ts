@@ -2,7 +2,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { expect, test } from "vitest";
-import type { Journal } from "../../../controller/journal/journal.ts";
+import type { Journal } from "../../../controller/journal/journal-api.ts";
 import { JOURNAL_STREAM, SNAPSHOT_STREAM } from "../../../controller/journal/streams.ts";
 import { EventStore } from "../../../controller/store/event-store.ts";
 import type { StoredState } from "../../../controller/store/projection.ts";

@@ -5,7 +5,7 @@
 import type { Fence } from "../../../agent/commands/fence.ts";
 import type { Ledger } from "../../../agent/commands/ledger/ledger.ts";
 import type { Agents } from "../../../controller/agents/agents.ts";
-import type { Journal } from "../../../controller/journal/journal.ts";
+import type { Journal } from "../../../controller/journal/journal-api.ts";
 import type { Lease } from "../../../controller/leadership/lease.ts";
 import type { RunExecutorDependencies } from "../../../controller/orchestrator/execution/run-executor.ts";
 import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";

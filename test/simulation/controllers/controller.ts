@@ -7,7 +7,8 @@ import { nodeMessage } from "../../../controller/agents/node-message.ts";
 import type { PowerSetup } from "../../../controller/agents/power-devices.ts";
 import { ProbeScheduler } from "../../../controller/agents/probe-scheduler.ts";
 import type { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
-import { type Journal, openJournal } from "../../../controller/journal/journal.ts";
+import { openJournal } from "../../../controller/journal/journal.ts";
+import type { Journal } from "../../../controller/journal/journal-api.ts";
 import { type Lease, takeLease } from "../../../controller/leadership/lease.ts";
 import { highestEpoch } from "../../../controller/observations/highest-epoch.ts";
 import {

@@ -2,7 +2,7 @@
 import { appendFile, readdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import type { Journal } from "../../../../controller/journal/journal.ts";
+import type { Journal } from "../../../../controller/journal/journal-api.ts";
 import { JOURNAL_STREAM } from "../../../../controller/journal/streams.ts";
 import { collect } from "../../../support/collect.ts";
 import { away, type Faults, MemoryNats } from "../../../support/memory-bus.ts";

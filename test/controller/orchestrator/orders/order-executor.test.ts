@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from "vitest";
-import type { Journal } from "../../../../controller/journal/journal.ts";
+import type { Journal } from "../../../../controller/journal/journal-api.ts";
 import { emptyObservations } from "../../../../controller/observations/observation-store.ts";
 import type { StartOrderRequest } from "../../../../controller/orchestrator/orchestrator-api.ts";
 import { OrderExecutor } from "../../../../controller/orchestrator/orders/order-executor.ts";
