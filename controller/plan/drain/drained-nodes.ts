@@ -7,6 +7,7 @@ import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { DrainedHost, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import { findWantedTool } from "../tasks/wanted-tasks.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 import { canDrain, isRollHalf } from "./roll-halves.ts";
 
@@ -118,14 +119,14 @@ const listDrains = (request: DrainRequest, nodes: readonly ClusterNode[]): Drain
 /** Leaving the node out silently could start an older copy first, so a person chooses. */
 function refuseStarts(request: PlanRequest, acted: ReadonlySet<string>): Refusal[] {
   // A tool starts every node, whatever the plan leaves out.
-  const { byTask } = request.options;
+  const tool = findWantedTool(request);
   return request.cluster.nodes.flatMap(({ name, host }) => {
-    const drain = (byTask || acted.has(name)) && findDrain(request, host);
+    const drain = (tool || acted.has(name)) && findDrain(request, host);
     if (!drain) return [];
     return {
       rule: "host-drained",
       message: `${name} would be started, but ${describeDrain(drain)}`,
-      passesWhen: `the host has returned${byTask ? "" : `, or the node is left out: --without ${name}`}`,
+      passesWhen: `the host has returned${tool ? "" : `, or the node is left out: --without ${name}`}`,
       override: `host-drained:${name}`,
       risk: "starts it on a host that may be patched or rebooted at any moment",
     };

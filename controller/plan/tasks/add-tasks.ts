@@ -8,7 +8,14 @@ import { capitalize, formatArgv } from "../../../shared/text.ts";
 import { applyOverrides } from "../checks/overrides.ts";
 import { findTask } from "../phase-kinds.ts";
 import type { Plan, PlannedPhase, Refusal } from "../plan-types.ts";
-import { findLastAttempts, hasHadTask, isApplied, listApplied, type TaskChanges } from "../unfinished/changes.ts";
+import {
+  findLastAttempts,
+  hasHadTask,
+  isApplied,
+  listApplied,
+  listUndoable,
+  type TaskChanges,
+} from "../unfinished/changes.ts";
 import { describeOverlap, overlapTasks } from "./parallel-tasks.ts";
 import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
 import type { AskHost, PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
@@ -17,6 +24,7 @@ import { describeHolds, markHeldNodes } from "./unit-holds.ts";
 import {
   findRequestedJob,
   findTaskCommand,
+  findWantedTool,
   isTaskNode,
   listTaskNodes,
   listWantedTasks,
@@ -170,7 +178,7 @@ function resolveTask(
     };
     return { nodes: same.map(({ node }) => node.name), argv, user, digest, withinMs, hasUndo, undoDigest, ...traits };
   });
-  const precedesTool = isUndo && listWantedTasks(request).some((task) => task.moment === "byTask");
+  const precedesTool = isUndo && findWantedTool(request) !== undefined;
   return { task: { name, moment, isUndo, isOnce, commands, ...(precedesTool && { precedesTool }) }, refused };
 }
 
@@ -221,9 +229,12 @@ function describeCommands(task: PlannedTask): string[] {
 function warnOfEarlierRuns({ options, facts }: TaskRequest, tasks: readonly PlannedTask[]): string[] {
   if (options.undo) {
     const lasting = listApplied(facts.changes, options.undo).filter(({ attempt }) => !attempt.hasUndo);
-    return [...Map.groupBy(lasting, ({ change }) => change.task)].map(
-      ([name, same]) => `The task ${name} has no undo, and stays on ${listNames(same.map(({ node }) => node))}.`,
-    );
+    const leftOut = listUndoable(facts.changes, options.undo).filter(({ node }) => options.without.includes(node));
+    const warn = (attempts: typeof lasting, why: string): string[] =>
+      [...Map.groupBy(attempts, ({ change }) => change.task)].map(
+        ([name, same]) => `The task ${name} ${why}, and stays on ${listNames(same.map(({ node }) => node))}.`,
+      );
+    return [...warn(lasting, "has no undo"), ...warn(leftOut, "is not undone on nodes that are left out")];
   }
   return tasks.flatMap((task) => {
     const again = [...findLastAttempts(facts.changes, task.name).values()].filter(

@@ -59,6 +59,10 @@ export function listWantedTasks({ options, facts }: TaskRequest): readonly Wante
   });
 }
 
+/** The task, or the undo of one, that restarts the nodes itself. */
+export const findWantedTool = (request: TaskRequest): WantedTask | undefined =>
+  listWantedTasks(request).find(({ moment }) => moment === "byTask");
+
 /** An undo restarts only the nodes that got a task, and has no canary. A task that ran once may have changed them all. */
 export function narrowToUndo({ cluster, verb, options, facts }: TaskRequest): PlanOptions {
   if (!options.undo || options.taskJob) return options;

@@ -2,6 +2,7 @@
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
+import { nameTask } from "../../../shared/tasks.ts";
 import { capitalize } from "../../../shared/text.ts";
 import { takesDown } from "../checks/stop-checks.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
@@ -10,7 +11,7 @@ import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-ty
 import { isChange } from "../rollout/trials.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import type { WantedTask } from "../tasks/task-types.ts";
-import { findRequestedJob, isTaskNode, listWantedTasks } from "../tasks/wanted-tasks.ts";
+import { findRequestedJob, findWantedTool, isTaskNode, listWantedTasks } from "../tasks/wanted-tasks.ts";
 import { isUnresolved, listAttempts } from "./changes.ts";
 import { describeUnfinished } from "./describe-unfinished.ts";
 import { findHostDrain, isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "./unfinished.ts";
@@ -39,7 +40,8 @@ export function judgeUnfinished(
     if (one.kind === "half-changed") return refuseHalfChanged(request, one, own);
     return one.kind === "half-patched" ? refuseHalfPatched(request, one, own) : [];
   });
-  if (options.byTask) refused.push(...refuseToolBesideLeftOut(request));
+  const tool = findWantedTool(request);
+  if (tool) refused.push(...refuseToolBesideLeftOut(request, tool));
   const others = listUnfinished(request).filter(
     ({ job }) => job !== (options.undo || options.resumes) && !isAttended(request, job),
   );
@@ -117,7 +119,7 @@ function refuseHalfChanged(
 }
 
 /** A tool knows neither `--without` nor the cluster file, so it also starts the nodes that they leave out. */
-function refuseToolBesideLeftOut({ cluster, facts, options }: PlanRequest): Refusal[] {
+function refuseToolBesideLeftOut({ cluster, facts, options }: PlanRequest, tool: WantedTask): Refusal[] {
   return listAttempts(facts.changes ?? [])
     .filter(
       ({ change, node }) => change.scope === "node" && (options.without.includes(node) || !findNode(cluster, node)),
@@ -125,7 +127,7 @@ function refuseToolBesideLeftOut({ cluster, facts, options }: PlanRequest): Refu
     .filter(({ attempt }) => attempt.wasDown && isUnresolved(attempt))
     .map(({ change, node }) => ({
       rule: TASK_UNFINISHED,
-      message: `the task ${options.byTask} may start ${node} although this plan leaves it out, and the task ${change.task} of ${change.job} may be half done there`,
+      message: `the ${nameTask(tool)} may start ${node} although this plan leaves it out, and the task ${change.task} of ${change.job} may be half done there`,
       passesWhen: `that task is finished on ${node}`,
       override: findNode(cluster, node) ? `${TASK_UNFINISHED}:${node}` : TASK_UNFINISHED,
       risk: "lets the tool start the server on whatever the task has left, unless the node is gone for good",

@@ -14,6 +14,7 @@ import { type Achieved, currentPhase, type Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { awaitsCurrentNode, evaluateNode } from "../nodes/evaluate-node.ts";
 import { mayFollowNewLeader, mustLast } from "../preconditions/achieved-precondition.ts";
+import { findToolNode } from "../tasks/follow-tool.ts";
 import { hostHasStarted } from "./step/issue-command.ts";
 
 /** After a longer gap a person decides, because somebody may have finished the work by hand. */
@@ -73,7 +74,7 @@ function listGoals(run: Run, { definition }: DecisionInput, node: string, ahead:
   const stopped = goalOf(definition, "stop");
   const awaiting = goal && !achieved ? run.phases[goal.phase]?.plan : undefined;
   // A node may be unable to show its health until the tool has restarted the others.
-  if (goal && stopped && run.options?.byTask && awaiting && !issuesCommands(awaiting))
+  if (goal && stopped && findToolNode(run) && awaiting && !issuesCommands(awaiting))
     return [{ ...goal, condition: stopped }];
   return [...(goal ? [goal] : []), ...(achieved?.also ? [{ condition: achieved.also, phase: achieved.phase }] : [])];
 }
