@@ -69,7 +69,7 @@ interface AnyStep
   readonly waiting: { readonly reason: string; readonly sinceMs: number } | null;
   /** The runs that follow no longer wait for it. */
   readonly isOvertaken?: true;
-  /** How often runs were repeated for it since the last resume. */
+  /** How often its work was repeated since the last resume. */
   readonly repeats: number;
 }
 
@@ -240,12 +240,15 @@ function applyEvent(order: Order, event: Exclude<OrderEvent, Created>): Order {
     }
     case "order-skipped":
       return changeSteps(running, [event.step, ...(event.also ?? [])], (step) => ({ ...step, skipped: event.reason }));
-    case "order-repeated":
-      return changeSteps(forgetWork(order, event.anew), [event.step], (step) => ({
+    case "order-repeated": {
+      const hosts = order.steps.filter(({ kind, work }) => kind === "power" && work && event.anew.includes(work.id));
+      const repeated = [...new Set([event.step, ...hosts.map(({ index }) => index)])];
+      return changeSteps(forgetWork(order, event.anew), repeated, (step) => ({
         ...step,
         repeats: step.repeats + 1,
         ...(step.kind === "run" && event.without && { without: [...(step.without ?? []), ...event.without] }),
       }));
+    }
     case "power-checked":
       return changeSteps(order, [event.step], (step) => {
         if (step.kind !== "power") return step;

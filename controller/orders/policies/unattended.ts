@@ -24,8 +24,8 @@ const RESUME_AFTER_MS = 10_000;
 const REFUSAL_RESTS_MS = 30_000;
 /** Runs of one step. */
 const MOST_RUNS = 3;
-/** How often hosts are powered on again. */
-const MOST_POWER_REPEATS = 2;
+/** How often each host is powered on again. Mains power may fail several times, but a faulty host must not be cycled without end. */
+const MOST_POWER_REPEATS = 5;
 /** After a boot, an agent answers calls before its first heartbeat has arrived. */
 export const FIRST_HEARTBEAT_MS = 30_000;
 
@@ -66,8 +66,7 @@ function giveUpIfStopped(order: Order, { findLastRun }: Situation): OrderEffect[
 /** The power may fail again unnoticed during a start. Each step reads its device first, and switches only a host that is off. */
 function powerOnAgain({ life, steps }: Order, { findPresence, findOpenRun, wallMs }: Situation): OrderEffect[] {
   const ofPower = steps.filter(isPower).filter(({ verb }) => verb === "power-on");
-  const repeats = ofPower.reduce((sum, step) => sum + step.repeats, 0);
-  if (life.is !== "running" || repeats >= MOST_POWER_REPEATS) return [];
+  if (life.is !== "running") return [];
   // A later host is switched on only once the earlier ones are seen.
   const awaitsPower = (cluster: string): boolean =>
     ofPower.some(({ state, clusters }) => state === "ahead" && clusters.includes(cluster));
@@ -76,10 +75,10 @@ function powerOnAgain({ life, steps }: Order, { findPresence, findOpenRun, wallM
       ? waiting !== null || awaitsPower(cluster)
       : state === "open" && findOpenRun(cluster)?.life.is === "paused";
   const heldUp = steps.filter(isRun).filter(isHeldUp);
-  const silent = ofPower.filter(({ state, work, host, clusters }) => {
+  const silent = ofPower.filter(({ state, work, host, clusters, repeats }) => {
     const endedMs = state === "done" && work?.life.is === "ended" ? work.life.atMs : wallMs;
     const isLost = Math.abs(wallMs - endedMs) >= FIRST_HEARTBEAT_MS && findPresence(host) === "silent";
-    return isLost && heldUp.some(({ cluster }) => clusters.includes(cluster));
+    return isLost && repeats < MOST_POWER_REPEATS && heldUp.some(({ cluster }) => clusters.includes(cluster));
   });
   if (!silent[0]) return [];
   const anew = silent.flatMap(({ work }) => work?.id ?? []);

@@ -83,6 +83,31 @@ test("hosts that lose their power unnoticed during the start are powered on agai
   expect(site.running()).toEqual(NODES);
 });
 
+test.each([
+  { cuts: 5, running: NODES },
+  { cuts: 6, running: [] },
+])("each host is powered on again at most five times during one start: $cuts cuts", async ({ cuts, running }) => {
+  const site = await openSite({ settings: { powerOff: true } });
+  const hosts = [...site.stage.hosts.values()];
+  const arePoweredOn = () =>
+    site
+      .office()
+      .orders.all()[0]
+      ?.steps.slice(0, 3)
+      .every(({ state }) => state === "done") === true;
+  await site.reach("OB LB", "stopped");
+  site.upsd.status = "OL";
+  await site.until(() => site.office().orders.all()[0]?.verb === "start");
+  for (let cut = 0; cut < cuts; cut += 1) {
+    await site.stage.clock.until(() => !arePoweredOn(), 120_000);
+    await site.stage.clock.until(arePoweredOn, 120_000);
+    for (const host of hosts) host.switchOff();
+    await site.stage.pass(1_000);
+  }
+  await site.hold("OL", 180);
+  expect(site.running()).toEqual(running);
+});
+
 test("a cluster that is down for an outage patch is part of the stop, and comes back after it", async () => {
   const site = await openSite();
   site.world.runOnHost = (_host, action) => site.stage.clock.sleep(action === "patch" ? 15_000 : 0).then(() => 0);
