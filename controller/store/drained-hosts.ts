@@ -35,7 +35,9 @@ function recordBegin(known: DrainRecord | undefined, run: Run, wanted: WantedRec
   const isDown = plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
   // A cluster that autostart is about to bring back is not meant to be stopped.
   const stopped = before?.stopped ?? (isDown && !isWatched(wanted));
-  const hadFallen = before ? before.hadFallen : isDown && !stopped;
+  // After an unfinished drain or return, the cluster may still count on the host's nodes.
+  const mayBeCountedOn = verb === "drain" && !before?.down;
+  const hadFallen = before?.hadFallen || (mayBeCountedOn && isDown && !stopped);
   return {
     ...(isSame ? known : { who, reason, job, atMs: startedAtMs }),
     verb,
