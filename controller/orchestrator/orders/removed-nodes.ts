@@ -1,8 +1,10 @@
-/** Holds up an order if nodes that it has taken down have left their cluster file since. */
+/** Holds up an order if nodes that it has taken down, or has planned a task for, have left their cluster file since. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { type CommandStep, isRun, type Order, type RunStep } from "../../orders/order.ts";
+import { listLeftOut } from "../../orders/plans/order-tasks.ts";
 import type { Refusal } from "../../plan/plan-types.ts";
+import { listTaskNodes } from "../../plan/tasks/wanted-tasks.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import { refuse } from "./begin-step.ts";
 import type { OrderContext } from "./inspect-hosts.ts";
@@ -19,6 +21,20 @@ export function refuseUncheckedHost(context: OrderContext, order: Order, step: C
 /** Nobody has agreed to a start without such a node, which may cause a failover. */
 export const refusePartialStart = (context: OrderContext, order: Order, step: RunStep): Refusal[] =>
   refuseRemoved(listRemovedNodes(context, order, step), "the start would not bring back all that was stopped");
+
+/** The others would be changed, and a later start would bring such a node back without the change. */
+export function refusePartialChange({ clusters }: OrderContext, order: Order, step: RunStep): Refusal[] {
+  // What is down comes back.
+  if (step.verb === "return") return [];
+  const { cluster } = clusters.get(step.cluster);
+  const leftOut = listLeftOut(order, cluster.name).map(({ node }) => node);
+  const planned = new Set(step.tasks?.flatMap(listTaskNodes));
+  const removed = [...planned].filter((node) => !findNode(cluster, node) && !leftOut.includes(node));
+  return refuseRemoved(
+    removed.map((node) => `${node} of ${cluster.name}`),
+    "a task would not reach all nodes of its plan",
+  );
+}
 
 function listRemovedNodes({ clusters, orderRegistry }: OrderContext, order: Order, step: RunStep): string[] {
   const cluster = clusters.known.get(step.cluster)?.cluster;

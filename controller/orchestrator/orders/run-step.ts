@@ -18,7 +18,7 @@ import type { RunStarter } from "../execution/run-starter.ts";
 import { type Attempt, awaitWithin } from "./begin-step.ts";
 import type { OrderContext } from "./inspect-hosts.ts";
 import { inspectHost } from "./inspect-hosts.ts";
-import { refusePartialStart } from "./removed-nodes.ts";
+import { refusePartialChange, refusePartialStart } from "./removed-nodes.ts";
 
 /** How long a stop on battery waits for a power device, before it asks the agents again. Real time. */
 const DEVICE_WITHIN_MS = 10_000;
@@ -31,7 +31,8 @@ export async function attemptRun(
   step: RunStep,
 ): Promise<Attempt> {
   const isPatch = order.verb === "patch";
-  const ofRemoved = step.verb === "start" ? refusePartialStart(context, order, step) : [];
+  const ofRemoved =
+    step.verb === "start" ? refusePartialStart(context, order, step) : refusePartialChange(context, order, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
   const ofSkipped = step.verb === "start" ? refuseStartWithoutSkipped(order, context.clusters.get(step.cluster)) : [];
   if (ofSkipped.length > 0) return { refused: ofSkipped };
