@@ -37,8 +37,9 @@ import { issuesCommands } from "./phase-kinds.ts";
 import { addGivenValues } from "./phases/given-values.ts";
 import { judgeGroups } from "./phases/group-turns.ts";
 import { omitPassedChecks } from "./phases/passed-checks.ts";
-import { buildPhases, knownOrder, partsOf, warnOfUnchecked } from "./phases/phases.ts";
+import { buildPhases, knownOrder, partsOf } from "./phases/phases.ts";
 import { selectFirstSteps } from "./phases/rolling-phases.ts";
+import { judgeUncheckedPhases } from "./phases/unchecked-phases.ts";
 import type { Facts, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "./plan-types.ts";
 import { planProxySteps } from "./proxies/proxy-steps.ts";
 import { probesOf } from "./required-probes.ts";
@@ -91,6 +92,7 @@ function planProcedure(request: PlanRequest): Plan {
   const baseline = baselines(snapshot, nodes, request.facts);
   const ofStart = judgeStartEvidence(request, { ...snapshot, baseline }, nodes, allPhases, bound.boundNodes);
   const unfinished = judgeUnfinished(request, nodes, allPhases);
+  const unchecked = judgeUncheckedPhases(snapshot, request, bound.boundNodes);
   const all = [
     ...(procedure === undefined ? [unknownVerb(request)] : []),
     ...(procedure && "refused" in procedure ? [noSuchProcedure(verb, procedure.refused)] : []),
@@ -100,6 +102,7 @@ function planProcedure(request: PlanRequest): Plan {
     ...ofLayout.refused,
     ...(parts.length > 0 ? refusals(request, snapshot, nodes, allPhases, bound.boundNodes) : []),
     ...checked.refused,
+    ...unchecked.refused,
     ...ofStart.refused,
     ...ofBoot.refused,
     ...ofGroups.refused,
@@ -133,7 +136,7 @@ function planProcedure(request: PlanRequest): Plan {
       ...selectFirstSteps(snapshot, request, bound.boundNodes).warnings,
       ...choice.warnings,
       ...ofPassed,
-      ...warnOfUnchecked(snapshot, request, bound.boundNodes),
+      ...unchecked.warnings,
       ...planWarnings(request, nodes, phases, bound.bindings, refused, proxied.pausesPooler),
       // Last, because a confirmation shows only the first warning.
       ...unfinished.warnings,

@@ -10,7 +10,7 @@ import type { Verb } from "../../../shared/verbs.ts";
 import { isDebtOf } from "../debt.ts";
 import { buildDrainPhases } from "../drain/drain-phases.ts";
 import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
-import { type ClusterSnapshot, evaluateState, moving, nodeStateNow } from "../node-states.ts";
+import { type ClusterSnapshot, moving, nodeStateNow } from "../node-states.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import type { Part, PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
@@ -94,30 +94,6 @@ function selectNow(
     .filter((name) => !options.without.includes(name));
   if (firstWith === undefined) return names;
   return names.filter((name) => probing === "none" || showsGoal(snapshot, name, firstWith)).slice(0, 1);
-}
-
-/** Names the phases with `firstWith` that are left out although no node has said that they are not needed. */
-export function warnOfUnchecked(snapshot: ClusterSnapshot, request: PlanRequest, boundNodes: BoundNodes): string[] {
-  const { definition, cluster } = snapshot;
-  if (request.probing === "none") return [];
-  const phases = partsOf(definition, request.verb).flatMap((part) => {
-    const procedure = definition.procedures[part];
-    return procedure && "phases" in procedure ? procedure.phases : [];
-  });
-  return phases.flatMap(({ firstWith, ...phase }) => {
-    if (firstWith === undefined || isCheckAction(phase.do)) return [];
-    if (!isEnabledHere(definition, phase, cluster.options)) return [];
-    const answers = select(cluster, phase.on, boundNodes)
-      .filter((node) => !request.options.without.includes(node.name))
-      .filter((node) => nodeStateNow(snapshot, node).isNow !== "stopped")
-      .map((node) => ({ name: node.name, ...evaluateState(snapshot, node, firstWith).verdict }));
-    const [first] = answers;
-    if (!first || answers.some(({ holds }) => holds !== "unknown")) return [];
-    const question = `whether ${definition.conditions[firstWith]?.says}`;
-    return [
-      `The phase "${phase.phase}" is left out: it is unknown ${question}. ${first.name}: ${first.evidence.join(", ")}`,
-    ];
-  });
 }
 
 /**
