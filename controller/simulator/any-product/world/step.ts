@@ -189,8 +189,10 @@ function foundCluster(scene: Scene, node: string, action: string): boolean {
   );
   const founding = phases.filter(({ on }) => on !== "all" && on.is === binding);
   if (binding === undefined || founding.length === 0 || !candidatesOf(world, binding).includes(node)) return false;
-  const others = candidatesOf(world, binding).filter((one) => one !== node && !world.setup.leftOut.includes(one));
-  const serving = others.find((one) => isUp(world, one));
+  const peers = candidatesOf(world, binding).filter((one) => one !== node);
+  // A node that the run leaves out still serves if it is up. Only its copy is given up.
+  const serving = peers.find((one) => isUp(world, one));
+  const others = peers.filter((one) => !world.setup.leftOut.includes(one));
   if (serving !== undefined) {
     // Otherwise the same action also joins.
     if (founding.length === phases.length)

@@ -15,11 +15,11 @@ function rehearsed(product: string) {
 }
 
 class Members extends VirtualModel<World> {
-  constructor(procedure: string, product = "patroni", roles = ["member"]) {
+  constructor(procedure: string, product = "patroni", roles = ["member"], leftOut: string[] = []) {
     const member = (name: string) => ({ [name]: { roles, member: name } });
     const nodes = { ...member("a"), ...member("b"), ...member("c") };
     const definition = rehearsed(product);
-    const setup = { cluster: "pg", seed: 1, start: "up", nodes, definition, leftOut: [] } as const;
+    const setup = { cluster: "pg", seed: 1, start: "up", nodes, definition, leftOut } as const;
     super({ faults, step }, beginWorld({ ...setup, boundNodes: { leader: "a", primary: "a" }, procedure }));
   }
 
@@ -96,6 +96,13 @@ test("naming the master to a stale replica is no harm while all are down, but st
   expect(members.harms).toEqual([]);
   members.act("b", "start");
   expect(members.harms).toEqual(["stale-first"]);
+});
+
+test("a stale replica does no harm by starting beside a leader that the run leaves out", () => {
+  const members = new Members("restart", "redis", ["server"], ["a"]);
+  for (const node of ["b", "c"]) members.act(node, "stop");
+  members.act("b", "start");
+  expect(members.harms).not.toContain("stale-first");
 });
 
 test("a member whose server is stopped cannot join", () => {
