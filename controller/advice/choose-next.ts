@@ -76,7 +76,7 @@ function listJobs(fleet: FleetState, now: ClusterNow): string[] {
   const ids = [
     ...listWork(fleet, now).slice(0, 1).map(findJob),
     ...listUnfinished(now)
-      .flatMap((one) => (isUnfinishedChange(one) ? one.job : []))
+      .flatMap((one) => (isUnfinishedChange(one) || one.kind === "failed-check" ? one.job : []))
       .reverse(),
     ...(lastRun && !lastRun.isUnattended ? [findJob(lastRun)] : []),
   ];

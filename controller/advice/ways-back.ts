@@ -31,7 +31,7 @@ export function offerUndo(fleet: FleetState, now: ClusterNow, job: string, judge
   const names = fleet.orders.find(({ id }) => id === job)?.clusters ?? [];
   const others = names.flatMap((name) => (name === now.cluster.name ? [] : (fleet.readCluster(name) ?? [])));
   const isPossible =
-    listUnfinished(now).some(isUnfinishedChange) &&
+    listUnfinished(now).some((one) => isUnfinishedChange(one) || one.kind === "failed-check") &&
     others.map(listUndos).every((undos) => undos.length === 0 || undos.some((undo) => judge(undo).length === 0));
   return {
     requests: isPossible ? listUndos(now) : [],

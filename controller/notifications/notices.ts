@@ -177,6 +177,7 @@ const SEVERITIES: Readonly<Record<AttentionReason | RedundancyAlarm, Severity | 
   "login-refused": "warning",
   "proxy-failed": "warning",
   "unit-held": "warning",
+  "two-leaders": "critical",
   "dead-host-answers": "critical",
   "node-differs": "warning",
   "agent-silent": "warning",

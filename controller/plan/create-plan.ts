@@ -25,6 +25,7 @@ import { CLUSTER_DOWN, refusals } from "./checks/refusals.ts";
 import { mergeLoginRefusals } from "./checks/refused-logins.ts";
 import { judgeStartEvidence } from "./checks/start-evidence.ts";
 import { judgeChecks } from "./checks/stop-checks.ts";
+import { refuseTwoLeaders } from "./checks/two-leaders.ts";
 import { warnOfUncheckedRules } from "./checks/unchecked-rules.ts";
 import { planWarnings, vendorWarnings } from "./checks/warnings.ts";
 import { listDrainedLeftOut, listDrainedNodes, staysStopped, warnOfDrains } from "./drain/drained-nodes.ts";
@@ -49,6 +50,7 @@ import { listOpenTrials, refuseOpenTrials } from "./rollout/trials.ts";
 import { warnOfUnusedOptions } from "./run-options.ts";
 import { recordLimits } from "./server-limits.ts";
 import { recordNodeDetails } from "./tasks/node-details.ts";
+import { describeChangeChecks, recordChangedNodes } from "./unfinished/changed-nodes.ts";
 import { judgeJobFit } from "./unfinished/job-fit.ts";
 import { judgeUnfinished } from "./unfinished/judge-unfinished.ts";
 import { findHostDrain } from "./unfinished/unfinished.ts";
@@ -106,6 +108,7 @@ function planProcedure(request: PlanRequest): Plan {
   const all = [
     ...(procedure === undefined ? [unknownVerb(request)] : []),
     ...(procedure && "refused" in procedure ? [noSuchProcedure(verb, procedure.refused)] : []),
+    ...refuseTwoLeaders(request, snapshot),
     ...fit.refused,
     ...bound.refused,
     ...refuseOpenTrials(request, allPhases),
@@ -163,6 +166,7 @@ function planProcedure(request: PlanRequest): Plan {
       ...fit.notes,
       ...notes,
       ...describeRollout(rollout),
+      ...describeChangeChecks(request),
       ...choice.notes,
       ...bound.notes,
       ...unaskedNotes(request, snapshot, phases),
@@ -179,6 +183,7 @@ function planProcedure(request: PlanRequest): Plan {
     ...(drained.length > 0 ? { drained } : {}),
     ...recordVersions(snapshot, request),
     ...recordNodeDetails(snapshot, request),
+    ...recordChangedNodes(snapshot, request),
     ...recordLimits(snapshot, request, phases),
     ...(Object.keys(found).length > 0 && { found }),
     ...(proxied.proxies.length > 0 && { proxies: proxied.proxies }),

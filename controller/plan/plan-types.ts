@@ -17,7 +17,14 @@ import type { Debt } from "./debt.ts";
 import type { ObservedProxy } from "./proxies/proxy-state.ts";
 import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-types.ts";
 import type { PlannedTask, TaskJob } from "./tasks/task-types.ts";
-import type { OpenJob, PatchChange, RunningCommand, TaskChanges } from "./unfinished/changes.ts";
+import type {
+  ChangedNodes,
+  Identity,
+  OpenJob,
+  PatchChange,
+  RunningCommand,
+  TaskChanges,
+} from "./unfinished/changes.ts";
 import type { LostTask } from "./unfinished/update-changes.ts";
 import type { VersionChange } from "./unfinished/version-changes.ts";
 
@@ -84,6 +91,7 @@ export interface Facts {
   readonly trials?: Trials;
   readonly changes?: TaskChanges;
   readonly versionChanges?: readonly VersionChange[];
+  readonly changedNodes?: ChangedNodes;
   /** These three are stored apart from the facts. */
   readonly patches?: readonly PatchChange[];
   readonly commands?: readonly RunningCommand[];
@@ -357,6 +365,10 @@ export interface Plan {
   readonly versions?: Readonly<Record<string, string>>;
   /** By node: what its tasks are told of it. */
   readonly nodeDetails?: Readonly<Record<string, NodeDetails>>;
+  /** Of a plan that may change nodes: who each is now. */
+  readonly identities?: Readonly<Record<string, Identity>>;
+  /** What earlier runs have changed. Missing if there is none. */
+  readonly changedNodes?: ChangedNodes;
   /** The resource limits of its nodes before their stop. Missing if there is nothing to compare. */
   readonly limits?: LimitsByNode;
   /** By node: the options that its agent had found or pinned. Missing if there are none. */

@@ -2,6 +2,7 @@
 
 import type { Definition, RiskDefinition } from "../../shared/definition/schema.ts";
 import type { Verdict } from "../interlock/interlock.ts";
+import { listDefinedChecks } from "../plan/checks/identity.ts";
 import { PROXY_RULE } from "../plan/proxies/proxy-steps.ts";
 import { TASK_STARTED_NODE } from "../plan/tasks/unit-holds.ts";
 import { VERSION_RULE } from "../plan/unfinished/job-fit.ts";
@@ -89,6 +90,8 @@ export function listAcceptCosts(run: Run, input: DecisionInput, pause: Paused): 
   if (rule === OUT_OF_TURN) return [{ says: refusal?.risk ?? "", codes: ["failover", "quorum-lost"] }];
   if (rule === VERSION_RULE || rule === NODES_SKIPPED) return [{ says: refusal?.risk ?? "", codes: ["outage"] }];
   if ([LEFT_BEHIND, TASK_STARTED_NODE, NOT_HELD].includes(rule)) return [{ says: refusal?.risk ?? "", codes: [] }];
+  if (run.changedNodes?.[node ?? ""]?.finding?.rule === rule)
+    return [{ says: `${node} runs as it is configured now, which can lose or split data`, codes: ["writes-lost"] }];
   // Muster's own rules bring their risk with them. They are about a proxy, or about the copy that starts first.
   if (refusal?.risk) return [{ says: refusal.risk, codes: rule === PROXY_RULE ? ["clients-fail"] : OLDER_COPY_LEADS }];
   const part = currentPhase(run)?.phase.plan.part;
@@ -100,14 +103,14 @@ export function listAcceptCosts(run: Run, input: DecisionInput, pause: Paused): 
   const written = [...new Map([...ofRule, ...ofSkip, ...ofOrder].map((cost) => [cost.says, cost])).values()];
   if (written.length > 0) return written;
   // After a vendor's tool, the checks come last.
-  if (part === undefined && definition.checks?.[rule])
+  if (part === undefined && listDefinedChecks(definition)[rule])
     return [{ says: `the run counts as done, although ${node} may not start again after its next stop`, codes: [] }];
   return [deriveCost(definition, pause)];
 }
 
 /** For a rule without a risk in the definition. */
-function deriveCost({ requirements, checks = {} }: Definition, { rule, reason, node }: Paused): Cost {
-  const [requirement, check] = [requirements[rule], checks[rule]];
+function deriveCost(definition: Definition, { rule, reason, node }: Paused): Cost {
+  const [requirement, check] = [definition.requirements[rule], listDefinedChecks(definition)[rule]];
   if (check?.interrupts) return { says: "the stop interrupts that work", codes: ["work-interrupted"] };
   if (check) return { says: `${node} is stopped, and may not start again`, codes: ["stays-down"] };
   if (!requirement) return { says: `the run continues although ${reason}`, codes: [] };

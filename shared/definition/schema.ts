@@ -6,6 +6,7 @@ import { z } from "zod";
 import { actionSchema } from "./schema/action-schema.ts";
 import { bindingSchema, type furthestSchema } from "./schema/binding-schema.ts";
 import { conditionSchema } from "./schema/condition-schema.ts";
+import { identitySchema, writersSchema } from "./schema/identity-schema.ts";
 import { layoutSchema } from "./schema/layout-schema.ts";
 import { optionSchema } from "./schema/option-schema.ts";
 import { expression, name, parameterName, type selectorSchema, template, valueName } from "./schema/parts.ts";
@@ -129,6 +130,10 @@ export const definitionSchema = z.strictObject({
   rules: z.record(name, ruleSchema).default({}),
   notes: z.record(name, noteSchema).default({}),
   checks: z.record(name, checkSchema).optional(),
+  /** Who a node is. A node that Muster has changed must come back as the same. Left out: not checked. */
+  identity: identitySchema.optional(),
+  /** Left out: two leaders are noticed only where the listings of a binding disagree. */
+  writers: writersSchema.optional(),
   risks: z.record(name, riskSchema).optional(),
   /** By role, CEL over a host's probes: whether the host has that role. `muster discover` uses it for hosts without a cluster file. */
   discover: z.record(name, expression).default({}),

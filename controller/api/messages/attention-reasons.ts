@@ -33,6 +33,7 @@ export const ATTENTION_REASONS = [
   "login-refused",
   "proxy-failed",
   "unit-held",
+  "two-leaders",
 ] as const;
 export type AttentionReason = (typeof ATTENTION_REASONS)[number];
 

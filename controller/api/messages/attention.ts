@@ -17,6 +17,7 @@ import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { versionGaps } from "../../observations/version-gap.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { notNewest } from "../../orchestrator/planning/planner.ts";
+import { describeRivals, hasOutlastedHandOver, listRivalWriters } from "../../plan/checks/two-leaders.ts";
 import { describeDrain } from "../../plan/drain/drained-nodes.ts";
 import { readDrift } from "../../plan/found-options.ts";
 import { nameOwedState } from "../../plan/node-states.ts";
@@ -61,7 +62,9 @@ export function attention(
   const faults = listAgentFaults(orchestrator.observations, hosts.keys(), orchestrator.now());
   const { autostart } = now;
   const isComingBack = autostart !== null && autostart.state !== "ready" && !autostart.waitsForPerson;
+  const rivals = reportTwoLeaders(orchestrator, now);
   const found: Found[] = [
+    ...rivals,
     ...(isLeftToAutostart(now.open?.run, now.autostart) ? [] : paused(orchestrator, now, wallMs)),
     ...risen(now, hosts),
     ...orderPaused(orchestrator, now, wallMs),
@@ -88,7 +91,7 @@ export function attention(
     ...reportAutostart(orchestrator, now),
     ...(isComingBack ? [] : [...reportFallen(orchestrator, now), ...owed(recorded, now, away)]),
     ...reportDrift(now),
-    ...disagreement(now),
+    ...(rivals.length > 0 ? [] : disagreement(now)),
     ...reportLayout(orchestrator, now),
     ...otherDigests(now, hosts),
     ...versionGaps(orchestrator.observations, hosts.keys(), VERSION).map((message) => ({
@@ -295,6 +298,14 @@ function owed(recorded: ClusterFacts, { open, known, state }: CurrentCluster, aw
       message: `not restored yet on ${list(texts, "; ")}`,
     },
   ];
+}
+
+function reportTwoLeaders(orchestrator: OrchestratorApi, { snapshot, known, rivalsForMs }: CurrentCluster): Found[] {
+  const writers = rivalsForMs === null ? [] : listRivalWriters(snapshot);
+  if (!hasOutlastedHandOver(snapshot, writers, rivalsForMs ?? 0)) return [];
+  const [remembered] = Object.values(orchestrator.facts(known.cluster.name).bindings);
+  const { message } = describeRivals(snapshot, writers, remembered?.node);
+  return [{ reason: "two-leaders", message, command: `muster status ${known.cluster.name}` }];
 }
 
 function disagreement({ snapshot, known }: CurrentCluster): Found[] {

@@ -20,6 +20,8 @@ export interface CurrentCluster {
   readonly nodes: readonly CurrentNode[];
   /** By node: those that were seen starting, and have not been up since. */
   readonly starting: ReadonlyMap<string, Starting>;
+  /** How long two nodes have been seen to take writes apart from each other. Null if they are not. */
+  readonly rivalsForMs: number | null;
   /** The open run. */
   readonly open: RunRecord | null;
   readonly state: ClusterState;
@@ -32,12 +34,22 @@ export function currentCluster(orchestrator: OrchestratorApi, known: KnownCluste
   const open = orchestrator.openRuns(cluster.name)[0] ?? null;
   const time = orchestrator.now();
   const snapshot = takeSnapshot(orchestrator, known, time);
-  const { entries, starting } = getNodeTable(orchestrator).read(known);
+  const { entries, starting, rivalsSince } = getNodeTable(orchestrator).read(known);
   const nodes = entries.map((entry) => ({ ...entry.state, ageMs: findAgeMs(entry, time) }));
   const isStarting =
     starting.size > 0 && nodes.every((one) => one.isNow === "up" || isOnItsWayUp(starting.get(one.node)));
   const state = open ? underway(open.run, nodes) : isStarting ? "starting" : clusterState(nodes);
-  return { known, snapshot, nodes, starting, open, state, autostart: orchestrator.autostart.describe(cluster.name) };
+  const rivalsForMs = rivalsSince === undefined ? null : time - rivalsSince;
+  return {
+    known,
+    snapshot,
+    nodes,
+    starting,
+    rivalsForMs,
+    open,
+    state,
+    autostart: orchestrator.autostart.describe(cluster.name),
+  };
 }
 
 /** Milliseconds since the newest observation of a node, however old. Null if there was none since this controller started to listen. */

@@ -36,7 +36,7 @@ export function reportUnfinished(
     if (isAttended(known, one.job)) return [];
     if (one.kind === "command" && one.command.boot === undefined)
       return [reportBusyHost(text, one.command.host, isHeard)];
-    if (!isUnfinishedChange(one)) return [];
+    if (!isUnfinishedChange(one) && one.kind !== "failed-check") return [];
     if (one.kind === "incomplete") return [{ reason: "change-incomplete", message: text }];
     return [{ reason: "change-unfinished", message: `${text}, so Muster does not start ${listNames(one.nodes)}` }];
   });

@@ -12,6 +12,7 @@ import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { listRivalWriters } from "../../plan/checks/two-leaders.ts";
 import type { ClusterSnapshot } from "../../plan/node-states.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { findStartingNodes, type Starting } from "../messages/starting-nodes.ts";
@@ -26,6 +27,8 @@ interface ClusterEntries {
   readonly entries: readonly NodeEntry[];
   readonly byName: readonly NodeEntry[];
   starting: ReadonlyMap<string, Starting>;
+  /** Since when two nodes have been seen to take writes apart from each other. */
+  rivalsSince?: number | undefined;
 }
 
 const tables = new WeakMap<OrchestratorApi, NodeTable>();
@@ -136,6 +139,8 @@ class NodeTable {
     yield () => {
       const states = cluster.entries.map(({ state }) => state);
       cluster.starting = findStartingNodes(moment.snapshot, states, observations, moment.now);
+      const hasRivals = listRivalWriters(moment.snapshot).length > 0;
+      cluster.rivalsSince = hasRivals ? (cluster.rivalsSince ?? moment.now) : undefined;
     };
   }
 

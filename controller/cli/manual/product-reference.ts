@@ -2,6 +2,7 @@
 import type { CheckDefinition, Definition, OptionDefinition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { IDLE_HEARTBEAT_MS, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
+import { listDefinedChecks } from "../../plan/checks/identity.ts";
 import { quoted } from "../../plan/runbook/typed-command.ts";
 import { describeAction, describeInspection, describeProbe, fillDefaults } from "./describe-commands.ts";
 import { formatBlock, formatCode, formatSection, formatTable, joinParagraphs, listCode } from "./markdown.ts";
@@ -109,7 +110,7 @@ function tabulateRules(definition: Definition): string {
 }
 
 function tabulateChecks(definition: Definition): string {
-  const rows = Object.entries(definition.checks ?? {}).map(([name, check]) => [
+  const rows = Object.entries(listDefinedChecks(definition)).map(([name, check]) => [
     formatCode(name),
     check.verbs.join(", "),
     fillDefaults(definition, check.passesWhen),

@@ -41,6 +41,7 @@ const RUN_PAUSES: Readonly<Record<keyof typeof PAUSE_REASONS, string>> = {
   "trial-failed": "A node has failed its trial, and has not passed a new one.",
   unseen: "The state of a node cannot be checked.",
   unsettled: "An agent does not tell what has become of an open command.",
+  "two-leaders": "Two nodes take writes apart from each other. The pause says which to stop, and what to save.",
   "version-changed": "A node has come back in another version than the run allows.",
 };
 
@@ -64,6 +65,7 @@ const ALARMS: Readonly<Record<AttentionReason | RedundancyAlarm | UpsAlarm | "jo
   "binding-disputed": "The nodes disagree about who leads.",
   "change-incomplete": "A task has reached only some of its nodes.",
   "change-unfinished": "A task or patch has left a node half changed, so Muster does not start it.",
+  "two-leaders": "Two nodes take writes apart from each other. The alarm says which to stop, and what to save.",
   "unit-held": "A task still holds the unit of a node that no cluster file has.",
   "cluster-missing": "Agents probe a cluster of which the journal has no file.",
   "cluster-stopped": "Every node is stopped, and nobody asked for that.",

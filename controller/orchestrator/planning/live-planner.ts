@@ -14,8 +14,10 @@ import type { ObservationReader } from "../../observations/observation-reader.ts
 import { latestObservations } from "../../observations/observation-store.ts";
 import { listComparable } from "../../plan/bindings/binding-by-copies.ts";
 import { judgesBoot, listNeedsProbes } from "../../plan/checks/boot-checks.ts";
+import { listIdentityProbes } from "../../plan/checks/identity.ts";
 import { listCheckProbes, listChecks } from "../../plan/checks/stop-checks.ts";
 import { measures, withTrend } from "../../plan/checks/trend.ts";
+import { listRivalWriters, mayIgnoreRivals } from "../../plan/checks/two-leaders.ts";
 import { plan } from "../../plan/create-plan.ts";
 import { listPendingProbes, type PendingProbe, refusePending } from "../../plan/intrusive-probes.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow, readStateForStop } from "../../plan/node-states.ts";
@@ -23,6 +25,7 @@ import { partsOf } from "../../plan/phases/phases.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 import { resolveRollout } from "../../plan/rollout/rollout.ts";
+import { mayChangeNodes } from "../../plan/unfinished/changed-nodes.ts";
 import { listTrials } from "../../plan/unfinished/unfinished.ts";
 import type { JobThread } from "../thread/job-thread.ts";
 import { observeProxies } from "./observe-proxies.ts";
@@ -130,7 +133,7 @@ async function probeAndPlan(
         mode = FOR_START;
         continue;
       }
-    } else if (signal.aborted || now() - began >= planDeadlines(cluster, definition, verb, readObservation)) {
+    } else if (signal.aborted || now() - began >= planDeadlines(snapshot, verb, options)) {
       const probedMs = now();
       const first = await made(readObservation);
       if (!measures(first) || signal.aborted) return first;
@@ -183,13 +186,11 @@ export async function liveNodes(
   return states;
 }
 
-/** How long disagreeing listings may need to agree, in the clock's milliseconds. They are probed again until then. */
-function planDeadlines(
-  cluster: Cluster,
-  definition: Definition,
-  verb: Verb,
-  readObservation: ObservationReader,
-): number {
+/** How long disagreeing listings, or two nodes that take writes, may need to agree, in the clock's milliseconds. They are probed again until then. */
+function planDeadlines(snapshot: ClusterSnapshot, verb: Verb, options: PlanOptions): number {
+  const { cluster, definition, readObservation } = snapshot;
+  const hasRivals = !mayIgnoreRivals(verb, options) && listRivalWriters(snapshot).length > 0;
+  if (hasRivals) return definition.writers?.overlap ?? 0;
   const names = partsOf(definition, verb).length > 0 ? Object.entries(definition.bindings) : [];
   const disagreed = names.filter(
     ([name]) => resolveBinding(cluster, definition, name, readObservation).is === "disagreed",
@@ -226,6 +227,7 @@ export async function probeForPlan(
     listProbes: (node) => {
       const ofChecks = [
         ...listCheckProbes(definition, node, checks),
+        ...(mayChangeNodes(options) && options.checks !== "skip" ? listIdentityProbes(definition, node) : []),
         ...(mayBoot ? listNeedsProbes(definition, node) : []),
       ];
       return [

@@ -34,6 +34,7 @@ export async function recordSightings(dependencies: BindingRecorderDependencies)
     });
     if (!open) await recordRejoined(dependencies, snapshot);
     if (!open) await recordReleases(dependencies, snapshot);
+    if (!open) await recordChangedNodesUp(dependencies, snapshot);
     // Autostart keeps its own record of the nodes that run.
     if (!cluster.autostart && !open) await recordServing(dependencies, snapshot);
   }
@@ -85,6 +86,20 @@ async function recordReleases({ store, clock }: BindingRecorderDependencies, sna
   if (seen.length === 0) return;
   const releases = Object.fromEntries(seen);
   await store.write(factsLog(cluster.name), { type: "releases-seen", atMs: clock.wall(), ignorable: true, releases });
+}
+
+/** Otherwise a start weeks later would be compared with a record that somebody may have had reason to leave behind. */
+async function recordChangedNodesUp(
+  { store, facts, clock }: BindingRecorderDependencies,
+  snapshot: ClusterSnapshot,
+): Promise<void> {
+  const { cluster } = snapshot;
+  const nodes = Object.keys(store.state.facts.get(cluster.name)?.changedNodes ?? {}).filter((name) => {
+    const node = findNode(cluster, name);
+    return node && nodeStateNow(snapshot, node).isNow === "up";
+  });
+  if (nodes.length === 0 || facts(cluster.name).openJobs?.length) return;
+  await store.write(factsLog(cluster.name), { type: "changed-nodes-seen", atMs: clock.wall(), ignorable: true, nodes });
 }
 
 async function recordServing(

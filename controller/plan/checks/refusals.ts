@@ -18,6 +18,7 @@ import { findProcedureOfPart, isStartAction } from "../phases/turns.ts";
 import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { rollCallAbout, rollCallCondition } from "../roll-call.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
+import { isJudgedAfterTask } from "../unfinished/changed-nodes.ts";
 import { evaluateRule, readsFileOnly } from "./evaluate-rule.ts";
 import { refuseGatesOfLeftOutPhases, requirementRefusals } from "./requirement-refusals.ts";
 import { isInCapture } from "./rule-scope.ts";
@@ -368,7 +369,8 @@ function ruleRefusals(
     .filter(([, rule]) => appliesTo(rule, request.verb) && !isDeferred(rule))
     .flatMap(([name, rule]) => {
       const acted = readsFileOnly(rule) ? actedEver : actedNow;
-      return evaluateRule({ request, snapshot, acted, boundNodes }, name, rule);
+      const broken = evaluateRule({ request, snapshot, acted, boundNodes }, name, rule);
+      return broken.filter(({ node }) => readsFileOnly(rule) || !isJudgedAfterTask(request, rule, nodes, node));
     })
     .map(({ refusal }) => refusal);
 }

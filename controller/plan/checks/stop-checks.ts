@@ -12,6 +12,7 @@ import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedNode, PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesReadBy } from "../required-probes.ts";
 import { type BrokenRule, evaluateRule, type RuleInput } from "./evaluate-rule.ts";
+import { listDefinedChecks } from "./identity.ts";
 import { applyOverrides } from "./overrides.ts";
 
 const MESSAGE_CHARACTERS = 600;
@@ -30,23 +31,34 @@ type Occasion = Pick<PlanRequest, "cluster" | "definition" | "verb"> & {
 };
 
 /** Those that apply to a plan or run. */
-export function listChecks({ cluster, definition, verb, options }: Occasion): StopCheck[] {
+export function listChecks(
+  { cluster, definition, verb, options }: Occasion,
+  defined: Definition["checks"] = listDefinedChecks(definition),
+): StopCheck[] {
   if (options?.checks === "skip" || verb === "start" || verb === "return") return [];
   const judgedAs = options?.checks === "refuse" ? "restart" : verb;
   const applies = (check: CheckDefinition) =>
     check.verbs.some((one) => one === judgedAs || (one === "roll" && verb === "drain")) &&
     isEnabledHere(definition, check, cluster.options);
-  return Object.entries(definition.checks ?? {})
+  return Object.entries(defined)
     .filter(([, check]) => applies(check))
     .map(([name, { interrupts, waits, ...check }]) => ({
       name,
-      rule: { ...check, about: check.about ?? "acted", unknown: "refuse", overridable: true, recheck: false },
+      rule: toRule(check),
       interrupts,
       // An undo is to repair what these checks would find.
       effect: waits !== undefined ? "waits" : interrupts || judgedAs === "stop" || options?.undo ? "warns" : "refuses",
       waitsMs: timeMs(waits ?? 0, cluster.options),
     }));
 }
+
+export const toRule = (check: Omit<CheckDefinition, "interrupts">): RuleDefinition => ({
+  ...check,
+  about: check.about ?? "acted",
+  unknown: "refuse",
+  overridable: true,
+  recheck: false,
+});
 
 export const listCheckProbes = (definition: Definition, node: ClusterNode, checks: readonly StopCheck[]): string[] =>
   probesReadBy(
@@ -56,7 +68,7 @@ export const listCheckProbes = (definition: Definition, node: ClusterNode, check
   );
 
 /** The nodes on which it fails or is unknown. Messages quote other programs, so each is made one short line. */
-export const evaluateCheck = (input: RuleInput, { name, rule }: StopCheck): BrokenRule[] =>
+export const evaluateCheck = (input: RuleInput, { name, rule }: Pick<StopCheck, "name" | "rule">): BrokenRule[] =>
   evaluateRule(input, name, rule).map(({ refusal, ...broken }) => {
     const message = shortenText(sanitize(refusal.message).replaceAll(/\s+/g, " "), MESSAGE_CHARACTERS);
     return { ...broken, refusal: { ...refusal, message } };

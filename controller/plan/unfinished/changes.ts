@@ -1,5 +1,6 @@
 /** The record of changes: what tasks and patches have begun, and what became of it. An entry is written before its command is sent. Pure. */
 
+import type { IdentityPart } from "../../../shared/definition/schema/identity-schema.ts";
 import type { TaskAction, TaskMoment } from "../../../shared/tasks.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { numberOf } from "../../journal/chain.ts";
@@ -69,6 +70,25 @@ export interface PatchChange {
   readonly versionsBefore: Readonly<Record<string, string>>;
   readonly previous?: PatchChange | undefined;
 }
+
+export type Identity = Readonly<Partial<Record<IdentityPart, string>>>;
+
+/** A node that a task or a patch may have changed, and that has not been seen back since. */
+export interface ChangedNode {
+  readonly job: string;
+  readonly run: string;
+  /** From before the change. */
+  readonly identity: Identity;
+  /** What its last check has found. */
+  readonly finding?: {
+    readonly rule: string;
+    readonly message: string;
+    readonly passesWhen: string;
+    readonly override: string | null;
+  };
+}
+
+export type ChangedNodes = Readonly<Record<string, ChangedNode>>;
 
 /** A host's command without a result, or a node's command that its run has left running. */
 export interface RunningCommand {

@@ -17,6 +17,8 @@ export function describeUnfinished(one: Unfinished): string {
       return `${nameChange(one.change, one.attempt.isUndo)} may be half done on ${one.change.scope === "cluster" ? "every node" : one.node}`;
     case "half-patched":
       return `the patch of ${one.job} may be half done on ${one.patch.host}`;
+    case "failed-check":
+      return `after the change of ${one.job}, ${one.finding.message}`;
     case "mixed-outage":
     case "incomplete":
       return `${nameChange(one.change)} is unfinished: ${describeProgress(one.change)}`;

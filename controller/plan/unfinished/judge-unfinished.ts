@@ -12,6 +12,7 @@ import { isChange } from "../rollout/trials.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import type { WantedTask } from "../tasks/task-types.ts";
 import { findRequestedJob, findWantedTool, isTaskNode, listWantedTasks } from "../tasks/wanted-tasks.ts";
+import { getsTaskFirst } from "./changed-nodes.ts";
 import { isUnresolved, listAttempts } from "./changes.ts";
 import { describeUnfinished } from "./describe-unfinished.ts";
 import { findHostDrain, isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "./unfinished.ts";
@@ -37,6 +38,7 @@ export function judgeUnfinished(
         one.nodes.some((node) => changed.has(node)),
       );
     if (own.length === 0) return [];
+    if (one.kind === "failed-check") return refuseByLastCheck(request, one);
     if (one.kind === "half-changed") return refuseHalfChanged(request, one, own);
     return one.kind === "half-patched" ? refuseHalfPatched(request, one, own) : [];
   });
@@ -45,7 +47,10 @@ export function judgeUnfinished(
   const others = listUnfinished(request).filter(
     ({ job }) => job !== (options.undo || options.resumes) && !isAttended(request, job),
   );
-  const mentioned = refused.length > 0 ? [] : others.filter((one) => one.kind === "command" || isUnfinishedChange(one));
+  const mentioned =
+    refused.length > 0
+      ? []
+      : others.filter((one) => one.kind === "command" || one.kind === "failed-check" || isUnfinishedChange(one));
   return { refused, warnings: mentioned.map((one) => `${capitalize(describeUnfinished(one))}.`) };
 }
 
@@ -93,6 +98,11 @@ function refuseBusyHost(
       risk: "acts on nodes that the command may still change or take down",
     },
   ];
+}
+
+/** Advice cannot run the checks, so it goes by their last result. A real run repeats them before the start. */
+function refuseByLastCheck(request: PlanRequest, { node, finding }: Unfinished<"failed-check">): Refusal[] {
+  return request.probing === "live" || getsTaskFirst(request, node) ? [] : [finding];
 }
 
 function refuseHalfChanged(

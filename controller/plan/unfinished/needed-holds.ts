@@ -30,12 +30,16 @@ export function listStrayHolds(
   );
 }
 
-/** The hold of a task lasts while its run or order is open, and while a task is unfinished on its node or for its whole cluster. */
-export function isHoldNeeded({ openJobs = [], changes }: Facts, command: string): boolean {
+/**
+ * The hold of a task lasts while its run or order is open, while a task is unfinished on its node or for its whole cluster, and while
+ * its node has not passed the checks after it.
+ */
+export function isHoldNeeded({ openJobs = [], changes, changedNodes }: Facts, command: string): boolean {
   const { run, node } = readNodeCommand(command);
   const isOpen = (job: string): boolean => openJobs.some(({ id }) => id === job);
   return (
     isOpen(run) ||
+    changedNodes?.[node]?.finding !== undefined ||
     listAttempts(changes).some(({ change, node: name, attempt }) => {
       const isOfAll = change.scope === "cluster" && attempt.wasDown;
       const isOwn = isOfAll ? readNodeCommand(attempt.command).run === run : attempt.command === command;

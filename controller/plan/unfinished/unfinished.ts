@@ -6,6 +6,7 @@ import type { Debt } from "../debt.ts";
 import type { DrainedHost, Facts } from "../plan-types.ts";
 import type { Trial, Trials } from "../rollout/rollout-types.ts";
 import {
+  type ChangedNode,
   findAttempt,
   isUnresolved,
   listApplied,
@@ -25,6 +26,8 @@ interface Details {
   /** A task was not seen to succeed while servers were down. */
   "half-changed": NodeChange;
   "half-patched": { readonly patch: PatchChange };
+  /** A task or a patch has ended, and its node then failed the checks before its start. */
+  "failed-check": { readonly node: string; readonly finding: NonNullable<ChangedNode["finding"]> };
   /** A task has reached only some nodes of a cluster that was stopped for it. */
   "mixed-outage": { readonly change: TaskChange };
   /** A task is not on all nodes, or has failed on one that kept running. */
@@ -64,6 +67,7 @@ const EFFECTS: Readonly<Record<UnfinishedKind, Effects>> = {
   command:        { holdsStart: false, holdsChange: true,  forbidsPowerOff: true,  raisesAlarm: true },
   "half-changed": { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
   "half-patched": { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
+  "failed-check": { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
   "mixed-outage": { holdsStart: true,  holdsChange: false, forbidsPowerOff: false, raisesAlarm: false },
   incomplete:     { holdsStart: false, holdsChange: false, forbidsPowerOff: false, raisesAlarm: true },
   drain:          { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
@@ -152,6 +156,9 @@ function collectUnfinished(facts: Facts, cluster: Cluster): Unfinished[] {
     ...changes.flatMap((change) => judgeChange(change, changes, everyNode)),
     ...patches.map(
       (patch): Unfinished => ({ kind: "half-patched", job: patch.job, nodes: nameNodesOn(cluster, patch.host), patch }),
+    ),
+    ...Object.entries(facts.changedNodes ?? {}).flatMap(([node, { job, finding }]): Unfinished[] =>
+      finding ? [{ kind: "failed-check", job, nodes: [node], node, finding }] : [],
     ),
     ...[...(drained?.values() ?? [])].map(
       (drain): Unfinished => ({ kind: "drain", job: drain.by, nodes: nameNodesOn(cluster, drain.host), drain }),

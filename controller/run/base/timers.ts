@@ -39,6 +39,8 @@ export interface Timers {
     readonly atMs: number;
     readonly troubledSinceMs: ReadonlyMap<string, number>;
   };
+  /** Since when two nodes have been seen to take writes apart from each other. */
+  readonly rivalsSinceMs?: number | undefined;
   /** By key: since when something about a proxy is waited for. */
   readonly proxies?: ReadonlyMap<string, number>;
 }
@@ -161,6 +163,7 @@ export type PreconditionName =
   | "starting"
   | "site"
   | "checks"
+  | "change"
   | "layout"
   | "roles"
   | "rules"

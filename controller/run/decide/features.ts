@@ -6,12 +6,14 @@ import type { Decision, DecisionInput } from "../base/decision.ts";
 import { abortingAtPause, pause } from "../base/pause-run.ts";
 import { plannedOnDeadHost, saysDead } from "../model/evolve-host-dead.ts";
 import type { Run } from "../model/run.ts";
+import { confirmIdentities } from "../preconditions/change-precondition.ts";
 import { decideProxies } from "../proxies/decide-proxies.ts";
 import { compareReleasesAfterTurn } from "../rollout/compare-releases.ts";
 import { checkDoneNodesAtEnd } from "../rollout/done-nodes.ts";
 import { dropCanary } from "../rollout/rollout-choices.ts";
 import { replanStop } from "../tasks/stop-again.ts";
 import { replanTurns } from "../turns/replan-turns.ts";
+import { guardWriters, isGuarded } from "./guard-writers.ts";
 import { reverify } from "./reverify.ts";
 
 /** Its decision replaces the ordinary one. Null lets the run go on. */
@@ -26,9 +28,9 @@ export const INTERRUPTIONS: readonly Intervention[] = [
   (run, input) => (run.toStopAgain ? replanStop(run, input, run.toStopAgain) : null),
 ];
 
-export const BEFORE_PHASE: readonly Intervention[] = [compareReleasesAfterTurn];
+export const BEFORE_PHASE: readonly Intervention[] = [confirmIdentities, compareReleasesAfterTurn];
 
-export const BEFORE_END: readonly Intervention[] = [checkDoneNodesAtEnd];
+export const BEFORE_END: readonly Intervention[] = [confirmIdentities, checkDoneNodesAtEnd];
 
 interface Wrapper {
   readonly appliesTo: (run: Run) => boolean;
@@ -40,6 +42,7 @@ const isManual = (run: Run): boolean => Boolean(run.options?.manual);
 
 /** The innermost first. */
 export const WRAPPERS: readonly Wrapper[] = [
+  { appliesTo: isGuarded, wrap: guardWriters },
   { appliesTo: isManual, wrap: decideManual },
   { appliesTo: (run) => !isManual(run) && Boolean(run.options?.step), wrap: awaitGoAhead },
   { appliesTo: (run) => !isManual(run), wrap: decideProxies },

@@ -35,7 +35,8 @@ export function runLog(
   const ends = new Map(events.flatMap((event, index) => (isEnding(event) ? [[event.id, index]] : [])));
   return events.flatMap((event, index) => {
     const last = 1 + ("action" in event ? (ends.get(event.id) ?? index) : index);
-    const entry = last > after && !("ignorable" in event) ? entryOf(event, index, past) : null;
+    const entry =
+      last > after && (!("ignorable" in event) || event.type === "change-checked") ? entryOf(event, index, past) : null;
     return entry === null ? [] : [{ atMs: event.atMs, ...entry, n: index + 1, last }];
   });
 }
@@ -64,6 +65,8 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
       const bound = event.bound ? `; ${event.bound.binding} is ${named(event.bound)}` : "";
       return at(past, event, "phase-began", `begins: ${event.nodes.join(", ") || "no node"}${bound}`);
     }
+    case "change-checked":
+      return { type: "rechecked", says: describeChangeCheck(event) };
     case "soak-noted":
       return event.setback ? { type: "soak", says: `the soak begins again: ${event.setback}` } : null;
     case "turns-replanned":
@@ -245,6 +248,14 @@ const endings = (events: readonly RunEvent[]) =>
 type Ending = EventOf<"command-ended" | "proxy-command-ended">;
 const isEnding = (event: RunEvent): event is Ending =>
   event.type === "command-ended" || event.type === "proxy-command-ended";
+
+function describeChangeCheck({ moment, nodes, findings, unchecked }: EventOf<"change-checked">): string {
+  const faults = Object.values(findings).map(({ message }) => message);
+  return [
+    `${nodes.join(", ")}, ${moment === "before-start" ? "after the change" : "back after the change"}: ${faults.join("; ") || "no fault was found"}`,
+    ...unchecked.map(({ rule, node, why }) => `not checked: ${rule} on ${node}: ${why}`),
+  ].join("; ");
+}
 
 const holders = (events: readonly RunEvent[]) =>
   new Map(

@@ -38,6 +38,7 @@ export const EVENT_RULES = {
   "gate-overruled": { token: true, needsCommandRight: false, probesMayFollow: false },
   "soak-noted": { token: true, needsCommandRight: false, probesMayFollow: false },
   "step-seen": { token: false, needsCommandRight: false, probesMayFollow: true },
+  "change-checked": { token: false, needsCommandRight: false, probesMayFollow: false },
   "phase-ended": { token: true, needsCommandRight: false, probesMayFollow: false },
   remembered: { token: false, needsCommandRight: false, probesMayFollow: false },
   "debt-owed": { token: false, needsCommandRight: true, probesMayFollow: false },

@@ -5,6 +5,7 @@ import { decodePlan } from "../../plan/journalled-plan.ts";
 import { isAuxiliary, issuesCommands } from "../../plan/phase-kinds.ts";
 import { readPlannedChanges } from "../../plan/unfinished/update-changes.ts";
 import { copyAlways, copyOnce, type EditMap } from "./edit-maps.ts";
+import { evolveChangedNodes, markPatchedNodes } from "./evolve-changed-nodes.ts";
 import { evolveChanges } from "./evolve-changes.ts";
 import { commandEnded, commandIssued } from "./evolve-command.ts";
 import { hostDead } from "./evolve-host-dead.ts";
@@ -28,7 +29,7 @@ export function fold(events: readonly RunEvent[]): Run | null {
 /** `edit`: for a series of events, shared by their calls. Only the run after the last one may be kept then. */
 export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): Run {
   const next = applyEvent(event.clockStepMs ? shiftTimes(run, event.clockStepMs) : run, event, edit);
-  const tried = evolveTrials(next, event);
+  const tried = evolveChangedNodes(evolveTrials(next, event), event);
   return tried.changes ? { ...tried, changes: evolveChanges(tried.changes, tried, event) } : tried;
 }
 
@@ -55,6 +56,7 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
   if (event.seenIn) next.boots = edit(run.boots ?? new Map<string, string>()).set(event.seenIn.node, event.seenIn.boot);
   switch (event.type) {
     case "run-created":
+    case "change-checked":
       return next;
     case "epoch-began":
       return {
@@ -261,7 +263,7 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
   const bound = Object.fromEntries(
     Object.entries(plan.bindings).map(([name, b]) => [name, { node: b.node, identity: b.identity, detail: b.detail }]),
   );
-  return {
+  return markPatchedNodes({
     id: run,
     cluster,
     clusterText,
@@ -281,6 +283,7 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     overrides: overridesOf(plan),
     trials: beginTrials(plan, who),
     ...(plan.tasks && { changes: readPlannedChanges(plan) }),
+    ...(plan.changedNodes && { changedNodes: plan.changedNodes }),
     life: { is: "running" },
     phases: plan.phases.map(createPhase),
     open: new Map(),
@@ -299,7 +302,7 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     startedAtMs: atMs,
     lastAtMs: atMs,
     events: 1,
-  };
+  });
 }
 
 function endRun(run: Run, event: Extract<RunEvent, { type: "run-ended" }>): Run {

@@ -86,6 +86,13 @@ export type FactEvent =
       readonly ignorable: true;
       readonly releases: Readonly<Record<string, Release>>;
     }
+  /** Nodes that a job has changed are up, although no run has brought them back. */
+  | {
+      readonly type: "changed-nodes-seen";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly nodes: readonly string[];
+    }
   /** The goal of the action that caused this debt no longer holds, as with a detached node that has rejoined by itself. */
   | {
       readonly type: "debt-doubted";
@@ -108,6 +115,10 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
       return { ...facts, undeclared: event.undeclared };
     case "releases-seen":
       return { ...facts, versionChanges: closeVersionChanges(facts.versionChanges ?? [], event.releases) };
+    case "changed-nodes-seen": {
+      const left = Object.entries(facts.changedNodes ?? {}).filter(([node]) => !event.nodes.includes(node));
+      return { ...facts, changedNodes: Object.fromEntries(left) };
+    }
     case "command-settled":
       return updateChanges(facts, (changes) => endAttempt(changes, event.id, judgeEnding(event.ended)));
     case "change-accepted":
@@ -142,7 +153,7 @@ export function updateChanges(facts: Facts, update: (changes: TaskChanges) => Ta
 export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
   const owing = known.debts === run.debts ? known : { ...known, debts: run.debts };
   const changed = updateChanges(owing, (changes) => evolveChanges(changes, run, event));
-  const facts = trackRanWithout(trackTrials(trackLimits(changed, run, event), run), run, event);
+  const facts = trackRanWithout(trackTrials(trackLimits(trackChangedNodes(changed, run), run, event), run), run, event);
   // Such a stop is part of a recovery: the cluster is meant to run, and what it finds running is less than what must come back.
   if (run.approval?.is === "autostart" && run.plan.verb === "stop") return facts;
   switch (event.type) {
@@ -180,6 +191,9 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       return facts;
   }
 }
+
+const trackChangedNodes = (facts: Facts, { changedNodes }: Run): Facts =>
+  changedNodes && changedNodes !== facts.changedNodes ? { ...facts, changedNodes } : facts;
 
 const trackTrials = (facts: Facts, run: Run): Facts =>
   run.plan.rollout?.isTrial || run.plan.trials ? { ...facts, trials: listLastingTrials(run) } : facts;

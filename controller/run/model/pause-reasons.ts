@@ -62,6 +62,7 @@ export const PAUSE_REASONS = {
   "not-held":           { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
   "left-behind":        { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
   "nodes-skipped":      { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: [] },
+  "two-leaders":        { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
   "version-changed":    { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
 } as const satisfies Record<string, PauseReason>;
 

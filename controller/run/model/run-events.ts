@@ -13,7 +13,7 @@ import type { Copy } from "../../observations/furthest.ts";
 import type { Debt } from "../../plan/debt.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { JournalledPhase, JournalledPlan } from "../../plan/journalled-plan.ts";
-import type { PlanOptions } from "../../plan/plan-types.ts";
+import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import type { Instance } from "../../plan/rollout/rollout-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { LimitsFinding } from "./limits-report.ts";
@@ -51,6 +51,12 @@ export type Ended =
   | { readonly outcome: "unknown"; readonly reason: string };
 
 export type LostCommand = Pick<IssuedCommand, "id" | "phase" | "node" | "action">;
+
+export interface UncheckedRule {
+  readonly rule: string;
+  readonly node: string;
+  readonly why: string;
+}
 
 export interface IssuedCommand {
   readonly type: "command-issued";
@@ -217,6 +223,15 @@ export type RunEventBody =
       readonly remarks?: readonly string[];
       /** Values to remember about the node. */
       readonly keeps?: Readonly<Record<string, unknown>>;
+    }
+  /** Nodes that a task or a patch has changed were judged. `findings`: by node, the first reason against it. */
+  | {
+      readonly type: "change-checked";
+      readonly ignorable: true;
+      readonly moment: "before-start" | "after-start";
+      readonly nodes: readonly string[];
+      readonly findings: Readonly<Record<string, Refusal>>;
+      readonly unchecked: readonly UncheckedRule[];
     }
   /** The gate was observed open. The next phase needs observations requested after this. */
   | {

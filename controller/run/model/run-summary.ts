@@ -47,11 +47,18 @@ export function summaryOf(
     ...Object.entries(run.trials).flatMap(([node, trial]) =>
       trial.is === "waived" && !trial.wasSoaked ? `The trial of ${node} was waived by ${trial.who}` : [],
     ),
+    ...describeUnchecked(run),
     ...listStillDrained(run),
     ...summarizeManual(run, definition),
   ];
   const tasks = summarizeTasks(run).map((text) => text.replace(/^Task /, ""));
   return [...opening, ...toRows("Task", tasks), ...toRows("Note", notes)];
+}
+
+/** One line for all checks that could not run after a change, such as those that need a running server. */
+function describeUnchecked({ uncheckedAfterChange: unchecked = [] }: Run): string[] {
+  const list = (field: "rule" | "node"): string => shortList([...new Set(unchecked.map((one) => one[field]))]);
+  return unchecked.length > 0 ? [`Not checked after the change: ${list("rule")} on ${list("node")}`] : [];
 }
 
 function summarizeUnfinished(run: Run, definition: Definition, how: "failed" | "aborted", shows: Shows): VerdictRow[] {

@@ -12,10 +12,10 @@ import type { BoundNodes } from "../../plan/phases/select.ts";
 import type { Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
 import type { Instance, Trials } from "../../plan/rollout/rollout-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
-import type { TaskChanges } from "../../plan/unfinished/changes.ts";
+import type { ChangedNodes, TaskChanges } from "../../plan/unfinished/changes.ts";
 import type { LimitsFinding } from "./limits-report.ts";
 import type { PauseRule } from "./pause-reasons.ts";
-import type { Ended, Holder, ManualEvent, OfOrder, RefusedNow } from "./run-events.ts";
+import type { Ended, Holder, ManualEvent, OfOrder, RefusedNow, UncheckedRule } from "./run-events.ts";
 import type { VerdictRow } from "./verdict-rows.ts";
 
 export type Life =
@@ -256,6 +256,11 @@ export interface Run {
   readonly trials: Trials;
   /** Missing if it has no tasks. With those of earlier runs. */
   readonly changes?: TaskChanges;
+  /** Missing if there never were any. With those of earlier runs. */
+  readonly changedNodes?: ChangedNodes;
+  /** The changed nodes that have passed the checks before their start. */
+  readonly clearedNodes?: readonly string[] | undefined;
+  readonly uncheckedAfterChange?: readonly UncheckedRule[];
   /** With trials, by node: the server that has run since its turn. */
   readonly instances?: Readonly<Record<string, Instance>> | undefined;
   /** A turn that a person wants to be taken again. */

@@ -10,6 +10,7 @@ import { checkTrials } from "../rollout/done-nodes.ts";
 import { beginsTurn, checkSite } from "../rollout/site-checks.ts";
 import { checkTurn, precedesChange, precedesStopInRoll } from "../turns/check-turn.ts";
 import { recheckAchieved } from "./achieved-precondition.ts";
+import { checkChangedNodes, startsChangedNodes } from "./change-precondition.ts";
 import { checkBeforeStop } from "./checks-precondition.ts";
 import { checkClusterRuns, rejoinsCluster } from "./cluster-runs-precondition.ts";
 import { checkCopiesBeforeCommand, findFirstBinding } from "./copies-recheck.ts";
@@ -46,6 +47,7 @@ const PRECONDITIONS: readonly Precondition[] = [
   },
   { name: "site", appliesTo: beginsTurn, check: checkSite },
   { name: "checks", appliesTo: (_run, _definition, { plan }) => plan.part !== "start", check: checkBeforeStop },
+  { name: "change", appliesTo: startsChangedNodes, check: checkChangedNodes, isProbedEarly: true },
   { name: "layout", appliesTo: comparesLayout, check: checkLayout, isProbedEarly: true },
   { name: "roles", appliesTo: stopsByRole, check: checkRoles, isProbedEarly: true },
   { name: "rules", appliesTo: always, check: checkRules, isProbedEarly: true },

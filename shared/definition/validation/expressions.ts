@@ -59,6 +59,7 @@ export function findPlace([section, entry, key, , part]: readonly PropertyKey[])
   if (section === "layout") return "layout";
   if (section === "probes") return "probe";
   if (section === "actions" && key === "given") return "given";
+  if (section === "identity" || section === "writers") return "given";
   if (section === "rules" || section === "notes" || section === "checks") return "rule";
   if (section === "bindings" && key !== "furthest") return "listedRow";
   return section === "procedures" && part === "held" ? "held" : "node";
@@ -121,6 +122,9 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
   yield* one(["proxy", "obstacles"], d.proxy?.obstacles);
   yield* all(["running"], d.running ?? {});
   yield* all(["tellsTasks"], d.tellsTasks ?? {});
+  for (const [part, one] of Object.entries(d.identity ?? {}))
+    yield* all(["identity", part], { is: one?.is, next: one?.next });
+  yield* one(["writers", "group"], d.writers?.group);
   yield* ofDiscovery(d);
   yield* listLayoutExpressions(d);
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {

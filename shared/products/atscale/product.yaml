@@ -736,6 +736,14 @@ checks:
       "is not archiving its WAL: " + archiver.says + ". A change of leader can leave a gap in the archive"
     passesWhen: the waiting WAL files are archived
 
+identity:
+  cluster: { on: { roles: [engine, database] }, next: '"system identifier " + controldata.systemId' }
+
+writers:
+  on: { roles: [engine, database] }
+  group: 'receiver.copy[0].recovery ? "" : node.name'
+  remedy: run {root}/bin/atscale_stop as {user}, and copy {postgresData} before it starts again, because Patroni may then discard its writes
+
 notes:
   coordinator-alone:
     verbs: [start, stop, restart]

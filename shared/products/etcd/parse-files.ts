@@ -83,6 +83,27 @@ export function readDatabaseSize(head: Buffer): number | null {
 }
 
 export const LOG_HEAD_BYTES = 10;
+export const LOG_METADATA_BYTES = 96;
+
+/** The second record of each file of the log holds the ids of the member and its cluster. Null if they are not there. */
+export function readLogMetadata(head: Buffer): { readonly member: string; readonly cluster: string } | null {
+  if (head.length < LOG_METADATA_BYTES || !hasLogHeader(head)) return null;
+  // A record is padded to eight bytes, like the length before it.
+  let at = 8 + Math.ceil(head.readUInt32LE(0) / 8) * 8 + 8;
+  const readNumber = (): bigint => {
+    let value = 0n;
+    for (let shift = 0n; at < head.length; shift += 7n) {
+      const byte = head[at++] ?? 0;
+      value |= BigInt(byte & 0x7f) << shift;
+      if (byte < 0x80) break;
+    }
+    return value;
+  };
+  const readField = (tag: number): bigint | null => (head[at++] === tag ? readNumber() : null);
+  // In protobuf: the record's type, its checksum and the length of its data, then the two ids.
+  const [type, , , member, cluster] = [0x08, 0x10, 0x1a, 0x08, 0x10].map(readField);
+  return type === 1n && member && cluster ? { member: member.toString(16), cluster: cluster.toString(16) } : null;
+}
 
 /** Each file of the log begins with a length of eight bytes, and a record whose first field is the type 4, a checksum. */
 export const hasLogHeader = (head: Buffer): boolean => head[8] === 0x08 && head[9] === 4;

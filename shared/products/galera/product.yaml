@@ -487,11 +487,6 @@ checks:
     passes: size(paths.obstacles) == 0
     says: '"would not come back as a working member: " + paths.obstacles.join("; ")'
     passesWhen: that is corrected on its host
-  fits-cluster:
-    verbs: [roll]
-    passes: paths.clusterName == @clusterName
-    says: '"would not be admitted again: its configuration has wsrep_cluster_name = " + paths.clusterName + ", and the cluster runs as " + @clusterName'
-    passesWhen: its configuration has the running name. To rename the cluster, change every member and use muster restart
   members-agree:
     verbs: [stop, restart]
     passes: unit.active == "active" && paths.clusterName == @clusterName || peers.all(p, p.node.name in node.without || p.paths.clusterName == paths.clusterName)
@@ -527,6 +522,22 @@ checks:
         changing: work.changes.map(w, "a schema change (connection " + string(int(w.id)) + ")")
       is: '"runs work that its stop would interrupt: " + (@open + @changing).join(", ")'
     passesWhen: that work has ended
+
+identity:
+  name: { is: '@variables.filter(r, r.variable_name == "wsrep_node_name")[0].value', next: paths.nodeName }
+  # To rename the cluster, change every member and restart it. The check members-agree covers that.
+  cluster: { is: "@clusterName", next: paths.clusterName, verbs: [roll], rule: fits-cluster }
+  data: { next: paths.data }
+  replication:
+    is: '@standalone ? "a server on its own" : "a member"'
+    next: 'paths.replicates ? "a member" : "a server on its own"'
+    rule: rejoins
+
+# All members of one primary component take writes.
+writers:
+  group: '@standalone ? "only " + node.name : @serves ? @members[0].name : ""'
+  overlap: 10s
+  remedy: run systemctl stop {unit}, and copy its data folder. Rows that only it has never reach the others, so it needs a full state transfer before it joins again
 
 notes:
   half-the-weight:

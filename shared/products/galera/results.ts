@@ -17,6 +17,10 @@ export const inspections = {
     reads: texts,
     certificates: texts,
     clusterName: z.string().optional(),
+    nodeName: z.string().optional(),
+    /** `datadir`, spelled as the folder of the option `state` if it is that. */
+    data: z.string(),
+    replicates: z.boolean(),
     /** Why the next start would found a cluster; "" if it would not, and null if a start script hides it. */
     founds: z.string().nullable(),
     obstacles: texts,

@@ -177,7 +177,8 @@ probes:
   loads:
     beats: false
     verbs: [checks]
-    inspect: { name: mongodb/settings, unit: "{unit}", user: "{user}", capturedAs: properties }
+    inspect:
+      { name: mongodb/settings, unit: "{unit}", user: "{user}", with: { known: "{dbPath}" }, capturedAs: properties }
     within: 30s
     byHand: *output-config
   files:
@@ -520,10 +521,6 @@ checks:
     passes: files.ok
     says: '"would not start again: " + files.says'
     passesWhen: the files and folders of its configuration are usable
-  keeps-set:
-    passes: 'size(@setNames) == 0 ? unknown("no member tells the name of its set") : loads.replicaSet == @setNames[0]'
-    says: '"would start outside the set " + @setNames[0] + ": replication.replSetName is " + (loads.replicaSet == "" ? "missing" : loads.replicaSet)'
-    passesWhen: its configuration names its set
   keeps-address:
     passes: "has(rejoin.address.unread) ? unknown(rejoin.address.unread) : rejoin.address.ok"
     says: '"would not find itself in rs.conf(): " + rejoin.address.says'
@@ -576,6 +573,26 @@ checks:
     passes: unit.active != "active" || @work.all(kind, kind == "backup")
     says: '"runs work that its stop would interrupt: " + @work.filter(kind, kind != "backup").join(", ")'
     passesWhen: that work has ended
+
+identity:
+  # A member finds itself in rs.conf() by its host and port.
+  name:
+    {
+      is: '"port " + @hello.me.substring(@hello.me.lastIndexOf(":") + 1)',
+      next: '"port " + loads.port',
+      rule: keeps-address,
+    }
+  cluster:
+    is: 'size(@setNames) == 0 ? unknown("no member tells the name of its set") : "replSetName " + @setNames[0]'
+    next: 'loads.replicaSet == "" ? "no replSetName" : "replSetName " + loads.replicaSet'
+    rule: keeps-set
+  data: { next: loads.dbPath }
+  replication: { next: 'loads.replicaSet == "" ? "a standalone server" : "a member"', rule: keeps-set }
+
+writers:
+  group: '@hello.isWritablePrimary && !@router ? node.name : ""'
+  overlap: 15s # a primary that is cut off steps down after electionTimeoutMillis
+  remedy: run systemctl stop {unit}, and copy {dbPath} before it starts again, because it may then roll back its writes
 
 notes:
   not-itself:

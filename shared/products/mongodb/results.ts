@@ -27,6 +27,9 @@ export const inspections = {
   /** A tab separates several paths. */
   "mongodb/settings": z.object({
     replicaSet: z.string(),
+    /** Spelled as the option `dbPath` if it is that folder. */
+    dbPath: z.string(),
+    port: z.string(),
     data: z.string(),
     logs: z.string(),
     runtime: z.string(),

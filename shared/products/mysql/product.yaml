@@ -629,6 +629,29 @@ checks:
       is: '"runs work that its stop would interrupt: " + work.running.map(w, @what + " (connection " + string(int(w.id)) + ")").join(", ")'
     passesWhen: that work has ended
 
+identity:
+  name: { next: loads.member }
+  cluster:
+    is: "@own.name.lowerAscii()"
+    next: '"group_replication_group_name" in loads.groupWide ? loads.groupWide.group_replication_group_name : "none"'
+    rule: fits-cluster
+  data: { next: loads.data }
+  # An outage may change these on all members.
+  replication:
+    next: loads.groupWide.map(name, name + " = " + loads.groupWide[name]).join(", ")
+    verbs: [roll]
+    rule: fits-cluster
+
+# Before a bootstrap no member is in a group. The rule writable-at-boot covers that time.
+writers:
+  group:
+    cases:
+      - { when: "@own.fenced == 1", then: '""' }
+      - { when: "@online", then: '@members.filter(m, m.role == "PRIMARY")[0].id' }
+    otherwise: '@outside && @own.joining == 0 && size(@groupCopies) > 0 ? "only " + node.name : ""'
+  overlap: 30s
+  remedy: run SET GLOBAL super_read_only = ON, and save its binary logs. Keep it out of the group until you have compared its GTIDs
+
 layout:
   members: '@listed.map(m, {"name": dyn(m.host), "runs": dyn(m.state != "UNREACHABLE"), "votes": dyn(true)})'
 

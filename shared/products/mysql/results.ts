@@ -13,6 +13,10 @@ export const inspections = {
     certificates: texts,
     group_replication_bootstrap_group: z.string(),
     groupWide: z.record(z.string(), z.string()),
+    /** What the group and the binary log call it. */
+    member: z.string(),
+    /** `datadir`, spelled as the option `data` if it is that folder. */
+    data: z.string(),
     hasSeeds: z.boolean(),
     obstacles: texts,
   }),

@@ -901,6 +901,9 @@ checks:
     passesWhen: its host has what LAT needs
     byHand: { lat: "LoadState=loaded, or not-found on a host without LAT" }
 
+identity:
+  name: { is: "@ownName" }
+
 notes:
   no-ready-line:
     verbs: [stop, restart, roll]

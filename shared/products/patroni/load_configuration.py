@@ -16,7 +16,7 @@ import site
 import subprocess
 import sys
 
-SECTIONS = ["scope", "name", "restapi", "ctl", "log", "postgresql", "citus"]
+SECTIONS = ["scope", "namespace", "name", "restapi", "ctl", "log", "postgresql", "citus"]
 
 
 def name_server(postgresql):

@@ -213,7 +213,10 @@ probes:
         probe: servers
         is: "[unit.mainPid] + (@ownServers + servers.processes.filter(p, p.unit == unit.unit && p.arguments.data != null)).map(p, p.pid)"
   paths:
-    { beats: false, verbs: [checks], inspect: { name: patroni/paths, unit: "{unit}", user: "{user}" }, within: 30s }
+    beats: false
+    verbs: [checks]
+    inspect: { name: patroni/paths, unit: "{unit}", user: "{user}", with: { known: "{data}" } }
+    within: 30s
   files:
     given:
       reads: { probe: paths, is: paths.reads }
@@ -325,6 +328,11 @@ values:
   upstreamStopped: >-
     has(row.tags) && has(row.tags.replicatefrom) &&
     @members.exists(m, m.name == row.tags.replicatefrom && m.state in ["stopping", "stopped", "starting"])
+
+  # With a restore_command it may still find that WAL in the archive.
+  lacksWal: >-
+    postgres.recovery && !postgres.receiving && has(postgres.restores) && !postgres.restores &&
+    errors.text.contains("has already been removed")
 
   flagged: has(patroni.json.pending_restart) && patroni.json.pending_restart
   # Each limit as PostgreSQL runs with it `now`, and as Patroni will `set` it.
@@ -491,6 +499,8 @@ conditions:
           patroni.json.state == "start failed" ||
           patroni.json.state == "starting" && size(@postgresProcesses) == 0 && errors.text.contains("startup process")
         says: '"Patroni runs, but PostgreSQL has failed to start"'
+      - that: "@lacksWal"
+        says: '"the leader no longer has the WAL that it needs"'
     steady: { looks: 2, apart: 50ms, same: unit.mainPid }
     # Patroni never promotes a replica by itself that may lack commits. One that still replays WAL is waited for.
     stalls: { after: "{electionWithin}", while: "@unelected", same: patroni.json.xlog.replayed_location }
@@ -500,7 +510,10 @@ conditions:
         mismatch: errors.text.contains("system ID mismatch")
         replace: '"Only if another member leads with the right data, move that folder aside: Patroni copies it from the leader"'
         lacks: '@lagKnown && row.lag > option.lagLimitBytes ? "is " + @behind : "lags or was not synchronous"'
+        reinit: '" It holds no write that the leader lacks. Copy it again, as " + option.user + " on a member: " + @patronictl'
       cases:
+        - when: '!@unelected && errors.text.contains("has already been removed") && postgres.recovery && !postgres.receiving'
+          then: '"Unless its restore_command finds that WAL, it cannot catch up." + @reinit + " reinit " + option.scope + " " + row.name'
         - when: "!@unelected"
           then: '@mismatch ? "Its data and the cluster in the store differ. Check the volume at " + option.data + " and scope. " + @replace : ""'
         - when: "@paused"
@@ -838,6 +851,17 @@ checks:
         slots: '@lostSlots.map(s, s.name + " (" + s.kind + (s.active ? ", in use" : "") + ")").join(", ")'
       is: '"has replication slots that the next leader will lack: " + @slots + ". Their consumers would miss changes. To keep them, list them under slots with patronictl edit-config"'
     passesWhen: they are listed under slots in Patroni's dynamic configuration
+
+identity:
+  # Patroni tells its name from 3.0.4 on.
+  name: { is: "has(patroni.json.patroni.name) ? patroni.json.patroni.name : row.name", next: paths.identity.name }
+  cluster: { is: patroni.json.patroni.scope, next: paths.identity.scope }
+  data: { is: option.data, next: paths.identity.data }
+  replication: { next: paths.identity.store }
+
+writers:
+  group: 'postgres.recovery ? "" : node.name'
+  remedy: run systemctl stop {unit}, and copy {data} before it starts again, because Patroni may then discard its writes
 
 notes:
   no-watchdog:

@@ -10,6 +10,7 @@ select json_build_object(
   'monitors', pg_has_role('pg_read_all_stats', 'usage'),
   'data', (select setting from pg_settings where name = 'data_directory'),
   'pending', (select coalesce(json_agg(name), '[]') from pg_settings where pending_restart),
+  'restores', exists(select from pg_settings where name = 'restore_command' and setting <> ''),
   'delayed', coalesce(current_setting('recovery_min_apply_delay', true), '0') <> '0',
   'holdsBack', case when current_setting('recovery_min_apply_delay', true) = '0' then false
     else exists(select from pg_stat_activity where wait_event = 'RecoveryApplyDelay') end,

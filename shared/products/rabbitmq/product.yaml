@@ -579,6 +579,11 @@ checks:
     says: '"would start without plugins that are enabled, but not installed: " + validator.lines.filter(l, l.startsWith("missing ")).map(l, l.substring(8)).join(", ")'
     passesWhen: they are installed, or no longer in enabled_plugins
 
+identity:
+  name: { next: "@nextNames[0]", rule: keeps-identity }
+  data:
+    { next: 'size(@blankFolders) > 0 ? "the empty " + @blankFolders[0] : "one with its data"', rule: keeps-identity }
+
 notes:
   maintenance-ends:
     verbs: [stop, restart, roll]

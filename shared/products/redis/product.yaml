@@ -286,7 +286,7 @@ probes:
       name: redis/configured
       unit: "{unit}"
       user: "{user}"
-      with: { role: server, config: "{config}" }
+      with: { role: server, config: "{config}", known: "{data}" }
       capturedAs: properties
   sentinel-configured:
     on: [sentinel]
@@ -394,6 +394,11 @@ values:
   settings: 'server.settings != null ? server.settings : unknown("CONFIG GET failed" + (has(server.failed) ? ": " + server.failed.settings : ""))'
   lackedUsers: bearer.users.names.split(" ").filter(name, !(name in users.names.split(" ")))
   otherServers: peers.filter(p, "server" in p.node.roles && !(p.node.name in node.without))
+  newerServers:
+    let:
+      theirs: int(p.server.version.split(".")[0]) * 1000 + int(p.server.version.split(".")[1])
+      ours: int(server.version.split(".")[0]) * 1000 + int(server.version.split(".")[1])
+    is: '@otherServers.filter(p, has(p.server) && has(p.server.version) && @theirs > @ours).map(p, p.node.name + " (" + p.server.version + ")")'
   stayingServers: "@otherServers.filter(p, !(p.node.name in node.down) && has(p.server))"
   sentinels: "peers.filter(p, has(p.sentinel)).map(p, p.sentinel) + (@hasSentinel && watcher.mainPid > 0 ? [sentinel] : [])"
   listedTwice: "@sentinels.filter(s, has(s.listedTwice) && size(s.listedTwice) > 0).map(s, s.listedTwice)"
@@ -931,6 +936,17 @@ checks:
     passes: "@down || size(@lackedUsers) == 0"
     says: '"lacks users of the master, whose logins would fail after a hand-over: " + @lackedUsers.join(", ")'
     passesWhen: every server has them, and has saved them (ACL SETUSER, then ACL SAVE or CONFIG REWRITE)
+  # A replica cannot load the snapshot of a newer series, and empties its own copy before it finds that out.
+  versions-follow:
+    verbs: [roll]
+    on: { is: leader }
+    about: every
+    interrupts: true
+    passes: "@down || size(@newerServers) == 0"
+    says: >-
+      "runs " + server.version + ", and may hand over to " + @newerServers.join(" or ") +
+      ". An older server that then needs a full copy loses its own, and stays empty until it is upgraded"
+    passesWhen: all servers run the same series, or this roll upgrades the older ones
   follows-with-tls:
     on: { roles: [server] }
     passes: >-
@@ -945,6 +961,30 @@ checks:
     passes: "@down || !has(server.saving) || !server.saving"
     says: '"is writing or sending a snapshot, as for a backup or a full sync"'
     passesWhen: that snapshot is complete
+
+identity:
+  name: { on: { roles: [server] }, next: configured.announced }
+  cluster: { on: { roles: [sentinel] }, next: 'noted.master == "" ? "none" : option.masterName' }
+  data: { on: { roles: [server] }, next: configured.data }
+  # The master changes during a roll, and an outage writes it into each file.
+  replication:
+    on: { roles: [server] }
+    verbs: [roll]
+    next:
+      let:
+        masters: peers.filter(p, has(p.server) && p.server.role == "master")
+        isNamed: disk.master in [p.node.member, p.node.host, p.server.address] || disk.master.split(".")[0] == p.node.host
+      cases:
+        - { when: "!@down", then: '"with the present master"' }
+        - { when: disk.master == null, then: '"a master of its own"' }
+        - { when: size(@masters) == 0, then: unknown("no other server is seen as the master") }
+      otherwise: '@masters.exists(p, @isNamed) ? "with the present master" : "a replica of " + disk.master'
+
+writers:
+  on: { roles: [server] }
+  group: '@leads ? node.name : ""'
+  overlap: 30s # Sentinel needs up to 20 s to demote an old master
+  remedy: run SAVE and copy {data}, then systemctl stop {unit}. It loses its own writes once it follows another master
 
 notes:
   unknown-directives:

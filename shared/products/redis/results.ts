@@ -79,6 +79,10 @@ const yesOrNo = z.enum(["yes", "no"]);
 export const inspections = {
   "redis/configured": z.object({
     dir: z.string(),
+    /** `dir`, spelled as the option `data` if it is that folder. */
+    data: z.string(),
+    /** What it tells its master about its own address. */
+    announced: z.string(),
     reads: texts,
     writes: texts,
     creates: texts,

@@ -1314,6 +1314,23 @@ checks:
       is: '"reports that " + @lagging.map(r, "the disaster recovery copy of " + r.database_name + @lag).join(", and ")'
     passesWhen: that copy has caught up
 
+identity:
+  name: { next: '"MemSQL ID " + @me.id' }
+  # A task may move the data, if it sets `datadir` to the new place.
+  data:
+    {
+      next: 'stored.data.present || stored.data.mountedByStart ? "one with data" : "the empty " + stored.data.path',
+      rule: data-vanished,
+    }
+  replication:
+    { is: '@running && @me.role in ["master", "aggregator", "leaf"] ? @me.role : unknown("it does not tell its role")' }
+
+writers:
+  on: { roles: [master-aggregator, child-aggregator] }
+  group: '@running && @me.role == "master" ? node.name : ""'
+  overlap: 30s
+  remedy: stop it with {nodeTool} stop-node, copy its data folder, and ask SingleStore support before it starts again
+
 notes:
   tool-flags:
     verbs: [start, stop, restart, roll]

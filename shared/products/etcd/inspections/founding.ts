@@ -2,6 +2,7 @@
 
 import type { Inspection } from "../../../inspection/inspection.ts";
 import { isOn, listLogFiles, locateData, readConfiguration } from "../configuration.ts";
+import { LOG_METADATA_BYTES, readLogMetadata } from "../parse-files.ts";
 import type { Results } from "../results.ts";
 
 export const inspect: Inspection<Results["etcd/founding"]> = async (host) => {
@@ -12,5 +13,14 @@ export const inspect: Inspection<Results["etcd/founding"]> = async (host) => {
       "it was started with force-new-cluster, and its start script does not show whether that is repeated",
     );
   const { wal } = locateData(configuration);
-  return { isForced, walDir: wal, hasLog: (await listLogFiles(host, wal)).length > 0 };
+  const newest = (await listLogFiles(host, wal)).at(-1);
+  // The check keeps-data reports a log that cannot be read.
+  const head = newest && (await host.readBytes(newest, 0, LOG_METADATA_BYTES).catch(() => null));
+  return {
+    isForced,
+    walDir: wal,
+    hasLog: newest !== undefined,
+    name: configuration.get("name") || "default",
+    ...(head && readLogMetadata(head)),
+  };
 };

@@ -1,6 +1,8 @@
 /** The files that MariaDB's next start would use, and the settings that decide whether it joins its cluster again. */
 
+import { dirname } from "node:path";
 import type { InspectedHost, Inspection } from "../../../inspection/inspection.ts";
+import { spellAsKnown } from "../../../inspection/spell-as-known.ts";
 import { listValues, listWrittenPaths } from "../../mysql/ask-server.ts";
 import { isOn, parseOptions } from "../../mysql/server-options.ts";
 import { type Configuration, readConfiguration } from "../configuration.ts";
@@ -35,6 +37,9 @@ export const inspect: Inspection<Results["galera/next-start"]> = async (host, in
     ],
     certificates: listTlsFiles("cert"),
     clusterName: settings.wsrep_cluster_name,
+    nodeName: settings.wsrep_node_name,
+    data: await spellAsKnown(host, settings.datadir, dirname(inputs.state ?? "")),
+    replicates: isOn(settings.wsrep_on) && !/^(none)?$/i.test(settings.wsrep_provider ?? ""),
     founds: findBootstrapCause(host, configuration),
     obstacles: await listObstacles(host, configuration),
   };

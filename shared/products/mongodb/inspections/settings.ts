@@ -2,11 +2,12 @@
 
 import { dirname } from "node:path";
 import type { Inspection } from "../../../inspection/inspection.ts";
+import { spellAsKnown } from "../../../inspection/spell-as-known.ts";
 import { readConfiguration } from "../configuration.ts";
 import type { Results } from "../results.ts";
 
-export const inspect: Inspection<Results["mongodb/settings"]> = async (host) => {
-  const { get, listPaths, setName, dbPath } = await readConfiguration(host);
+export const inspect: Inspection<Results["mongodb/settings"]> = async (host, { known }) => {
+  const { get, listPaths, setName, dbPath, port } = await readConfiguration(host);
   const hasTls = get("net.tls.mode", "net.ssl.mode") !== "disabled";
   const listTlsFiles = (...names: string[]): string[] =>
     hasTls ? names.flatMap((name) => listPaths(`net.tls.${name}`, `net.ssl.${name}`)) : [];
@@ -20,6 +21,8 @@ export const inspect: Inspection<Results["mongodb/settings"]> = async (host) => 
   const journal = (await isThere(`${dbPath}/journal`)) ? [`${dbPath}/journal`] : [];
   return {
     replicaSet: setName,
+    dbPath: await spellAsKnown(host, dbPath, known),
+    port: String(port),
     data: [dbPath, ...journal].join("\t"),
     logs: listPaths("systemLog.path", "auditLog.path").join("\t"),
     runtime: runtime.join("\t"),

@@ -1,6 +1,7 @@
 /** The files that MySQL's next start would use, and the settings that decide whether it can join its group again. */
 
 import type { Inspection, Variables } from "../../../inspection/inspection.ts";
+import { spellAsKnown } from "../../../inspection/spell-as-known.ts";
 import { listValues, listWrittenPaths } from "../ask-server.ts";
 import { findServer, readSettings } from "../configuration.ts";
 import type { Results } from "../results.ts";
@@ -38,6 +39,8 @@ export const inspect: Inspection<Results["mysql/next-start"]> = async (host, inp
     certificates: listTlsFiles("cert"),
     group_replication_bootstrap_group: settings.group_replication_bootstrap_group ?? "",
     groupWide: listGroupWide(settings),
+    member: `${settings.report_host || "its host name"} with server_id ${settings.server_id}`,
+    data: await spellAsKnown(host, settings.datadir ?? "", inputs.data),
     hasSeeds: settings.group_replication_group_seeds !== "",
     obstacles: listObstacles(settings),
   };

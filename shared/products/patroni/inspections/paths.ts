@@ -3,17 +3,25 @@
 import { dirname, join } from "node:path";
 import { type InspectedHost, type Inspection, Unreadable } from "../../../inspection/inspection.ts";
 import { findSetting } from "../../../inspection/settings.ts";
+import { spellAsKnown } from "../../../inspection/spell-as-known.ts";
 import { requireMatchingKey } from "../certificates.ts";
 import { type Configuration, loadConfiguration, PROGRAMS, StartFault } from "../configuration.ts";
 import { examinePostgres } from "../examine-postgres.ts";
 import type { Results } from "../results.ts";
 import { addCreatedFolder, type StartPaths } from "../start-paths.ts";
 
-export const inspect: Inspection<Results["patroni/paths"]> = async (host) => {
+export const inspect: Inspection<Results["patroni/paths"]> = async (host, { known }) => {
   const paths: StartPaths = { reads: [], writes: [], creates: [], certificates: [], hba: [], hbaAtStart: [] };
   let fault = "";
+  let identity: Results["patroni/paths"]["identity"];
   try {
     const config = await loadConfiguration(host, host.findCommand(PROGRAMS));
+    identity = {
+      name: config.get("name"),
+      scope: config.get("scope"),
+      data: await spellAsKnown(host, config.getPath("postgresql.data_dir"), known),
+      store: nameStore(config),
+    };
     await examinePatroni(host, config, paths);
     await examinePostgres(host, config, paths);
   } catch (error) {
@@ -29,8 +37,15 @@ export const inspect: Inspection<Results["patroni/paths"]> = async (host) => {
     hba: list("hba"),
     hbaAtStart: list("hbaAtStart"),
     fault,
+    ...(identity && { identity }),
   };
 };
+
+/** Members that differ in this do not see each other, so each elects a leader. */
+function nameStore({ get, stores = [] }: Configuration): string {
+  const namespace = (get("namespace") || "service").split("/").filter(Boolean).join("/");
+  return `${stores.join(" or ")} under /${namespace}`;
+}
 
 async function examinePatroni(host: InspectedHost, config: Configuration, paths: StartPaths): Promise<void> {
   const { get, getPath, settings, stores = [] } = config;

@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from "node:path";
 import type { InspectedHost, Inspection } from "../../../inspection/inspection.ts";
+import { spellAsKnown } from "../../../inspection/spell-as-known.ts";
 import { type Configuration, demandsLogin, readNextConfiguration } from "../configuration.ts";
 import { listCopiedLines } from "../conflicts.ts";
 import type { Results } from "../results.ts";
@@ -11,7 +12,7 @@ const SHOWN_LINES = 3;
 
 const toWord = (holds: boolean): "yes" | "no" => (holds ? "yes" : "no");
 
-export const inspect: Inspection<Results["redis/configured"]> = async (host, { config = "", role }) => {
+export const inspect: Inspection<Results["redis/configured"]> = async (host, { config = "", role, known }) => {
   const { configuration } = await readNextConfiguration(host, config);
   const { files, folder, get, isOn, list } = configuration;
   const usesTls = Number(get("tls-port")) > 0 || isOn("tls-replication");
@@ -22,6 +23,8 @@ export const inspect: Inspection<Results["redis/configured"]> = async (host, { c
   const data = [folder, ...creates];
   return {
     dir: folder,
+    data: await spellAsKnown(host, folder, known),
+    announced: `${get("replica-announce-ip") || "its own address"}, port ${get("replica-announce-port") || get("port") || 6379}`,
     reads: [...files, folder, ...modules, ...listFiles(["aclfile", ...(usesTls ? KEY_FILES : [])])],
     writes: [...(role === "sentinel" || folder === "/" ? [] : data), ...(await listOutputs(host, configuration))],
     creates,
