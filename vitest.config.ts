@@ -20,7 +20,9 @@ export default defineConfig({
     ],
     // Node runs the sources as it does outside tests. Vite would transform each file first, and make every use of an import a call.
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    setupFiles: [fileURLToPath(new URL("test/setup/share-compiled.ts", import.meta.url))],
+    setupFiles: ["setup/share-compiled", ...(process.env.MUSTER_LAB ? ["lab/make-whole"] : [])].map((name) =>
+      fileURLToPath(new URL(`test/${name}.ts`, import.meta.url)),
+    ),
     pool: "forks",
     // A worker for each file would take half a second of CPU time to start: a quarter of the suite. What a file changes in its process
     // (environment, globals) it must therefore restore.

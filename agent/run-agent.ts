@@ -160,7 +160,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const commands = await Commands.open({
     ...common,
     holds,
-    runner: addOwnCalls(runner, instance.boot),
+    runner: addOwnCalls(manager ? addReloadAfterTasks(runner, manager, holds) : runner, instance.boot),
     guard,
     markLogs,
     accounts,
@@ -303,7 +303,7 @@ async function pickRunner(
       );
     };
     const runner = systemdRunner({ manager, clock: systemClock, boot, processesIn: processesInControlGroup });
-    return { runner: { ...addReloadAfterTasks(runner, manager), runTrial }, manager };
+    return { runner: { ...runner, runTrial }, manager };
   }
   return {
     runner: detachedRunner({ disk: systemDisk, clock: systemClock, processes: systemProcessTable, boot, recordPath }),

@@ -28,7 +28,7 @@ import {
 
 interface UnitHoldsDependencies {
   readonly files: HoldFiles;
-  readonly manager: Pick<UnitManager, "reload" | "state">;
+  readonly manager: Pick<UnitManager, "reload" | "state" | "resolveAlias">;
   readonly rules: HostRules;
   readonly findBootEntries: (traces: ProductTraces) => Promise<BootEntries>;
   readonly log: Logger;
@@ -42,6 +42,8 @@ const UNIT_NAME = /^\w[\w:@.\\-]*$/;
 export class UnitHolds {
   readonly #dependencies: UnitHoldsDependencies;
   readonly #lock = new KeyedLock();
+  /** By command: the units that this process has held for it. */
+  readonly #written = new Map<string, readonly string[]>();
 
   constructor(dependencies: UnitHoldsDependencies) {
     this.#dependencies = dependencies;
@@ -88,17 +90,29 @@ export class UnitHolds {
     checkNames({ id, node, action: readNodeCommand(id).action });
     const obstacle = await this.#change(async () => {
       const why = await this.#hold({ id, node }).catch(describeError);
-      if (why !== null) await this.#dependencies.files.remove(id);
+      if (why === null) return null;
+      this.#written.delete(id);
+      await this.#dependencies.files.remove(id);
       return why;
     });
     if (obstacle !== null)
       throw new MusterError("bad-parameter", `the units of ${node.node} cannot be held: ${obstacle}`);
   }
 
+  /** A task may have deleted its own hold, as `systemctl revert` does. The caller reloads systemd. */
+  restore(id: string): Promise<void> {
+    const { files } = this.#dependencies;
+    return this.#change(async () => {
+      for (const unit of this.#written.get(id) ?? []) await files.write(id, unit);
+      this.#written.delete(id);
+    });
+  }
+
   /** Ignores commands that hold nothing. */
   lift(commands: readonly string[]): Promise<void> {
     const { files, manager, log } = this.#dependencies;
     return this.#change(async () => {
+      for (const id of commands) this.#written.delete(id);
       const held = files.list().filter((id) => commands.includes(id));
       if (held.length === 0) return;
       for (const id of held) await files.remove(id);
@@ -143,7 +157,11 @@ export class UnitHolds {
     if (units.length === 0) return null;
     const malformed = units.find((unit) => !UNIT_NAME.test(unit));
     if (malformed !== undefined) return `${JSON.stringify(malformed)} is not the name of a unit`;
-    for (const unit of units) await files.write(id, unit);
+    // systemd 239 reads the drop-ins of an alias only once it has loaded that name.
+    const own = await Promise.all(units.map((unit) => manager.resolveAlias?.(unit).catch(() => unit) ?? unit));
+    const names = [...new Set([...units, ...own.filter((unit) => UNIT_NAME.test(unit))])];
+    for (const unit of names) await files.write(id, unit);
+    this.#written.set(id, names);
     await manager.reload();
     log.info({ cmd: id, units }, "holding a node's units");
     for (const unit of units.filter((one) => one.endsWith(".service"))) {

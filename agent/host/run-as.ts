@@ -53,7 +53,9 @@ export function argvAs(
   }
 }
 
-const ENTER_LOGIN_SHELL = `cd 2>/dev/null; exec "$SHELL" -l -c 'exec "$@"' muster "$@"`;
+/** A login reads that file through PAM, and Debian's PAM file for runuser does not. Its lines are not shell code. */
+const READ_ENVIRONMENT = `[ ! -r /etc/environment ] || while IFS== read -r k v; do case $k in ""|[0-9]*|*[!A-Za-z0-9_]*) ;; *) v=\${v#[\\"\\']}; export "$k=\${v%[\\"\\']}";; esac; done </etc/environment`;
+const ENTER_LOGIN_SHELL = `${READ_ENVIRONMENT}; cd 2>/dev/null; exec "$SHELL" -l -c 'exec "$@"' muster "$@"`;
 
 /**
  * Runs the command in a login shell of the account, with PAM's limits. `runuser --login` would open a session of logind, which may kill
@@ -63,8 +65,11 @@ export function loginArgv(user: string, argv: readonly string[]): Argv {
   return ["runuser", "--session-command", ENTER_LOGIN_SHELL, "--", user, "muster", ...argv];
 }
 
-/** A login shell of the agent's own user, for its profile; argv is passed as positional parameters. */
-const ownLoginArgv = (argv: Argv): Argv => ["sh", "-l", "-c", 'exec "$@"', "muster", ...argv];
+/** A login shell of the agent's own user. Bash skips `.bash_profile` when it is called as sh, and only root can open a PAM session. */
+const ownLoginArgv = (argv: Argv): Argv =>
+  process.getuid?.() === 0
+    ? loginArgv("root", argv)
+    : ["sh", "-c", `: "\${SHELL:=sh}"; ${ENTER_LOGIN_SHELL}`, "muster", ...argv];
 
 /** Like systemd's User=: all groups and the environment of the account, no shell, in the caller's process group. Unlike it, with PAM's limits. */
 function switchedArgv({ name, home }: Account, argv: Argv): Argv {

@@ -6,7 +6,7 @@ import { DBusError, Message, type MessageBus, type MessageLike, systemBus } from
 import { describeError } from "../../shared/text.ts";
 import { batchWrites } from "./batch-writes.ts";
 
-/** systemd answers in milliseconds. If it is stopped or reloads a thousand units, a command must not wait forever. */
+/** systemd answers in milliseconds. If it is stopped or reloading, a command must not wait forever. */
 const CALL_MS = 10_000;
 
 /** Nothing was sent. */
@@ -39,7 +39,7 @@ export class Connection {
   }
 
   /** Throws BusAway, ReplyLost, or the DBusError of the reply. */
-  async call(message: MessageLike): Promise<Message> {
+  async call(message: MessageLike, withinMs = CALL_MS): Promise<Message> {
     this.#live ??= this.#open();
     const opening = this.#live;
     let live: Live;
@@ -50,7 +50,7 @@ export class Connection {
       throw new BusAway(`cannot reach the system bus: ${describeError(error)}`, { cause: error });
     }
     try {
-      return await call(live.bus, message, live.waiting);
+      return await call(live.bus, message, live.waiting, withinMs);
     } catch (error) {
       if (error instanceof ReplyLost) live.drop();
       throw error;
@@ -104,12 +104,12 @@ function onEnd(bus: MessageBus, end: () => void): void {
   _connection?.once("end", end);
 }
 
-async function call(bus: MessageBus, message: MessageLike, waiting: Waiting): Promise<Message> {
+async function call(bus: MessageBus, message: MessageLike, waiting: Waiting, withinMs = CALL_MS): Promise<Message> {
   const { promise, resolve, reject } = Promise.withResolvers<Message | null>();
   waiting.add(reject);
   try {
     bus.call(new Message(message)).then(resolve, reject);
-    const reply = await within(promise);
+    const reply = await within(promise, withinMs);
     if (!reply) throw new ReplyLost("no reply");
     return reply;
   } catch (error) {
@@ -128,9 +128,9 @@ const UNANSWERED = new Set([
   "org.freedesktop.DBus.Error.Disconnected",
 ]);
 
-async function within<T>(work: Promise<T>): Promise<T> {
+async function within<T>(work: Promise<T>, withinMs = CALL_MS): Promise<T> {
   const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => late.reject(new ReplyLost(`no answer within ${CALL_MS} ms`)), CALL_MS);
+  const timer = setTimeout(() => late.reject(new ReplyLost(`no answer within ${withinMs} ms`)), withinMs);
   try {
     return await Promise.race([work, late.promise]);
   } finally {

@@ -3,7 +3,7 @@
  */
 import { type Message, type MessageBus, type MessageLike, Variant } from "@jellybrick/dbus-next";
 import { describeError, quoteForShell } from "../../shared/text.ts";
-import { BusAway, Connection, DAEMON, DBusError, MANAGER, SYSTEMD } from "./connection.ts";
+import { BusAway, Connection, DAEMON, DBusError, formatUnitPath, MANAGER, SYSTEMD } from "./connection.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "./manager.ts";
 import { parseVersion } from "./next-start.ts";
 
@@ -14,6 +14,9 @@ const GONE = new Set([`${SYSTEMD}.NoSuchUnit`, "org.freedesktop.DBus.Error.Unkno
 /** The start job of a oneshot unit ends with its main process, so this signal reports the end at once. */
 const MATCH = `type='signal',sender='${SYSTEMD}',interface='${SYSTEMD}.Manager',member='JobRemoved'`;
 
+/** As long as systemctl waits. On a host with many units a reload takes a minute. */
+const RELOAD_WITHIN_MS = 180_000;
+
 /** `connect`: another bus, for tests. */
 export function systemdManager(connect?: () => MessageBus): UnitManager {
   const jobs = new JobsEnded();
@@ -21,6 +24,13 @@ export function systemdManager(connect?: () => MessageBus): UnitManager {
     subscribe,
     (message) => jobs.hear(message),
     () => jobs.wakeAll(),
+    connect,
+  );
+  // Other calls get no answer during a reload, and each of those drops its connection.
+  const ofReloads = new Connection(
+    async () => {},
+    () => {},
+    () => {},
     connect,
   );
   const manager = (member: string, signature: string, body: unknown[]) =>
@@ -39,9 +49,17 @@ export function systemdManager(connect?: () => MessageBus): UnitManager {
     },
     resetFailed: (name) => manager("ResetFailedUnit", "s", [name]),
     reload: async () => {
-      await manager("Reload", "", []);
+      await ofReloads.call({ ...MANAGER, member: "Reload" }, RELOAD_WITHIN_MS);
     },
-    close: () => bus.close(),
+    resolveAlias: async (name) => {
+      const get = { destination: SYSTEMD, path: formatUnitPath(name), interface: PROPERTIES, member: "Get" };
+      const reply = await bus.call({ ...get, signature: "ss", body: [`${SYSTEMD}.Unit`, "Id"] });
+      return String((reply.body[0] as Variant).value);
+    },
+    close: () => {
+      bus.close();
+      ofReloads.close();
+    },
   };
 }
 

@@ -17,6 +17,8 @@ export interface UnitManager {
   resetFailed?(name: string): Promise<unknown>;
   /** Reads the files of all units again, and resolves when that is done. Starts and stops nothing. */
   reload(): Promise<void>;
+  /** The unit's own name, if this one is an alias. */
+  resolveAlias?(name: string): Promise<string>;
   close(): void;
 }
 

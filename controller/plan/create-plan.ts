@@ -44,7 +44,7 @@ import type { Facts, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal
 import { planProxySteps } from "./proxies/proxy-steps.ts";
 import { probesOf } from "./required-probes.ts";
 import { addCanary } from "./rollout/canary.ts";
-import { describeRollout, planRollout, warnOfUnseenCrashes } from "./rollout/rollout.ts";
+import { describeRollout, planRollout, warnOfUnknownVersions, warnOfUnseenCrashes } from "./rollout/rollout.ts";
 import { addSoaks } from "./rollout/soak-phases.ts";
 import { listOpenTrials, refuseOpenTrials } from "./rollout/trials.ts";
 import { warnOfUnusedOptions } from "./run-options.ts";
@@ -158,6 +158,7 @@ function planProcedure(request: PlanRequest): Plan {
       ...unfinished.warnings,
       ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases),
       ...ofLayout.unchecked,
+      ...warnOfUnknownVersions(request, rollout),
       ...warnOfUnseenCrashes(request, rollout),
       ...warnOfUnusedOptions(request),
     ].filter((text) => !isRepetition(text)),

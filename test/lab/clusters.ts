@@ -33,6 +33,8 @@ export interface LabCluster {
   start(hosts: Hosts, variant: Variant): Promise<void>;
   /** Installs or updates Muster from a clone, and applies the cluster file. */
   installMuster(hosts: Hosts, clone: string, variant: Variant): Promise<void>;
+  /** Brings every node back, whatever a failed test has left. Left out: each of its tests does that itself. */
+  makeWhole?(hosts: Hosts): Promise<void>;
   /** The server's name and version as a host reports it. */
   readVersion?(hosts: Hosts): Promise<string>;
   /** The folder of its tests. */

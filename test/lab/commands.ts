@@ -8,7 +8,8 @@ import { HARDENING_PACKAGES, hardenHosts } from "./hardened/harden.ts";
 import { type Hosts, hostsAt, type Place } from "./hosts.ts";
 import { ensureImage } from "./image.ts";
 import { bootHosts, bootToStay, type Lab, labPossible, takeDown } from "./lab.ts";
-import { readSubject, runTests, type Selection } from "./run-tests.ts";
+import { formatCommitTable, loadCommitResults } from "./report/commit-results.ts";
+import { listTestFiles, readCommit, readSubject, runTests, type Selection } from "./run-tests.ts";
 import { forget, recall, remember } from "./running.ts";
 import { restartAgents } from "./silent-probes.ts";
 import { DEFAULT_VARIANT, formatFlags, type Variant } from "./variant.ts";
@@ -97,10 +98,52 @@ export async function test(
     for (const host of hosts.nodes) if ((await hosts.exec(host, ["true"])).exitCode !== 0) await hosts.start(host);
     await restartAgents(hosts);
     await cluster.installMuster(hosts, clone, variant);
-    return await runTests(subject, cluster, variant, running.place, selection);
+    const provideLab = async (hasFailed: boolean): Promise<Place> => {
+      if (hasFailed) await cluster.makeWhole?.(hosts).catch((error) => say(`it is not whole again: ${error}`));
+      return running.place;
+    };
+    return await runTests(subject, cluster, variant, provideLab, selection);
   }
-  await using lab = await bootNew(cluster, clone, variant);
-  return await runTests(subject, cluster, variant, lab.place, selection);
+  const booted: Lab[] = [];
+  const provideLab = async (isFresh: boolean): Promise<Place> => {
+    if (isFresh) await booted.pop()?.down();
+    booted[0] ??= await bootNew(cluster, clone, variant);
+    return booted[0].place;
+  };
+  try {
+    return await runTests(subject, cluster, variant, provideLab, selection);
+  } finally {
+    await booted.pop()?.down();
+  }
+}
+
+/** Every lab in turn, or those named. A test file that has run on this commit is not run again. */
+export async function testAll(names: readonly string[], clone: string): Promise<number> {
+  const commit = await readCommit(clone);
+  const chosen = names.length > 0 ? names : Object.keys(listClusters(DEFAULT_VARIANT));
+  const labs = new Map(chosen.map((name) => [name, listTestFiles(named(name, DEFAULT_VARIANT), DEFAULT_VARIANT)]));
+  if (recall()) throw new Refused("A cluster is up, and one lab runs at a time. To take it down: npm run lab -- down");
+  let exitCode = 0;
+  for (const [name, all] of labs) {
+    const done = loadCommitResults(commit);
+    const left = all.filter((file) => !done[file]);
+    if (left.length === 0) continue;
+    const selection = { files: left.length < all.length ? left : [], only: undefined };
+    const code = await test(name, selection, clone).catch((error) => say(`${name} has not come up: ${error}`));
+    // A continued run may have only skipped tests left.
+    if (code === undefined || (code !== 0 && selection.files.length === 0)) exitCode = 1;
+  }
+  const results = loadCommitResults(commit);
+  console.log(formatCommitTable(commit, labs, results));
+  return [...labs.values()].flat().every((file) => results[file]?.failed.length === 0) ? exitCode : 1;
+}
+
+/** For `.ci/run`. */
+export async function testSmoke(clone: string): Promise<number> {
+  const possible = labPossible();
+  if (possible.possible) return await test("etcd", { files: ["test/lab/etcd/smoke.test.ts"], only: undefined }, clone);
+  say(`SKIPPED, because this machine cannot boot hosts: ${possible.why}`);
+  return 0;
 }
 
 export async function bootNew(cluster: LabCluster, clone: string, variant: Variant): Promise<Lab> {

@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { describeError } from "../../shared/text.ts";
 import { listClusters } from "./clusters.ts";
-import { down, enter, isOutage, Refused, suffer, test, tryAll, up } from "./commands.ts";
+import { down, enter, isOutage, Refused, suffer, test, testAll, testSmoke, tryAll, up } from "./commands.ts";
 import { REPOSITORY } from "./hosts.ts";
 import { formatReport } from "./report/table.ts";
 import { DEFAULT_VARIANT, type Release, SUITES, type Variant } from "./variant.ts";
@@ -21,6 +21,8 @@ const HELP = `Clusters of real databases on this machine: each host boots its ow
   npm run lab -- test                     every procedure of AtScale, Ocient and SingleStore, with power cuts; an hour at most
   npm run lab -- drill CLUSTER...         the same for some of them
   npm run lab -- test CLUSTER [FILE...]   the tests that need it; on the one that is up, else on one of their own
+  npm run lab -- all [CLUSTER...]         the tests of every lab in turn, and one table; the same command continues after a break
+  npm run lab -- smoke                    the short test on real etcd that .ci/run calls; skipped where no lab can run
   npm run lab -- report                   print this clone's results as tables
 
   --release N       the hosts' Debian release: 11, 12 or 13; one that is not this machine's needs debootstrap
@@ -68,6 +70,8 @@ async function main(): Promise<number> {
   else if (verb === "up") await up(name, clone, variant);
   else if (verb === "drill" || (verb === "test" && name === undefined))
     return await tryAll(positionals.slice(1), seedOf(values.seed), clone);
+  else if (verb === "all") return await testAll(positionals.slice(1), clone);
+  else if (verb === "smoke") return await testSmoke(clone);
   else if (verb === "test") return await test(name, { files, only: values.only }, clone, variant);
   else throw new Refused(`There is no "${verb}".\n\n${HELP}`);
   return 0;

@@ -1,6 +1,6 @@
 /** Manual runs on real hosts whose agents only observe, by a script that types what the screen prints and nothing else. */
 import { execa } from "execa";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { findConfirmations, findShownCommands } from "../support/typed-commands.ts";
 import type { Hosts } from "./hosts.ts";
 import { muster } from "./install-muster.ts";
@@ -10,7 +10,7 @@ import { until } from "./until.ts";
 const WITHIN_MS = 15 * 60_000;
 const REPORTED_WITHIN_MS = 5_000;
 const RECOVERED_WITHIN_MS = 3 * 60_000;
-const PAUSED = 5;
+const [REFUSED, PAUSED] = [3, 5];
 
 export interface ManualSite {
   readonly admin: string;
@@ -106,11 +106,12 @@ export function testManualRuns(hosts: Hosts, site: ManualSite): void {
       ),
     );
 
-  beforeAll(async () => {
+  // For each test, since agents that only observe could not make the cluster whole after a failure.
+  beforeEach(async () => {
     await configure("printf '\\nobserveOnly: true\\n' >>");
     await untilPlanned();
   }, WITHIN_MS);
-  afterAll(() => configure("sed -i /^observeOnly:/d"), WITHIN_MS);
+  afterEach(() => configure("sed -i /^observeOnly:/d"), WITHIN_MS);
 
   test(
     `typing what the screen prints completes ${site.verbs.join(", ")}, and no agent runs a command`,
@@ -119,11 +120,11 @@ export function testManualRuns(hosts: Hosts, site: ManualSite): void {
       const read = async () => ({ harm: await site.harm(), commands: await listCommands(hosts, members) });
       const before = await read();
       const refused = await muster(hosts, admin, `stop ${cluster} --yes`);
-      expect(refused.stdout + refused.stderr).toContain("Muster only observes");
+      expect(refused.exitCode).toBe(REFUSED);
       for (const verb of site.verbs) {
-        const { exitCode, screen } = await typeAlong(hosts, admin, `${verb} ${cluster} --manual --yes`);
-        expect(screen).toMatch(/^(SAFE TO POWER OFF|Stopped[^:]*|UP|DONE): .*Nobody had to overrule a check/m);
-        expect(exitCode).toBe(0);
+        expect((await typeAlong(hosts, admin, `${verb} ${cluster} --manual --yes`)).exitCode).toBe(0);
+        const { entries } = JSON.parse((await muster(hosts, admin, `log ${cluster} -o json`)).stdout);
+        expect(entries.map(({ type }: { type: string }) => type)).not.toContain("disagreement");
       }
       expect(await read()).toEqual(before);
     },

@@ -92,7 +92,8 @@ async function fetchTools() {
   const nats = needsNats() || testsUse(/MUSTER_NATS_SERVER|"rehearse"/) ? await ensureNatsServer(root) : null;
   const outage = entries.bench === benches.outage;
   if (outage) await ensureSshAndAnsible(root);
-  if (target === "lab" && process.argv.includes("test") && process.argv.includes("etcd")) await ensurePuppet(root);
+  const testsEtcd = process.argv.includes("all") || (process.argv.includes("test") && process.argv.includes("etcd"));
+  if (target === "lab" && testsEtcd) await ensurePuppet(root);
   if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
   const [etcd, promtool, alertmanager, browser] = await Promise.all([
     testsUse(/MUSTER_ETCD/) && ifAny(ensureEtcd),

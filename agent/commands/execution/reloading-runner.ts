@@ -5,19 +5,28 @@
 import { parseTaskAction } from "../../../shared/tasks.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { UnitManager } from "../../systemd/manager.ts";
+import type { UnitHolds } from "../unit-holds.ts";
 import type { Runner } from "./runner.ts";
 
-export function addReloadAfterTasks(runner: Runner, manager: Pick<UnitManager, "reload">): Runner {
+export function addReloadAfterTasks(
+  runner: Runner,
+  manager: Pick<UnitManager, "reload">,
+  holds?: Pick<UnitHolds, "restore"> | undefined,
+): Runner {
   return {
     ...runner,
     async find(intent) {
       const found = await runner.find(intent);
       if (found.is === "running" || found.is === "unclear" || !parseTaskAction(intent.action)) return found;
       try {
+        await holds?.restore(intent.id);
         await manager.reload();
         return found;
       } catch (error) {
-        return { is: "unclear", reason: `it has ended, but systemctl daemon-reload fails: ${describeError(error)}` };
+        return {
+          is: "unclear",
+          reason: `it has ended, but its hold cannot be kept or systemctl daemon-reload fails: ${describeError(error)}`,
+        };
       }
     },
   };

@@ -3,6 +3,7 @@
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { LONGEST_SOAK_MS, NO_SITE_CHECKS } from "../../../shared/cluster/rollout.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
 import { readDuration } from "../../../shared/duration-text.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
@@ -60,15 +61,19 @@ export function planRollout(request: PlanRequest, snapshot: ClusterSnapshot): Pl
   const isTrial = hasTurns && (soakMs > 0 || settings.canary || hasTasks(options) || Object.keys(trials).length > 0);
   const planned = { soakMs, checks, ...(isTrial && { isTrial }) };
   if (!isOfPatch && !hasTasks(options)) return isTrial || checks.length > 0 ? planned : undefined;
-  const going = !isOfPatch ? cluster.nodes : verb === "drain" || verb === "stop" ? listOwnNodes(cluster, options) : [];
   // For a node that an earlier job has left down.
   const last = new Map(Object.entries(listLastReleases(request.facts.versionChanges)));
-  const found = going.flatMap((node) => {
+  const found = listGuardedNodes(request).flatMap((node) => {
     const release = readRelease(snapshot, node) ?? last.get(node.name);
     return release ? [[node.name, release] as const] : [];
   });
   // A stop that is repeated finds the server that the package has started.
   return { ...planned, releases: { ...Object.fromEntries(found), ...options.earlierTurns?.releases } };
+}
+
+function listGuardedNodes({ cluster, options, verb }: PlanRequest): readonly ClusterNode[] {
+  if (options.job !== PATCH_JOB) return cluster.nodes;
+  return verb === "drain" || verb === "stop" ? listOwnNodes(cluster, options) : [];
 }
 
 const listOwnNodes = ({ nodes }: Cluster, options: PlanOptions | null): ClusterNode[] =>
@@ -92,6 +97,22 @@ export function listInstanceUnits(definition: Definition, node: ClusterNode): st
   return (stopped ? probesOn(definition, node, stopped) : []).filter(
     (probe) => "unit" in (definition.probes[probe] ?? {}),
   );
+}
+
+/** The guard of versions compares with what a node ran before. It cannot where that is unknown. */
+export function warnOfUnknownVersions(request: PlanRequest, rollout: PlannedRollout | undefined): string[] {
+  const { definition, options, probing } = request;
+  const { releases } = rollout ?? {};
+  const isGuarded = options.job === PATCH_JOB || definition.running?.upgradedBy !== undefined;
+  if (!releases || !isGuarded || probing === "none" || !definition.running?.version || options.byTask) return [];
+  const unknown = listOwnNodes({ ...request.cluster, nodes: listGuardedNodes(request) }, options).flatMap(({ name }) =>
+    Object.hasOwn(releases, name) || options.without.includes(name) ? [] : name,
+  );
+  return unknown.length > 0
+    ? [
+        `Not checked: version-changed on ${listNames(unknown)}: the version is unknown, so a change of it goes unnoticed`,
+      ]
+    : [];
 }
 
 export function warnOfUnseenCrashes(

@@ -29,7 +29,7 @@ interface Compared {
 
 const isOfPatch = ({ options }: Run): boolean => options?.job === PATCH_JOB;
 
-/** Tasks are meant for upgrades, unless the vendor has its own way. That way is --by-task. */
+/** Tasks are meant for upgrades, unless the vendor has its own way. */
 const isTaskGuarded = (run: Run, { definition }: DecisionInput): boolean =>
   definition.running?.upgradedBy !== undefined &&
   run.plan.tasks?.every(({ moment, isUndo }) => moment !== "byTask" && !isUndo) === true &&
@@ -89,9 +89,11 @@ function compareNodes(run: Run, input: DecisionInput, nodes: readonly ClusterNod
     (upgradedBy || resolveRollout(cluster, options ?? {}).canary) &&
     !isOverridden(run, VERSION_RULE, null)
   ) {
-    const notThis = isOfPatch(run) ? "A patch is for the operating system" : "An upgrade belongs under --by-task";
+    const notThis = isOfPatch(run)
+      ? "A patch is for the operating system"
+      : "This task was not meant to change the version";
     const why = upgradedBy
-      ? `${notThis}: ${definition.title} is upgraded with ${upgradedBy}`
+      ? `${notThis}: ${definition.title} is upgraded with ${upgradedBy}; see muster docs tasks`
       : "A step to another release series may need the vendor's upgrade procedure";
     return pause(input, VERSION_RULE, `${says.join("; ")}. ${why}`, unexpected.node.name, null, {
       passesWhen: "it runs its earlier release again; ask the vendor's manual whether its data allows that",

@@ -415,11 +415,15 @@ probes:
 tellsTasks: { data: option.dataRoot }
 
 running:
-  upgradedBy: '"the upgrade procedure in its manual"'
+  upgradedBy: '"the procedure in its manual, between muster stop and muster start"'
   listedBy: listing
   version:
-    let: { isThisHost: 'n.name.lowerAscii().split(".")[0] == node.host.lowerAscii().split(".")[0]' }
-    is: (listing.rows.filter(n, n.name == node.name) + listing.rows.filter(n, @isThisHost))[0].software_version
+    let:
+      isThisHost: 'n.name.lowerAscii().split(".")[0] == node.host.lowerAscii().split(".")[0]'
+      byDeclaration: listing.rows.filter(n, n.name == node.name || n.name == node.member) + listing.rows.filter(n, @isThisHost)
+      told: 'option.statistics && !has(node.failed.sysconfig) && @showsRoles ? @ownName : has(baseline.name) ? baseline.name : ""'
+      rows: "size(@byDeclaration) > 0 ? @byDeclaration : listing.rows.filter(n, n.name == @told)"
+    is: 'size(@rows) > 0 ? @rows[0].software_version : unknown("information_schema.nodes has no row with its name")'
   programs: replaced.programs
 
 baseline:
@@ -1331,6 +1335,8 @@ procedures:
     warns:
       - { says: "Each host is rebooted while its node is down.", when: withReboot }
       - { says: "A SQL node's remaining connections drop when it stops.", on: { roles: [sql] } }
+      - says: Loads may stall while a Foundation node is down, unless its storage cluster has more nodes than the storage space is wide. Muster does not check that.
+        on: { roles: [foundation] }
     each: { on: all, order: [foundation, loader, sql, administrator] }
     phases:
       - phase: LAT off

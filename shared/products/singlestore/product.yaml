@@ -95,12 +95,12 @@ endpoints:
   list-nodes:
     run: ["{nodeTool}", list-nodes, &config "--config={optional_toolConfig}", "{listFlag}"]
     user: "{user}"
-    format: memsql-nodes
+    format: memsql-all-nodes
     within: 15s
   this-node:
     user: "{user}"
     parameters: { memsqlId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the node's MemSQL ID, as its host lists it" } }
-    given: { memsqlId: "@me.id" }
+    given: { memsqlId: "@id" }
   # A statement for each user database, on the master. No probe can show that a snapshot was taken: the exit code decides.
   snapshots:
     run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", "{snapshotFlag}", --json, -e]
@@ -109,7 +109,7 @@ endpoints:
     parameters:
       memsqlId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the master aggregator's" }
       database: &database { pattern: "[^`\r\n\u0000]{1,64}", why: "a user database" }
-    given: { memsqlId: "@me.id" }
+    given: { memsqlId: "@id" }
     each: { parameter: database, of: "!@running || !@connectable ? [] : @userDatabases" }
     expected: 1h
   # A statement that the master runs for a leaf.
@@ -152,9 +152,12 @@ values:
   # may be this one, unless `member` says otherwise.
   listed:
     let:
-      byId: nodes.nodes.filter(n, n.id.lowerAscii().startsWith(node.id.lowerAscii()) || node.id.lowerAscii().startsWith(n.id.lowerAscii()))
+      isSameId: n.id != "" && (n.id.lowerAscii().startsWith(node.id.lowerAscii()) || node.id.lowerAscii().startsWith(n.id.lowerAscii()))
       byHost: '[@local].map(own, size(own) > 0 || node.member != null ? own : nodes.nodes.filter(n, n.host.matches("^[0-9.]+$|:")))[0]'
-    is: "node.id != null ? @byId : @byHost.filter(n, node.port == null || n.port == node.port)"
+    is: >-
+      [nodes.nodes.filter(n, node.id != null && @isSameId)].map(byId, size(byId) > 0 ? byId :
+      @byHost.filter(n, (node.id == null || n.id == "") && (node.port == null || n.port == node.port)))[0]
+  id: '[@me.id].map(id, id != "" ? id : unknown("list-nodes shows it without a MemSQL ID, as when its data folder is missing"))[0]'
   # `[@x].map(x, ...)[0]` reads "with x": it is unknown if x is, even where the rest would not need x.
   me: >-
     [@listed].map(rows, size(rows) == 1 ? rows[0]
@@ -186,7 +189,9 @@ values:
   programs:
     let:
       hasOwnConfig: 'p.arguments.config == null ? unknown("the owner of " + p.name + " pid " + string(p.pid) + " is unknown") : p.arguments.config == config.path'
-    is: processes.processes.filter(p, p.name in ["memsqld", "memsqld_safe"] && (size(nodes.nodes) == 1 || has(p.inContainer) || @hasOwnConfig))
+      # describe-node needs an id, so only the list tells whether a node without one runs.
+      isOwn: 'size(nodes.nodes) == 1 || has(p.inContainer) || [@me].exists(me, me.id == "" ? me.process != "stopped" : @hasOwnConfig)'
+    is: processes.processes.filter(p, p.name in ["memsqld", "memsqld_safe"] && @isOwn)
   # memsqld_safe starts a memsqld that crashed. After a loss of power neither runs, and only an enabled unit starts them.
   lost: '!@running && size(@programs) == 0 && unit.UnitFileState != "enabled"'
   # A node has two memsqld: the engine, and the command process that it starts later.
@@ -219,7 +224,7 @@ values:
   planned: 'peers.filter(p, "leaf" in p.node.roles && !(p.node.name in node.without))'
   shown: "peers.filter(p, has(p.cluster))[0].cluster.leaves"
   away: >-
-    [@planned.map(p, [p.node].map(node, [p.nodes].map(nodes, @me.id)[0]).map(id, p.numbers.numbers.filter(n, n.id == id)[0].number)[0])]
+    [@planned.map(p, [p.node].map(node, [p.nodes].map(nodes, @id)[0]).map(id, p.numbers.numbers.filter(n, n.id == id)[0].number)[0])]
     .map(kept, @shown.filter(l, !(string(l.nodeid) in kept)))[0]
   awayFound: size(@away) + size(@planned) == size(@shown) && size(@away) == 1 + size(@leavesLeftOut)
   # About a `row` of SHOW LEAVES. A start brings back those that it includes, unless they are detached.
@@ -290,8 +295,8 @@ values:
   cameBack: 'has(baseline.awaited) && baseline.awaited == ""'
   holdsPartitions: 'databases.databases.exists(d, d.name.matches("_[0-9]+$"))'
   lostPartitions: '@isAwaited ? @missing.filter(n, n.matches("_[0-9]+$")) : []'
-  isOtherNode: "@isAwaited && !baseline.awaited.startsWith(@me.id) && !@me.id.startsWith(baseline.awaited)"
-  otherNode: '"has the MemSQL ID " + @me.id + ", and had " + baseline.awaited + " before its stop"'
+  isOtherNode: "@isAwaited && !baseline.awaited.startsWith(@id) && !@id.startsWith(baseline.awaited)"
+  otherNode: '"has the MemSQL ID " + @id + ", and had " + baseline.awaited + " before its stop"'
   lacks: >-
     [@lostPartitions].map(lost, "lacks " + lost[0] + (size(lost) > 1 ? " and " + string(size(lost) - 1) + " more of its partitions" : "") + " since its stop")[0]
   # A database may be dropped while a leaf is detached.
@@ -395,7 +400,7 @@ actions:
 byHand:
   memsqlId:
     what: the MemSQL ID of the node on which you type it (by its port, where the host has several)
-    is: "@me.id"
+    is: "@id"
     declared: "{id}"
     shownBy: nodes
   masterId: { what: the MemSQL ID of the master aggregator, is: "@masterId", shownBy: nodes }
@@ -415,13 +420,13 @@ probes:
   nodes: { endpoint: list-nodes, byHand: { run: ["{nodeTool}", list-nodes, *config], user: "{user}" } }
   # The node's memsql.cnf, in a folder with a name generated by memsqlctl. Also listed for a stopped node.
   config:
-    given: { memsqlId: { probe: nodes, is: "@me.id" } }
+    given: { memsqlId: { probe: nodes, is: "@id" } }
     run: ["{nodeTool}", describe-node, *config, --memsql-id, "{memsqlId}", --property, MemsqlConfig]
     user: "{user}"
     format: path
     within: 15s
   datadir:
-    given: { memsqlId: { probe: nodes, is: "@me.id" } }
+    given: { memsqlId: { probe: nodes, is: "@id" } }
     run: ["{nodeTool}", describe-node, *config, --memsql-id, "{memsqlId}", --property, Datadir]
     user: "{user}"
     format: text
@@ -438,7 +443,7 @@ probes:
     byHand: { run: [pgrep, -a, memsqld] }
   # From the node itself, so it also works if the master is down.
   databases:
-    given: { memsqlId: { probe: nodes, is: "@me.id" } }
+    given: { memsqlId: { probe: nodes, is: "@id" } }
     askIf: { probe: nodes, that: "@connectable" }
     run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", --json, -e, "SHOW DATABASES EXTENDED"]
     user: "{user}"
@@ -552,10 +557,10 @@ probes:
     given: { data: { probe: config, is: "@dataFolder" } }
     needs: { user: "{user}", data: "{data}" }
 
-tellsTasks: { id: "@me.id", port: "@me.port", data: "@dataFolder" }
+tellsTasks: { id: "@id", port: "@me.port", data: "@dataFolder" }
 
 running:
-  upgradedBy: '"sdb-deploy upgrade"'
+  upgradedBy: '"sdb-deploy upgrade, as a task under --by-task"'
   version: '@programs.filter(p, p.name == "memsqld")[0].shown.split("-server-")[1].split("/")[0].split("-")[0]'
   programs: replaced.programs.filter(path, !path.contains("/plancache/"))
 
@@ -939,7 +944,7 @@ baseline:
   holds: "@heldSums"
   leads: "@ledSums"
   # The node's MemSQL ID, if its databases were read. The condition `up` empties it.
-  awaited: "[databases].map(read, @me.id)[0]"
+  awaited: "[databases].map(read, @id)[0]"
   # In a map, because an empty list is not recorded.
   pipelines: '{"failed": @failedPipelines}'
 
@@ -1257,6 +1262,16 @@ rules:
     byHand: { notCovered: whether the partitions of the leaves that are left out have another copy }
     overridable: false
     source: "Enabling High Availability"
+  id-missing:
+    about: starting
+    verbs: [start, restart, roll]
+    passes: '@me.id != ""'
+    unknown: pass # other rules refuse a node that is not listed
+    says: '"is listed without a MemSQL ID, as a node is whose data folder is missing"'
+    passesWhen: its data volume is mounted. If the disk is lost, leave it out with --without, and replace the node as SingleStore's manual says
+    byHand: a MemSQL ID in its row
+    overridable: false
+    source: "docs.singlestore.com, Tools: Leaf Node Failures (Continued)"
   data-vanished: &data-folder { byHand: { notCovered: "whether a data folder is empty, or has lost its volume" } }
   volume-missing: *data-folder
 
@@ -1315,7 +1330,7 @@ checks:
     passesWhen: that copy has caught up
 
 identity:
-  name: { next: '"MemSQL ID " + @me.id' }
+  name: { next: '"MemSQL ID " + @id' }
   # A task may move the data, if it sets `datadir` to the new place.
   data:
     {

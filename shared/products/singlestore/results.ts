@@ -35,6 +35,8 @@ const listedDatabase = z.object({
 
 export const formats = {
   "memsql-nodes": z.object({ nodes: z.array(listedNode) }),
+  /** Also the rows whose `id` is empty, as that of a node without its data folder is. */
+  "memsql-all-nodes": z.object({ nodes: z.array(listedNode) }),
   "memsql-numbers": z.object({ numbers: z.array(nodeNumber) }),
   "memsql-databases": z.object({ databases: z.array(listedDatabase) }),
   /** Column names are in lower case. */

@@ -5,9 +5,11 @@
 import { fileURLToPath } from "node:url";
 import type { LabCluster } from "../clusters.ts";
 import { installMuster } from "../install-muster.ts";
+import { closeWork } from "../three-nodes/shared-cluster.ts";
 import { CONSUL } from "./configuration.ts";
 import { startFirstTime } from "./first-start.ts";
 import { ADMIN, CLIENT, CLUSTER, DOMAIN, HOSTS, ROLES } from "./hosts.ts";
+import { restore } from "./shared-cluster.ts";
 
 const FILE = `cluster: ${CLUSTER}
 product: atscale
@@ -49,6 +51,10 @@ export const atscale: LabCluster = {
       cluster: CLUSTER,
       file: tls ? `${FILE}options: { scheme: https }\n` : FILE,
     }),
+  makeWhole: async (hosts) => {
+    await closeWork(hosts, CLUSTER, HOSTS);
+    await restore(hosts);
+  },
   tests: "test/lab/atscale",
   tryThis: [`muster status ${CLUSTER}`, `muster plan stop ${CLUSTER}`],
   admin: ADMIN,

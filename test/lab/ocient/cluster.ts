@@ -6,6 +6,7 @@ import { installMuster } from "../install-muster.ts";
 import { BMC_PACKAGES, RACK } from "../power/bmcs.ts";
 import { SIMULATOR } from "../stand-in/begin.ts";
 import { standIn } from "../stand-in/image.ts";
+import { makeWhole } from "../stand-in/make-whole.ts";
 import { startFirstTime } from "./first-start.ts";
 import { CLUSTER, HOSTS, ROLES } from "./hosts.ts";
 
@@ -23,6 +24,7 @@ export const ocient: LabCluster = {
   start: startFirstTime,
   installMuster: (hosts, clone) =>
     installMuster(hosts, clone, { admin: ADMIN, members: HOSTS, cluster: CLUSTER, file: FILE }),
+  makeWhole: (hosts) => makeWhole(hosts, CLUSTER, HOSTS),
   tests: "test/lab/ocient",
   tryThis: [`muster status ${CLUSTER}`, `muster plan stop ${CLUSTER}`],
   admin: ADMIN,

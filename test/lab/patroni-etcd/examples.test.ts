@@ -92,6 +92,41 @@ test("patch-dnf upgrades, tells a needed reboot from an error, and fails if a re
   await expectExit(1, "patch-dnf upgrade");
 });
 
+const PUBLISH_RELEASES = `rm -rf /srv/releases; mkdir -p /etc/rpm /etc/yum.repos.d
+for release in 1 2; do
+  mkdir -p /srv/releases/$release; cd /srv/releases/$release
+  printf 'Name: kernel6.12\\nVersion: %s\\nRelease: 1\\nSummary: lab\\nLicense: none\\nBuildArch: noarch\\nProvides: kernel-uname-r = 6.12.%s\\n%%description\\n%%files\\n' $release $release >spec
+  printf 'Name: system-release\\nVersion: %s\\nRelease: 1\\nSummary: lab\\nLicense: none\\nBuildArch: noarch\\nProvides: system-release(releasever) = %s\\n%%description\\n%%files\\n' $release $release >release
+  for one in spec release; do rpmbuild --quiet -bb --define "_rpmdir $PWD" $one; done
+  createrepo_c --quiet .
+done
+echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros.lab
+rm -f /etc/dnf/vars/releasever
+echo '[main]' >/etc/dnf/dnf.conf
+printf '[lab]\\nname=lab\\nbaseurl=file:///srv/releases/$releasever\\ngpgcheck=0\\n' >/etc/yum.repos.d/lab.repo
+rpm --force-debian --upgrade --force /srv/releases/1/noarch/*.rpm`;
+
+test("patch-dnf fails on a host that is locked to its release, and sees a kernel of any name", limit, async () => {
+  await runShell(PUBLISH_RELEASES);
+  await hosts.reboot(ADMIN);
+  await runShell("sed -i.lab s/^ID=.*/ID=amzn/ /etc/os-release");
+  onTestFinished(
+    async () =>
+      void (await runShell("mv /etc/os-release.lab /etc/os-release; rpm --force-debian -e kernel6.12 system-release")),
+  );
+  expect(await hosts.exec(ADMIN, ["dnf", "check-update"], LONG)).toMatchObject({ exitCode: 0 });
+  await expectExit(UNKNOWN, "patch-dnf has-updates");
+  await expectExit(UNKNOWN, "patch-dnf upgrade");
+  await expectExit(NOT_NEEDED, "patch-dnf reboot-needed");
+  await expectExit(NEEDED, "patch-dnf has-updates --releasever=2");
+  await expectExit(0, "patch-dnf upgrade --releasever=2");
+  expect(await runShell("rpm --query kernel6.12")).toBe("kernel6.12-2-1.noarch");
+  expect(await hosts.exec(ADMIN, ["dnf", "needs-restarting", "--reboothint"], LONG)).toMatchObject({ exitCode: 0 });
+  await expectExit(NEEDED, "patch-dnf reboot-needed");
+  await hosts.reboot(ADMIN);
+  await expectExit(NOT_NEEDED, "patch-dnf reboot-needed");
+});
+
 /** Debian 12 has no dnf 5. This fails with its words for a held lock, and then for another reason. */
 const LOCKED_DNF = `#!/bin/sh
 [ -e /run/dnf-tried ] && { echo "Transaction failed: Rpm transaction failed." >&2; exit 1; }

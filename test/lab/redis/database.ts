@@ -44,7 +44,8 @@ export function redis(variant: Variant): Redis {
     servers: ["9.1"],
     ...(variant.server
       ? { packages: ["python3-redis"], conda: [`valkey-server=${variant.server}`] }
-      : { packages: [...packaged, "python3-redis"] }),
+      : // One test gives a replica a newer series.
+        { packages: [...packaged, "python3-redis"], conda: ["redis-server=7.2"] }),
     unit,
     units,
     writer: fileURLToPath(new URL("writer.py", import.meta.url)),

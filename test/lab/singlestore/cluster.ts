@@ -6,6 +6,7 @@ import type { Hosts } from "../hosts.ts";
 import { installMuster } from "../install-muster.ts";
 import { beginSimulator, SHARED, SIMULATOR } from "../stand-in/begin.ts";
 import { standIn } from "../stand-in/image.ts";
+import { makeWhole } from "../stand-in/make-whole.ts";
 import { until } from "../until.ts";
 import type { Variant } from "../variant.ts";
 import { CLUSTER, HOSTS, model, ROLES } from "./model.ts";
@@ -25,6 +26,7 @@ export const singlestore: LabCluster = {
   start: startFirstTime,
   installMuster: (hosts, clone) =>
     installMuster(hosts, clone, { admin: ADMIN, members: HOSTS, cluster: CLUSTER, file: FILE }),
+  makeWhole: (hosts) => makeWhole(hosts, CLUSTER, HOSTS),
   tests: "test/lab/singlestore",
   tryThis: [`muster status ${CLUSTER}`, `muster plan stop ${CLUSTER}`],
   admin: ADMIN,

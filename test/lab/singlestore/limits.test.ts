@@ -1,7 +1,9 @@
 /** What memsqld inherits from the command that starts it, judged by /proc. */
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { hostsAt } from "../hosts.ts";
+import { muster } from "../install-muster.ts";
 import { expectExit, waitUntilWhole } from "../power/configure.ts";
+import { ADMIN } from "../three-nodes/database.ts";
 import { CLUSTER, HOSTS } from "./model.ts";
 
 const WITHIN_MS = 10 * 60_000;
@@ -44,9 +46,8 @@ describe("the limits of memsqld", { timeout: WITHIN_MS }, () => {
     const runbook = await expectExit(hosts, 0, `plan start ${CLUSTER} -o runbook`);
     const asUser = /sudo (.*) \S+memsqlctl start-node/.exec(runbook)?.[1];
     expect(await runScript("ss-leaf1", `${asUser} cat /proc/self/limits`)).toMatch(/Max open files +900 /);
-    expect(await expectExit(hosts, 0, `start ${CLUSTER} --yes`)).toContain(
-      `LOWER LIMITS THAN BEFORE: ss-leaf1 (max open files of memsqld and memsqld_safe fell from ${before} to 900). `,
-    );
+    const { verdict } = JSON.parse((await muster(hosts, ADMIN, `start ${CLUSTER} --yes -o json`, WITHIN_MS)).stdout);
+    expect(verdict).toMatch(new RegExp(`ss-leaf1.*${before}.*900`));
     expect(await readProcFile("ss-leaf1", "limits")).toMatch(/Max open files +900 /);
   });
 });

@@ -7,6 +7,7 @@ import type { Hosts } from "../hosts.ts";
 import { installMuster } from "../install-muster.ts";
 import type { Variant } from "../variant.ts";
 import { ADMIN, CLIENT, type Database, type DatabaseOf, getLabName, listEndpoints, PROXY } from "./database.ts";
+import { closeWork, restore } from "./shared-cluster.ts";
 
 /** One line per acknowledged write: time, number, host. */
 export const ACKNOWLEDGED = "/root/acknowledged";
@@ -38,6 +39,10 @@ export function clusterOf(of: DatabaseOf, variant: Variant): LabCluster {
           ? { members: [...nodes, ADMIN], file: null }
           : { members: nodes, file: await database.clusterFile(hosts) }),
       }),
+    makeWhole: async (hosts) => {
+      await closeWork(hosts, cluster, database.nodes);
+      await restore(hosts, database);
+    },
     readVersion: database.readVersion,
     tests: `test/lab/${name}`,
     tryThis: [`muster status ${cluster}`, `muster plan roll ${cluster}`],

@@ -33,6 +33,28 @@ export async function restore(hosts: Hosts, database: Database): Promise<void> {
   });
 }
 
+/** After a failed test: boots and connects every host, ends open work, accepts what it has left, and lifts every hold. */
+export async function closeWork(hosts: Hosts, cluster: string, nodes: readonly string[]): Promise<void> {
+  for (const host of [ADMIN, ...nodes]) {
+    await hosts.heal(host);
+    if ((await hosts.exec(host, ["true"])).exitCode !== 0) await hosts.start(host);
+  }
+  await hosts.run(ADMIN, ["systemctl", "start", "muster-nats", "muster-controller"]);
+  const readStatus = async () => JSON.parse((await muster(hosts, `status ${cluster} -o json`)).stdout || "{}");
+  await until("no job is open", SEEN_WITHIN_MS, async () => {
+    const [seen] = (await readStatus()).clusters ?? [];
+    const open = seen?.order || (seen?.runState && seen.run);
+    if (open) await muster(hosts, `abort ${open}`);
+    return seen !== undefined && !open;
+  });
+  const alarms = JSON.stringify((await readStatus()).attention ?? []);
+  for (const job of new Set(alarms.match(new RegExp(`\\b(order|${cluster})\\.\\d+`, "g"))))
+    await muster(hosts, `tasks ${cluster} --accept ${job} --reason failed-test`);
+  const lift =
+    "rm -f /etc/systemd/system.control/*.d/zz-held-by-muster-*; systemctl daemon-reload; systemctl start muster-agent";
+  for (const host of nodes) await hosts.run(host, ["sh", "-c", lift]);
+}
+
 /** The open run, or the last one, as soon as it no longer continues by itself. */
 export async function untilItRests(hosts: Hosts, { cluster }: Database): Promise<RunDocument> {
   return await until("the run ends or pauses", RESTS_WITHIN_MS, async () => {

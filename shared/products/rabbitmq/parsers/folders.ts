@@ -23,9 +23,12 @@ export function readFolders({ exit, stdout, stderr }: RawOutput): ParseResult<{ 
     return isMissing ? { ok: true, value: { nodes: [] } } : { ok: false, reason: `it exited with ${exit}: ${error}` };
   }
   const folders = new Map<string, { name: string; booted: number; forced: boolean; stores: string[] }>();
+  const isListing = lines.some((line) => LINE.test(line));
   for (const line of lines) {
     const [, seconds, name, file = ""] = LINE.exec(line) ?? [];
-    if (!name) return { ok: false, reason: `unexpected line: ${line.slice(0, 200)}` };
+    if (!name && !isListing) return { ok: false, reason: `unexpected line: ${line.slice(0, 200)}` };
+    // A stray folder may have a line break in its name.
+    if (!name) continue;
     const folder = folders.get(name) ?? { name, booted: NEVER, forced: false, stores: [] };
     folders.set(name, folder);
     if (file === "rabbit_serial") folder.booted = Number(seconds);

@@ -22,9 +22,7 @@ export function readDatabases(raw: RawOutput): ParseResult<DatabaseList> {
   const read = cellsOf(raw.stdout);
   if (read === null) return { ok: false, reason: `no list of databases in the output: ${firstOutputLine(raw)}` };
   if (!read.ok) return read;
-  const databases = read.value.map(databaseOf);
-  if (databases.every((database) => database !== null)) return { ok: true, value: { databases } };
-  return { ok: false, reason: "a database is listed without its name" };
+  return { ok: true, value: { databases: read.value.map(databaseOf) } };
 }
 
 type Cells = ReadonlyMap<string, unknown>;
@@ -52,9 +50,10 @@ function tabbed(stdout: string): ParseResult<Cells[]> | null {
   return { ok: true, value: rows.map((cells) => new Map(columns.map((column, i) => [column, cells[i]]))) };
 }
 
-function databaseOf(cells: Cells): ListedDatabase | null {
+function databaseOf(cells: Cells): ListedDatabase {
   const name = textOf(cells.get("database") ?? cells.get("databasename"));
-  if (name === null) return null;
+  // Such a row holds up every gate that waits for all databases, and hides no other row.
+  if (name === null) return { name: "(no name)", role: null, state: "unknown" };
   const role = textOf(cells.get("role"));
   const state = squashed(textOf(cells.get("state")) ?? "");
   return {

@@ -18,7 +18,7 @@ type ListedNode = NodeList["nodes"][number];
 export type NodeList = Result<(typeof formats)["memsql-nodes"]>;
 
 /** The complete list, or why there is none: an unreachable host makes the tool fail, and an incomplete list is unusable. */
-export function readNodes(raw: RawOutput): ParseResult<NodeList> {
+export function readAllNodes(raw: RawOutput): ParseResult<NodeList> {
   if (raw.exit !== 0) return { ok: false, reason: `it exited with ${raw.exit}: ${firstOutputLine(raw)}` };
   const json = jsonRows(raw.stdout, "nodes");
   const read = json?.ok
@@ -29,9 +29,13 @@ export function readNodes(raw: RawOutput): ParseResult<NodeList> {
       ? { ok: true, value: { nodes: [] } }
       : { ok: false, reason: `no list of nodes in the output: ${firstOutputLine(raw)}` };
   if (!read.ok) return read;
-  const nodes = read.value.filter((cells) => !isSummary(cells)).map(nodeOf);
-  if (nodes.every((node) => node !== null)) return { ok: true, value: { nodes } };
-  return { ok: false, reason: "a node is listed without its MemSQL ID" };
+  return { ok: true, value: { nodes: read.value.filter((cells) => !isSummary(cells)).map(nodeOf) } };
+}
+
+/** For definitions that would take an empty id for the beginning of every other. */
+export function readNodes(raw: RawOutput): ParseResult<NodeList> {
+  const all = readAllNodes(raw);
+  return all.ok ? { ok: true, value: { nodes: all.value.nodes.filter(({ id }) => id !== "") } } : all;
 }
 
 type Cells = ReadonlyMap<string, unknown>;
@@ -43,13 +47,11 @@ const saysNone = (stdout: string) => sanitizeLines(stdout).some((line) => /^\W*n
 /** The table's last row, an entry of an interactive menu. */
 const isSummary = (cells: Cells) => squashed(textOf(cells.get("memsqlid")) ?? "") === "allnodes";
 
-function nodeOf(cells: Cells): ListedNode | null {
-  const id = textOf(cells.get("memsqlid"));
-  if (id === null) return null;
+function nodeOf(cells: Cells): ListedNode {
   const word = <T>(column: string, words: ReadonlyMap<string, T>) =>
     words.get(squashed(textOf(cells.get(column)) ?? "")) ?? ("unknown" as const);
   return {
-    id,
+    id: textOf(cells.get("memsqlid")) ?? "",
     role: word("role", ROLES),
     host: textOf(cells.get("host")),
     port: portOf(textOf(cells.get("port"))),

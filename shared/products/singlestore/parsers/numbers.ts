@@ -13,7 +13,7 @@ import { squashed, textOf } from "./words.ts";
 
 export type NodeNumbers = Result<(typeof formats)["memsql-numbers"]>;
 
-/** All or none: a node without its MemSQL ID makes the list unreadable. */
+/** A node without its MemSQL ID is left out. */
 export function readNumbers(raw: RawOutput): ParseResult<NodeNumbers> {
   if (raw.exit !== 0) return { ok: false, reason: `it exited with ${raw.exit}: ${firstOutputLine(raw)}` };
   const json = jsonRows(raw.stdout, "nodes");
@@ -29,7 +29,6 @@ export function readNumbers(raw: RawOutput): ParseResult<NodeNumbers> {
       ? []
       : [{ id, port: Number.isInteger(port) ? port : null, number: isNumber(number) ? number : null }];
   });
-  if (numbers.length < json.value.length) return { ok: false, reason: "a node is listed without its MemSQL ID" };
   return { ok: true, value: { numbers } };
 }
 
