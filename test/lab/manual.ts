@@ -123,8 +123,8 @@ export function testManualRuns(hosts: Hosts, site: ManualSite): void {
       expect(refused.exitCode).toBe(REFUSED);
       for (const verb of site.verbs) {
         expect((await typeAlong(hosts, admin, `${verb} ${cluster} --manual --yes`)).exitCode).toBe(0);
-        const { entries } = JSON.parse((await muster(hosts, admin, `log ${cluster} -o json`)).stdout);
-        expect(entries.map(({ type }: { type: string }) => type)).not.toContain("disagreement");
+        const { events } = JSON.parse((await muster(hosts, admin, `log ${cluster} -o json`)).stdout);
+        expect(events.map(({ type }: { type: string }) => type)).not.toContain("disagreement");
       }
       expect(await read()).toEqual(before);
     },

@@ -24,7 +24,7 @@ const listParts = ({ identity = {} }: Definition): (readonly [IdentityPart, Iden
 
 function buildCheck(
   part: IdentityPart,
-  { on, verbs, rule = `keeps-${part}` }: IdentityPartDefinition,
+  { on, verbs, passesWhen, rule = `keeps-${part}` }: IdentityPartDefinition,
   { was, now, says }: { readonly was: string; readonly now: string; readonly says: string },
 ): NamedCheck {
   const check = {
@@ -33,7 +33,7 @@ function buildCheck(
     interrupts: false,
     passes: `string(${now}) == string(${was})`,
     says: `"${says} another ${TITLES[part]}: " + string(${now}) + " instead of " + string(${was})`,
-    passesWhen: `its configuration gives it the ${TITLES[part]} that it had`,
+    passesWhen: passesWhen ?? `its configuration gives it the ${TITLES[part]} that it had`,
   };
   return [rule, check];
 }
@@ -71,7 +71,7 @@ export const listIdentityProbes = (definition: Definition, node: ClusterNode): s
   probesReadBy(
     definition,
     node,
-    listParts(definition).flatMap(([, { is, next }]) => [is ?? "", next ?? ""]),
+    listParts(definition).flatMap(([, { is, next }]) => [is, next].filter((source) => source !== undefined)),
   );
 
 /** The parts that the product's configuration does not show. */

@@ -15,6 +15,7 @@ const identityPartSchema = z
     verbs: z.array(z.string()).min(1).default(["stop", "restart", "roll"]),
     /** The name of its refusal. A check of that name takes its place before a stop. */
     rule: name.optional(),
+    passesWhen: z.string().optional(),
   })
   .refine(({ is, next }) => (is ?? next) !== undefined, { error: "write `is`, `next` or both" });
 

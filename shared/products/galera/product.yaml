@@ -525,8 +525,12 @@ checks:
 
 identity:
   name: { is: '@variables.filter(r, r.variable_name == "wsrep_node_name")[0].value', next: paths.nodeName }
-  # To rename the cluster, change every member and restart it. The check members-agree covers that.
-  cluster: { is: "@clusterName", next: paths.clusterName, verbs: [roll], rule: fits-cluster }
+  cluster:
+    is: "@clusterName"
+    next: paths.clusterName
+    verbs: [roll] # the check members-agree covers a restart
+    rule: fits-cluster
+    passesWhen: its wsrep_cluster_name is the running one. To rename the cluster, change every member and use muster restart
   data: { next: paths.data }
   replication:
     is: '@standalone ? "a server on its own" : "a member"'

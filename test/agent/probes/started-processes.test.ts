@@ -22,9 +22,9 @@ test("etcd's checks share a shell, and do not run etcd again after the plan", as
   const etcd = loadDefinition(new URL("../../../shared/products/etcd/product.yaml", import.meta.url).pathname);
   const unit = describeUnit([`${at}/etcd`, `--data-dir=${at}`]);
   const member = node({ product: "etcd", roles: ["member"], digest: etcd.digest });
-  // The probes that are left out need a running member.
+  // The probes that are left out need a running member, or run only for a task.
   const names = Object.entries(etcd.probes).flatMap(([name, { beats }]) =>
-    beats === false && !["members", "roster", "listener", "data", "replaced", "errors"].includes(name) ? name : [],
+    beats === false && !["members", "roster", "listener", "data", "replaced", "errors", "linked"].includes(name) ? name : [],
   );
   const check = async (): Promise<void> => {
     const pinnedOptions = { etcd: { walDir: `${at}/member/wal` } };

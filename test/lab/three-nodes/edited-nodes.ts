@@ -5,7 +5,7 @@ import { expectNoLoss } from "./changes.ts";
 import type { Database } from "./database.ts";
 import { LIMIT } from "./patching.ts";
 import { expectExit } from "./proxied.ts";
-import { restore, sharedCluster, untilItRests } from "./shared-cluster.ts";
+import { muster, restore, sharedCluster, untilItRests } from "./shared-cluster.ts";
 import { installTask } from "./tasks.ts";
 
 export interface Edit {
@@ -50,9 +50,9 @@ export function testEditedNodes(database: Database, file: string, edits: readonl
   test("a roll with a task that changes nothing passes without a pause", LIMIT, async () => {
     await prepareEdit(hosts, database, "true");
     await expectExit(hosts, 0, `roll ${cluster} --while-down change --yes`);
-    const { entries } = JSON.parse(await expectExit(hosts, 0, `log ${cluster} -o json`).then((text) => text.trim()));
+    const { events } = JSON.parse((await muster(hosts, `log ${cluster} -o json`)).stdout);
     console.log(
-      `| ${database.product} | checks around a start, ms for each node: ${measureChecks(entries).join(", ")} |`,
+      `| ${database.product} | checks around a start, ms for each node: ${measureChecks(events).join(", ")} |`,
     );
     await expectNoLoss(hosts, database);
   });

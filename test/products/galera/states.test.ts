@@ -29,7 +29,9 @@ test.each<[string, Answers]>([
   expect(made.nodes.map(({ isNow }) => isNow === "up")).toEqual([true, false]);
   expect(made.nodes[1]?.evidence).toContain(cause);
   expect(listPlannedTurns(made)[0]).toBeOneOf(["db-2", undefined]);
-  expect(made.warnings.join() + formatRefusals(made)).toContain(cause);
+  // Without replication it takes writes on its own, which comes before everything else.
+  const isAlone = ["wsrep_on is OFF", "no wsrep_provider"].includes(cause);
+  expect(made.warnings.join() + formatRefusals(made)).toContain(isAlone ? "Keep db-1. On db-2" : cause);
 });
 
 test.each(["Donor/Desynced", "Joined"])("a member that serves as %s is up, but a roll waits for it", (state) => {

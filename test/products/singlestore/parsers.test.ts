@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import { readDatabases } from "../../../shared/products/singlestore/parsers/databases.ts";
 import { readRows } from "../../../shared/products/singlestore/parsers/json-rows.ts";
-import { readNodes } from "../../../shared/products/singlestore/parsers/nodes.ts";
+import { readAllNodes, readNodes } from "../../../shared/products/singlestore/parsers/nodes.ts";
 import { readNumbers } from "../../../shared/products/singlestore/parsers/numbers.ts";
 import { recorded } from "../../shared/parsers/fixtures.ts";
 
@@ -49,7 +49,7 @@ test("memsqlctl's JSON has the cluster's number for each node; a table has none"
     value: { numbers: [{ id, port: 3306, number: null }] },
   });
   expect(readNumbers(recorded("singlestore/list-nodes-memsqlctl-table")).ok).toBe(false);
-  expect(readNumbers(raw('{"nodes":[{"port":3306}]}')).ok).toBe(false);
+  expect(readNumbers(raw('{"nodes":[{"port":3306}]}'))).toEqual({ ok: true, value: { numbers: [] } });
   expect(readNumbers(raw("", 1, "no such command")).ok).toBe(false);
 });
 
@@ -144,6 +144,15 @@ test.each(["No nodes found\n", "\u001b[33m✘ No nodes found.\u001b[0m\n", '{"no
   (stdout) => expect(readNodes(raw(stdout))).toEqual({ ok: true, value: { nodes: [] } }),
 );
 
+test("a node without its MemSQL ID hides no other node, and a database without a name no other database", () => {
+  const output = raw('{"nodes":[{"memsqlId":"","port":3306,"processState":"Stopped"},{"memsqlId":"A1","port":3307}]}');
+  expect(readNodes(output)).toMatchObject({ value: { nodes: [{ id: "A1" }] } });
+  expect(readAllNodes(output)).toMatchObject({ value: { nodes: [{ id: "", process: "stopped" }, { id: "A1" }] } });
+  expect(readDatabases(raw('{"rows":[{"State":"online"},{"Database":"db","State":"online"}]}'))).toMatchObject({
+    value: { databases: [{ state: "unknown" }, { name: "db", state: "online" }] },
+  });
+});
+
 const table = recorded("singlestore/list-nodes-toolbox-table").stdout;
 test.each([
   ["nothing printed", raw("")],
@@ -151,7 +160,6 @@ test.each([
   ["no list", raw("✘ permission denied\n")],
   ["JSON that is cut off", raw('{"nodes":[{"memsqlId":"A1"')],
   ["JSON of something else", raw('{"hosts":[]}')],
-  ["a node without its id", raw('{"nodes":[{"role":"Leaf"}]}')],
   ["a table that is cut off", raw(table.split("\n").slice(0, 5).join("\n"))],
   ["a row that is cut off", raw(table.replace(/\| False .*$/m, "|"))],
   ["two tables", raw(`${table}\n${table}`)],
@@ -196,7 +204,6 @@ test.each([
   ["a client that failed", raw('{"rows":[]}', 1, "ERROR 2002 (HY000): Can't connect")],
   ["batch output without its header", raw("db_0\t0\tmaster\tonline\n")],
   ["batch output that is cut off", raw("Database\tRole\tState\ndb_0\tmaster\tonline\ndb_1\tma")],
-  ["rows without a name", raw('{"rows":[{"Role":"master","State":"online"}]}')],
 ])("%s contains no databases", (_, output) => {
   expect(readDatabases(output)).toMatchObject({ ok: false, reason: expect.stringMatching(/./) });
 });
