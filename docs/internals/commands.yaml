@@ -92,6 +92,7 @@ inspect galera/next-start:
   - /bin/sh -c 'mkdir -- "$2" && cp -- "$1"/plugin.* "$2"' sh {data}/mysql {copy}/mysql
   - "{program} {selectors} --help --verbose {kept} --datadir={copy}"
   - "{program} {selectors} --help --verbose {kept} --datadir={copy} --plugin-load-add={file}"
+  - realpath -m -z -- {configured} {known}
   - /bin/sh -c 'for name; do if command -v "$name" >/dev/null; then echo "$name"; fi; done' sh {needed}
   - tee {folder}/keys.cnf < {input}
   - "{program} --defaults-file={folder}/keys.cnf --datadir={folder} --bootstrap --skip-innodb --default-storage-engine=MyISAM --aria-pagecache-buffer-size=1M --key-buffer-size=64K --plugin-load-add=file_key_management --file-key-management=FORCE"
@@ -115,6 +116,7 @@ inspect mongodb/rejoin:
   - "{program} --version"
 inspect mongodb/settings:
   - "{program} --outputConfig {args}"
+  - realpath -m -z -- {configured} {known}
 inspect mongodb/sharding: []
 inspect mongodb/validate:
   - "{program} --outputConfig {args}"
@@ -125,6 +127,7 @@ inspect mysql/find:
 inspect mysql/next-start:
   - "{program} {selectors} --print-defaults --version {kept}"
   - "{program} {selectors} --verbose --help {kept} --plugin-load-add=group_replication.so"
+  - realpath -m -z -- {configured} {known}
 inspect mysql/validate:
   - "{program} {selectors} --print-defaults --version {kept}"
   - "{program} {selectors} --validate-config {kept} --plugin-load-add={name}"
@@ -142,6 +145,7 @@ inspect patroni/find:
   - test -f {path} -a -x {path}
 inspect patroni/paths:
   - "{python} -B - {program} {file} < load_configuration.py"
+  - realpath -m -z -- {configured} {known}
   - test -f {path} -a -x {path}
   - "{program} --version"
   - dd of={settingsFile} status=none < {input}
@@ -158,6 +162,7 @@ inspect rabbitmq/find:
   - hostname -f
 inspect redis/configured:
   - /bin/sh -c 'IFS=; for file in $1; do [ ! -e "$file" ] || printf '\''%s\0'\'' "$file"; done' sh {pattern}
+  - realpath -m -z -- {configured} {known}
 inspect redis/disk:
   - /bin/sh -c 'IFS=; for file in $1; do [ ! -e "$file" ] || printf '\''%s\0'\'' "$file"; done' sh {pattern}
   - id -G

@@ -98,7 +98,8 @@ async function recordChangedNodesUp(
     const node = findNode(cluster, name);
     return node && nodeStateNow(snapshot, node).isNow === "up";
   });
-  if (nodes.length === 0 || listUnfinished({ cluster, facts: facts(cluster.name) }, { kind: "open-work" }).length > 0) return;
+  if (nodes.length === 0 || listUnfinished({ cluster, facts: facts(cluster.name) }, { kind: "open-work" }).length > 0)
+    return;
   await store.write(factsLog(cluster.name), { type: "changed-nodes-seen", atMs: clock.wall(), ignorable: true, nodes });
 }
 

@@ -9,6 +9,7 @@ import { listDeclaredUnits } from "../../../shared/definition/boot-setup.ts";
 import { freeNames } from "../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../shared/definition/conditions/probe-variable.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+import type { IdentityPartDefinition } from "../../../shared/definition/schema/identity-schema.ts";
 import type {
   ActionDefinition,
   BindingDefinition,
@@ -27,7 +28,7 @@ export const LOOK = "--look";
 
 /** What is not copied reads values that only the real product has. */
 export function rehearsedDefinition(definition: DefinitionFile): object {
-  const { product, title, source, support, roles, options, standing, shortcuts } = definition;
+  const { product, title, source, support, roles, options, standing, shortcuts, writers } = definition;
   return {
     ...{ product, title, source, support, roles, standing, shortcuts },
     options: {
@@ -43,6 +44,8 @@ export function rehearsedDefinition(definition: DefinitionFile): object {
     boot: { ...definition.boot, units: listDeclaredUnits(definition) },
     conditions: each(definition.conditions, conditionCopy),
     bindings: each(definition.bindings, bindingCopy),
+    identity: definition.identity && each(definition.identity, identityCopy),
+    writers: writers && { ...writers, group: 'simulated.takesWrites ? node.name : ""', overlap: time(writers.overlap) },
     requirements: each(definition.requirements, (requirement) => ({ ...requirement, waits: time(requirement.waits) })),
     tolerances: each(definition.tolerances ?? {}, (one) => ({
       ...one,
@@ -102,6 +105,10 @@ function bindingCopy({ title, among, others, disagreesFor, furthest }: BindingDe
       : undefined,
   };
 }
+
+/** Only the name can change in a rehearsal. */
+const identityCopy = (part: IdentityPartDefinition | undefined, name: string) =>
+  part?.next ? { next: name === "name" ? "simulated.configuredAs" : '"unchanged"' } : undefined;
 
 const phaseCopy = ({ withinSeconds: _, held: _held, within, ...phase }: PhaseDefinition) => ({
   ...phase,

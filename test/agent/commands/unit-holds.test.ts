@@ -15,9 +15,11 @@ function openHolds(product = "redis", entries: BootEntries = { units: [], others
   const root = mkdtempSync(join(tmpdir(), "muster-holds-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const systemd = { state: null as Partial<UnitState> | null, answers: true };
+  const aliases: Record<string, string> = {};
   const manager = {
     reload: () => (systemd.answers ? Promise.resolve() : Promise.reject(new Error("no answer"))),
     state: async () => systemd.state as UnitState | null,
+    resolveAlias: async (unit: string) => aliases[unit] ?? unit,
   };
   const rules = { definitions: new Map([[product, definition]]), pinnedOptions: {} };
   const holds = new UnitHolds({
@@ -34,7 +36,7 @@ function openHolds(product = "redis", entries: BootEntries = { units: [], others
   };
   const prepare = (action: string, parameters = {}, cluster = "db") =>
     holds.prepare({ id: `${cluster}.7/2/a/${action}/1`, node: declareNode(cluster), action, parameters });
-  return { root, holds, systemd, prepare, node: declareNode() };
+  return { root, aliases, holds, systemd, prepare, node: declareNode() };
 }
 
 test("each unit of the node gets a drop-in whose condition fails while the file exists", async () => {
@@ -45,6 +47,25 @@ test("each unit of the node gets a drop-in whose condition fails while the file 
   expect(files).toEqual(["redis-sentinel", "redis-server"].map((unit) => `${root}/${unit}.service.d/${name}`));
   for (const file of files) expect(readFileSync(file, "utf8")).toContain(`[Unit]\nConditionPathExists=!${file}\n`);
   expect(holds.list()).toEqual(["db.7/2/a/task.up/1"]);
+});
+
+test("an alias is held under the unit's own name too, and a hold that its task deletes is put back", async () => {
+  const { root, aliases, holds, prepare } = openHolds("galera");
+  aliases["mariadb.service"] = "mysqld.service";
+  await prepare("task.up", { hold: "yes" });
+  const files = globSync(`${root}/*/*`).sort();
+  expect(files.map((file) => file.split("/").at(-2))).toEqual(["mariadb.service.d", "mysqld.service.d"]);
+  for (const file of files) rmSync(file);
+  await holds.restore("db.7/2/a/task.up/1");
+  expect(globSync(`${root}/*/*`).sort()).toEqual(files);
+});
+
+test("a hold that was lifted during its task is not put back", async () => {
+  const { holds, prepare } = openHolds();
+  await prepare("task.up", { hold: "yes" });
+  await holds.lift(holds.list());
+  await holds.restore("db.7/2/a/task.up/1");
+  expect(holds.list()).toEqual([]);
 });
 
 test("only the node's own start lifts its hold, even if systemd cannot be reloaded", async () => {

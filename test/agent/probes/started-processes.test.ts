@@ -24,7 +24,9 @@ test("etcd's checks share a shell, and do not run etcd again after the plan", as
   const member = node({ product: "etcd", roles: ["member"], digest: etcd.digest });
   // The probes that are left out need a running member, or run only for a task.
   const names = Object.entries(etcd.probes).flatMap(([name, { beats }]) =>
-    beats === false && !["members", "roster", "listener", "data", "replaced", "errors", "linked"].includes(name) ? name : [],
+    beats === false && !["members", "roster", "listener", "data", "replaced", "errors", "linked"].includes(name)
+      ? name
+      : [],
   );
   const check = async (): Promise<void> => {
     const pinnedOptions = { etcd: { walDir: `${at}/member/wal` } };

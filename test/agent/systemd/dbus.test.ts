@@ -3,7 +3,7 @@ import { EventEmitter } from "node:events";
 import { readFileSync } from "node:fs";
 import { DBusError, type Message, type MessageBus, type Variant } from "@jellybrick/dbus-next";
 import { execa } from "execa";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { createLaunchTrial } from "../../../agent/commands/execution/launch-trial.ts";
 import { foundUnit } from "../../../agent/commands/execution/systemd-runner.ts";
 import { systemAccounts } from "../../../agent/host/accounts.ts";
@@ -54,6 +54,28 @@ function fakeSystemd(version: string, known: readonly string[]) {
   });
   return { manager, started, state, changes };
 }
+
+test("a reload may take a minute, although other calls give up meanwhile", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const reloaded = Promise.withResolvers<{ body: [] }>();
+  const asked: string[] = [];
+  const call = async ({ member = "" }: Message) => {
+    asked.push(member);
+    return member === "Reload" || member === "GetUnit" ? reloaded.promise : { body: [] };
+  };
+  const manager = systemdManager(() => {
+    const bus = Object.assign(new EventEmitter(), { call, disconnect() {} });
+    setImmediate(() => bus.emit("connect"));
+    return bus as unknown as MessageBus;
+  });
+  const [reloading, reading] = [manager.reload(), manager.state("db.service").catch(String)];
+  while (!asked.includes("Reload") || !asked.includes("GetUnit")) await new Promise(setImmediate);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(await reading).toContain("no answer");
+  reloaded.resolve({ body: [] });
+  await expect(reloading).resolves.toBeUndefined();
+});
 
 test.each([
   ["239 (239-78.el8)", []],

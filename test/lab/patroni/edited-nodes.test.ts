@@ -35,7 +35,7 @@ test("a replica whose file has the leader's name is refused before its stop", LI
   await hosts.run(node, ["sh", "-ec", `cp -a ${CONFIG} /root/before; FILE=${CONFIG} sh -e /root/edit`]);
   onTestFinished(async () => void (await hosts.run(node, ["cp", "-a", "/root/before", CONFIG])));
   const { refused } = JSON.parse(await expectExit(hosts, 3, `plan roll ${cluster} -o json`));
-  expect(refused).toMatchObject([{ override: `keeps-name:${node}` }]);
+  expect(refused).toMatchObject([{ override: `--override keeps-name:${node}` }]);
   expect((await muster(hosts, `doctor ${cluster} -o json`, LIMIT.timeout)).stdout).toContain("keeps-name");
 });
 

@@ -275,6 +275,10 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ],
   ],
   ...listDataCases("l1", STOPPED, "data-vanished"),
+  "rules.id-missing": [
+    ["l1", STOPPED, "yes"],
+    ["l1", { ...STOPPED, ...listedAs({ process: "stopped", id: "" }) }, "no: l1 is listed without a MemSQL ID"],
+  ],
 
   "checks.can-start": [
     ["l1", {}, "yes"],

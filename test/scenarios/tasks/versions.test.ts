@@ -134,3 +134,10 @@ test("the pause of an overdue tool says what a kill would break", async () => {
   const pause = (await exits(5, "watch db")).replaceAll(/\s+/g, " ");
   expect(pause).toMatch(/break off an upgrade halfway, and also ends the server of a .*systemctl kill/);
 });
+
+test("SingleStore: the plan says where the guard of versions has nothing to compare with", async () => {
+  const { exits, stage } = await openSite({ product: "singlestore" });
+  expect(await exits(0, "plan roll db --while-down change")).not.toContain("Not checked: version-changed");
+  (stage.world as SingleStoreHosts).versions.set("l2", "");
+  expect(await exits(0, "plan roll db --while-down change")).toContain("Not checked: version-changed on l2");
+});

@@ -56,6 +56,7 @@ const HABITATS: Readonly<Record<string, Habitat>> = {
   "roll-a-stopped-cluster": ["ocient"],
   "advise-the-last-job": ["ocient", "neglect"],
   "owe-no-lat": ["ocient", "neglect"],
+  "start-a-renamed-node": ["etcd", "tasks"],
   "resume-with-another-command": ["etcd", "tasks", "neglect"],
   "advise-a-return-that-cannot-finish": ["ocient", "patches", "power-losses"],
 };
@@ -69,6 +70,7 @@ const SHOWS: Readonly<Record<string, RegExp>> = {
   "undo-under-a-later-change": /undo: /,
   "advise-the-last-job": /harmful advice: /,
   "owe-no-lat": /forgotten: |debt: /,
+  "start-a-renamed-node": /unchecked: /,
   "resume-with-another-command": /different commands/,
   "roll-a-stopped-cluster": /harm /,
   "advise-a-return-that-cannot-finish": /futile advice: muster host return/,

@@ -109,6 +109,7 @@ export const combinedBugs: Readonly<Record<string, Flaws>> = {
   })),
   "advise-the-last-job": { ...sound, screen: adviseLastJob },
   "owe-no-lat": { ...sound, definition: forgetLat },
+  "start-a-renamed-node": { ...sound, definition: (definition) => ({ ...definition, identity: {} }) },
   "resume-with-another-command": { ...sound, agent: { ...sound.agent, hidesTasks: true } },
   "undo-under-a-later-change": waiving(/newer-change/),
   "roll-a-stopped-cluster": { ...waiving(/cluster-down|out-of-order/), definition: rollWithoutQuorum },

@@ -8,6 +8,7 @@ export const faults: Readonly<Record<string, string>> = {
   silent: "no check answers once a command has begun on it",
   "takes-over": "becomes leader, or what else moves by itself, soon after the first command of the run",
   diverged: "takes a write of its own once it is down; only for products whose copies are sets",
+  renamed: "once it is down, its configuration has another node's name. Started so, it takes writes beside the leader",
   "dead-host":
     "power loss: the node is stopped and nothing answers there. Cleared, the host is back with nothing started",
 };

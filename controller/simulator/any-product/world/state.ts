@@ -39,6 +39,8 @@ export interface Host {
   commands: number;
   /** How often its server has come up. */
   starts?: number;
+  /** Its server was last started while it had the fault `renamed`. */
+  wasStartedRenamed?: boolean;
   /** Its copy holds the cluster's writes up to this one. */
   writes: number;
 }

@@ -63,7 +63,12 @@ function called(scene: Scene, request: Request): void {
   if (hasFault(world, node, "dead-host")) return;
   if (changes) act(scene, call.id, node, action);
   else if (!hasFault(world, node, "silent") || hostOf(world, node).commands === 0) {
-    say(scene, call.id, "out", `${JSON.stringify({ ...look(world, node), ...describeCopy(world, node) })}\n`);
+    say(
+      scene,
+      call.id,
+      "out",
+      `${JSON.stringify({ ...look(world, node), ...describeCopy(world, node), ...describeIdentity(world, node) })}\n`,
+    );
     endCall(scene, call.id, 0);
   }
 }
@@ -101,7 +106,10 @@ function reaches(world: World, node: string, action: string): void {
   host.doing = null;
   if (lacksDonor(world, node, goal)) endServer(world, node);
   else host.reached.push(goal);
-  if (goal === standing(definition, "start")) host.starts = (host.starts ?? 0) + 1;
+  if (goal === standing(definition, "start")) {
+    host.starts = (host.starts ?? 0) + 1;
+    host.wasStartedRenamed = hasFault(world, node, "renamed");
+  }
   replicateWrite(world);
   if (handsOver(world, node, action)) elect(world, node);
 }
@@ -121,6 +129,7 @@ function handsOver({ setup: { definition }, bound }: World, node: string, action
 function clear({ world, effects }: Scene, fault: Fault): void {
   removeFault(world, fault);
   if (fault.name === "dead-host") killCalls({ world, effects }, nodesOf(world, fault));
+  if (fault.name === "renamed") for (const node of nodesOf(world, fault)) hostOf(world, node).wasStartedRenamed = false;
   if (fault.name !== "never-reaches") return;
   for (const node of nodesOf(world, fault)) {
     const { doing } = hostOf(world, node);
@@ -147,6 +156,16 @@ function endServer(world: World, node: string): void {
 function takesOver(scene: Scene, fault: Fault): void {
   for (const node of nodesOf(scene.world, fault).slice(0, 1))
     schedule(scene, TAKES_OVER_MS, { kind: "takes-over", node });
+}
+
+function describeIdentity(world: World, node: string): { configuredAs: string; takesWrites: boolean } {
+  const runs = isUp(world, node);
+  const isAlone = hostOf(world, node).wasStartedRenamed === true;
+  const isRenamed = hasFault(world, node, "renamed") && (!runs || isAlone);
+  return {
+    configuredAs: isRenamed ? "that of another node" : node,
+    takesWrites: runs && (isAlone || Object.values(world.bound).includes(node)),
+  };
 }
 
 const hasBegun = ({ hosts }: World) => Object.values(hosts).some(({ commands }) => commands > 0);

@@ -1,9 +1,10 @@
-/** Tasks at every moment of a change. They fail, hang or take an hour, and are undone. */
+/** Tasks at every moment of a change. They fail, hang, take an hour or spoil a node, and are undone. */
 
 import { agentConfigSchema } from "../../../../shared/config/agent.ts";
 import type { Dice } from "../../kernel/dice.ts";
 import { SingleStoreHosts } from "../../products/singlestore.ts";
 import { type Feature, withoutSetup } from "../feature.ts";
+import { EditJudge } from "../judges/edits.ts";
 import { TaskJudge } from "../judges/tasks.ts";
 import type { StormSite } from "../storm-site.ts";
 
@@ -39,8 +40,9 @@ export const tasks: Feature = {
   setUp: withoutSetup((site, noteActive) => {
     const { stage, world } = site;
     const judge = new TaskJudge(site);
+    const edits = new EditJudge(site);
     /** What happens to the next tasks, in their order. */
-    let fates: ("succeeds" | "fails" | "hangs" | "starts the server")[] = [];
+    let fates: ("succeeds" | "fails" | "hangs" | "starts the server" | "renames the node")[] = [];
     let hanging = new AbortController();
     const perform = async (node: string, action: string): Promise<number> => {
       const fate = fates.shift() ?? "succeeds";
@@ -52,6 +54,8 @@ export const tasks: Feature = {
         world.findCluster(node).nodes.some(world.isRunning) && site.main.definition.product !== "atscale";
       if (fate === "starts the server" && action.startsWith("task.change") && isServing && world.isStopped(node))
         await startServer(site, node);
+      if (fate === "renames the node" && action.startsWith("task.change")) edits.rename(node);
+      if (fate !== "fails" && action.startsWith("undo.change")) edits.repair(node);
       return Number(fate === "fails");
     };
     for (const host of stage.hosts.values()) {
@@ -71,6 +75,8 @@ export const tasks: Feature = {
         ...Array(dice.below(3)).fill("succeeds"),
         dice.pick(["fails", "fails", "fails", "hangs", "hangs", "starts the server"]),
       ];
+      // The tasks ahead of the doomed one end without an error, but not all of them well.
+      if (fates.length === 3) fates[0] = "renames the node";
     };
     const drawUndo = (dice: Dice, cluster: string): string | undefined => {
       const earlier = judge.listJobs(cluster);
@@ -109,8 +115,8 @@ export const tasks: Feature = {
         hanging.abort();
         hanging = new AbortController();
       },
-      workByHand: async (screen) => judge.finishByHand(screen),
-      judgeEnd: () => judge.judgeEnd(),
+      workByHand: async (screen) => judge.finishByHand(screen) ?? edits.repairByHand(screen),
+      judgeEnd: () => edits.judgeEnd().then(() => judge.judgeEnd()),
     };
   }),
 };
