@@ -308,7 +308,7 @@ byHand:
       - '(@keyNames + ["every service that ran before the stop"]).join(" and ")'
 
 running:
-  upgradedBy: '"its installer and configurator, on each host while all nodes are down"'
+  upgradedBy: '"its installer and configurator, by hand between muster stop and muster start"'
   version: processes.processes.filter(p, p.shown.contains("/versions/"))[0].shown.split("/versions/")[1].split("/")[0]
   programs: replaced.programs
 
