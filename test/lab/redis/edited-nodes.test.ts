@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { testEditedNodes } from "../three-nodes/edited-nodes.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { expectExit } from "../three-nodes/proxied.ts";
@@ -12,19 +12,21 @@ const database = redis(variant);
 const hosts = sharedCluster(database);
 const flavor = nameFlavor(variant);
 
-testEditedNodes(database, `/etc/${flavor}/${flavor}.conf`, [
-  {
-    kind: "another data folder",
-    script: `install -do ${flavor} /var/lib/${flavor}/other; echo dir /var/lib/${flavor}/other >>$FILE`,
-  },
-  { kind: "another node's name", script: 'echo "replica-announce-ip $OTHER_ADDRESS" >>$FILE' },
-  { kind: "no replication", script: "sed -i /^replicaof/d $FILE" },
-  { kind: "a stale leader", script: `sed -i 's/^replicaof .*/replicaof ${hosts.address("db-admin")} 6379/' $FILE` },
-]);
+describe("the server's file", () =>
+  testEditedNodes(database, `/etc/${flavor}/${flavor}.conf`, [
+    {
+      kind: "another data folder",
+      script: `install -do ${flavor} /var/lib/${flavor}/other; echo dir /var/lib/${flavor}/other >>$FILE`,
+    },
+    { kind: "another node's name", script: 'echo "replica-announce-ip $OTHER_ADDRESS" >>$FILE' },
+    { kind: "no replication", script: "sed -i /^replicaof/d $FILE" },
+    { kind: "a stale leader", script: `sed -i 's/^replicaof .*/replicaof ${hosts.address("db-admin")} 6379/' $FILE` },
+  ]));
 
-testEditedNodes({ ...database, unit: `${flavor}-sentinel` }, `/etc/${flavor}/sentinel.conf`, [
-  { kind: "another cluster's name", script: "sed -i 's/ mymaster / other /' $FILE" },
-]);
+describe("Sentinel's file", () =>
+  testEditedNodes({ ...database, unit: `${flavor}-sentinel` }, `/etc/${flavor}/sentinel.conf`, [
+    { kind: "another cluster's name", script: "sed -i 's/ mymaster / other /' $FILE" },
+  ]));
 
 test.skipIf(variant.server)("the plan warns of a replica that runs a newer series than its master", LIMIT, async () => {
   await restore(hosts, database);
