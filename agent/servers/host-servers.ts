@@ -118,6 +118,14 @@ export class HostServers implements ServerFinder {
     if (ageMs > USABLE_MS || isDiscovery) await state.pending;
   }
 
+  /** After a task or a patch any file may have changed, so the next probe waits for a whole new search. */
+  async expire(): Promise<void> {
+    for (const state of this.#products.values()) {
+      await state.pending;
+      Object.assign(state, { checkedMs: -Infinity, searchedMs: -Infinity });
+    }
+  }
+
   findOptions(node: NodeRef, definition: Definition): OptionValues {
     return definition.servers ? this.#nodeState(node, definition).values : {};
   }

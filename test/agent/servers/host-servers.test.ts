@@ -71,7 +71,7 @@ function stopServer(pid: number) {
   writeListeners();
 }
 
-async function look(options: NodeRef["options"] = {}, cluster = "keys") {
+async function look(options: NodeRef["options"] = {}, cluster = "keys", laterMs = 200_000) {
   const keys = { id: null, port: null, member: null };
   const node = { cluster, node: "a", product: "etcd", roles: ["member"], digest: definition.digest, options, keys };
   const dependencies = {
@@ -80,7 +80,7 @@ async function look(options: NodeRef["options"] = {}, cluster = "keys") {
     readUnits: async (names: readonly string[]) =>
       names.map((name) => units[name] ?? describeUnit([], { Id: `${name}.service`, LoadState: "not-found" })),
   } as unknown as ProbeDependencies;
-  nowMs += 200_000;
+  nowMs += laterMs;
   await servers.refresh(node, definition, dependencies, new AbortController().signal);
   const values = optionsHere(node, definition, { pinnedOptions: { etcd: pins }, servers });
   const refuse = (template: string) => servers.whyImpostor(node, definition, values, [template]);
@@ -99,6 +99,16 @@ test("unit, port, address, TLS and data are found, and stay while the server is 
   expect(await look()).toMatchObject({ values: FOUND, site: { servers: [{ running: false }] } });
   startServer(71, "/system.slice/dcs.service", 22379);
   expect((await look()).values).toMatchObject({ clientPort: 22379 });
+});
+
+test("the first probe after a task has the settings as they are now", async () => {
+  addUnit("dcs");
+  startServer(70, "/system.slice/dcs.service", 12379);
+  await look();
+  stopServer(70);
+  startServer(71, "/system.slice/dcs.service", 22379);
+  await servers.expire();
+  expect((await look({}, "keys", 1_000)).values).toMatchObject({ clientPort: 22379 });
 });
 
 test("nothing is sent to another user's process on the port of the stopped server", async () => {

@@ -35,7 +35,9 @@ test.skipIf(variant.server)("the plan warns of a replica that runs a newer serie
   const restartWith = (script: string) =>
     hosts.run(replica, ["sh", "-ec", `${script}; systemctl daemon-reload; systemctl restart redis-server`]);
   const folder = "/run/systemd/system/redis-server.service.d";
-  onTestFinished(async () => void (await restartWith(`rm -r ${folder}`)));
+  // The older server cannot read what the newer one has written.
+  const reset = `systemctl stop redis-server; rm -rf ${folder} /var/lib/redis/appendonlydir /var/lib/redis/*.rdb`;
+  onTestFinished(async () => void (await restartWith(reset)));
   const unit =
     "[Service]\\nType=simple\\nNoExecPaths=\\nExecStart=\\nExecStart=/opt/conda/bin/redis-server /etc/redis/redis.conf --daemonize no\\n";
   await restartWith(`mkdir -p ${folder}; printf '${unit}' >${folder}/newer.conf`);
