@@ -64,10 +64,11 @@ test.each([
   ["0.1.7", true],
   ["0.2.0", true],
   ["0.3.0", true],
-  ["0.4.0", false],
+  ["0.4.0", true],
   ["0.5.0", false],
   ["0.6.0", false],
-  ["0.7.0", true],
+  ["0.7.0", false],
+  ["0.8.0", true],
   ["1.1.0", true],
   ["", false],
 ])("an agent of version %s: needs attention %s", (version, told) => {
