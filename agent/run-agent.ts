@@ -5,6 +5,7 @@
  */
 
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { HOLD_FOLDER } from "../shared/boot-holds.ts";
 import type { Bus } from "../shared/bus/bus.ts";
 import { connect } from "../shared/bus/nats.ts";
 import { type Clock, compressedClock, systemClock, trySleep } from "../shared/clock.ts";
@@ -56,7 +57,7 @@ import { KnownNodes, nodesFile } from "./report/known-nodes.ts";
 import { createReporting, type Reporting } from "./report/reporting.ts";
 import { HostServers } from "./servers/host-servers.ts";
 import { BOOTED_BY_SYSTEMD } from "./servers/search-servers.ts";
-import { HOLD_FOLDER, openHoldFiles } from "./systemd/hold-files.ts";
+import { openHoldFiles } from "./systemd/hold-files.ts";
 import type { UnitManager } from "./systemd/manager.ts";
 import { runTrialUnit } from "./systemd/trial-unit.ts";
 
@@ -160,7 +161,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const commands = await Commands.open({
     ...common,
     holds,
-    runner: addOwnCalls(manager ? addReloadAfterTasks(runner, manager, holds) : runner, instance.boot),
+    runner: addOwnCalls(manager ? addReloadAfterTasks(runner, manager, holds, servers) : runner, instance.boot),
     guard,
     markLogs,
     accounts,

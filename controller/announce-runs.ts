@@ -18,6 +18,7 @@ export function announceRuns(orchestrator: OrchestratorApi, worlds: Readonly<Rec
         procedure: isRollHalf(verb) ? "roll" : verb,
         leftOut: without,
         hasCanary: verb === "restart" && Boolean(rollout?.canary),
+        byTask: run.options?.byTask,
       };
       writeAtomically(join(dir, files.run), JSON.stringify(news));
     }

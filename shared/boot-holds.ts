@@ -3,6 +3,11 @@
 import { readNodeCommand } from "./node-command.ts";
 import { parseTaskAction } from "./tasks.ts";
 
+/** Not /etc/systemd/system, where configuration management deletes the drop-ins that it does not know. */
+export const HOLD_FOLDER = "/etc/systemd/system.control";
+/** Sorted last, because a later drop-in could reset the conditions. The agent's package removes these files by name. */
+export const HOLD_PREFIX = "zz-held-by-muster-";
+
 /** The id has the form of a node's command, because agents file holds under such ids. `run` has stopped the node. */
 export const nameBootHold = (run: string, node: string, cause: "reboot" | "power-off"): string =>
   `${run}/boot/${node}/${cause}/1`;

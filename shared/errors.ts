@@ -38,8 +38,7 @@ const catalogue = {
   },
   "in-order": {
     status: status.FAILED_PRECONDITION,
-    remedy:
-      "A cluster can be part of only one multi-cluster run (order) at a time: nothing was executed. Times are in UTC.",
+    remedy: "A cluster can be part of only one job at a time: nothing was executed. Times are in UTC.",
   },
   "needs-cycle": {
     status: status.FAILED_PRECONDITION,
@@ -147,7 +146,7 @@ const catalogue = {
   },
   "ledger-failing": {
     status: status.UNAVAILABLE,
-    remedy: "Check the disk that holds the agent's state on the host; nothing was started.",
+    remedy: "Check the disk that has the agent's state on the host; nothing was started.",
   },
   "ledger-full": { status: status.RESOURCE_EXHAUSTED, remedy: "Free disk space on the host." },
   "no-secret": {
@@ -204,7 +203,7 @@ const catalogue = {
   "foreign-journal": {
     status: status.FAILED_PRECONDITION,
     remedy:
-      "Point nats.servers at this controller's own NATS; or, to take over what NATS holds, move the state directory away.",
+      "Point nats.servers at this controller's own NATS; or, to take over what NATS has, move the state directory away.",
   },
   "controller-running": {
     status: status.FAILED_PRECONDITION,

@@ -4,10 +4,15 @@ import { inTwoUnits } from "./duration-text.ts";
 import type { Estimate } from "./wire/generated/muster/controller/v1/Estimate.ts";
 
 const MOST_NAMED = 4;
+/** A shorter minimum consists of little but prescribed waits, and would be taken for an estimate. */
+const LEAST_TELLING_MS = 300_000;
+
+export const isTelling = (estimate: Estimate | null | undefined): estimate is Estimate =>
+  Boolean(estimate && (estimate.unmeasured.length === 0 || estimate.totalMs >= LEAST_TELLING_MS));
 
 /** "Takes about 12 min; bi-prod is down for about 9 min." What was never measured makes it a minimum. */
 export function describeEstimate(estimate: Estimate | null | undefined): string {
-  if (!estimate || (estimate.unmeasured.length > 0 && estimate.totalMs < 1_000)) return "No time estimate yet.";
+  if (!isTelling(estimate)) return "No time estimate yet.";
   const { totalMs, outages, unmeasured, excludesWindows } = estimate;
   const format = (ms: number): string =>
     unmeasured.length > 0 ? `at least ${formatRounded(ms, Math.floor)}` : `about ${formatRounded(ms, Math.ceil)}`;

@@ -59,14 +59,14 @@ export const PLAN_OPTIONS = {
   },
   powerOff: {
     kind: "switch",
-    says: "The order stop: shut hosts down once their nodes are seen stopped.",
+    says: "For a stop under /v1/orders: shut hosts down once their nodes are seen stopped.",
     flag: "--power-off",
     help: "stop: then shut down each host whose nodes are all seen stopped",
     isExclusive: true,
   },
   powerOn: {
     kind: "switch",
-    says: "The order start: first power the hosts on.",
+    says: "For a start under /v1/orders: first power the hosts on.",
     flag: "--power-on",
     help: "start: first power the hosts on, in order",
     isExclusive: true,
@@ -119,7 +119,7 @@ export const PLAN_OPTIONS = {
   },
   withinSeconds: {
     kind: "count",
-    says: "Only for orders that stop: the deadline; 0: none.",
+    says: "For a stop under /v1/orders: the deadline; 0: none.",
     flag: "--within <duration>",
     help: "stop: by this deadline, with the product's shortcuts if needed",
     query: "minutes",
@@ -127,7 +127,7 @@ export const PLAN_OPTIONS = {
   },
   inWindow: {
     kind: "switch",
-    says: "Only for orders: wait for maintenance windows.",
+    says: "Only under /v1/orders: wait for maintenance windows.",
     flag: "--in-window",
     help: "wait for maintenance windows, and rest between them",
     label: "Wait for maintenance windows",
@@ -241,9 +241,9 @@ export const PLAN_OPTIONS = {
   },
   undo: {
     kind: "text",
-    says: "A run or order whose tasks are undone on the nodes that got them.",
+    says: "A job whose tasks are undone on the nodes that got them.",
     flag: "--undo <run>",
-    help: "undo the tasks of this ended run or order",
+    help: "undo the tasks of this ended job",
     isExclusive: true,
     isOfRun: true,
   },
@@ -254,7 +254,7 @@ export const PLAN_OPTIONS = {
   },
   resumes: {
     kind: "text",
-    says: "The run or order that this continues, as GET /v1/runs/{run}/resume gives it. Its finished tasks and patches are not repeated.",
+    says: "The job that this continues, as GET /v1/runs/{run}/resume gives it. Its finished tasks and patches are not repeated.",
     query: "resumes",
     isOfRun: true,
   },

@@ -80,16 +80,17 @@ interface TaskResult {
 
 /** Nodes with the same result share a row, unless `isByNode`. */
 export function groupTaskResults(
-  nodes: readonly (TaskResult & Record<"node" | "offered" | "says", string>)[],
+  nodes: readonly (TaskResult & Record<"node" | "offered" | "says" | "run", string>)[],
   isByNode = false,
 ): (TaskResult & { readonly nodes: string[]; readonly result: string })[] {
-  const groups = Map.groupBy(nodes, ({ node, offered, says, job }) =>
-    isByNode ? node : `${offered === "no"} ${says} ${job}`,
+  const groups = Map.groupBy(nodes, ({ node, offered, says, job, run }) =>
+    isByNode ? node : `${offered === "no"} ${says} ${run || job}`,
   );
   return [...groups.values()].map((same) => ({
     nodes: same.map(({ node }) => node),
     result: `${same[0]?.says}${same[0]?.offered === "no" ? "; not in agent.yaml" : ""}`,
-    job: same[0]?.job ?? "",
+    // An older controller names only the job.
+    job: same[0]?.run || (same[0]?.job ?? ""),
     atMs: Math.min(...same.map(({ atMs }) => atMs)),
   }));
 }

@@ -40,7 +40,7 @@ export class PauseMonitor {
     const stood = this.#stood;
     if (stood === null || this.#clock.now() - stood.untilMs > READ_WITHIN_MS) return;
     const seconds = Math.round(stood.forMs / 1_000);
-    throw new MusterError("too-late", `this agent was suspended for ${seconds} s, so the order may be that old`);
+    throw new MusterError("too-late", `this agent was suspended for ${seconds} s, so the command may be that old`);
   }
 
   #look(): void {

@@ -97,7 +97,7 @@ export function definitionOf(node: NodeRef, rules: HostRules): Definition {
   if (definition.digest !== node.digest)
     throw new MusterError(
       "other-digest",
-      `this host does not hold the definition ${node.digest} of ${node.product}, which the controller uses: it has ${definition.digest}`,
+      `this host does not have the definition ${node.digest} of ${node.product}, which the controller uses: it has ${definition.digest}`,
     );
   return definition;
 }

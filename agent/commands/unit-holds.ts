@@ -2,7 +2,7 @@
  * Keeps everything else from starting a node's units during a task that needs the node down, and at a boot that Muster causes. A hold ends
  * with Muster's own start of the node, or when a controller lifts it. The agent never lifts one by its own decision.
  */
-import { isBootHold } from "../../shared/boot-holds.ts";
+import { HOLD_FOLDER, isBootHold } from "../../shared/boot-holds.ts";
 import { hasOwnBootEntries, isFollowedByStart } from "../../shared/definition/boot-setup.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -13,7 +13,7 @@ import { describeError } from "../../shared/text.ts";
 import type { NodeBoot } from "../../shared/wire/generated/muster/agent/v1/NodeBoot.ts";
 import type { BootEntries, ProductTraces } from "../boot/boot-entries.ts";
 import type { NodeRef } from "../node-ref.ts";
-import { HOLD_FOLDER, type HoldFiles } from "../systemd/hold-files.ts";
+import type { HoldFiles } from "../systemd/hold-files.ts";
 import type { UnitManager } from "../systemd/manager.ts";
 import { KeyedLock } from "./node-guard.ts";
 import {

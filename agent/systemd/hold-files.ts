@@ -2,7 +2,7 @@
 import { constants, globSync } from "node:fs";
 import { access, chmod, mkdir, rm, rmdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { isBootHold } from "../../shared/boot-holds.ts";
+import { HOLD_PREFIX, isBootHold } from "../../shared/boot-holds.ts";
 import { privateFiles, replaceFile } from "../../shared/replace-file.ts";
 import { commandSlug, slugId } from "../commands/command-id.ts";
 
@@ -16,10 +16,6 @@ export interface HoldFiles {
   remove(command: string): Promise<void>;
 }
 
-/** Not /etc/systemd/system, where configuration management deletes the drop-ins that it does not know. */
-export const HOLD_FOLDER = "/etc/systemd/system.control";
-/** Sorted last, because a later drop-in could reset the conditions. The agent's package removes these files by name. */
-const PREFIX = "zz-held-by-muster-";
 const SUFFIX = ".conf";
 
 /** The condition names the file itself, so deleting it lifts the hold, and `systemctl status` shows the command. */
@@ -35,8 +31,8 @@ const formatDropIn = (command: string, path: string): string =>
   ].join("\n");
 
 export function openHoldFiles(root: string): HoldFiles {
-  const listFiles = (): string[] => globSync(`*.d/${PREFIX}*${SUFFIX}`, { cwd: root });
-  const readCommand = (file: string): string => slugId(basename(file, SUFFIX).slice(PREFIX.length));
+  const listFiles = (): string[] => globSync(`*.d/${HOLD_PREFIX}*${SUFFIX}`, { cwd: root });
+  const readCommand = (file: string): string => slugId(basename(file, SUFFIX).slice(HOLD_PREFIX.length));
   return {
     list: () => [...new Set(listFiles().map(readCommand))],
     async checkWritable() {
@@ -45,7 +41,7 @@ export function openHoldFiles(root: string): HoldFiles {
     },
     async write(command, unit) {
       const folder = join(root, `${unit}.d`);
-      const path = join(folder, `${PREFIX}${commandSlug(command)}${SUFFIX}`);
+      const path = join(folder, `${HOLD_PREFIX}${commandSlug(command)}${SUFFIX}`);
       await mkdir(folder, { recursive: true });
       await replaceFile(path, formatDropIn(command, path), privateFiles);
       await privateFiles.syncFolder(root);

@@ -34,7 +34,7 @@ export function rankOrderChoices(fleet: FleetState, order: Order, choices: Choic
   const { id, life } = order;
   const clusters = order.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
   const end = (why: string, follows: string): Choice => ({
-    ...{ does: `end the order, because ${why}`, follows },
+    ...{ does: `end the job, because ${why}`, follows },
     ...askFor({ do: "abort", target: id }),
   });
   const [usual] = choices;
@@ -49,7 +49,7 @@ export function rankOrderChoices(fleet: FleetState, order: Order, choices: Choic
     explainRefusedStep(fleet, order, judges) ??
     (isRefusedAgain(order) ? "resuming it has not helped" : undefined);
   const candidates = [...first.map((way) => ({ way, findObstacle: () => undefined })), { way: usual, findObstacle }];
-  const follows = "no node is touched; the abort suggests what to run next, and the order can be resumed later";
+  const follows = "no node is touched; the abort suggests what to run next, and the job can be resumed later";
   return rankChoices(choices, candidates, (why) => end(why, follows));
 }
 
@@ -59,13 +59,13 @@ function offerAnswer(fleet: FleetState, order: Order, paused: OrderStep | undefi
     paused?.kind === "run" && fleet.readCluster(paused.cluster)?.runs.find(({ life }) => life.is === "paused");
   if (!run || run.order?.id === order.id) return [];
   const does = `first continue or end ${run.id}, which is in the way`;
-  return [{ does, command: `muster why ${run.id}`, follows: "then resume the order" }];
+  return [{ does, command: `muster why ${run.id}`, follows: "then resume the job" }];
 }
 
 const offerPreparation = ({ command, says, risk }: NextStep): Choice => ({
   does: "first start the nodes that are down",
   command,
-  follows: sanitize([says, risk, "Then resume the order"].filter(Boolean).join(". ")),
+  follows: sanitize([says, risk, "Then resume the job"].filter(Boolean).join(". ")),
 });
 
 /** A drain that has begun, and of which no host is drained any more. */

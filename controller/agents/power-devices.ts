@@ -109,6 +109,6 @@ function killGroup(pid: number | undefined): void {
 /** A second line would be read as another option. */
 function readSecret(file: string): string {
   const secret = readText(file, SECRET_BYTES).trim();
-  if (secret === "" || /\p{Cc}/u.test(secret)) throw new Error(`${file} must hold the secret as one line`);
+  if (secret === "" || /\p{Cc}/u.test(secret)) throw new Error(`${file} must contain the secret as one line`);
   return secret;
 }

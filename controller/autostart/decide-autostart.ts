@@ -248,7 +248,7 @@ function findWait(
   if (awaited.length > 0) return { waitsFor: `${listed(awaited)}, which ${cluster} needs` };
   const silent = wanted.filter(({ boot }) => boot === null);
   if (silent.length > 0 && !isServing(view, wanted)) {
-    const waitsFor = `${nameHosts(silent)}: a silent host may hold the newest data`;
+    const waitsFor = `${nameHosts(silent)}: a silent host may have the newest data`;
     if (view.stuckForMs < PATIENCE_MS) return { waitsFor, isStuck: true };
     const choices = "Bring the host back, and the start follows. If it is lost for good, plan a start without it";
     const command = formatPlanCommand(

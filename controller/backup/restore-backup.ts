@@ -38,7 +38,7 @@ export async function restoreBackup(config: ControllerConfig, file: string, opti
   if (!options.check) await assertStopped(config);
   const used = options.check ? [] : FOLDERS.filter((name) => hasFiles(join(state, name)));
   if (used.length > 0 && !options.replace)
-    throw new MusterError("state-not-empty", `${state} already holds a controller's ${used.join(", ")}`);
+    throw new MusterError("state-not-empty", `${state} already contains a controller's ${used.join(", ")}`);
   const isNew = fs.mkdirSync(state, { recursive: true }) !== undefined;
   const owner = findOwner(state);
   if (isNew && owner) fs.chownSync(state, owner.uid, owner.gid);
@@ -172,7 +172,7 @@ function installDraft(
   const isForeign = previous !== "" && previous !== journal && hasFiles(join(state, "nats"));
   const pid = Number(readIfPresent(natsUsers.pidFile));
   if (isForeign && pid > 0 && fs.existsSync(`/proc/${pid}`))
-    throw new MusterError("state-in-use", "NATS on this host holds another journal: systemctl stop muster-nats");
+    throw new MusterError("state-in-use", "NATS on this host has another journal: systemctl stop muster-nats");
   const marker = join(state, INSTALLING);
   fs.mkdirSync(marker, { recursive: true });
   syncPath(state);

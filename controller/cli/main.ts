@@ -11,7 +11,7 @@ const terminal = processTerminal(words.includes("--no-color"));
 process.exitCode = await runCommandLine(words, terminal, async (settings, command) => {
   const fleet = openOnce(settings);
   try {
-    return await command({ terminal, settings, fleet: fleet.open });
+    return await command({ terminal, settings, fleet: fleet.open, runCommandLine });
   } finally {
     fleet.close();
   }

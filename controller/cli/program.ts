@@ -4,7 +4,6 @@
  */
 
 import type { Command } from "commander";
-import { PROCEDURES } from "../../shared/definition/procedures.ts";
 import { BUILD } from "../../shared/version.ts";
 import { addApprovals, addApprove, addDecline } from "./commands/approvals.ts";
 import { addAudit } from "./commands/audit.ts";
@@ -41,26 +40,25 @@ import { addUser } from "./commands/user.ts";
 import { addVersion } from "./commands/version.ts";
 import { addWindows } from "./commands/windows.ts";
 import { MusterCommand, type RunCommand, type RunCommandLine } from "./context/cli-context.ts";
-import { helpStyle } from "./context/help.ts";
+import { groupFlags, helpStyle } from "./context/help.ts";
 import { addGlobalOptions } from "./context/settings.ts";
 
 type Add = (program: MusterCommand, runCommandLine: RunCommandLine) => void;
 
-const changes: readonly Add[] = PROCEDURES.map((verb) =>
-  verb === "quiesce" ? addQuiesce : (program) => addChange(program, verb),
+const changes: readonly Add[] = (["stop", "start", "restart", "roll", "patch"] as const).map(
+  (verb) => (program) => addChange(program, verb),
 );
 
 /** In the order in which a new user needs them. */
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
-  ["Status:", [addStatus, addNodes, addHosts, addRuns, addTaskList, addWait, addWindows, addUps, addDoctor]],
-  ["Plan and practise (no host is changed):", [addPlan, addOkToStop, addRehearse]],
-  ["Bring a cluster down or up:", [...changes, (program) => addChange(program, "patch")]],
+  ["Daily work:", [addStatus, addPlan, ...changes, addExplain, addResume, addAbort, addLog, addDocs]],
+  ["More about the state:", [addNodes, addHosts, addRuns, addTaskList, addWait, addWindows, addUps, addDoctor]],
+  ["Follow and control a job:", [addWatch, addConsole, addTrace, addPause, addRetry, addSkip]],
+  ["Practise, and single nodes or hosts:", [addRehearse, addOkToStop, addQuiesce, addHost]],
   ["Approvals:", [addApprovals, addApprove, addDecline]],
-  ["Follow a run:", [addWatch, addExplain, addLog, addTrace, addConsole]],
-  ["Control a run:", [addPause, addResume, addRetry, addSkip, addAbort]],
   ["Clusters and their files:", [addCheck, addApply, addDiscover, addClusters, addCluster, addProducts, addProduct]],
-  ["Hosts, users and access:", [addHost, addUser, addLogin, addController, addMembers, addToken]],
-  ["Maintenance and tools:", [addBackup, addAudit, addCapture, addParse, addDocs, addCompletion, addVersion]],
+  ["Users and access:", [addUser, addLogin, addController, addMembers, addToken]],
+  ["Maintenance and tools:", [addBackup, addAudit, addCapture, addParse, addCompletion, addVersion]],
 ];
 
 export function createProgram(act: RunCommand, runCommandLine: RunCommandLine): Command {
@@ -83,6 +81,7 @@ export function createProgram(act: RunCommand, runCommandLine: RunCommandLine): 
     program.commandsGroup(heading);
     for (const add of commands) add(program, runCommandLine);
   }
+  program.commands.forEach(groupFlags);
   program.helpCommand(true);
   return program;
 }

@@ -13,9 +13,12 @@ const GUESSES: readonly (readonly [meant: string, ...words: string[]])[] = [
   ["muster host drain HOST before the work, and muster host return HOST after it", "maintenance", "host maintenance"],
   [REBOOT, "reboot", "host reboot", "host restart"],
   [
-    "muster patch CLUSTER for the hosts' packages, or muster roll CLUSTER --if-needed after you installed them",
+    "muster docs guides/upgrade for a new version of the database, or muster docs guides/patch-night for the operating system",
     "upgrade",
     "update",
+  ],
+  [
+    "muster patch CLUSTER --hosts HOST, which updates the operating system",
     "host patch",
     "host upgrade",
     "host update",
@@ -45,7 +48,12 @@ const GUESSES: readonly (readonly [meant: string, ...words: string[]])[] = [
   ],
   ["muster host add HOST", "join", "enroll"],
   ["muster abort RUN", "cancel", "kill"],
-  ["muster abort RUN, then muster why RUN for the command that reverses it", "undo", "rollback", "revert"],
+  [
+    "muster abort RUN --undo to take back its tasks, or muster why RUN for the command that reverses a stop or start",
+    "undo",
+    "rollback",
+    "revert",
+  ],
   ["muster resume RUN", "continue", "unpause"],
   ["muster decline APPROVAL", "reject", "deny", "disapprove", "unapprove"],
   ["muster runs, then muster log RUN", "history", "events"],

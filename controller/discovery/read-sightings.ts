@@ -9,7 +9,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
 import { sameValue } from "../../shared/state/same-value.ts";
-import { membersSchema, type NodeReading, readNodeLayout } from "../observations/layout/read-layout.ts";
+import { membersSchema, type NodeReading, readAddresses, readNodeLayout } from "../observations/layout/read-layout.ts";
 import { matchRow, type Row } from "../observations/match-member.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import { listedServersSchema } from "../plan/proxies/proxy-state.ts";
@@ -75,7 +75,7 @@ export function readSightings(survey: Survey, node: ClusterNode): Sighting[] {
     name: read(discovery?.name, text) ?? "",
     members: read(discovery?.members, membersSchema, needed("which members it knows"))?.map(({ name }) => name) ?? [],
     uses: read(discovery?.uses, texts, needed("which clusters it needs")) ?? [],
-    addresses: [node.host, ...(site?.addresses ?? [])].map((address) => address.toLowerCase()),
+    addresses: [node.host, ...readAddresses(survey.readObservation, node.name)].map((address) => address.toLowerCase()),
     ports: Object.values(found).flatMap(({ ports }) => ports),
     units: [
       ...Object.values(found).map(({ unit, enabled }) => ({ unit, enabled })),

@@ -62,7 +62,7 @@ export async function inspectCertificates(owner: string, files: TlsConfig): Prom
 /** A chain needs all of its certificates. A file of authorities may keep one that was replaced. */
 function readValidity(pem: Buffer, needed: "all" | "any"): { fromMs: number; untilMs: number } {
   const certificates = certificatesIn(pem);
-  if (certificates.length === 0) throw new Error("the file holds no certificate in PEM format");
+  if (certificates.length === 0) throw new Error("the file contains no certificate in PEM format");
   const [first, last] = needed === "all" ? [Math.max, Math.min] : [Math.min, Math.max];
   return {
     fromMs: first(...certificates.map(({ validFrom }) => Date.parse(validFrom))),

@@ -36,7 +36,7 @@ export async function journalId(bus: Bus, file: string, on: IdFile = idFile): Pr
   const local = await on.read(file);
   const stored = (await storedId(bus)) ?? (await createId(bus, local ?? randomUUID()));
   if (local !== null && local !== stored) {
-    throw new MusterError("foreign-journal", `${file} belongs to journal ${local}, but NATS holds journal ${stored}`);
+    throw new MusterError("foreign-journal", `${file} belongs to journal ${local}, but NATS has journal ${stored}`);
   }
   if (local === null) {
     await on.write(file, stored);

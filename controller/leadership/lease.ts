@@ -271,8 +271,8 @@ async function mustStillOwn(bus: Bus, claim: Claim): Promise<void> {
     case "newest":
       return;
     case "superseded":
-      throw new MusterError("lease-lost", `${now.by.controller} (${now.by.address}) holds epoch ${now.by.epoch} now`);
+      throw new MusterError("lease-lost", `${now.by.controller} (${now.by.address}) has epoch ${now.by.epoch} now`);
     case "gone":
-      throw new MusterError("journal-lost", `NATS no longer holds the claim of epoch ${claim.epoch}`);
+      throw new MusterError("journal-lost", `NATS no longer has the claim of epoch ${claim.epoch}`);
   }
 }

@@ -20,7 +20,7 @@ export const METRICS = {
   muster_journal_verified_copies: {
     type: "gauge",
     labels: [],
-    help: "Controllers whose files hold the whole journal.",
+    help: "Controllers whose files contain the whole journal.",
   },
   muster_survives_host_loss: {
     type: "gauge",
@@ -75,7 +75,7 @@ export const METRICS = {
   muster_waiting_since_timestamp_seconds: {
     type: "gauge",
     labels: ["cluster"],
-    help: "Since when a paused run or order waits for a person, as seconds since 1970.",
+    help: "Since when a paused job waits for a person, as seconds since 1970.",
   },
   muster_runs_total: {
     type: "counter",

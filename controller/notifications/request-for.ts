@@ -36,7 +36,7 @@ function shortenNotice(notice: Notice): Notice {
 function secretUrl(file: string): string {
   const url = readSecret(file);
   if (URL.canParse(url) && /^https?:/.test(url)) return url;
-  throw new MusterError("not-delivered", `${file} does not hold a URL`);
+  throw new MusterError("not-delivered", `${file} does not contain a URL`);
 }
 
 /** For programs. Fields are added, never changed. */

@@ -144,7 +144,7 @@ export function furthest({ read, unread }: Copies): Furthest {
     );
   const [first] = read;
   const other = read.find(({ of }) => of !== first?.of);
-  if (first && other) return undecided(`${first.node} and ${other.node} do not hold copies of the same database`);
+  if (first && other) return undecided(`${first.node} and ${other.node} do not have copies of the same database`);
   const ahead = read.filter((copy) => read.every((one) => one === copy || lacks(copy, one) === "no"));
   const nodes = ahead.length > 0 ? ahead : listComplete(read);
   if (nodes.length > 0) return { is: "decided", nodes: nodes.map(({ node }) => node) };
@@ -219,7 +219,7 @@ function readCopy(
     source === undefined ? { known: true as const, value: otherwise } : evaluate(source, scope);
   const isEmpty = read(empty, false);
   if (isEmpty.known && isEmpty.value === true)
-    return { is: "empty", reason: "it holds no data of any cluster", look: false };
+    return { is: "empty", reason: "it has no data of any cluster", look: false };
   if (!isEmpty.known && readings.some(({ reading }) => !reading.seen && reading.why === "stale"))
     return why(readings, isEmpty);
   const values = [read(of, null), read(by ?? set, []), read(atLeast, false), read(says, "")];

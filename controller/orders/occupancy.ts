@@ -27,7 +27,7 @@ export interface HeldStep {
 }
 
 /** Who wants a cluster: a new order, or a run, possibly as a step of the order with this id. */
-export type Wanting = "an order" | "a return" | "a removal" | { readonly order: string | null };
+export type Wanting = "a job" | "a return" | "a removal" | { readonly order: string | null };
 
 export const waitsForWindows = ({ verb, options }: { readonly verb: Verb } & Pick<Order, "options">): boolean =>
   options.inWindow === true && isDisruptive(verb);
@@ -102,7 +102,7 @@ export function findRefusal(
 
 /** For a new order, or one that has rested. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */
 export function findOrderRefusal(work: OpenWork, cluster: string, verb: Verb, own = ""): MusterError | null {
-  const refusal = findRefusal(work, cluster, verb === "return" ? "a return" : "an order");
+  const refusal = findRefusal(work, cluster, verb === "return" ? "a return" : "a job");
   if (refusal || verb !== "patch") return refusal;
   const { id } =
     work.openOrders.find(

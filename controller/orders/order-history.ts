@@ -82,12 +82,12 @@ function describeEvent(
     case "order-paused": {
       if (event.who !== undefined) {
         const { who, said = "" } = event;
-        return { type: "paused", rule: event.rule, who, reason: said, says: `paused the order${because(said)}` };
+        return { type: "paused", rule: event.rule, who, reason: said, says: `paused the job${because(said)}` };
       }
       // Every other reason names its step.
       const failed = event.rule === FAILED_STEP_RULE ? steps[event.step ?? -1] : undefined;
       const about = failed?.kind === "run" ? `${nameStep(failed)}: ` : "";
-      return { type: "paused", rule: event.rule, says: `the order paused: ${about}${event.reason}` };
+      return { type: "paused", rule: event.rule, says: `the job paused: ${about}${event.reason}` };
     }
     case "order-waiting":
       return { type: "waiting", says: `${step(event.step)}: ${event.reason || "the wait is over"}` };
@@ -99,7 +99,7 @@ function describeEvent(
         says: `time is short, so no stop waits for ${step(event.step)} any longer: ${event.reason}`,
       };
     case "order-resumed":
-      return { type: "resumed", who: event.who, says: `resumed the order${describeRepeats(event.anew)}` };
+      return { type: "resumed", who: event.who, says: `resumed the job${describeRepeats(event.anew)}` };
     case "order-skipped": {
       const { who, reason } = event;
       return {

@@ -145,8 +145,7 @@ export interface Order
   readonly lastAtMs: number;
 }
 
-export const GOES_LAST =
-  "unconfirmed: it is told to shut down after this order has ended, because Muster depends on it";
+export const GOES_LAST = "unconfirmed: it is told to shut down after this job has ended, because Muster depends on it";
 
 /** Throws TypeError if the log does not begin with `order-created`. */
 export function evolveOrder(order: Order | null, event: OrderEvent): Order {

@@ -113,7 +113,7 @@ export function loadClusterFileIn(file: string): string {
   const text = readText(file, LIMITS.capture.bytes);
   const { clusterFile } = readDocument(file, text, allowSpellings(captureSchema), LIMITS.capture).value;
   if (clusterFile !== undefined) return clusterFile;
-  throw new InputError([{ file, line: 0, message: "this capture holds no cluster file", fix: "add -f FILE" }]);
+  throw new InputError([{ file, line: 0, message: "this capture contains no cluster file", fix: "add -f FILE" }]);
 }
 
 export function readCapture(file: string, text: string, cluster: Cluster, definition: Definition): Capture {

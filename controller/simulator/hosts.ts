@@ -15,6 +15,7 @@ export interface Wanted<P, Q> {
 export interface Hosts<P, Q> {
   /** Creates what is missing and removes what is unwanted. Rejects if an address is taken. */
   see(wanted: Wanted<P, Q>): Promise<void>;
+  replaceProcesses?(): void;
   close(): Promise<void>;
 }
 
@@ -31,6 +32,7 @@ export function keepHosts<P extends AnyProcess, Q extends AnyPort>(
       processes.see(wanted.processes);
       await ports.see(wanted.ports);
     },
+    replaceProcesses: () => processes.see([]),
     close: async () => {
       await Promise.all([processes.close(), ports.close()]);
     },

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import type { Clock } from "../../shared/clock.ts";
 import { followPace } from "../../shared/paced-clock.ts";
 import { isAlive } from "../../shared/proc-stat.ts";
+import { parseTaskAction } from "../../shared/tasks.ts";
 import { type Desk, openDesk } from "./calls/desk.ts";
 import { answerFault, answerHostCommand, HOST_CALL } from "./calls/host-commands.ts";
 import type { AnyConfig } from "./config.ts";
@@ -15,7 +16,7 @@ import { files } from "./files.ts";
 import { prepareDirectory } from "./install.ts";
 import type { Effect, Request, WorldEvent } from "./model.ts";
 import { recordCommand, recordHarm, writeState } from "./records.ts";
-import type { AnyEffect, Machine, Simulator } from "./simulator.ts";
+import type { AnnouncedRun, AnyEffect, Machine, Simulator } from "./simulator.ts";
 import { parseFault } from "./world/faults.ts";
 import { type AnyWorld, nextDueMs } from "./world/state.ts";
 
@@ -161,8 +162,9 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
       const running = Object.keys(nodes).filter(
         (node) => hostOf(node) === hostOf(request.node) && this.#simulator.isRunning(this.#world, node),
       );
-      for (const effect of answerHostCommand(this.dir, request, this.#simNow(), rebootInModel, running))
-        this.#perform(effect);
+      const effects = answerHostCommand(this.dir, request, this.#simNow(), rebootInModel, running);
+      if (effects.some((effect) => effect.type === "ended" && effect.exit === 0)) this.#playTool(request);
+      for (const effect of effects) this.#perform(effect);
       return;
     }
     if (request.command !== "fault") {
@@ -187,12 +189,24 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
     this.#wakeWhenDue();
   }
 
+  /** A vendor's tool has its own order, which the model does not judge: the nodes merely come back as new processes. */
+  #playTool({ argv: [action = ""] }: Request): void {
+    const task = parseTaskAction(action);
+    if (!task) return;
+    this.#followRun();
+    const run: Partial<AnnouncedRun> = JSON.parse(this.#announced || "{}");
+    if (task.name !== run.byTask) return;
+    this.#machine.replaceProcesses?.();
+    this.#handle({ type: "passed" });
+  }
+
   /** The drains and returns of a patch are announced alike, and so judged as one roll. */
   #followRun(): void {
     const file = join(this.dir, files.run);
-    if (!this.#simulator.beginRun || !existsSync(file)) return;
+    if (!existsSync(file)) return;
     const text = readFileSync(file, "utf8");
-    if (text !== this.#announced) this.#world = this.#simulator.beginRun(this.#world, JSON.parse(text));
+    if (text !== this.#announced)
+      this.#world = this.#simulator.beginRun?.(this.#world, JSON.parse(text)) ?? this.#world;
     this.#announced = text;
   }
 

@@ -31,6 +31,8 @@ export interface AnnouncedRun {
   readonly procedure: string;
   readonly leftOut: readonly string[];
   readonly hasCanary: boolean;
+  /** The task that stands for a vendor's tool, and so restarts every node. */
+  readonly byTask?: string | undefined;
 }
 
 export interface AnyEffect {
@@ -41,6 +43,8 @@ export interface AnyEffect {
 export interface Machine<W, X = never> {
   /** Creates and removes them to match the world's state. */
   see(world: W): Promise<void>;
+  /** Kills every process without telling the world, so that the next `see` replaces it. */
+  replaceProcesses?(): void;
   /** Performs an effect that only this product has. */
   perform?(effect: X): void;
   /** Reads what a request refers to, such as a file of statements. */

@@ -244,7 +244,7 @@ function accountForStart(site: Site, outage: Outage): UpsEventBody {
   const causes = owed.flatMap((view) => {
     const held = view.nodes.filter(({ hold, isNow }) => hold && isNow !== "up");
     if (held[0]?.hold)
-      return `. Held in ${view.name}: ${listNames(held.map(({ node }) => node))}, because ${describeUnfinished(held[0].hold)}`;
+      return `. Blocked in ${view.name}: ${listNames(held.map(({ node }) => node))}, because ${describeUnfinished(held[0].hold)}`;
     const node = findLackingNode(view);
     return node && failed.includes(view)
       ? `. ${view.name} cannot start without ${node}, which was drained or stopped before the power cut`

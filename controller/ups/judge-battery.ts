@@ -57,7 +57,7 @@ export function findStartObstacle(battery: Battery): string | null {
   if (!power.isCurrent || !power.reading) return "contact with the UPS";
   const { source, flags, charge } = power.reading;
   if (source === "forced") return "the end of the forced shutdown, which lasts until upsd restarts";
-  if (!isMainsBack(battery)) return `mains power that holds for ${inTwoUnits(config.onlineFor)}`;
+  if (!isMainsBack(battery)) return `mains power that lasts for ${inTwoUnits(config.onlineFor)}`;
   if (flags.includes("OFF")) return "the UPS to switch its outlets on";
   if (charge !== null && charge < config.startAtCharge) return `a charge of ${config.startAtCharge}% (now ${charge}%)`;
   const isCharging = charge === null && flags.includes("CHRG") && config.startAtCharge > 0;

@@ -15,7 +15,7 @@ import { windowsSchema } from "./windows.ts";
 export const clusterName = z
   .string()
   .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, "use lower-case letters, digits and hyphens, at most 63")
-  .refine((name) => name !== "order", "choose another name: order.7 names an order of several clusters");
+  .refine((name) => name !== "order", "choose another name: order.7 is the id of a job");
 /** Node names become part of command ids and unit names: no slash, no colon. */
 const nodeName = z
   .string()

@@ -83,7 +83,7 @@ export function resolveTemplate(template: string, context: TemplateContext): str
       throw new MusterError("bad-parameter", `"${template}" reads {${name}}, which this node does not have`);
     return template.endsWith("//", at) && /^[\da-f]*(:[\da-f]*){2,7}$/.test(value) ? `[${value}]` : value;
   });
-  if (text.includes("\0")) throw new MusterError("bad-parameter", `"${template}" would hold a zero byte`);
+  if (text.includes("\0")) throw new MusterError("bad-parameter", `"${template}" would contain a zero byte`);
   return text;
 }
 

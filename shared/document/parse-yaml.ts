@@ -13,7 +13,7 @@ export interface ParsedYaml {
 export function parseYaml(text: string, most: DocumentLimits, schema: "core" | "failsafe" = "core"): ParsedYaml {
   const { documents, errors } = composeYaml(text, most, schema);
   const [first = { kind: "scalar", at: 0, value: null, source: "" }, second] = documents;
-  if (second) errors.push({ at: second.at, code: "MULTIPLE_DOCS", message: "the file holds several documents" });
+  if (second) errors.push({ at: second.at, code: "MULTIPLE_DOCS", message: "the file contains several documents" });
   return { root: resolveReferences(first, most, errors), errors };
 }
 

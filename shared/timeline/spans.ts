@@ -14,7 +14,7 @@ export const TIME_LABELS: Readonly<Record<TimeKind, string>> = {
 };
 
 export const UNKNOWN_NOTE =
-  "Not attributed: a wait that has not ended or that an older Muster recorded, a change of controller, a command whose end was not seen, or the time between the steps of an order.";
+  "Not attributed: a wait that has not ended or that an older Muster recorded, a change of controller, a command whose end was not seen, or the time between the steps of a job.";
 
 /** Times count from the start of the run. */
 export interface Span<Kind = TimeKind> {

@@ -46,7 +46,7 @@ test("from a git URL, without root, a rehearsal runs at once", LONG, async () =>
   await rehearse("bi-prod.yaml");
   const site = await run`muster rehearse restart -f ${clone}/docs/examples/fleet --yes`;
   expect(site.stdout).toContain("Done in order: stop bi, stop wh, start wh, start bi, restart oc");
-  expect(await practise(`${clone}/docs/examples/fleet`)).toHaveLength(10);
+  expect(await practise(`${clone}/docs/examples/fleet`)).toHaveLength(13);
   await expect(run`muster check missing.yaml`).rejects.toMatchObject({ exitCode: 2 });
 });
 

@@ -15,13 +15,13 @@ test("a site outlives a refused plan, and its exercises work as printed", LONG, 
   const opened = await open();
   const { run, link } = opened;
   expect(link).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#link=./);
-  expect(await run("muster roll wh --yes")).toMatchObject({ exitCode: 3 });
-  expect(await doExercises(opened)).toEqual(["wh-agg", "wh-leaf-1", "wh-leaf-2"]);
+  expect(await run("muster stop wh --without wh-agg --yes")).toMatchObject({ exitCode: 3 });
+  expect(await doExercises(opened)).toEqual(["wh-agg", "wh-child", "wh-leaf-1", "wh-leaf-2"]);
 });
 
 test("a host dies and returns on request", LONG, async () => {
   const { run } = await open();
-  const readAgent = async () => JSON.parse(String((await run("muster hosts -o json")).stdout)).hosts[1].state;
+  const readAgent = async () => JSON.parse(String((await run("muster hosts -o json")).stdout)).hosts[2].state;
   const poll = { timeout: 120_000, interval: 2_000 };
   await run("muster rehearse --fault wh-leaf-1:dead-host");
   await expect.poll(readAgent, poll).toBe("SILENT");
@@ -39,5 +39,5 @@ test("agents are not missed while the rehearsal's time stands still", LONG, asyn
   await after(6_000);
   const { stdout } = await run("muster hosts -o json");
   for (const pid of stopped) process.kill(pid, "SIGCONT");
-  expect(JSON.parse(String(stdout)).hosts).toMatchObject(Array(3).fill({ state: "PRESENT" }));
+  expect(JSON.parse(String(stdout)).hosts).toMatchObject(Array(4).fill({ state: "PRESENT" }));
 });

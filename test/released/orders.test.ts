@@ -11,7 +11,7 @@ const { wallMs, streams, disks }: Recording = JSON.parse(
 const REWORDED: [string, string][] = [
   ["Still under way:", "Still running:"],
   ["TOOK  WHERE", "TOOK  DETAIL"],
-  ["leave it here", "end the order here"],
+  ["leave it here", "end the job here"],
   ["host to go off", "host to power off"],
   ["wait as long again", "wait again, with the same timeout"],
   ["it is left as it is", "it may stay on, and whatever runs there crashes if its power is cut"],

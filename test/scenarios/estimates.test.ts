@@ -118,11 +118,9 @@ test("the turn of one node predicts the roll of all, with a soak that has never 
   await expectPredicted(site, "roll db --while-down change --soak 2m");
 });
 
-test("without a history, the prescribed waits are a minimum, and the plan says what it lacks", async () => {
+test("without a history, short prescribed waits are no estimate, and a longer minimum says what it lacks", async () => {
   const { exits, carryOut } = await openSlowSite({ product: "atscale" });
-  expect(await exits(0, "plan restart db")).toContain(
-    "Takes at least 4 min; db is down for at least 4 min. Not measured here yet: the stop, the start.",
-  );
+  expect(await exits(0, "plan restart db")).not.toContain("Takes");
   await carryOut("restart db");
   expect(await exits(0, "plan restart db")).toMatch(/Takes about 6 min; db is down for about 6 min/);
   expect(await exits(0, "plan restart db --while-down change")).toMatch(/at least.*yet: task change\./);

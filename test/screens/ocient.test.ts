@@ -61,7 +61,7 @@ async function heldNight() {
   const stop = await planned(scene, "stop");
   const roll = await planned(scene, "roll", { nodes: ["f-1", "l-1"] });
   await scene.fleet.start("quiesce", { nodes: ["f-1"] });
-  await scene.fleet.until(() => scene.fleet.sentence.includes("held by"), "what holds it is told");
+  await scene.fleet.until(() => scene.fleet.sentence.includes("blocked by"), "what blocks it is told");
   const held = running(scene);
   await scene.fleet.settled();
   const asked = running(scene);

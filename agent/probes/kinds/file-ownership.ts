@@ -47,7 +47,7 @@ export async function fileOwnershipProbe(
         if (deadline.aborted)
           return answerUnknown(`the owners under ${folder} could not be read within ${withinMs} ms`);
         if (visited > LIMITS.ownedEntries)
-          return answerUnknown(`${folder} holds more than ${LIMITS.ownedEntries} entries`);
+          return answerUnknown(`${folder} has more than ${LIMITS.ownedEntries} entries`);
         if (entry.uid === uid) continue;
         count += 1;
         if (count <= SHOWN) strangers.push({ path, owner: accounts.nameOf(entry.uid) });

@@ -32,7 +32,7 @@ async function readPem(file: string, what: string, label: string): Promise<Buffe
     throw new CannotAsk(`its ${what} file ${file} cannot be read: ${error.message}`, "tls-other");
   });
   if (!pem.includes(`${label}-----`))
-    throw new CannotAsk(`its ${what} file ${file} holds no ${label.toLowerCase()} in PEM format`, "tls-other");
+    throw new CannotAsk(`its ${what} file ${file} contains no ${label.toLowerCase()} in PEM format`, "tls-other");
   if (what === "key" && pem.includes("ENCRYPTED"))
     throw new CannotAsk(`its key file ${file} has a passphrase: store the key without one`, "tls-other");
   return pem;

@@ -94,7 +94,7 @@ export function memberCalls(
     Backup: streaming(async function* ({ who }) {
       const orchestrator = getOrchestrator();
       if (!orchestrator)
-        throw new MusterError("bus-away", "the controller is waiting for NATS, which holds the journal");
+        throw new MusterError("bus-away", "the controller is waiting for NATS, which stores the journal");
       const { state } = mustHave();
       for await (const data of await leading(orchestrator, () => createBackup(orchestrator, state, who)))
         yield { data };
@@ -118,7 +118,7 @@ function warnOfClusters(orchestrator: OrchestratorApi | null, host: string): str
 
 /** What this person has asked for, approved or armed, and may not any more. */
 function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name: string): string[] {
-  if (!orchestrator) return [`Orders of ${name} may be open. Once NATS is back, see: muster runs`];
+  if (!orchestrator) return [`Jobs of ${name} may be open. Once NATS is back, see: muster runs`];
   const rightsOf = (who: string): Rights | null => rightsOfActor(members, who);
   const isAffected = (work: Backing, clusters: readonly string[]): boolean =>
     [work.who, work.approval?.is === "given" && work.approval.who, ...(work.adoptedBy ?? [])].includes(name) &&

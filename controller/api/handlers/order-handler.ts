@@ -195,7 +195,7 @@ function askOf({ what, who, reason, cluster }: AskOrder): OperatorOrderRequest {
     default:
       throw new MusterError(
         "bad-input",
-        `an order cannot be asked to "${what}"; write pause, resume, retry, skip, hard-off or abort`,
+        `a job of several runs cannot be asked to "${what}"; write pause, resume, retry, skip, hard-off or abort`,
       );
   }
 }

@@ -18,7 +18,7 @@ import { runNodeView } from "../messages/log-message.ts";
 import { adviseAfterWork, adviseOn } from "../messages/next-steps.ts";
 import { waitingView } from "../messages/order-message.ts";
 import { describeRunPower } from "../messages/power-message.ts";
-import { describeMargin } from "../messages/quorum-message.ts";
+import { describeMargin, listDrainedNodes, listStoppingNodes } from "../messages/quorum-message.ts";
 import { hindrancesOf, refusedView, runView } from "../messages/run-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { onlyExceptions } from "../messages/step-message.ts";
@@ -146,11 +146,13 @@ async function viewInOwnTurn(context: ApiContext, record: RunRecord): Promise<Ru
   return message;
 }
 
-function findMargin(orchestrator: OrchestratorApi, { cluster: { name } }: Run): string {
+function findMargin(orchestrator: OrchestratorApi, record: RunRecord): string {
+  const { name } = record.run.cluster;
   const known = orchestrator.clusters().find(({ cluster }) => cluster.name === name);
   if (!known) return "";
   const { snapshot, nodes } = currentCluster(orchestrator, known);
-  return describeMargin(snapshot, orchestrator.facts(name), nodes);
+  const leaving = [...listDrainedNodes(snapshot, orchestrator.facts(name)), ...listStoppingNodes(record)];
+  return describeMargin(snapshot, leaving, nodes);
 }
 
 const findPausedOrder = (orchestrator: OrchestratorApi, cluster: string): string =>
@@ -173,7 +175,7 @@ function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessag
   return {
     ...shown,
     ...describeRunPower(orchestrator, { ...record.run, cluster: record.run.cluster.name, verb: record.run.plan.verb }),
-    ...(shown.pause && { pause: { ...shown.pause, margin: findMargin(orchestrator, record.run) } }),
+    ...(shown.pause && { pause: { ...shown.pause, margin: findMargin(orchestrator, record) } }),
     undo: describeUndo(orchestrator, record.run),
     hindrances: hindrancesOf(orchestrator, record),
     next: adviseAfter(orchestrator, record.run, clock.wall()),

@@ -95,6 +95,7 @@ function describeTasks(
 
 function describeLastAttempt(last: NodeChange | undefined): TaskOnNodeInput {
   if (!last) return { result: "never", says: "never run" };
-  const { result, isUndo, atMs, versionBefore } = last.attempt;
-  return { job: last.change.job, result, isUndo, atMs, versionBefore, says: describeAttempt(last.attempt) };
+  const { command, result, isUndo, atMs, versionBefore } = last.attempt;
+  const [run = ""] = command.split("/");
+  return { job: last.change.job, run, result, isUndo, atMs, versionBefore, says: describeAttempt(last.attempt) };
 }

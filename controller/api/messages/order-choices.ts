@@ -59,7 +59,7 @@ function listClusterChoices({ id, options }: Order, step: RunStep | undefined): 
     { does: "continue; a failed step is planned again", ...askFor({ do: "resume", target: id }), follows: "" },
     ...skip,
     {
-      does: "end the order here",
+      does: "end the job here",
       ...askFor({ do: "abort", target: id }),
       follows: "open runs continue; nothing is undone",
     },
@@ -103,7 +103,7 @@ function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): Choi
     },
     ...(maySkip ? [skip] : []),
     {
-      does: "end the order here",
+      does: "end the job here",
       ...askFor({ do: "abort", target: id }),
       follows:
         step?.kind === "power"

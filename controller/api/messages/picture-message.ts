@@ -8,7 +8,6 @@ import { isVerified } from "../../../shared/wire/step-states.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { readNotes } from "../../plan/checks/shown-notes.ts";
-import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { listStopTiers } from "../../plan/phases/stop-tiers.ts";
 import { isRolling } from "../../plan/phases/turns.ts";
 import { isVouchedFor } from "../../run/model/evolve-manual.ts";
@@ -18,7 +17,7 @@ import { skippedIn } from "../../run/model/skipped-nodes.ts";
 import { NO_AGE } from "./age.ts";
 import { statusBindings } from "./bindings-message.ts";
 import { currentCluster } from "./cluster-state.ts";
-import { listDrainedNodes, listQuorums, listTolerances } from "./quorum-message.ts";
+import { listDrainedNodes, listQuorums, listStoppingNodes, listTolerances } from "./quorum-message.ts";
 import { stateOf } from "./run-message.ts";
 import { stepViews } from "./step-message.ts";
 
@@ -49,13 +48,6 @@ export function buildPicture(orchestrator: OrchestratorApi, name: string, wallMs
     neededBy: dependents.map((other) => describeRelated(orchestrator, other.cluster.name)),
     run: open && locateRun(orchestrator, open),
   };
-}
-
-/** A node may still be seen up after its stop command has begun. */
-function listStoppingNodes({ run, definition }: RunRecord): string[] {
-  const phase = currentPhase(run)?.phase;
-  if (!phase || !takesDown(definition, phase.plan)) return [];
-  return [...phase.steps].flatMap(([node, { is }]) => (is === "open" || is === "ended" ? node : []));
 }
 
 /** Nobody is seen leading while the leader stops or starts. A roll moves the leader, so its plan says nothing of the present. */

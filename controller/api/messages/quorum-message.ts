@@ -4,15 +4,25 @@ import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import type { QuorumInput } from "../../../shared/wire/generated/muster/controller/v1/Quorum.ts";
 import { describeSpare, nameQuorum } from "../../../shared/wire/spare-nodes.ts";
+import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { evaluateRequirement, type RequirementResult } from "../../plan/checks/requirement.ts";
+import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { judgeTolerance } from "../../plan/checks/tolerance.ts";
 import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
 import { bindingOf, select } from "../../plan/phases/select.ts";
 import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
 import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
+import { currentPhase } from "../../run/model/run.ts";
 
 export const listDrainedNodes = ({ cluster }: ClusterSnapshot, facts: Facts): string[] =>
   listUnfinished({ cluster, facts }, { kind: "drain" }).flatMap(({ nodes }) => nodes);
+
+/** A node may still be seen up after its stop command has begun. */
+export function listStoppingNodes({ run, definition }: Pick<RunRecord, "run" | "definition">): string[] {
+  const phase = currentPhase(run)?.phase;
+  if (!phase || !takesDown(definition, phase.plan)) return [];
+  return [...phase.steps].flatMap(([node, { is }]) => (is === "open" || is === "ended" ? node : []));
+}
 
 /** For the status: "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 1/3 ?" if a node is unknown. */
 export function describeQuorums(snapshot: ClusterSnapshot, facts: Facts): string[] {
@@ -68,11 +78,14 @@ export function listTolerances(
 }
 
 /** For a pause: what the cluster can still bear. Groups with a node to spare are named only if all have one. */
-export function describeMargin(snapshot: ClusterSnapshot, facts: Facts, nodes: readonly PlannedNode[]): string {
+export function describeMargin(
+  snapshot: ClusterSnapshot,
+  leaving: readonly string[],
+  nodes: readonly PlannedNode[],
+): string {
   const up = nodes.filter(({ isNow }) => isNow === "up").length;
   const count = `${up} of ${nodes.length} nodes are seen up`;
   if (up === 0) return "No node is seen up";
-  const leaving = listDrainedNodes(snapshot, facts);
   const groups = [...listQuorums(snapshot, leaving), ...listTolerances(snapshot, leaving, nodes)].map((quorum) => {
     const known = { title: "", roles: [], option: "", healthy: 0, unknown: 0, needed: 0, ...quorum };
     return { name: nameQuorum(known), ...describeSpare(known) };

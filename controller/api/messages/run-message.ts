@@ -126,6 +126,7 @@ export function runInfo(run: RunOutline, sentence: string): RunInfoInput {
   return {
     id: run.id,
     cluster: run.cluster,
+    order: run.order?.id ?? "",
     verb: run.verb,
     state: stateOf(run),
     who: run.who,

@@ -130,7 +130,10 @@ function askRun(
     case "retry":
       return fleet.call("Retry", { run, node: request.node, who });
     case "hard-off":
-      throw new UsageError("--hard-off is for an order", "name it: muster retry order.7 HOST --hard-off");
+      throw new UsageError(
+        "--hard-off is for a job that powers hosts off",
+        "name it: muster retry order.7 HOST --hard-off",
+      );
     case "skip":
       return fleet.call("Skip", { run, node: request.node, reason: request.reason, who });
   }

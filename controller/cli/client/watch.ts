@@ -6,6 +6,7 @@ import type { Terminal } from "../context/terminal.ts";
 import { renderExplain } from "../output/run/render-explain.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
 import { askAttendant, findQuestion } from "./ask-attendant.ts";
+import { chooseAtPause } from "./choose-at-pause.ts";
 import { follow } from "./follow.ts";
 import { openLineProgress, type Progress } from "./line-progress.ts";
 import type { FleetSession } from "./session.ts";
@@ -18,6 +19,8 @@ interface WatchOptions {
   readonly known: boolean;
   /** False if it ends a pause by itself (`--on-pause abort`). */
   readonly endsAtPause: boolean;
+  /** A person has confirmed it at this terminal, and is asked what to do at a pause. */
+  readonly wasConfirmed?: boolean;
   readonly also?: WatchResult["also"];
 }
 
@@ -31,8 +34,12 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
     while (last && !detach.signal.aborted && (await askAttendant(context, fleet, last)))
       last = await lastState(context, fleet, { ...options, name: last.id, known: true }, detach.signal, printed);
     const exit = reportResult(context, { name, last, also, detached: detach.signal.aborted });
-    if (exit === EXIT.paused && context.settings.output !== "json") await explainPausedRun(context, fleet, last);
-    return exit;
+    if (exit !== EXIT.paused || !last || context.settings.output === "json") return exit;
+    await explainPausedRun(context, fleet, last);
+    const { runCommandLine, terminal } = context;
+    if (!options.wasConfirmed || !runCommandLine || !terminal.redraws || last.question) return exit;
+    if (!(await chooseAtPause(context, fleet, last, runCommandLine))) return exit;
+    return await watch(context, fleet, { ...options, name: last.id, known: true });
   } catch (error) {
     if (!known || !(error instanceof MusterError)) throw error;
     throw new MusterError(
@@ -44,8 +51,8 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
 }
 
 /** An order that waits for one of its runs has no choices of its own. */
-async function explainPausedRun({ terminal }: CliContext, fleet: FleetSession, last: RunOrOrder | null): Promise<void> {
-  if (!last?.pausedRun) return;
+async function explainPausedRun({ terminal }: CliContext, fleet: FleetSession, last: RunOrOrder): Promise<void> {
+  if (!last.pausedRun) return;
   // Without an answer, the order's last line has named the command that shows them.
   const run = await fleet.call("GetRun", { run: last.pausedRun }).catch(() => null);
   if (run) terminal.out(`\n${renderExplain(run, terminal.clock.wall(), terminal.style())}`);

@@ -86,6 +86,6 @@ export async function readSeals(file: string): Promise<Seal[]> {
   } catch (error) {
     throw refused(`cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`);
   }
-  if (seals.length === 0) throw refused("holds no seals");
+  if (seals.length === 0) throw refused("contains no seals");
   return seals;
 }

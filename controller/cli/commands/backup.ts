@@ -37,7 +37,7 @@ async function saveBackup(context: CliContext, file: string): Promise<number> {
     return printResult(context, { file, ...backup }, () =>
       [
         `Saved and verified ${file}: ${formatCount(backup.events, "event")} from ${backup.controller}.`,
-        "It holds the fleet's keys: whoever reads it can command every host. Keep it safe, on another machine.",
+        "It contains the fleet's keys: whoever reads it can command every host. Keep it safe, on another machine.",
       ].join("\n"),
     );
   } catch (error) {

@@ -10,7 +10,7 @@ const SUMMARY: Readonly<Record<Procedure | "patch", string>> = {
   start: "bring a cluster up in its product's order",
   restart: "stop a cluster, then start it",
   roll: "restart node by node, if supported",
-  patch: "drain, patch, reboot and return each host",
+  patch: "update and reboot the hosts, one after another",
   quiesce: "bring one node down without interrupting its work, if supported",
 };
 
@@ -25,14 +25,8 @@ export function addChange(program: MusterCommand, verb: Procedure | "patch"): vo
   addChangeFlags(command, verb);
   command
     .examples([
-      [
-        `muster ${verb} ${verb === "roll" ? "wh-prod" : "bi-prod"} --reason "kernel update"`,
-        "shows the plan and asks first",
-      ],
-      [
-        `muster ${verb} ${verb === "roll" ? "wh-prod" : "bi-prod"} --yes --ticket CHG-7`,
-        "in a script: asks nothing, waits for the end",
-      ],
+      [`muster ${verb} wh-prod --reason "kernel update"`, "shows the plan and asks first"],
+      [`muster ${verb} wh-prod --yes --ticket CHG-7`, "in a script: asks nothing, waits for the end"],
     ])
     .perform((context, clusters: string[], flags: ChangeFlags) => change(context, verb, clusters, flags));
 }
@@ -70,7 +64,7 @@ export function addQuiesce(program: MusterCommand): void {
   command
     .examples([
       ["muster quiesce oc-prod f-3", "shows the plan and asks first"],
-      ["muster quiesce oc-prod f-3 --on-held cancel", "cancels queries that ran before it and hold it"],
+      ["muster quiesce oc-prod f-3 --on-held cancel", "cancels queries that ran before it and block it"],
     ])
     .perform((context, cluster: string, node: string, flags: ChangeFlags) =>
       change(context, "quiesce", [cluster], { ...flags, nodes: [node] }),

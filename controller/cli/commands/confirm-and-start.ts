@@ -22,7 +22,7 @@ export async function confirmAndStart(
 ): Promise<number> {
   const { reason, ticket, onPause, withoutApproval = false } = flags;
   const asked = { who: currentUser(context.terminal.env), reason, ticket, onPause, withoutApproval };
-  const following = { known: true, also, endsAtPause: onPause !== "abort" };
+  const following = { known: true, also, endsAtPause: onPause !== "abort", wasConfirmed: !flags.yes };
   for (let changes = 0; ; changes += 1) {
     const plan = await planNow();
     const stop = await confirmChange(context, plan, flags, changes > 0);

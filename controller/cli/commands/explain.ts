@@ -6,7 +6,7 @@ export function addExplain(program: MusterCommand): void {
     .command("why")
     .alias("explain")
     .summary("why a run is waiting or paused, and your options")
-    .argument("<run>", "CLUSTER.42, or the cluster for its open run or present state; or an order, order.7")
+    .argument("<run>", "CLUSTER.42, or the cluster for its open run or present state; or a job such as order.7")
     .examples([["muster why bi-prod", "what it waits for, or why it paused"]])
     .perform(async (context, run: string) => {
       const { latestState } = await import("../client/states.ts");
@@ -26,7 +26,7 @@ export function addWatch(program: MusterCommand): void {
     .command("watch")
     .summary("follow a run; Ctrl-C detaches")
     .description("Follows a run to its end or to a pause. Ctrl-C only stops watching; the run continues.")
-    .argument("<run>", "CLUSTER.42, or the cluster for its open or last run; or an order, order.7")
+    .argument("<run>", "CLUSTER.42, or the cluster for its open or last run; or a job such as order.7")
     .examples([["muster watch bi-prod", "the open run, else the last"]])
     .perform(async (context, run: string) => {
       const { watch } = await import("../client/watch.ts");

@@ -12,7 +12,7 @@ export function addLog(program: MusterCommand): void {
     .description(
       "Who asked for what and why, each command with its duration and exit, each gate with what was seen, in order.",
     )
-    .argument("<run>", "CLUSTER.42, or the cluster for its open or last run; or an order, order.7")
+    .argument("<run>", "CLUSTER.42, or the cluster for its open or last run; or a job such as order.7")
     .option("--timeline", "show where the time went, with a bar for each node")
     .addOption(
       new Option("--match <text>", "the timeline of nodes whose name contains this").implies({ timeline: true }),

@@ -59,7 +59,7 @@ export function showOrderPlan(plan: OrderPlan): ShownPlan {
     },
     refusal: refused.length > 0 ? `${verb} of ${refused.join(", ")} is refused` : null,
     render: (ending, style) =>
-      (verb === "patch" ? renderPatchPlan : renderOrderPlan)(plan, ["", `Order ${id}.${ending}`], style),
+      (verb === "patch" ? renderPatchPlan : renderOrderPlan)(plan, ["", `Plan ${id}.${ending}`], style),
   };
 }
 

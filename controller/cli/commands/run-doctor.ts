@@ -40,7 +40,7 @@ export async function runDoctor(
   if (flags.bundle !== undefined) writeBundle(flags.bundle, diagnosis);
   printResult(context, diagnosis, (style) => renderDiagnosis(diagnosis, style));
   if (flags.bundle !== undefined)
-    terminal.err(`Wrote ${flags.bundle}. It names hosts and clusters, and holds no configuration or output.`);
+    terminal.err(`Wrote ${flags.bundle}. It names hosts and clusters, and contains no configuration or output.`);
   if (findings.some(({ code }) => code === "controller-unreachable")) return EXIT.unreachable;
   return diagnosis.verdict === "ok" || diagnosis.verdict === "warning" ? EXIT.done : EXIT.ended;
 }

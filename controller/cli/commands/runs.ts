@@ -20,7 +20,7 @@ export function addRuns(program: MusterCommand): void {
     .option("--state <states>", "running, paused, aborting, done, failed or aborted; separated by commas")
     .option("--who <name>", "started by this person")
     .option("--ticket <id>", "with this ticket")
-    .option("--orders", "also list orders, such as patches and drains")
+    .option("--orders", "also list the jobs of several runs, such as patches and drains")
     .examples([
       ["muster runs bi-prod -n 5", "the last five"],
       ["muster runs --since 12h --orders", "what happened last night"],

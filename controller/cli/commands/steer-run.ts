@@ -15,7 +15,7 @@ export function addPause(program: MusterCommand): void {
   program
     .command("pause")
     .summary("start nothing new; running commands finish")
-    .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
+    .argument("<run>", "CLUSTER.42, or the cluster; or a job such as order.7")
     .option("--reason <text>", "why, recorded with the run", "")
     .examples([["muster pause bi-prod", "and later: muster resume bi-prod"]])
     .perform((context, run: string, flags: { readonly reason: string }) =>
@@ -51,9 +51,9 @@ export function addRetry(program: MusterCommand): void {
   program
     .command("retry")
     .summary("run a node's failed command once more")
-    .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
-    .argument("<node>", "the node; for an order's own step, its host or cluster")
-    .option("--hard-off", "of an order and a host whose shutdown hangs: cut its power through its device")
+    .argument("<run>", "CLUSTER.42, or the cluster; or a job such as order.7")
+    .argument("<node>", "the node; for a step of a job such as order.7, its host or cluster")
+    .option("--hard-off", "for a host whose shutdown hangs: cut its power through its device")
     .option("--reason <text>", "why, for --hard-off")
     .examples([
       ["muster retry bi-prod bi-04", "the node is checked first"],
@@ -73,10 +73,10 @@ export function addSkip(program: MusterCommand): void {
   program
     .command("skip")
     .summary("continue without a node, with a reason")
-    .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
+    .argument("<run>", "CLUSTER.42, or the cluster; or a job such as order.7")
     .argument(
       "<node>",
-      "the node; for an order, the cluster whose next step is skipped; for a patch or a power step, the host",
+      "the node; for a job of several clusters, the cluster whose next step is skipped; for a patch or a power step, the host",
     )
     .requiredOption("--reason <text>", "why, recorded with the run")
     .examples([['muster skip bi-prod bi-04 --reason "host is being replaced"', "the run ends with bi-04 not verified"]])
@@ -91,7 +91,7 @@ export function addAbort(program: MusterCommand): void {
   program
     .command("abort")
     .summary("end a run; nothing is undone")
-    .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
+    .argument("<run>", "CLUSTER.42, or the cluster; or a job such as order.7")
     .option("--reason <text>", "why, recorded with the run", "")
     .option("--undo", "undo its tasks, and restart the nodes that got them; shows that plan first")
     .option("-y, --yes", "with --undo: do not ask, even before an outage")

@@ -4,7 +4,7 @@ import { currentUser } from "../context/current-user.ts";
 
 const CHANGES = [
   ["arm", "ArmUps", "let the UPS stop and start clusters, without windows or further approval"],
-  ["disarm", "DisarmUps", "only report; during an outage, abort its orders and start nothing again"],
+  ["disarm", "DisarmUps", "only report; during an outage, abort its jobs and start nothing again"],
 ] as const;
 
 export function addUps(program: MusterCommand): void {

@@ -23,6 +23,8 @@ export interface CliContext {
   readonly hint?: string;
   /** Only in a rehearsal. */
   readonly attendant?: Attendant | undefined;
+  /** Runs the command of a choice. A rehearsal has none here, because it asks by itself. */
+  readonly runCommandLine?: RunCommandLine;
   /** Opens a session on first use. It is closed when the command returns. */
   fleet(): Promise<FleetSession>;
 }

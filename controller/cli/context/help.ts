@@ -17,6 +17,26 @@ const OFFLINE: ReadonlySet<string> = new Set([
 const ONE_FORM: ReadonlySet<string> = new Set(["completion", "parse"]);
 const CONNECTION: ReadonlySet<string> = new Set(["--controller", "--ca", "--cert", "--key"]);
 
+const ASKING = ["--reason", "--yes"];
+/** Of the commands with many flags: those that most people need. */
+const USUAL_FLAGS: Readonly<Record<string, readonly string[]>> = {
+  stop: ["--all", "--selector", "--power-off", "--graceful", ...ASKING],
+  start: ["--all", "--selector", "--power-on", "--without", ...ASKING],
+  restart: ["--before", "--while-down", "--by-task", ...ASKING],
+  roll: ["--nodes", "--if-needed", "--while-down", "--soak", ...ASKING],
+  patch: ["--all", "--hosts", "--outage", "--reboot", "--in-window", ...ASKING],
+  quiesce: ["--on-held", ...ASKING],
+  resume: ["--dry-run", "--override", ...ASKING],
+  plan: ["--all", "--selector", "--file", "--nodes", "--outage"],
+  rehearse: ["--file", "--fault", "--clear", "--speed", "--yes"],
+};
+const USUAL = "Usual options:";
+
+export function groupFlags(command: Command): void {
+  const usual = USUAL_FLAGS[command.name()] ?? [];
+  for (const option of command.options) if (usual.includes(option.long ?? "")) option.helpGroup(USUAL);
+}
+
 export const helpStyle: Partial<Help> = {
   showGlobalOptions: true,
   visibleGlobalOptions,
@@ -53,11 +73,11 @@ function optionDescription({ description, argChoices, defaultValue }: Option): s
   return more.length > 0 ? `${description} (${more.join("; ")})` : description;
 }
 
-/** The top-level help lists commands first, because that is what its reader needs. */
+/** The top-level help lists commands first, and that of a command its usual flags, because that is what its reader needs. */
 function formatHelp(command: Command, helper: Help): string {
   const text = Help.prototype.formatHelp.call(helper, command, helper);
-  if (command.parent) return text;
   const sections = text.trimEnd().split("\n\n");
-  const isOptions = (section: string) => section.startsWith("Options:");
+  if (command.parent && !text.includes(USUAL)) return text;
+  const isOptions = (section: string) => /^(Global )?Options:/.test(section);
   return `${[...sections.filter((one) => !isOptions(one)), ...sections.filter(isOptions)].join("\n\n")}\n`;
 }

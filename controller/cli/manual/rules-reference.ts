@@ -46,11 +46,11 @@ const RUN_PAUSES: Readonly<Record<keyof typeof PAUSE_REASONS, string>> = {
 };
 
 const ORDER_PAUSES: Readonly<Record<string, string>> = {
-  "cluster-changed": "A cluster or its file has changed since the order was planned.",
+  "cluster-changed": "A cluster or its file has changed since the job was planned.",
   "command-overdue": "A patch or another command of a host has taken longer than its timeout.",
   "host-down": "A host has not come back after its reboot or power-on.",
-  "predecessor-failed": "A step of the order has failed, so those after it wait.",
-  "rights-lost": "The person who asked for the order, or who approved it, has lost that right.",
+  "predecessor-failed": "A step of the job has failed, so those after it wait.",
+  "rights-lost": "The person who asked for the job, or who approved it, has lost that right.",
   "still-on": "A host has accepted its power-off, and stays on.",
 };
 
@@ -84,7 +84,7 @@ const ALARMS: Readonly<Record<AttentionReason | RedundancyAlarm | UpsAlarm | "jo
   "member-undeclared": "The product lists a member that the cluster file lacks.",
   "nats-unreachable": "NATS listens on loopback only, so other hosts cannot report.",
   "node-differs": "A node is down, failed or unknown, and no run explains it.",
-  "order-paused": "An order waits for a person.",
+  "order-paused": "A job of several runs waits for a person.",
   "proxy-failed": "A proxy has failed its last check.",
   "redundancy-lost": "A controller of the group is missing or hindered.",
   "run-paused": "A run waits for a person.",
@@ -114,10 +114,10 @@ const tabulate = (head: string, meanings: Readonly<Record<string, string>>): str
 export function writeRulesReference(): string {
   return joinParagraphs(
     "# Rules, pauses and alarms: reference",
-    "These hold for every product. `muster docs reference/PRODUCT` has a product's own rules and checks.",
+    "These apply to every product. `muster docs reference/PRODUCT` has a product's own rules and checks.",
     formatSection(
       "Rules",
-      "A rule refuses a plan, holds up a step of an order, or forbids a power-off. Its message says when it passes, and which flag overrides it, if any.",
+      "A rule refuses a plan, blocks a step of a job, or forbids a power-off. Its message says when it passes, and which flag overrides it, if any.",
       tabulate("rule", SHARED_RULES),
     ),
     formatSection(
@@ -127,7 +127,7 @@ export function writeRulesReference(): string {
     ),
     formatSection(
       "Pauses",
-      "A run or order also pauses under the name of a rule that no longer passes. `muster why` lists your choices.",
+      "A job also pauses under the name of a rule that no longer passes. `muster why` lists your choices.",
       tabulate("reason", { ...RUN_PAUSES, ...ORDER_PAUSES }),
     ),
     formatSection(

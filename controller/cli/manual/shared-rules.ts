@@ -49,7 +49,7 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "retired-voter": "The product still counts the vote of a member that the cluster file calls retired.",
   "role-mismatch": "The roles of a node in the cluster file differ from what the product reports.",
   "roll-call": "An agent lacks the definition, or cannot run the commands of the plan.",
-  "run-open": "A run or order of a cluster on the host has not ended.",
+  "run-open": "A job of a cluster on the host has not ended.",
   "second-cluster": "A node would found the cluster while another member is up.",
   "series-changed": "An undo would go back across a release series, whose data the earlier release may not read.",
   "site-check": "A site check is unknown to the controller, or does not pass.",
@@ -67,7 +67,7 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "undo-changed": "The task's `undo` in `agent.yaml` has changed since the task ran.",
   unseen: "The state of a node cannot be checked.",
   "upgraded-by-hand": "Since a task failed, something other than Muster has changed the version of its nodes.",
-  window: "The cluster's maintenance window is closed or too short, or a freeze holds.",
+  window: "The cluster's maintenance window is closed or too short, or a freeze applies.",
   "wrong-device": "A host's agent answers while its power device says off, so the device may be another host's.",
 };
 

@@ -4,7 +4,7 @@ import { flow, isWellByRole, sees } from "./yaml-text.ts";
 
 export const conditionsText = (answers: Answers): string =>
   [
-    `# Each is yes, no or unknown. \`says\` and \`else\` are what people read: where it holds, and where it does not.
+    `# Each is yes, no or unknown. \`says\` and \`else\` are what people read: where it is true, and where it is not.
 # What is up must stay up while other nodes are stopped and started: before each command Muster looks whether all that it finished still holds.
 # So \`up\` says that THIS node runs well${answers.type === "primary" ? ", and `in-step` what it needs a leader for." : "."}
 conditions:

@@ -59,7 +59,9 @@ function optionsText(answers: Answers): string {
           `  unit: { default: ${unitOf(answers) === "{unit}" ? `${flow(service.unit)} }` : '"" } # not used: each node has a unit of its own'}`,
         ]
       : isFolder(service.processes)
-        ? [`  folder: { type: path, default: ${flow(service.processes)}, decidedBy: host, why: "holds its programs" }`]
+        ? [
+            `  folder: { type: path, default: ${flow(service.processes)}, decidedBy: host, why: "contains its programs" }`,
+          ]
         : []),
     ...(runsAs === null
       ? []

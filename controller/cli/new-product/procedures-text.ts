@@ -32,7 +32,7 @@ ${type === "peers" ? ROLL_STOP : rollLeaderLast(keeper !== null)}
 
 const requirements = (
   show: string,
-) => `# What must hold of several nodes together. Phases name them: \`requires\` before each command, \`meanwhile\` while it runs.
+) => `# What must be true of several nodes together. Phases name them: \`requires\` before each command, \`meanwhile\` while it runs.
 # These three names say how many: a majority, all others, one other. A person may decide otherwise: --override member-floor
 requirements:
   member-floor:

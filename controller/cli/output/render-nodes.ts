@@ -13,6 +13,7 @@ const RESTART: Readonly<Record<string, string>> = { yes: "NEEDED", no: "not need
 export function renderNodes(nodes: readonly NodeRow[], style: TextStyle): string {
   const { isWide } = style;
   if (nodes.length === 0) return "No node matches.";
+  const showsRestart = isWide || nodes.some(({ needsRestart }) => needsRestart === "yes");
   const rows = sanitizeMessage(nodes).map((row) => ({
     cells: [
       row.cluster,
@@ -21,13 +22,13 @@ export function renderNodes(nodes: readonly NodeRow[], style: TextStyle): string
       `${nameNodeState(row)}${row.pending ? " (pending)" : ""}`,
       `${row.sinceExact ? "" : "before "}${dateAndTime(row.sinceMs)}`,
       row.version || "-",
-      RESTART[row.needsRestart] ?? "not checked",
+      ...(showsRestart ? [RESTART[row.needsRestart] ?? "not checked"] : []),
       ...(isWide
         ? [row.host, formatLabels(row.labels), [row.evidence, row.restartReason].filter(Boolean).join("; ")]
         : []),
     ],
     tone: toneOf(nameNodeState(row)),
   }));
-  const heads = ["CLUSTER", "NODE", "ROLES", "STATE", "SINCE", "VERSION", "RESTART"];
+  const heads = ["CLUSTER", "NODE", "ROLES", "STATE", "SINCE", "VERSION", ...(showsRestart ? ["RESTART"] : [])];
   return columns([...heads, ...(isWide ? ["HOST", "LABELS", "EVIDENCE"] : [])], rows, style).join("\n");
 }

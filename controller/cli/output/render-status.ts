@@ -112,7 +112,7 @@ function details(cluster: ClusterStatus, style: TextStyle): string[] {
     ...bindingLines(cluster.bindings, style),
     ...versionLines(cluster.nodes, style),
     ...(cluster.autostart ? wrapUnder("Autostart  ", describeAutostart(cluster.autostart), style.width) : []),
-    ...(cluster.orderSentence === "" ? [] : wrapUnder("Order      ", cluster.orderSentence, style.width)),
+    ...(cluster.orderSentence === "" ? [] : wrapUnder("Job        ", cluster.orderSentence, style.width)),
     ...(cluster.run === ""
       ? []
       : wrapUnder(
@@ -138,7 +138,7 @@ function versionLines(all: readonly NodeStatus[], style: TextStyle): string[] {
   const hasVersions = nodes.some(({ version }) => version !== "");
   return [
     ...(hasVersions ? tell("Version", ({ version }) => version || "unknown") : []),
-    ...tell("Restart", describeNeed),
+    ...(style.isWide || nodes.some(({ needsRestart }) => needsRestart !== "no") ? tell("Restart", describeNeed) : []),
   ];
 }
 

@@ -6,6 +6,7 @@ import { type Clock, trySleep } from "../../../shared/clock.ts";
 import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import { isOrderId } from "../../orders/order-events.ts";
 import { readFaults } from "../../rehearsal/staged-faults.ts";
+import { runChosen, splitCommand } from "../client/choose-at-pause.ts";
 import type { FleetSession } from "../client/session.ts";
 import { watch } from "../client/watch.ts";
 import type { CliContext, RunCommandLine } from "../context/cli-context.ts";
@@ -122,13 +123,8 @@ function describeAnswers({ pause, example, mayPlanAgain }: Question, repairs: re
 }
 
 async function act({ shell: context, runCommandLine }: Practice, chosen: Choice): Promise<void> {
-  const { terminal } = context;
-  if (chosen.is === "unclear") return terminal.err(chosen.says);
-  const reason = chosen.words.includes(REASON) ? await terminal.ask("Why? It is recorded with the run: ") : "";
-  const words = chosen.words.map((word) => (word === REASON ? reason : word));
-  await runCommandLine(words, terminal, (settings, command) =>
-    command({ ...context, settings: { ...context.settings, output: settings.output } }),
-  );
+  if (chosen.is === "unclear") context.terminal.err(chosen.says);
+  else await runChosen(context, chosen.words, runCommandLine);
 }
 
 async function untilMoved({ hasMoved }: Question, clock: Clock, signal: AbortSignal): Promise<boolean> {
@@ -159,9 +155,6 @@ type Choice =
   | { readonly is: "command"; readonly words: readonly string[] }
   | { readonly is: "unclear"; readonly says: string };
 
-/** Placeholder in a listed command for the person's own words. */
-const REASON = "...";
-
 /** `listed`: the commands of the options, in order. */
 function commandOf(typed: string, listed: readonly string[], repairs: readonly Repair[]): Choice {
   const isNumber = /^\d+$/.test(typed);
@@ -170,10 +163,5 @@ function commandOf(typed: string, listed: readonly string[], repairs: readonly R
   if (isNumber && listed.length > 0 && Number(typed) === listed.length + 1)
     return { is: "unclear", says: "It stays paused." };
   if (line === undefined) return { is: "unclear", says: `There is no choice ${typed}. Nothing was done.` };
-  const words = wordsOf(line);
-  return { is: "command", words: words[0] === "muster" ? words.slice(1) : words };
+  return { is: "command", words: splitCommand(line) };
 }
-
-/** Supports quotes, but no other shell syntax. */
-const wordsOf = (line: string): string[] =>
-  [...line.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(([, double, single, bare]) => double ?? single ?? bare ?? "");

@@ -123,7 +123,9 @@ function announcement({ speed, flags }: RehearseOptions, site: Site): string {
           "All of it slows down while this machine is busy.",
         ]),
     ...(site.every(({ cluster }) => hasOwnSimulator(cluster.product)) ? [] : [KNOWS_ORDER]),
-    ...(hasTasks(flags) ? ["Tasks are played: they run for each node, change nothing and restart nothing."] : []),
+    ...(hasTasks(flags)
+      ? ["Tasks are played: they change nothing, except that --by-task restarts the simulated processes."]
+      : []),
     ...(flags.manual
       ? ["Do not type the commands below on a real host. The rehearsal types them on the simulated ones."]
       : []),
@@ -182,7 +184,10 @@ async function perform(
 }
 
 const listPlayedTasks = ({ verb, flags }: RehearseOptions): string[] => [
-  ...new Set([...(verb === "" ? [PRACTICE_TASK] : []), ...TASK_MOMENTS.flatMap((moment) => flags[moment] || [])]),
+  ...new Set([
+    ...(verb === "" ? [PRACTICE_TASK, "upgrade"] : []),
+    ...TASK_MOMENTS.flatMap((moment) => flags[moment] || []),
+  ]),
 ];
 
 async function runOnStage(

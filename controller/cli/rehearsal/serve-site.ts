@@ -1,9 +1,10 @@
 /** `muster rehearse` without a verb: says how to reach the simulated site, and keeps it up until the signal. */
-import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { systemClock, trySleep } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { quoteWord } from "../../../shared/plan-options.ts";
+import { isAlive } from "../../../shared/proc-stat.ts";
 import type { Stage } from "../../rehearsal/stage.ts";
 import type { FleetSession } from "../client/session.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
@@ -52,7 +53,17 @@ export async function serveSite(
       ),
     ].join("\n"),
   );
-  if (!signal.aborted) await once(signal, "abort");
+  await keepControllerUp(stage, signal);
+}
+
+/** Long enough to see what the command line says without a controller. */
+const RESTART_AFTER_MS = 10_000;
+
+/** Restarts a controller that a person has killed, as systemd would. Ends with the signal. */
+async function keepControllerUp(stage: Stage, signal: AbortSignal): Promise<void> {
+  while (await trySleep(systemClock, 1_000, signal))
+    if (!isAlive(stage.controller.pid) && (await trySleep(systemClock, RESTART_AFTER_MS, signal)))
+      await stage.restartController();
 }
 
 /** Returns the headers of a session, one in each line. */

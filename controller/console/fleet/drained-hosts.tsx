@@ -24,7 +24,7 @@ const COLUMNS: readonly Column<DrainedHost>[] = [
   { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
   { heading: "Counts as down in", cell: ({ clusters }) => clusters.join(", ") },
   { heading: "Since", cell: ({ sinceMs }) => dateAndTime(sinceMs) },
-  { heading: "Order", cell: ({ order }) => order && <a href={to("runs", order)}>{order}</a> },
+  { heading: "Job", cell: ({ order }) => order && <a href={to("runs", order)}>{order}</a> },
   { heading: "Actions", class: "buttons", cell: (drain) => <ReturnLink drain={drain} /> },
 ];
 

@@ -149,7 +149,7 @@ function describeRestarts({ nodes, placed }: HostRow) {
   }
   const isKnown = placed.length === nodes.length && placed.every(({ node }) => node.needsRestart === "no");
   if (!isKnown) return <State is="unknown" />;
-  return placed.some(({ node }) => node.restartReason) ? "settings not checked" : "not needed";
+  return placed.some(({ node }) => node.restartReason) ? null : "not needed";
 }
 
 function listActions({ host, nodes, drained, observeOnly }: HostRow) {

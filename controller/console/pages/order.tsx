@@ -118,7 +118,7 @@ function HostPower({ hosts }: Pick<Order, "hosts">) {
   });
   return (
     <details class="options host-power" open={hosts.length <= FIRST_STEPS}>
-      <summary>Hosts, as this order last saw them: {counts.join(", ")}</summary>
+      <summary>Hosts, as this job last saw them: {counts.join(", ")}</summary>
       <Table of="hosts" columns={POWER_COLUMNS} rows={hosts} keyOf={({ host }) => host} />
     </details>
   );

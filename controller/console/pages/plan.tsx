@@ -61,7 +61,12 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
       {problem && <ProblemNote problem={problem} />}
       {!made && !problem && <p class="dim">Checking every node. Nothing is changed …</p>}
       {made && (
-        <PlanView made={made} refusals={(plan) => <RefusedPlan plan={plan} request={request} change={change} />} />
+        <PlanView
+          made={made}
+          refusals={(plan) => (
+            <RefusedPlan plan={plan} request={request} change={change} planAgain={() => (again.value += 1)} />
+          )}
+        />
       )}
       <PlanOptionsForm
         key={String(query)}

@@ -125,7 +125,7 @@ function ArmButton({ ups }: { readonly ups: Ups }) {
 }
 
 function describeArming({ armed, phase, power, clusters, powerOff }: Ups): string {
-  if (armed && phase !== "idle") return "The orders of this outage are aborted, and Muster starts nothing again.";
+  if (armed && phase !== "idle") return "The jobs of this outage are aborted, and Muster starts nothing again.";
   if (armed) return "In a power cut Muster only reports, and the databases run until the battery is empty.";
   const does = `stops ${clusters.join(", ")}${powerOff ? " and powers the hosts off" : ""}`;
   const now = power === "battery" ? " The UPS is on battery now, so the stop may begin at once." : "";

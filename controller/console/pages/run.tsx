@@ -40,6 +40,8 @@ export function RunPage({ id }: { readonly id: string }) {
   );
   const pause = run.state === "paused" ? run.pause : null;
   const shown = run.id || id;
+  // The picture says how many more nodes may fail, so a pause beside it does not.
+  const hasPicture = status && run.phases.find(({ state }) => state !== "done")?.part !== "roll" && run.verb !== "roll";
   return (
     <div class="run">
       <Up href={to("clusters", run.cluster)}>{run.cluster}</Up>
@@ -56,16 +58,18 @@ export function RunPage({ id }: { readonly id: string }) {
         </p>
       ))}
       {!pause?.error && <FirstError run={run} />}
-      {pause ? <Paused target={target} meanwhile={meanwhile} pause={pause} /> : <Sentence run={run} />}
+      {pause ? (
+        <Paused target={target} meanwhile={meanwhile} pause={hasPicture ? { ...pause, margin: "" } : pause} />
+      ) : (
+        <Sentence run={run} />
+      )}
       {pause && <About run={run} />}
       <ManualCommands run={run} target={target} />
       {run.refused.length > 0 && <RefusalList refused={run.refused} />}
       <NextSteps steps={run.next} />
       {run.state === "running" && <Controls target={target} />}
       <TurnGrid run={run} />
-      {status && run.phases.find(({ state }) => state !== "done")?.part !== "roll" && run.verb !== "roll" && (
-        <ClusterPicture status={status} />
-      )}
+      {hasPicture && <ClusterPicture status={status} />}
       {run.id !== "" && (
         <>
           <Fold title="Timeline">

@@ -79,7 +79,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
           {isHostVerb(verb) && (
             <Field
               name="job"
-              label="The job that holds the host"
+              label="The job that has drained the host"
               example="new-disks"
               names={known.jobs}
               options={options}

@@ -32,19 +32,22 @@ interface RefusedPlanProps {
   readonly plan: Plan;
   readonly request: PlanRequest;
   readonly change: (next: OptionValues) => void;
+  readonly planAgain: () => void;
 }
 
-/** Why the plan may not run. Where a rule can be overridden, a person may do so here, by name. */
+/** Why the plan may not run. The safe ways come first; below them a person may override a rule, by name. */
 export function RefusedPlan({
   plan: { refused, cluster, next },
   request: { verb, options },
   change,
+  planAgain,
 }: RefusedPlanProps) {
   return (
     <section class="refused" aria-label={`Refused for ${cluster}`}>
       <h2>
         Refused by {refused.length} {refused.length === 1 ? "rule" : "rules"}
       </h2>
+      <NextSteps steps={next} />
       <ul class="refusals">
         {refused.map((refusal) => (
           <li key={`${refusal.rule} ${refusal.message}`}>
@@ -54,6 +57,11 @@ export function RefusedPlan({
             {refusal.rule === "window" && !options.inWindow && verb !== "quiesce" && (
               <button type="button" class="main" onClick={() => change({ ...options, inWindow: true })}>
                 Wait for the window
+              </button>
+            )}
+            {refusal.rule !== "window" && refusal.accepts !== "" && (
+              <button type="button" class={next.length === 0 ? "main" : ""} onClick={planAgain}>
+                Check again
               </button>
             )}
             {refusal.accepts !== "" && mayActOn([cluster]) && (
@@ -79,7 +87,6 @@ export function RefusedPlan({
           </li>
         ))}
       </ul>
-      <NextSteps steps={next} />
     </section>
   );
 }

@@ -97,6 +97,6 @@ const FOR_RUN = {
   abort: "Running commands finish, the lock is released, and nothing is undone.",
 };
 const FOR_ORDER = {
-  pause: "Open steps continue, and no further step begins until somebody resumes the order.",
+  pause: "Open steps continue, and no further step begins until somebody resumes the job.",
   abort: "Open steps continue, and no further step begins. What is stopped or drained stays so.",
 };

@@ -1,7 +1,7 @@
-/** Runs and orders, newest first: an open order with its progress, an ended run with its duration beside those of the same procedure. */
+/** Jobs, newest first, each with its runs folded below it: an open job with its progress, an ended run with its duration beside those of the same procedure. */
 
 import { took } from "../../../shared/duration-text.ts";
-import { omitState } from "../../../shared/text.ts";
+import { formatCount, omitState } from "../../../shared/text.ts";
 import { nameResult } from "../../../shared/wire/shown-states.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
@@ -15,9 +15,12 @@ import { isOrderId } from "./ask-button.tsx";
 
 export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
   if (runs.length === 0) return <p class="dim">Nothing was run yet.</p>;
+  const ids = new Set(runs.map(({ id }) => id));
+  // A run stands alone if a filter or the end of the page has cut off its job.
+  const byJob = Map.groupBy(runs, ({ order }) => (ids.has(order) ? order : ""));
   const columns: Column<RunInfo>[] = [
     {
-      heading: "Run",
+      heading: "Job",
       cell: ({ id, verb }) => (
         <a data-row href={to("runs", id)}>
           {verb} <span class="dim">{id}</span>
@@ -34,16 +37,39 @@ export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
       cell: (run) => <Duration run={run} alike={runs.filter((other) => sameKind(run, other))} />,
     },
   ];
-  return <Table of="runs" columns={columns} rows={runs} keyOf={({ id }) => id} detail={describeRun} />;
+  const detail = (job: RunInfo) => describeJob(job, byJob.get(job.id) ?? []);
+  return <Table of="runs" columns={columns} rows={byJob.get("") ?? []} keyOf={({ id }) => id} detail={detail} />;
 }
 
-function describeRun({ steps, stepsFinished, state, sentence }: RunInfo) {
-  if (steps === 0) return omitState(state, sentence);
+/** A job that is done and verified needs no sentence. */
+function describeJob(job: RunInfo, runs: readonly RunInfo[]) {
+  const { steps, stepsFinished, state, sentence } = job;
+  const said = nameResult(job) === "done" && job.powerObstacles.length === 0 ? "" : omitState(state, sentence);
+  if (steps === 0 && runs.length === 0) return said;
   return (
     <>
-      <StepProgress finished={stepsFinished} all={steps} state={state} />
-      {omitState(state, sentence)}
+      {steps > 0 && <StepProgress finished={stepsFinished} all={steps} state={state} />}
+      {said}
+      {runs.length > 0 && <NestedRuns runs={runs.toReversed()} />}
     </>
+  );
+}
+
+function NestedRuns({ runs }: { readonly runs: readonly RunInfo[] }) {
+  return (
+    <details class="nested" open={runs.some(({ state }) => state === "paused")}>
+      <summary>{formatCount(runs.length, "run")}</summary>
+      <ul>
+        {runs.map((run) => (
+          <li key={run.id}>
+            <a href={to("runs", run.id)}>
+              {run.verb} <span class="dim">{run.id}</span>
+            </a>{" "}
+            <State is={nameResult(run)} /> {omitState(run.state, run.sentence)}
+          </li>
+        ))}
+      </ul>
+    </details>
   );
 }
 
@@ -54,8 +80,8 @@ export function OpenOrders({ cluster = "" }: { readonly cluster?: string }) {
   const { value } = useRead<Runs>(`/v1/orders?open=true&cluster=${encoded(cluster)}`, AGAIN_MS);
   if (!value?.runs.length) return null;
   return (
-    <section aria-label="Open orders">
-      <h2>Open orders</h2>
+    <section aria-label="Open jobs">
+      <h2>Open jobs</h2>
       <RunList runs={value.runs} />
     </section>
   );

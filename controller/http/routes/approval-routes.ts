@@ -19,7 +19,7 @@ export const APPROVAL_ROUTES: readonly Route[] = [
     rpc: "AskApproval",
     body: z.strictObject({
       cluster: name.default("").describe("The cluster; or several in `clusters`."),
-      clusters: z.array(name).max(256).default([]).describe("Of an order: its clusters."),
+      clusters: z.array(name).max(256).default([]).describe("Of a job of several runs: its clusters."),
       verb: name.min(1).describe("stop, start, restart, roll or quiesce."),
       options: planOptions,
       ...startShape,

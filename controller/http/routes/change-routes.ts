@@ -122,7 +122,7 @@ export const CHANGE_ROUTES: readonly Route[] = [
     body: z.strictObject({ node: name.min(1), reason }),
   }),
   callRoute("POST", "/v1/clusters/{cluster}/accepted-changes", {
-    says: "Closes the unfinished tasks or patches of a run or order as they are. Autostart may then start their nodes.",
+    says: "Closes the unfinished tasks or patches of a job as they are. Autostart may then start their nodes.",
     rpc: "AcceptChange",
     body: z.strictObject({
       job: name.min(1),
@@ -150,7 +150,7 @@ export const UPS_ROUTES: readonly Route[] = [
     body,
   }),
   callRoute("POST", "/v1/ups/disarm", {
-    says: "Only reports from now on. During an outage: aborts its orders, and starts nothing again.",
+    says: "Only reports from now on. During an outage: aborts its jobs, and starts nothing again.",
     rpc: "DisarmUps",
     body,
   }),

@@ -30,7 +30,7 @@ export const ORDER_ROUTES: readonly Route[] = [
     }),
   }),
   callRoute("POST", "/v1/orders", {
-    says: "Starts the order that was shown.",
+    says: "Starts the job that was shown.",
     rpc: "StartOrder",
     body: z.strictObject({ ...orderShape, ...startShape }),
     headers: KEY_HEADER,
@@ -43,16 +43,16 @@ export const ORDER_ROUTES: readonly Route[] = [
     },
   }),
   callRoute("GET", "/v1/orders", {
-    says: "The newest 50 orders and every open one, newest first.",
+    says: "The newest 50 jobs of several runs and every open one, newest first.",
     rpc: "ListOrders",
     query: ofCluster.extend({ open: z.stringbool().default(false).describe("Only those that have not ended.") }),
   }),
   callRoute("GET", "/v1/orders/{order}", {
-    says: "An order, with the run of each cluster.",
+    says: "A job such as order.7, with the run of each cluster.",
     rpc: "GetOrder",
   }),
   callRoute("POST", "/v1/orders/{order}/{what}", {
-    says: "Asks something of an order: pause, resume, retry, skip, abort, or hard-off for a host whose shutdown hangs.",
+    says: "Asks something of such a job: pause, resume, retry, skip, abort, or hard-off for a host whose shutdown hangs.",
     rpc: "AskOrder",
     body: z.strictObject({
       reason: words.default("").describe("Why, for the log."),

@@ -103,7 +103,7 @@ export const RUN_ROUTES: readonly Route[] = [
       state: name.default("").describe("Any of these, separated by commas."),
       who: name.default("").describe("Started by this person."),
       ticket: name.default("").describe("With this ticket."),
-      orders: z.stringbool().default(false).describe("Also lists orders."),
+      orders: z.stringbool().default(false).describe("Also lists the jobs of several runs."),
     }),
     request: ({ state, who, ...query }) => ({ ...query, states: splitList(state), startedBy: who }),
   }),
@@ -123,15 +123,15 @@ export const RUN_ROUTES: readonly Route[] = [
     rpc: "GetRunNode",
   }),
   callRoute("GET", "/v1/runs/{run}/undo", {
-    says: "The request that would undo the tasks of a run or order now. Plan it, abort what is open, then start it.",
+    says: "The request that would undo the tasks of a job now. Plan it, abort what is open, then start it.",
     rpc: "GetUndo",
   }),
   callRoute("GET", "/v1/runs/{run}/resume", {
-    says: "The request that would continue an ended run or order now; of a cluster, its latest work. Plan it, then start it.",
+    says: "The request that would continue an ended job now; of a cluster, its latest work. Plan it, then start it.",
     rpc: "GetResume",
   }),
   callRoute("GET", "/v1/runs/{run}/timeline", {
-    says: "Where the time of a run or order went. docs/reference.md defines the kinds of time.",
+    says: "Where the time of a job went. docs/reference.md defines the kinds of time.",
     rpc: "GetTimeline",
     query: z.strictObject({
       match: name.default("").describe("Only rows whose name contains this."),
@@ -139,7 +139,7 @@ export const RUN_ROUTES: readonly Route[] = [
     }),
   }),
   callRoute("GET", "/v1/runs/{run}/log", {
-    says: "The log of a run or order, page by page. docs/reference.md describes its entries.",
+    says: "The log of a job, page by page. docs/reference.md describes its entries.",
     rpc: "GetLog",
     query: z.strictObject({
       skip: number(LIMITS.commandIds * 10)

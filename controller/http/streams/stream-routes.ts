@@ -51,7 +51,7 @@ export const STREAM_ROUTES: readonly Route[] = [
   {
     ...RESUMABLE,
     path: "/v1/orders/{order}/events",
-    says: "An order until it ends: its state, and each entry of its log. Resumes as the events of a run do.",
+    says: "A job such as order.7 until it ends: its state, and each entry of its log. Resumes as the events of a run do.",
     rpc: "WatchOrder",
     answer: {
       is: "stream",

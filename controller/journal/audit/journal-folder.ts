@@ -20,7 +20,7 @@ export function readJournalFolder(folder: string): FiledJournal {
   checkJournalFormat(place);
   const names = existsSync(place) ? readdirSync(place).filter((name) => name.endsWith(JOURNAL_FILE)) : [];
   if (names.length === 0)
-    throw new MusterError("not-found", `${folder} holds no files of a journal (*${JOURNAL_FILE})`);
+    throw new MusterError("not-found", `${folder} contains no files of a journal (*${JOURNAL_FILE})`);
   const read = names.map((name) => parseFile(basename(name, JOURNAL_FILE), readFileSync(join(place, name), "utf8")));
   return { events: read.flatMap(({ events }) => events), damage: read.flatMap(({ damage }) => damage) };
 }

@@ -70,7 +70,7 @@ async function fileRuns({ bus, files, log }: FilingPorts, runs: Runs): Promise<n
     if (text === mine) continue;
     changed.push([name, text]);
     for (const { n } of reconcile(parseLines(mine), entries).overruled)
-      log.error({ log: name, n }, "dropped an event of this controller's file: NATS holds another one of that number");
+      log.error({ log: name, n }, "dropped an event of this controller's file: NATS has another one of that number");
   }
   if (changed.length > 0) await files.rewrite(changed);
   return changed.length;

@@ -105,7 +105,10 @@ export class RunStarter {
       !request.order &&
       !clusters.get(request.cluster).definition.procedures[request.verb]
     )
-      throw new MusterError("bad-input", `${request.verb} is for a whole host: start an order with options.hosts`);
+      throw new MusterError(
+        "bad-input",
+        `${request.verb} is for a whole host: use /v1/orders or StartOrder, with options.hosts`,
+      );
     clusters.review(request.cluster);
     const stored = clusters.get(request.cluster);
     const { definition } = stored;

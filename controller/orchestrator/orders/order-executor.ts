@@ -78,7 +78,7 @@ export class OrderExecutor {
         this.#followCommands(order);
         for (const decide of listDecisions(order)) await this.#carryOut(order, decide);
       }
-    }).catch((err: unknown) => this.#dependencies.log.error({ err }, "cannot continue the orders"));
+    }).catch((err: unknown) => this.#dependencies.log.error({ err }, "cannot continue open work"));
   }
 
   async write(id: string, event: OrderEventBody): Promise<void> {
@@ -128,7 +128,7 @@ export class OrderExecutor {
           await this.write(order.id, addPowerVerdict(order, end, obstacles));
         }),
       )
-      .catch((err: unknown) => log.error({ order: order.id, err }, "cannot end an order"))
+      .catch((err: unknown) => log.error({ order: order.id, err }, "cannot record the end"))
       .finally(() => this.#concluding.delete(order.id));
   }
 

@@ -82,7 +82,7 @@ export class OrderRegistry implements OpenWork {
     const isOld = isOrderId(id) && readOrderNumber(id) <= this.#orders.forgotten;
     const events = isOld ? await journal.readForDisplay(id) : [];
     let order = foldOrder(events);
-    if (!order) throw new MusterError("not-found", `there is no order "${id}"`);
+    if (!order) throw new MusterError("not-found", `there is no job "${id}"`);
     const [first, last] = await Promise.all([journal.peek(id, 1), journal.peek(id, events.length)]);
     for (const cluster of order.clusters)
       order = (await runs.readOfOrder(id, cluster, first?.sequence ?? 0, last?.sequence ?? 0)).reduce(recordRun, order);

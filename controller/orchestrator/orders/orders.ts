@@ -129,7 +129,7 @@ export class Orders implements OrderApi {
     if (pin !== "" && pin !== plan.id)
       throw new MusterError(
         "plan-changed",
-        `the order is ${plan.id} now, not ${pin}: the state of the cluster has changed`,
+        `the plan is ${plan.id} now, not ${pin}: the state of the cluster has changed`,
       );
     // Planning takes time, and somebody may have started a run of one of the clusters meanwhile.
     this.mustAdmit(request);
@@ -205,7 +205,7 @@ async function planSteps(context: OrderContext, scope: OrderScope, planCluster: 
   if (!known)
     throw new MusterError(
       "bad-input",
-      `${verb} is for one cluster at a time; an order is one of: ${CLUSTER_VERBS.join(", ")}`,
+      `${verb} is for one cluster at a time; a job of several runs is one of: ${CLUSTER_VERBS.join(", ")}`,
     );
   if (names.length === 0) throw new MusterError("bad-input", "no cluster to act on: name one, or apply its file first");
   const needs = needsAmong(context.clusters.known);

@@ -231,7 +231,7 @@ function findGroups(previews: readonly (PatchedCluster & { readonly plan: Plan }
         refused.push(
           refuse(
             "no-selection",
-            `the hosts of ${turn} also hold ${listed(others)}`,
+            `the hosts of ${turn} also run ${listed(others)}`,
             "--hosts leaves those hosts out, or --by-group is left out",
           ),
         );
@@ -242,7 +242,7 @@ function findGroups(previews: readonly (PatchedCluster & { readonly plan: Plan }
 const WARNINGS = {
   stopped: (name: string) => `${name} is stopped, and this patch does not start it.`,
   control: (hosts: string) =>
-    `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the order continues if both start at boot.`,
+    `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the job continues if both start at boot.`,
 };
 
 /** The plan that stands for all runs of a cluster: its roll or its restart. Each run is planned again in its turn. */

@@ -302,7 +302,7 @@ function planStarts(
       notes: ["A preview: the start is planned again, with all checks, once the agents answer."],
       warnings: [
         ...draft.warnings,
-        ...later.map(({ message }) => `The order pauses if this still holds after the boot: ${message}`),
+        ...later.map(({ message }) => `The job pauses if this is still so after the boot: ${message}`),
       ],
     };
   });

@@ -94,7 +94,7 @@ export class StepRunner {
     for (const command of last)
       this.#sendLast(command).catch((err: unknown) => log.error({ cmd: command.id, err }, "cannot power off"));
     for (const [command, { over }] of this.#following) if (command.startsWith(`${id}/`)) over.abort();
-    const warn = (host: string) => (err: unknown) => log.warn({ host, order: id, err }, "cannot close an order");
+    const warn = (host: string) => (err: unknown) => log.warn({ host, order: id, err }, "cannot close a job");
     const issued = steps.flatMap((step) => findCommand(step) ?? []).sort((a, b) => a.startedAtMs - b.startedAtMs);
     const others = orderRegistry.readSituation().openOrders.filter((one) => one.id !== id);
     for (const [host, own] of Map.groupBy(issued, (one) => one.host)) {

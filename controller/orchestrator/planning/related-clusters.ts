@@ -65,7 +65,7 @@ function deferHealth(plan: Plan, { requirements }: KnownCluster["definition"]): 
     refused: plan.refused.filter((refusal) => !later.includes(refusal)),
     warnings: [
       ...plan.warnings,
-      ...later.map(({ message }) => `The order pauses if this still holds in its turn: ${message}`),
+      ...later.map(({ message }) => `The job pauses if this is still so in its turn: ${message}`),
     ],
   };
 }

@@ -156,5 +156,5 @@ function readPassword(file: string): string {
   } catch (error) {
     throw new Refusal(`ups.passwordFile: ${describeError(error)}`);
   }
-  throw new Refusal(`${file} must hold only the password, on one line`);
+  throw new Refusal(`${file} must contain only the password, on one line`);
 }

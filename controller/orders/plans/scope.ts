@@ -146,9 +146,9 @@ function validateDeadline(verb: Verb, { withinMs, unattended, inWindow }: PlanOp
 
 const USE_AN_ORDER = "start one with this cluster: StartOrder, or POST /v1/orders";
 const ONLY_AN_ORDER: Partial<Record<OrderNeed, string>> = {
-  power: "only an order switches power: plan and start one, also for a single cluster",
-  deadline: `only an order has a deadline; ${USE_AN_ORDER}`,
-  window: `only an order waits for a window; ${USE_AN_ORDER}`,
+  power: "a single run switches no power; use PlanOrder or /v1/orders, also for one cluster",
+  deadline: `a single run has no deadline; ${USE_AN_ORDER}`,
+  window: `a single run never waits for a window; ${USE_AN_ORDER}`,
 };
 
 /** A host's verb passes, because a definition may have a procedure of that name. Throws bad-input. */

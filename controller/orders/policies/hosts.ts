@@ -146,7 +146,7 @@ function summarizePatch(order: Order): string {
   const lists = Object.entries({
     "left alone, no updates": listInState(order, "unneeded").filter(({ verb }) => verb === "patch"),
     skipped: listInState(order, "skipped"),
-    "not returned by this order": away.filter(({ verb }) => verb === "return"),
+    "not returned by this job": away.filter(({ verb }) => verb === "return"),
     "not started": away.filter(({ verb }) => verb === "start"),
   }).flatMap(([title, some]) => (some.length > 0 ? `${title}: ${listed([...new Set(some.map(namePlace))])}` : []));
   const upgraded = new Set(

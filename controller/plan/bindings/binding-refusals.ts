@@ -120,7 +120,7 @@ function namesLast(name: string, advised: string | null, { read, unread }: Copie
   if (findDiverged({ read, unread })) return `one copy contains all others, or you name the last ${name}`;
   const [top] = read;
   if (!top || read.some(({ of }) => of !== top.of))
-    return `all hold copies of one database, or you name the last ${name}`;
+    return `all have copies of one database, or you name the last ${name}`;
   const missing = unread.map(({ node }) => node).join(", ");
   const cure = unread.every(({ is }) => is === "needed") ? `the start includes ${missing}` : "every copy can be read";
   return `${cure}. If the data of ${missing} are lost for good, use --leader ${top.node}, the newest copy that is left; writes that only ${missing} had are then lost`;
@@ -195,11 +195,11 @@ export function refuseMixed(name: string, node: string, copies: Copies): Refusal
   if (!other) return null;
   return {
     rule: `${name}-identity`,
-    message: `${other.node} holds a copy of another database (${other.of}) than ${node}. ${listCopies(copies)}`,
+    message: `${other.node} has a copy of another database (${other.of}) than ${node}. ${listCopies(copies)}`,
     passesWhen:
-      "all hold copies of one database: on the node that has the wrong one, mount the right volume, or move its data aside so that it gets a new copy",
+      "all have copies of one database: on the node that has the wrong one, mount the right volume, or move its data aside so that it gets a new copy",
     override: `${name}-identity:${other.node}`,
-    risk: `may lose all that ${other.node} holds: it may be replaced with the data of ${node}`,
+    risk: `may lose all that ${other.node} has: it may be replaced with the data of ${node}`,
   };
 }
 

@@ -158,7 +158,8 @@ function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: re
       const otherwise = isRollHalf(request.verb)
         ? "a host that is gone for good is taken out of the cluster file"
         : `the node is left out: --without ${node.name}`;
-      const passesWhen = `its agent answers (muster-agent.service on ${node.host}), or ${otherwise}`;
+      const power = request.verb === "start" ? "; if the host is off, add --power-on" : "";
+      const passesWhen = `its agent answers (muster-agent.service on ${node.host}${power}), or ${otherwise}`;
       return [{ rule: "agent-silent", message, passesWhen, override: null }];
     }
     return [

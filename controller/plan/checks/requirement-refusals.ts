@@ -9,7 +9,7 @@ import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
-import { listDrainedNodes } from "../drain/drained-nodes.ts";
+import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
 import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
 import { partsOf } from "../phases/phases.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
@@ -179,12 +179,10 @@ function describeRisk({ definition }: PlanRequest, name: string, { part }: Plann
 }
 
 /** Waiting does not help: what is missing is not declared, or was left out. */
-function declaredMore({ cluster, definition }: PlanRequest): string {
+function declaredMore({ cluster, definition, options }: PlanRequest): string {
   const { restart } = definition.procedures;
-  const whole =
-    restart && !("refused" in restart)
-      ? `. If an outage is acceptable, use ${formatVerb("restart", cluster.name)}`
-      : "";
+  const way = options.job === PATCH_JOB ? `add --outage ${cluster.name}` : `use ${formatVerb("restart", cluster.name)}`;
+  const whole = restart && !("refused" in restart) ? `. If an outage is acceptable, ${way}` : "";
   return `the cluster has enough such nodes, and the plan leaves none of them out${whole}`;
 }
 

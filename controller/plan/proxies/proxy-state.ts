@@ -77,7 +77,7 @@ const obstaclesSchema = z.array(obstacleSchema).max(LIMITS.listedRows);
 
 export function readObstacles(target: ProxyTarget, read: ObservationReader): ProxyObstacles {
   const source = target.definition.proxy?.obstacles;
-  const title = `the definition of ${target.proxy.product} that the agent on ${target.proxy.host} holds`;
+  const title = `the definition of ${target.proxy.product} that the agent on ${target.proxy.host} has`;
   if (source === undefined) return { known: false, wasAsked: false, reason: `${title} has no such check` };
   const result = evaluateProbes(target, source, target.obstacleProbes, read);
   const listed = result.known && obstaclesSchema.safeParse(result.value).data;

@@ -229,7 +229,7 @@ function warnOfProxy(
     facts.debts.some((debt) => debt.proxy?.name === proxy.name && debt.proxy.server === id);
   const unowed = state.servers.filter((one) => one.drained && one.node !== null && !isOwed(one));
   return [
-    ...unowed.map(({ id }) => `${id} is drained in ${proxy.name}, and no run owes it: Muster will leave it drained.`),
+    ...unowed.map(({ id }) => `${id} is drained in ${proxy.name}, but not by Muster, which will leave it drained.`),
     ...(strangers.length > 0
       ? [
           `${proxy.name} will not drain ${strangers.map(({ id }) => id).join(", ")}: no node of ${cluster.name} matches.`,

@@ -162,7 +162,7 @@ function resolveTask(
   const findProblem = ({ node, problem, digest }: (typeof answers)[number]): string => {
     if (problem) return problem;
     if (approved && findTaskCommand(approved, node.name)?.digest !== digest)
-      return "its command has changed since the order was planned";
+      return "its command has changed since the job was planned";
     return moment !== "byTask" && having.some(({ once = false }) => once !== isOnce)
       ? "only some hosts give it once: true"
       : "";
@@ -208,7 +208,7 @@ function refuseUnplaced(
     if (isForOutage && rollout?.canary) return refuseCanary(nameTask(task));
     const hasNoStop = tool && (verb !== "restart" || findMoment(task) === "whileDown");
     if (!hasNoStop && listTaskNodes(task).every((node) => placed.has(node))) return [];
-    const lacks = task.isOnce ? "all nodes are stopped" : "Muster holds each node stopped";
+    const lacks = task.isOnce ? "all nodes are stopped" : "Muster keeps each node stopped";
     return refuse(
       "task-unplaced",
       `the ${nameTask(task)} needs a moment at which ${lacks}, and this ${verb} has none`,

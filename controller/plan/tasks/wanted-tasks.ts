@@ -40,9 +40,9 @@ function findProblem(verb: Verb, options: PlanOptions): string | null {
   if (new Set(names).size < names.length) return "a task runs at most once in a run: name it for one moment only";
   if (options.byTask && options.whileDown) return "with --by-task Muster stops no node, so leave out --while-down";
   if (options.resumes && (!JOB_NAME.test(options.resumes) || options.undo))
-    return "resumes takes a run or an order, such as bi-prod.7, and no undo";
+    return "resumes takes a job, such as bi-prod.7, and no undo";
   if (!options.undo) return null;
-  if (!JOB_NAME.test(options.undo)) return "--undo takes a run or an order, such as bi-prod.7";
+  if (!JOB_NAME.test(options.undo)) return "--undo takes a job, such as bi-prod.7";
   const isCombined = names.length > 0 || options.ifNeeded || (options.reboot ?? "never") !== "never";
   return isCombined ? "--undo takes no other task, no --if-needed and no reboot" : null;
 }

@@ -77,7 +77,7 @@ function findMissingMajority({ cluster, order, down }: Scene, phase: PlannedPhas
     const members = select(cluster, of, {}).map(({ name }) => name);
     const missing = members.filter((name) => down.has(name));
     if (members.includes(node) && 2 * missing.length >= members.length)
-      return { phase, missing, says: `${node} needs ${says}, which cannot hold without ${listNames(missing)}` };
+      return { phase, missing, says: `${node} needs ${says}, which cannot be true without ${listNames(missing)}` };
   }
   return undefined;
 }
@@ -101,7 +101,7 @@ export function findUnmetRequirement(scene: Scene, phase: PlannedPhase, names: r
     const requirement = scene.order.definition.requirements[name];
     const missing = requirement ? listMissingNodes(scene, requirement, phase) : [];
     if (!requirement || missing.length === 0) continue;
-    const says = `the run would wait for ${requirement.says}, which cannot hold without ${listNames(missing)}`;
+    const says = `the run would wait for ${requirement.says}, which cannot be true without ${listNames(missing)}`;
     return { phase, missing, says };
   }
   return undefined;

@@ -32,6 +32,9 @@ export function describeStart(plan: PlanToWalk): WalkStart {
   const observed = new Map(nodes.map((one) => [one.node, readMemberState(snapshot, order, one)]));
   for (const one of request.reported ?? [])
     if (observed.get(one.node) === "unknown") observed.set(one.node, readMemberState(snapshot, order, one));
+  // A roll from the file alone is that of a cluster that runs.
+  if (request.probing === "none" && request.verb === "roll")
+    for (const { name } of cluster.nodes) if (!options.without.includes(name)) observed.set(name, "up");
   const readState: StateReader = (name) => observed.get(name) ?? "unknown";
   const acted = listPhaseNodes(phases);
   const untouched = cluster.nodes.filter(({ name }) => !acted.has(name));

@@ -41,7 +41,7 @@ export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Dec
   const nodes = [...steps].flatMap(([node, step]) => (isOver(step) ? [] : [node]));
   const pausesPooler = plan.proxies?.interrupts && proxies.some(({ definition }) => definition.actions.pause);
   const unasked = pausesPooler
-    ? ". While a pooler holds its clients, the phases that they wait for follow without asking"
+    ? ". While a pooler pauses its clients, the phases that they wait for follow without asking"
     : "";
   // One answer covers a node's turn, so that nobody is asked while that node is down.
   const later = run.phases.filter(

@@ -64,9 +64,7 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
     ...describeGroups("STILL NEEDS A RESTART", listNeeds("yes")),
     ...describeGroups("Unknown whether a restart is pending", listNeeds("unknown")),
   ];
-  const settled =
-    definition.running?.settings === undefined
-      ? "No server runs a replaced program; settings were not checked"
-      : "No restart is pending";
-  return [...describeGroups("Version changed", changes), ...ofTool, ...(pending.length > 0 ? pending : [settled])];
+  // Without a check of the settings, that could not be promised.
+  const settled = definition.running?.settings === undefined ? [] : ["No restart is pending"];
+  return [...describeGroups("Version changed", changes), ...ofTool, ...(pending.length > 0 ? pending : settled)];
 }

@@ -49,7 +49,7 @@ export function reverify(run: Run, input: DecisionInput): Decision {
   }
   if (waiting.length === 0)
     return {
-      sentence: "Checked again: the steps done so far still hold.",
+      sentence: "Checked again: the steps done so far are still in effect.",
       timers,
       effects: [{ do: "append", event: { type: "looked-anew" } }],
     };

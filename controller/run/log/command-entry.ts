@@ -33,7 +33,7 @@ export function commandEntry(
   const ended = end?.ended;
   const wentWell = ended?.outcome === "exited" && ended.code === 0;
   const holder = remedy && { id: remedy.of, says: remedy.says ?? listed?.says ?? remedy.of };
-  const about = holder ? `${action}: ${holder.says} held ${remedy?.node}; ` : "";
+  const about = holder ? `${action}: ${holder.says} blocked ${remedy?.node}; ` : "";
   return {
     says: `${about}${line}: ${end ? `${outcomeOf(end)} after ${inTwoUnits(tookMs ?? 0)}` : "no result yet"}`,
     command: {

@@ -60,7 +60,7 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
       return { type: "takeover", who: event.controller, says };
     }
     case "looked-anew":
-      return { type: "rechecked", says: "every node was checked again: the steps done so far still hold" };
+      return { type: "rechecked", says: "every node was checked again: the steps done so far are still in effect" };
     case "phase-began": {
       const bound = event.bound ? `; ${event.bound.binding} is ${named(event.bound)}` : "";
       return at(past, event, "phase-began", `begins: ${event.nodes.join(", ") || "no node"}${bound}`);
@@ -73,7 +73,7 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
       return { type: "replanned", says: describeNewPlan(event) };
     case "held-listed":
       if (event.held.length === 0) return null;
-      return { ...at(past, event, "held", `may be held by ${holdersText(event.held)}`), held: event.held };
+      return { ...at(past, event, "held", `may be blocked by ${holdersText(event.held)}`), held: event.held };
     case "step-already":
       return at(
         past,

@@ -86,9 +86,9 @@ function describeProgress(run: Run): VerdictRow[] {
   return [...toRows("Done", describe(true)), ...toRows("Left", describe(false))];
 }
 
-/** From the command that takes the lead away until Muster saw its result. Clients may have been served sooner. */
-function describeWriteGap({ phases, plan, bound }: Run, definition: Definition): string[] {
-  if (plan.mode === "manual" || Object.keys(bound).length === 0) return [];
+/** From the command that takes the lead away until Muster saw its result. Clients may have been served sooner, and throughout a pause. */
+function describeWriteGap({ phases, plan, bound, pauses }: Run, definition: Definition): string[] {
+  if (plan.mode === "manual" || pauses > 0 || Object.keys(bound).length === 0) return [];
   const issued = phases.filter(({ issuedAtMs }) => issuedAtMs !== undefined);
   const measure = (from?: RunPhase, to?: RunPhase): number[] =>
     from?.issuedAtMs && to?.endedAtMs ? [to.endedAtMs - from.issuedAtMs] : [];
@@ -134,7 +134,7 @@ function reached(run: Run): string {
   if (last === "roll") return rolled(run, counts.reached, left);
   return left.length === 0
     ? `UP: every node was seen up, ${counts.reached.size}/${run.cluster.nodes.length} nodes${wholeSeen(run)}, ${timeOf(run)}`
-    : `UP without ${left.join(", ")}, not checked${wholeSeen(run)}, ${timeOf(run)}`;
+    : `UP without ${left.join(", ")}, not checked, ${timeOf(run)}`;
 }
 
 /** `obstacles`: undefined if the hosts were not judged. */
@@ -146,7 +146,8 @@ function summarizeStop(run: Run, obstacles: readonly PowerObstacle[] | undefined
   if (left.length > 0)
     return `NOT VERIFIED on ${left.join(", ")}: check there before you power off; ${hosts(run, counts.reached)} were seen stopped, ${timeOf(run)}${warning}`;
   if (warning) return `Stopped, ${timeOf(run)}${warning}`;
-  return `${obstacles?.length === 0 ? SAFE_TO_POWER_OFF : "Stopped"}: ${goal(run)} on ${hosts(run, counts.reached)}, ${timeOf(run)}`;
+  const where = `on ${hosts(run, counts.reached)}, ${timeOf(run)}`;
+  return obstacles?.length === 0 ? `${SAFE_TO_POWER_OFF}: ${goal(run)} ${where}` : `Stopped ${where}`;
 }
 
 /** The pause that the abort answered, if a node's command or its server caused it. */

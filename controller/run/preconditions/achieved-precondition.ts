@@ -69,7 +69,7 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
     const reason = `not seen any more, so nothing further is stopped or started: ${shortList(waiting, "; ")}`;
     return pause({ ...input, timers }, "unseen", reason, missing);
   }
-  const sentence = `Before the next command, checking that the steps done so far still hold: waiting for ${shortList(waiting, "; ")}.`;
+  const sentence = `Before the next command, checking that the steps done so far are still in effect: waiting for ${shortList(waiting, "; ")}.`;
   return { sentence, timers, effects: probeRequests };
 }
 

@@ -71,7 +71,7 @@ export function evaluateCondition(
   if (unknown.length > 0) return { holds: "unknown", evidence: listCauses(unknown) };
   if (held === 0) return { holds: "unknown", evidence: [...new Set([...forgiven, ...unasked])] };
   const forMs = holdFor(condition, scope);
-  if (forMs === null) return { holds: "unknown", evidence: ["the time it must hold is unknown"] };
+  if (forMs === null) return { holds: "unknown", evidence: ["the time it must last is unknown"] };
   return { holds: "yes", evidence: [...yes, ...unasked], unasked, same: fingerprint(condition, scope), forMs };
 }
 

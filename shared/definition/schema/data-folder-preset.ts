@@ -7,7 +7,7 @@ const BEFORE_START = {
   verbs: ["start", "restart", "roll"],
   about: "starting",
   checkedWhen: "its data folder can be read",
-  byHand: "the node's files, on the volume that held them before the stop",
+  byHand: "the node's files, on the volume that had them before the stop",
 };
 const HAS_DATA = "stored.data.present || stored.data.mountedByStart";
 const PEER_HAS_DATA = "peers.exists(p, has(p.stored) && has(p.stored.data) && p.stored.data.present)";

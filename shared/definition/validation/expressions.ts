@@ -47,7 +47,7 @@ export function findCommandLines({ value, lineOf }: ReadDocument<DefinitionFile>
     )
     .map(
       ({ path }) =>
-        `line ${lineOf([...path])}: the command of a process is always unknown, as it may hold secrets. ${fix}`,
+        `line ${lineOf([...path])}: the command of a process is always unknown, as it may contain secrets. ${fix}`,
     );
 }
 

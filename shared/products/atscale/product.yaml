@@ -726,7 +726,7 @@ checks:
     passes: size(@archivers) == 0 || archiver.state != "stuck"
     says: '"has a stuck WAL archive, for which its shutdown would wait: " + archiver.says'
     passesWhen: the archive is reachable again, and the command that hangs has ended
-    byHand: { notCovered: "whether the WAL archive of Postgres is stuck, which would hold up its shutdown" }
+    byHand: { notCovered: "whether the WAL archive of Postgres is stuck, which would block its shutdown" }
   archive-current:
     on: { roles: [engine, database] }
     interrupts: true

@@ -83,8 +83,7 @@ options:
     { type: duration, default: 2h, why: "the limit of a unit without TimeoutStopSec (not documented by the vendor)" }
   askBefore:
     { type: duration, default: 5m, why: "ask this long before systemd kills a quiesce (not documented by the vendor)" }
-  onHeld:
-    { type: choice, of: [wait, cancel, kill], default: wait, perRun: true, why: "for queries that hold up a stop" }
+  onHeld: { type: choice, of: [wait, cancel, kill], default: wait, perRun: true, why: "for queries that block a stop" }
   graceful: { type: flag, default: false, perRun: true, why: "quiesce each node instead of SIGKILL" }
   pipelines: { type: flag, default: true, perRun: true, why: "stop data pipelines first; the next start resumes them" }
   withReboot: { type: flag, default: false, perRun: true, why: "reboot each host while its node is down" }
@@ -126,7 +125,10 @@ endpoints:
       pipeline: { pattern: '[^\x00-\x1f]{1,385}', why: "DATABASE.NAME, for the log" }
       pipelineDatabase: { pattern: "[A-Za-z0-9_-]{1,128}", why: "the pipeline's database" }
       pipelineName: { pattern: '[^"$\\\x00-\x1f]{1,256}', why: "its name; nothing in it can end the quotes" }
-    given: { pipelineDatabase: "@thisPipeline.database_name", pipelineName: "@thisPipeline.pipeline_name" }
+    # Muster stops no pipeline whose database has a dot in its name.
+    given:
+      pipelineDatabase: node.each.split(".")[0]
+      pipelineName: node.each.substring(size(node.each.split(".")[0]) + 1)
     expected: 2m
     source: docs.ocient.com/data-pipelines
   show: { run: ["{systemctl}", show], format: systemctl-show }
@@ -230,7 +232,6 @@ values:
   owedPipelines: '@allPipelines.filter(p, ("pipeline: " + p.id) in node.owed)'
   unstopped: '@allPipelines.filter(p, p.status == "RUNNING" || ("pipeline: " + p.id) in node.owed && !(p.status in ["STOPPED", "COMPLETED", "FAILED", "CREATED"]))'
   unresumed: '@owedPipelines.filter(p, !(p.status in ["RUNNING", "COMPLETED", "FAILED", "CREATED"]))'
-  thisPipeline: 'pipelines.rows.filter(p, p.database_name + "." + p.pipeline_name == node.each)[0]'
   # The vendor documents no escape inside a quoted name, and systemd expands a dollar sign. A person stops such a pipeline.
   quotablePipelines: >-
     pipelines.rows.filter(p, p.database_name.matches("^[a-zA-Z0-9_-]{1,128}$") &&
@@ -745,7 +746,7 @@ requirements:
     enough: none
     self: out
     says: no other node quiescing
-    passesWhen: no other node is quiescing; if a query holds up a quiesce that a person began, CANCEL it by hand
+    passesWhen: no other node is quiescing; if a query blocks a quiesce that a person began, CANCEL it by hand
     source: "Q: only quiesce one node at a time"
   # For the stop that keeps systemd from restarting a daemon, followed by the SIGKILL: a person may continue despite a hanging quiesce.
   nobody-quiescing:
@@ -966,7 +967,7 @@ notes:
     verbs: [roll, quiesce]
     once: true
     on: { roles: [sql] }
-    says: 'size(@runningPipelines) == 0 ? [] : ["lists pipelines that keep running, and may hold up the quiesce of a Loader: " + @runningPipelines.join(", ")]'
+    says: 'size(@runningPipelines) == 0 ? [] : ["lists pipelines that keep running, and may block the quiesce of a Loader: " + @runningPipelines.join(", ")]'
   ends-queries:
     verbs: [stop, restart]
     when: graceful
@@ -1038,6 +1039,7 @@ discover:
   loader: "@ownRoles.matches(@rolePatterns.loader)"
 
 discovery:
+  present: size(processes.processes) > 0 || !has(failed.rolehostd) && rolehostd.loaded != "not-found"
   # A node may have another name than its host.
   members:
     let:
@@ -1108,14 +1110,14 @@ risks:
     says: some data may become unreadable, so that queries on it fail or hang
   queries-freeze:
     accepting: [parity-kept]
-    says: queries fail from here on, as in any full stop. One that hangs holds up a quiesce until it is cancelled, or systemd kills the node
+    says: queries fail from here on, as in any full stop. One that hangs blocks a quiesce until it is cancelled, or systemd kills the node
     codes: [beyond-parity]
   administrators-below-quorum:
     accepting: [administrator-floor]
     says: the administrators lose their majority, and queries and loads stop until they have it again
   killed-at-limit:
     unfinished: quiesce
-    says: if {node} still quiesces at its unit's limit, systemd kills it, and the queries that hold it fail
+    says: if {node} still quiesces at its unit's limit, systemd kills it, and the queries that block it fail
     codes: [query-cut]
   no-sql-node:
     accepting: [another-sql]

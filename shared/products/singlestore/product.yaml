@@ -566,7 +566,7 @@ running:
 
 conditions:
   stopped:
-    says: stopped, memsqld and memsqld_safe gone
+    says: memsqld and memsqld_safe gone
     byHand:
       nodes: Process State Stopped
       config: the path of this node's memsql.cnf
@@ -1078,7 +1078,7 @@ rules:
     on: { roles: [leaf] }
     passes: option.redundancy != 1.0
     says: '"holds the only copy of its partitions (redundancy 1)"'
-    passesWhen: the cluster has redundancy 2. If an outage is acceptable, use muster restart
+    passesWhen: the cluster has redundancy 2. If an outage is acceptable, use muster restart, or muster patch with --outage
     overridable: false
     source: W
   # The master may list a leaf as online that is about to go down, or whose host is silent.

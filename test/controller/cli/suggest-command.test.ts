@@ -21,7 +21,7 @@ it.each([
   ["host uncordon redis-3", "muster host return HOST"],
   ["reboot redis-2", "muster patch CLUSTER --reboot always"],
   ["restore x", "muster-controller restore FILE"],
-  ["upgrade", "muster patch CLUSTER"],
+  ["upgrade", "muster docs guides/upgrade"],
   ["failover pg", "muster host drain HOST"],
   ["switchover pg", "muster host drain HOST"],
   ["init", "muster discover"],

@@ -23,7 +23,7 @@ test("an order's log has its people, their reasons and its runs in chronological
   expect(told).toEqual([
     'ann asked for, in this order: stop bi-prod: "power", CHG-1',
     "- bi-prod.42 began: stop bi-prod",
-    'bob paused the order: "a call"',
+    'bob paused the job: "a call"',
     "- Done in order: stop bi-prod",
   ]);
 });

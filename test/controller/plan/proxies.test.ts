@@ -142,5 +142,5 @@ test("a plan warns of a drain that no run owes", () => {
     drained: backend === "replicas",
   });
   const { warnings } = makePlan("roll", { lb: { known: true, servers: ["primary", "replicas"].map(server) } });
-  expect(warnings).toContain("replicas/pg-1 is drained in lb, and no run owes it: Muster will leave it drained.");
+  expect(warnings).toContain("replicas/pg-1 is drained in lb, but not by Muster, which will leave it drained.");
 });

@@ -17,6 +17,7 @@ test("a product without a simulator of its own has the faults that any product c
       "patch-fails",
       "needs-no-reboot",
       "never-reboots",
+      "renamed",
       "shutdown-hangs",
       "bmc-refuses",
     ].toSorted(),

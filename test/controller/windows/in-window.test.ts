@@ -75,7 +75,7 @@ test("outside a window everything disruptive is refused with the next opening, u
     expect((await fleet.order(verb, options)).plan?.plans[0]?.refused).toMatchObject(refusal);
   await expect(fleet.run("stop", NOW, " ")).rejects.toThrow("needs a reason");
   await expect(fleet.order("patch", NOW)).rejects.toThrow("needs a reason");
-  await expect(fleet.run("stop", WAIT)).rejects.toThrow("only an order waits");
+  await expect(fleet.run("stop", WAIT)).rejects.toThrow("waits for a window");
   expect(fleet.ran).toEqual([]);
   await fleet.run("stop", NOW, "flood");
   const { entries } = await fleet.call("GetLog", { run: "store.1" });

@@ -26,7 +26,7 @@ test.each([
   ["--wsrep-cluster-address=gcomm://", "wsrep_cluster_address is an empty gcomm://"],
   ["--wsrep-cluster-address=gcomm://?pc.wait_prim=no", "an empty gcomm://"],
   ["--wsrep-new-cluster", "an option file sets wsrep_new_cluster"],
-  ["--wsrep-cluster-name=test", "another cluster: test instead of shop"],
+  ["--wsrep-cluster-name=test", "(cluster:|wsrep_cluster_name =) test"],
   ["--wsrep-on=FALSE", "wsrep_on = OFF"],
   ["--wsrep-provider=none", "no wsrep_provider"],
   ["--innodb-force-recovery=5", "innodb_force_recovery = 5"],

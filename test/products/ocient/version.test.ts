@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Reading } from "../../../controller/observations/observation-reader.ts";
 import { readRelease } from "../../../controller/plan/pending-restart.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 
@@ -7,11 +8,18 @@ const node = { name: "db-7", host: "db-7", roles: ["sql"], id: null, port: null,
 const listing = { rows: ["admin0", "sql0"].map((name, i) => ({ name, software_version: `25.0.${i}` })) };
 
 function readVersion(values: Record<string, object>, baseline = {}) {
-  const readObservation = (_node: string, probe: string) =>
+  const readObservation = (_node: string, probe: string): Reading =>
     values[probe]
       ? { seen: true, value: values[probe], id: probe, ageMs: 0 }
       : { seen: false, why: "unknown", reason: "no answer" };
-  const cluster = { name: "wh", nodes: [node], options: { statistics: true } };
+  const cluster = {
+    name: "wh",
+    product: "ocient",
+    needs: [],
+    fileDigest: "",
+    nodes: [node],
+    options: { statistics: true },
+  };
   return readRelease({ cluster, definition, readObservation, baseline: { [node.name]: baseline } }, node)?.version;
 }
 

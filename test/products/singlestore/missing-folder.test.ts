@@ -6,12 +6,12 @@ import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts"
 test("such a leaf is seen stopped, its start is refused for the disk, and the others start and stop without it", async () => {
   const site = await openSite({ product: "singlestore" });
   await site.carryOut("host drain l1");
-  const leaf = (site.stage.world as SingleStoreHosts).world.setup.nodes.l1;
+  const leaf = (site.stage.world as SingleStoreHosts).world.setup.nodes.l1 as { id: string };
   const { id } = leaf;
   leaf.id = "";
   await site.pass(40_000);
   const { nodes } = JSON.parse(await site.exits(0, "nodes db -o json"));
-  expect(nodes.find(({ node }) => node === "l1")).toMatchObject({ state: "stopped" });
+  expect(nodes.find(({ node }: { node: string }) => node === "l1")).toMatchObject({ state: "stopped" });
   expect(await site.exits(3, "host return l1 --yes")).toMatch(/id-missing .*data\s+folder\s+is\s+missing/s);
   for (const verb of ["stop", "start"])
     await site.carryOut(

@@ -234,9 +234,7 @@ test("an order that rolls a cluster which somebody has stopped since recommends 
   await site.pass(120_000);
   await site.exits(0, "resume order.1");
   await site.pass(30_000);
-  expect((await site.muster("why order.1")).out).toMatch(
-    /1 end the order, because \S+ has stopped \w+ in the meantime/,
-  );
+  expect((await site.muster("why order.1")).out).toMatch(/1 end the job, because \S+ has stopped \w+ in the meantime/);
 });
 
 test("a manual run that has twice paused for the same node out of turn recommends its end", async () => {
@@ -269,7 +267,7 @@ test("an order whose step is refused again after a resume recommends its end", a
     await site.exits(0, "resume order.1");
     await site.pass(200_000);
   }
-  expect((await site.muster("why order.1")).out).toContain("1 end the order, because resuming it has not helped");
+  expect((await site.muster("why order.1")).out).toContain("1 end the job, because resuming it has not helped");
 });
 
 test("no roll begins whose first turn waits for a Foundation node that only a later turn starts", async () => {

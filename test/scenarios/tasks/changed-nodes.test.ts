@@ -6,8 +6,7 @@ import { openSite, type SiteSetup } from "../unfinished/site.ts";
 /** `renamed`: the nodes whose configuration the task spoils. Its undo repairs that. */
 async function openRenamingSite(renamed: readonly string[], setup: SiteSetup = {}) {
   const site = await openSite(setup);
-  const { world } = site.stage;
-  const rename = (node: string, isOn: boolean) => void world.fault(`${node}:renamed`, isOn);
+  const rename = (node: string, isOn: boolean) => site.setFault(`${node}:renamed`, isOn);
   site.tasks.perform = (node, action) => {
     if (renamed.includes(node)) rename(node, action.startsWith("task."));
   };
@@ -25,7 +24,7 @@ test("a roll pauses with the node down and held, and goes on after a repair with
   await site.carryOut("roll db --nodes c --while-down change");
   const { rule, choices } = await site.readPause();
   expect([rule, site.listRunning(), site.listHeld()]).toEqual(["keeps-name", ["a", "b"], ["c"]]);
-  expect(choices.map(({ asks }) => asks)).toEqual(["resume", "resume", "abort", "undo"]);
+  expect(choices.map(({ asks }: { asks: string }) => asks)).toEqual(["resume", "resume", "abort", "undo"]);
   await site.exits(0, "resume db");
   await site.settle();
   expect(site.listRunning()).toEqual(["a", "b"]);
@@ -80,7 +79,7 @@ test("a patch that renames a node does not start it", async () => {
   };
   await site.carryOut("patch db --reboot never");
   expect(site.listRunning()).toHaveLength(2);
-  expect((await site.readAlarms()).map(({ message }) => message).join()).toContain("another name");
+  expect((await site.readAlarms()).map(({ message }: { message: string }) => message).join()).toContain("another name");
 });
 
 test("the start of a node that Muster has not changed is not checked", async () => {
@@ -89,7 +88,9 @@ test("the start of a node that Muster has not changed is not checked", async () 
   await site.carryOut("stop db");
   await site.carryOut("start db");
   const listChecks = async (run: string) =>
-    JSON.parse(await site.exits(0, `log ${run} -o json`)).events.filter(({ type }) => type === "rechecked");
+    JSON.parse(await site.exits(0, `log ${run} -o json`)).events.filter(
+      ({ type }: { type: string }) => type === "rechecked",
+    );
   expect([(await listChecks("db.1")).length, await listChecks("db.3")]).toEqual([6, []]);
 });
 

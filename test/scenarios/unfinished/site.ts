@@ -6,6 +6,7 @@ import { stageSharedHosts } from "../../simulation/cases/patch-desk.ts";
 import { DRIFTING, type DriftingProduct } from "../../simulation/drift/drifting-cluster.ts";
 import { SiteTasks } from "../../simulation/hosts/site-tasks.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
+import type { ModelHosts } from "../../simulation/products/model-hosts.ts";
 import type { Stage } from "../../simulation/stage.ts";
 import { modelFleet, openCli, wrapStage } from "../drain/virtual-cli.ts";
 
@@ -100,6 +101,7 @@ export async function attachSite(fleet: ReturnType<typeof wrapStage>, written: R
     isMoving,
     /** Nobody watches it, which is several times faster. */
     carryOut: (line: string) => begin(line).then(settle),
+    setFault: (fault: string, isOn = true) => void (stage.world as ModelHosts<never>).fault(fault, isOn),
     until: (condition: () => boolean) => fleet.until(condition, String(condition)),
     listRunning: () => Object.keys(stage.scene.hosts).filter((node) => stage.world.isRunning?.(node)),
     /** The task that begins as number `count` exits with 1. */

@@ -9,6 +9,7 @@ import { maskName } from "../text/alike.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { type Numbered, numbered } from "../text/phase-number.ts";
 import type { TextStyle } from "../text/style.ts";
+import { wrapInTone } from "../text/wrap.ts";
 import { command, isCheck, isRollCall, rememberedAt } from "./phase-table.ts";
 
 type Step = Numbered<Phase>;
@@ -27,19 +28,34 @@ export function foldPhases(plan: Plan, style: TextStyle): string[] {
   const shown = new Map<string, string>();
   const rows = groupNeighbours(turns, describeShape).flatMap((alike) => {
     const [first] = alike;
-    if (!first[0].phase.turn) return first.flatMap((step) => listPhaseRows(plan, step, true));
+    if (!first[0].phase.turn) return selectTelling(first).flatMap((step) => listPhaseRows(plan, step, true));
     if (!isRoll) return [foldCanary(first)];
     const earlier = shown.get(describeShape(first));
     if (!earlier) shown.set(describeShape(first), formatNumbers(first.filter((step) => !isSoak(step))));
-    const phases = earlier ? [] : first.filter((step) => !isSoak(step));
+    const phases = earlier ? [] : selectTelling(first).filter((step) => !isSoak(step));
     return [introduceTurns(plan, alike, earlier), ...phases.flatMap((step) => listPhaseRows(plan, step, false))];
   });
   const hasNodes = rows.some(({ cells }) => cells[1]);
   const header = hasNodes ? ["", "NODES", "DOES", "WAITS FOR"] : ["", "DOES", "WAITS FOR"];
   const kept = hasNodes ? rows : rows.map((row) => ({ ...row, cells: row.cells.toSpliced(1, 1) }));
   const tables = COMMAND_WIDTHS.map((width) => columns(header, kept, style, { NODES: NODES_WIDTH, DOES: width }));
-  return tables.reduce((best, table) => (table.length < best.length ? table : best));
+  const acted = new Set(
+    steps.flatMap(({ phase }) => (isCheck(phase) || phase.part !== steps[0]?.phase.part ? [] : phase.nodes)),
+  );
+  const done = new Set(steps.flatMap(({ phase }) => phase.already.filter((node) => !acted.has(node))));
+  return [
+    ...tables.reduce((best, table) => (table.length < best.length ? table : best)),
+    ...(done.size > 0 ? wrapInTone(style, "dim", "", `No command needed, already done: ${shortList([...done])}`) : []),
+  ];
 }
+
+/** Leaves out a phase without a command for any node, and a check of what the phase before it has waited for. */
+const selectTelling = (steps: readonly Step[]): Step[] =>
+  steps.filter(({ phase }, i) =>
+    isCheck(phase)
+      ? phase.gate?.condition !== steps[i - 1]?.phase.gate?.condition
+      : phase.nodes.length + phase.proxySteps.length > 0,
+  );
 
 const isSoak = ({ phase }: Step): boolean => phase.action === SOAK_ACTION;
 
@@ -83,17 +99,12 @@ function listPhaseRows(plan: Plan, { phase, number }: Step, withNodes: boolean):
   const note = (line: string): Row => ({ cells: [""], line, tone: "dim" });
   const proxies = phase.proxySteps.length > 0 ? [note(`proxies: ${phase.proxySteps.join("; ")}`)] : [];
   if (isCheck(phase)) return [{ cells: [String(number), nodes], line: `waits for: ${gate}` }, ...proxies];
-  const already = `no command needed, already done: ${shortList(phase.already)}`;
-  if (phase.nodes.length === 0) return [{ ...note(already), cells: [String(number)] }, ...proxies];
+  if (phase.nodes.length === 0) return proxies;
   const does = command(
     phase,
     phase.does.filter(({ node }) => node === phase.nodes[0]),
   );
-  return [
-    { cells: [String(number), nodes, does, gate] },
-    ...(phase.already.length > 0 ? [note(already)] : []),
-    ...proxies,
-  ];
+  return [{ cells: [String(number), nodes, does, gate] }, ...proxies];
 }
 
 /** By name where they fit, and otherwise by their number. */

@@ -1,9 +1,9 @@
 /**
- * A plan in one sentence, with its main warning. Shown right above the question, because the plan may have scrolled
+ * A plan in one sentence, with its warnings. Shown right above the question, because the plan may have scrolled
  * away.
  */
 
-import { describeEstimate } from "../../../../shared/estimate-text.ts";
+import { describeEstimate, isTelling } from "../../../../shared/estimate-text.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import { formatCount } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
@@ -26,7 +26,7 @@ export function summaryLines(message: Plan, style: TextStyle, isAlone = true): s
   const time = isAlone ? ` ${describeEstimate(plan.estimate)}` : "";
   const who = formatCount(nodes.length, "node");
   const text = nodes.length === 0 ? "nothing to do." : `${who}: ${orderOf(acting, nodes)}.${time}`;
-  const warnings = new Set([plan.outageWarning, ...plan.warnings.slice(0, 1), ...plan.overridden].filter(Boolean));
+  const warnings = new Set([plan.outageWarning, ...plan.warnings, ...plan.overridden].filter(Boolean));
   return [
     ...wrapInTone(style, "bold", "", `${plan.verb.toUpperCase()} ${plan.cluster}, ${text}`),
     ...[...warnings].flatMap((warning) => wrapInTone(style, "warn", "!  ", warning)),
@@ -35,7 +35,7 @@ export function summaryLines(message: Plan, style: TextStyle, isAlone = true): s
 
 /** Nothing for a refused order, whose steps may change. */
 export function renderOrderEstimate(message: OrderPlan, style: TextStyle): string[] {
-  if (!message.estimate || message.plans.some(({ refused }) => refused.length > 0)) return [];
+  if (!isTelling(message.estimate) || message.plans.some(({ refused }) => refused.length > 0)) return [];
   return wrapInTone(style, "bold", "", describeEstimate(sanitizeMessage(message.estimate)));
 }
 

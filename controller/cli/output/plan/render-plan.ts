@@ -2,7 +2,7 @@
 
 import { formatChange, formatPreview } from "../../../../shared/advice/format-request.ts";
 import { age, between, readDuration, spelled, took } from "../../../../shared/duration-text.ts";
-import { describeEstimate } from "../../../../shared/estimate-text.ts";
+import { describeEstimate, isTelling } from "../../../../shared/estimate-text.ts";
 import { describePlaces, explainArguments } from "../../../../shared/plan-text.ts";
 import { formatArgv, formatCount } from "../../../../shared/text.ts";
 import { readVerb } from "../../../../shared/verbs.ts";
@@ -33,7 +33,7 @@ export function renderPlan(message: Plan, footer: readonly string[], style: Text
   // What is known of the nodes is incomplete then, and the refusal says why.
   const isOfAgents = isRefused && !style.isWide && plan.refused.every(({ rule }) => rule.startsWith("agent-"));
   const warnings = plan.warnings.flatMap((text) => wrapInTone(style, "warn", "!  ", text));
-  const hasEstimate = !isRefused && plan.estimate && plan.estimate.totalMs >= 1_000;
+  const hasEstimate = !isRefused && isTelling(plan.estimate) && plan.estimate.totalMs >= 1_000;
   const estimate = [
     ...(style.isWide || hasEstimate ? [describeEstimate(plan.estimate)] : []),
     ...describeUsual(plan),

@@ -2,6 +2,7 @@
  * A plan as a runbook, to carry out by hand when Muster cannot. Every command is on a line of its own and never
  * wrapped, so that it can be copied.
  */
+import { HOLD_FOLDER, HOLD_PREFIX } from "../../../../shared/boot-holds.ts";
 import { spelled } from "../../../../shared/duration-text.ts";
 import { capitalize, formatCount } from "../../../../shared/text.ts";
 import type { HandWork } from "../../../../shared/wire/generated/muster/controller/v1/HandWork.ts";
@@ -26,7 +27,7 @@ export function renderRunbook(message: Plan, style: TextStyle): string {
   return [
     ...(refused ? [...refusal(plan, style), ""] : []),
     ...wrap(title(plan), style.width),
-    ...(steps ? ["", ...howTo(plan, style)] : []),
+    ...(steps ? ["", ...howTo(plan, style), ...explainHolds(plan, style)] : []),
     "",
     ...plan.warnings.flatMap((text) => wrapUnder("!  ", text, style.width)),
     ...bindingLines(plan.bindings, style),
@@ -40,6 +41,18 @@ const howTo = ({ cluster }: Plan, style: TextStyle) =>
   [...HOW_TO, `No Muster run may be open meanwhile. If the controller answers, check: muster runs ${cluster}`].flatMap(
     (text) => wrapUnder("- ", text, style.width),
   );
+
+/** A runbook is printed long before it is used, so it cannot know of a hold. */
+function explainHolds({ phases }: Plan, style: TextStyle): string[] {
+  if (phases.every(({ part }) => part === "stop")) return [];
+  const text =
+    "After a task, a reboot or a power-off, Muster may have held a unit: systemd then skips its start without an error, and systemctl status says that a condition failed. Finish or undo the task first. Then, right before you start that node, lift the holds on its host:";
+  return [
+    ...wrapUnder("- ", text, style.width),
+    `    sudo rm -f ${HOLD_FOLDER}/*.d/${HOLD_PREFIX}*`,
+    "    sudo systemctl daemon-reload",
+  ];
+}
 
 const HOW_TO = [
   "For doing this by hand, over ssh, without Muster. Log in to each host as a user who may use sudo.",

@@ -100,10 +100,19 @@ function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): 
   return [
     ...wrapInTone(style, "warn", "", title),
     ...(pause.margin ? wrap(sentence(pause.margin), style.width) : []),
-    ...wrap(`${sentence(pause.reason)} ${now}`, style.width),
+    ...wrap(`${sentence(omitRepeatedError(pause, style))} ${now}`, style.width),
     ...goingOnLines(pause, style),
   ];
 }
+
+/** The reason quotes an error only if the output below it does not show that error. */
+function omitRepeatedError(pause: Pause, style: TextStyle): string {
+  const { reason, error } = pause;
+  const below = outputLines(pause, style).map((line) => line.replace(/^ {2}\| /, ""));
+  return error && squeeze(below.join(" ")).includes(squeeze(error.text)) ? reason.replace(error.quote, "") : reason;
+}
+
+const squeeze = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
 
 /** A pause stops Muster, but not what already runs on the hosts. */
 function goingOnLines({ goingOn }: Pause, style: TextStyle): string[] {
@@ -178,7 +187,6 @@ const MOST_QUOTED = 4;
 
 function outputLines({ output, outputOn, excerpts, node, reason }: Pause, style: TextStyle): string[] {
   const where = node === "" ? "" : ` on ${node}`;
-  const squeeze = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
   const quote = (title: string, lines: readonly string[], telling: readonly string[]): string[] => {
     const shown = style.isWide ? lines : telling;
     const isSaid = !style.isWide && lines.every((line) => squeeze(reason).includes(squeeze(line)));

@@ -19,7 +19,7 @@ import { timeOfDay } from "../text/times.ts";
 import { quotedReason, titleLines, wrap, wrapInTone } from "../text/wrap.ts";
 import { pauseOptionLines } from "./run-blocks.ts";
 
-/** The order, then the plan of each cluster. */
+/** The steps, then the plan of each cluster. Refused plans come last, where the reader's eye is. */
 export function renderOrderPlan(message: OrderPlan, footer: readonly string[], style: TextStyle): string {
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
@@ -35,7 +35,9 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
     ...renderOrderEstimate(message, style),
     ...warnings.flatMap((text) => wrapInTone(style, "warn", "!  ", text)),
     ...columns(["", "DOES", "BEGINS"], rows, style),
-    ...message.plans.flatMap((plan) => ["", renderPlan(plan, [], style)]),
+    ...message.plans
+      .toSorted((a, b) => Math.sign(a.refused.length) - Math.sign(b.refused.length))
+      .flatMap((plan) => ["", renderPlan(plan, [], style)]),
     ...footer,
   ].join("\n");
 }

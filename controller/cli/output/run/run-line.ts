@@ -14,11 +14,14 @@ import { isOver } from "./steps.ts";
 /** `wallMs`: now. */
 export function renderRunLine(message: Run, wallMs: number): string {
   const run = sanitizeMessage(message);
-  const sentence = run.endedMs > 0 ? "" : run.sentence.replaceAll(/\s+/g, " ").trim();
+  const sentence = run.endedMs > 0 ? "" : omitError(run).replaceAll(/\s+/g, " ").trim();
   const next = run.state === "paused" ? [`See: muster why ${run.id}`] : [];
   const said = sentence === "" ? "" : ` | ${[...run.hindrances, sentence.replace(/[^.]$/, "$&."), ...next].join(" ")}`;
   return `${timeOfDay(wallMs)} ${run.id} ${formatFields(run)}${said}`;
 }
+
+/** The screen of the pause quotes it. */
+const omitError = ({ sentence, pause }: Run): string => sentence.replace(pause?.error?.quote ?? "", "");
 
 /**
  * What to do while a run waits: nothing, if every node it waits for answers and it takes no longer than usual, because

@@ -76,9 +76,9 @@ export function aboutHolders(
   if (!held) return { is: "nothing" };
   const listed = holdersNow(run, input, phase, node);
   if (listed.is === "waiting")
-    return { is: "waiting", isHeld: false, says: "checking what holds it", probeRequests: listed.probeRequests };
+    return { is: "waiting", isHeld: false, says: "checking what blocks it", probeRequests: listed.probeRequests };
   if (listed.is === "unknown")
-    return { is: "waiting", isHeld: false, says: `what holds it is unknown: ${listed.reason}`, probeRequests: [] };
+    return { is: "waiting", isHeld: false, says: `what blocks it is unknown: ${listed.reason}`, probeRequests: [] };
   const before = phase.held.get(node) ?? [];
   const still = listed.holders.filter((holder) => isCheck(phase) || before.some(({ id }) => id === holder.id));
   const annotations = held.besides === undefined ? [] : textsOf(readExpression(run, input, listed.by, held.besides));
@@ -86,8 +86,8 @@ export function aboutHolders(
   const probeRequests = expressions.flatMap((expression) => asking(run, input, expression, listed.by));
   const all = [...describeHolders(run, phase, node, still), ...annotations];
   if (all.length === 0)
-    return { is: "waiting", isHeld: false, says: "nothing that ran before is seen holding it", probeRequests };
-  const says = `${still.length > 0 ? "" : "possibly "}held by ${all.join("; ")} (seen on ${listed.by})`;
+    return { is: "waiting", isHeld: false, says: "nothing that ran before is seen blocking it", probeRequests };
+  const says = `${still.length > 0 ? "" : "possibly "}blocked by ${all.join("; ")} (seen on ${listed.by})`;
   const next = nextRemedy(run, phase, index, node, listed.by, still);
   return next === null
     ? { is: "waiting", isHeld: true, says, probeRequests }

@@ -43,7 +43,7 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   if (holders?.is === "waiting")
     return {
       is: "waits",
-      says: `what runs and may hold ${node} is listed first`,
+      says: `what runs and may block ${node} is listed first`,
       probeRequests: holders.probeRequests,
     };
   const held = holders?.is === "known" ? holders.holders : [];

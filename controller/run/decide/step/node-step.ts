@@ -333,7 +333,7 @@ function waiting(context: Context, evaluation: NodeEvaluation): string {
   const steady = input.timers.steady.get(node);
   const need = evaluation.condition.steady;
   if (steady)
-    return `${node} is in the target state (${Math.min(steady.observations, need.looks)} of ${need.looks} checks${need.for > 0 ? `, must hold for ${formatDuration(Math.ceil(need.for / input.speed))}` : ""}).`;
+    return `${node} is in the target state (${Math.min(steady.observations, need.looks)} of ${need.looks} checks${need.for > 0 ? `, must last for ${formatDuration(Math.ceil(need.for / input.speed))}` : ""}).`;
   const { progress } = evaluation.movement;
   const seen = [progress ?? "", truncateEvidence(evaluation.verdict.evidence)].filter((part) => part !== "").join("; ");
   return `Waiting for ${goalOf(context, "to be")}: ${seen}${age}.`;

@@ -53,6 +53,7 @@ function machineOf(config: FullWorldConfig, world: () => World, news: ProcessNew
       for (const node of Object.keys(config.nodes)) placeStop(dir, node, asked.withoutStop.includes(node), withoutStop);
       await hosts.see(asked);
     },
+    replaceProcesses: () => hosts.replaceProcesses?.(),
     close: hosts.close,
   };
 }

@@ -67,6 +67,7 @@ function machineOf(config: FullWorldConfig, world: () => World, news: ProcessNew
     see: (now) => hosts.see(wanted(now)),
     perform: (effect) => performLog(dir, effect),
     read: withFile,
+    replaceProcesses: () => hosts.replaceProcesses?.(),
     close: hosts.close,
   };
 }

@@ -68,6 +68,7 @@ function machineOf(
           appendLog(dir, setup, effect.node, effect.line);
       }
     },
+    replaceProcesses: () => hosts.replaceProcesses?.(),
     close: hosts.close,
   };
 }

@@ -25,7 +25,7 @@ async function findLogFault(host: InspectedHost, folder: string, pids: string): 
   // The rules data-missing and own-cluster judge a stopped member.
   if (newest === undefined && pids === "") throw new Error(`it is stopped, and has no log in ${folder}`);
   if (newest === undefined)
-    return `its configuration leads to ${folder}, which holds no log, so it would begin as a new member`;
+    return `its configuration leads to ${folder}, which contains no log, so it would begin as a new member`;
   if (pids !== "" && !(await isOpenIn(host, pids, newest)))
     return `the log in ${folder} is not the one that the running server writes`;
   const head = await host.readBytes(newest, 0, LOG_HEAD_BYTES);

@@ -50,7 +50,7 @@ async function checkAddress(
 
 async function checkData(host: InspectedHost, { dbPath }: Configuration, pids: string): Promise<Outcome> {
   if (await isOpenIn(host, pids, join(dbPath, "mongod.lock"))) return toOutcome([]);
-  return toOutcome([`storage.dbPath is ${dbPath}, which does not hold the files that the running server uses`]);
+  return toOutcome([`storage.dbPath is ${dbPath}, which does not contain the files that the running server uses`]);
 }
 
 /** A program opens data whose featureCompatibilityVersion is its own series, the one before, or the last major release. */

@@ -19,7 +19,7 @@ export function jsonRows(stdout: string, key: string): ParseResult<DataRow[]> | 
     return { ok: false, reason: `it printed ${values.length} JSON values, where one was expected` };
   const list = listIn(values[0], key);
   const rows = list === null ? null : dataRows(list);
-  return rows === null ? { ok: false, reason: `its JSON holds no list of ${key}` } : { ok: true, value: rows };
+  return rows === null ? { ok: false, reason: `its JSON has no list of ${key}` } : { ok: true, value: rows };
 }
 
 function listIn(value: unknown, key: string): readonly unknown[] | null {

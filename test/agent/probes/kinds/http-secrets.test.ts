@@ -78,7 +78,7 @@ test("a server that requires a client certificate gets it, and each failure name
     [{ authority: theirs.ca }, /unknown CA.*tlsCa/, "tls-ca"],
     [{ serverName: "db.example" }, /not for db.example.*tlsServerName/, "tls-name"],
     [{ authority: "/no/such.pem" }, /CA file \/no\/such.pem cannot be read/, "tls-other"],
-    [{ certificate }, /holds no private key/, "tls-other"],
+    [{ certificate }, /contains no private key/, "tls-other"],
     [{ url: "http://{address}:{port}/" }, /may require TLS.*tlsCa/, "connection-closed"],
     [{ certificate, key, url: "https://{address}:{port}/401" }, /valid login \(HTTP 401/, "login-refused"],
     [{ certificate, key, url: "https://{address}:{port}/403" }, /denies access/, "access-denied"],

@@ -284,7 +284,7 @@ describe("a run as a whole", () => {
     expect(runInfo(outlineOf(runOf(planned("stop"), rollCalled)), "Waiting for bi-04 to be stopped.")).toEqual({
       ...{ id: "bi-prod.42", verb: "stop", state: "running", who: "ann", reason: "patching", ticket: "OPS-7" },
       ...{ startedMs: WALL - 60_000, endedMs: 0, sentence: "Waiting for bi-04 to be stopped." },
-      ...{ cluster: "bi-prod", safeToPowerOff: false, unverified: [] },
+      ...{ cluster: "bi-prod", order: "", safeToPowerOff: false, unverified: [] },
     });
   });
 

@@ -35,7 +35,7 @@ async function offered(...words: string[]): Promise<string[]> {
 
 test("offers the commands that begin with the typed text", async () => {
   expect(await offered("")).toEqual(expect.arrayContaining(["status", "plan", "stop", "capture", "discover", "why"]));
-  expect(await offered("re")).toEqual(["rehearse", "restart", "resume", "retry"]);
+  expect(await offered("re")).toEqual(["restart", "resume", "retry", "rehearse"]);
 });
 
 test("offers the controller's clusters if a command takes one, whatever flags come before", async () => {

@@ -42,17 +42,18 @@ export async function musterInTerminal(args: readonly string[], typed: string): 
   return { exit: exitCode, stdout, stderr };
 }
 
-/** Types only once the terminal shows `asked`. `redirect`: shell syntax, e.g. `> FILE 2>&1`. */
-export async function musterAsking(
-  args: readonly string[],
-  { asked, typed, redirect = "" }: { readonly asked: string; readonly typed: string; readonly redirect?: string },
-): Promise<Ran> {
-  const child = inTerminal(args, { stdin: "pipe" }, redirect);
+type Answer = { readonly asked: string; readonly typed: string; readonly redirect?: string };
+
+/** Types each answer only once the terminal shows its question. `redirect`: shell syntax, e.g. `> FILE 2>&1`. */
+export async function musterAsking(args: readonly string[], answers: Answer | readonly Answer[]): Promise<Ran> {
+  const left = [answers].flat();
+  const child = inTerminal(args, { stdin: "pipe" }, left[0]?.redirect);
   let shown = "";
   child.stdout.on("data", (chunk: Buffer) => {
-    const before = shown.includes(asked);
     shown += chunk.toString();
-    if (!before && shown.includes(asked)) child.stdin?.write(typed);
+    if (!left[0] || !shown.includes(left[0].asked)) return;
+    child.stdin?.write(left.shift()?.typed);
+    shown = "";
   });
   const { exitCode, stdout, stderr } = await child;
   return { exit: exitCode, stdout, stderr };

@@ -32,7 +32,7 @@ function attention({ fleet }: OcientScene): string {
 async function quiescing(faults: readonly string[]): Promise<OcientScene> {
   const scene = ocientScene({ text: OC_SMALL, faults, setup: { stopTimeoutMs: LIMIT_MS }, looksOnBeat: true });
   await scene.fleet.start("quiesce", { nodes: ["f-1"] });
-  await scene.fleet.until(() => scene.fleet.sentence.includes("held by"), "what holds it is told");
+  await scene.fleet.until(() => scene.fleet.sentence.includes("blocked by"), "what blocks it is told");
   return scene;
 }
 

@@ -29,7 +29,7 @@ beforeAll(async () => {
   await fleet.settled();
   hosts.fault("f-1:query-holds");
   await fleet.start("quiesce", { nodes: ["f-1"], overrides: ["segments-whole:f-1"] });
-  await fleet.until(() => fleet.sentence.includes("held by"), "what holds it is told");
+  await fleet.until(() => fleet.sentence.includes("blocked by"), "what blocks it is told");
   await fleet.ask({ do: "pause", who: "ann@desk", reason: "the \u001b[31mreport | must <b>end</b>\nfirst" });
   await fleet.pass(300_000);
   fleet.takeOver();

@@ -30,7 +30,7 @@ test("a graceful stop that may not see a query says so while it waits, and in it
   const scene = createScene("s-1:queries-hidden", "s-1:query-holds=30");
   const { fleet } = scene;
   await fleet.start("stop", { set: { graceful: true } });
-  await fleet.until(() => fleet.sentence.includes("possibly held by other users' queries"), "it says so", 30_000);
+  await fleet.until(() => fleet.sentence.includes("possibly blocked by other users' queries"), "it says so", 30_000);
   expect((await fleet.settled()).life).toMatchObject({
     how: "done",
     verdict: expect.stringContaining("not checked: other users' queries"),

@@ -139,9 +139,9 @@ describe("a quiesce", () => {
   }, async () => {
     const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
     await scene.fleet.start("quiesce", { nodes: ["f-1"] });
-    await scene.fleet.until(() => scene.fleet.sentence.includes("held by"), "what holds it is told");
+    await scene.fleet.until(() => scene.fleet.sentence.includes("blocked by"), "what blocks it is told");
     expect(scene.fleet.sentence).toMatch(
-      /held by query [0-9a-f-]{36} \(report@system, \d\d:\d\d:\d\d: "SELECT region,/,
+      /blocked by query [0-9a-f-]{36} \(report@system, \d\d:\d\d:\d\d: "SELECT region,/,
     );
     const begun = scene.fleet.clock.now();
     const paused = await scene.fleet.settled();
@@ -156,7 +156,7 @@ describe("a quiesce", () => {
   }, async () => {
     const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
     await scene.fleet.start("quiesce", { nodes: ["f-1"] });
-    await scene.fleet.until(() => scene.fleet.sentence.includes("held by"), "what holds it is told");
+    await scene.fleet.until(() => scene.fleet.sentence.includes("blocked by"), "what blocks it is told");
     const begun = scene.fleet.clock.now();
     await scene.fleet.pass(12 * 60_000);
     scene.fleet.takeOver();

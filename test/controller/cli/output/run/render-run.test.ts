@@ -271,6 +271,7 @@ describe("text from hosts", () => {
         [
           {
             id: "r",
+            order: "",
             verb: "stop",
             state: "done",
             who: evil,
