@@ -32,7 +32,7 @@ ${all}`),
   const lines = screen.split("\n").flatMap((line) => (line.startsWith("    ") ? line.trim() : []));
   const [exported = "", link = "", curl = "", ...commands] = lines;
   const env = { MUSTER_CONTROLLER: exported.replace("export MUSTER_CONTROLLER=", "") };
-  return { site, link, curl, commands, run: (line: string) => start(line.split(" ").slice(1), env) };
+  return { site, link, curl, commands, env, run: (line: string) => start(line.split(" ").slice(1), env) };
 }
 
 /** Types what the site has printed, and ends it. */

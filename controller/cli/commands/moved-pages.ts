@@ -49,7 +49,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   "internals/reliability.md": "internals/testing.md#the-simulation",
   "notifications.md": "monitoring/README.md#notifications",
   "ok-to-stop.md": "patching.md#can-these-hosts-go-down",
-  "patch-night.md": "patching.md#a-first-patch-night",
+  "patch-night.md": "guides/patch-night.md",
   "run-log.md": "reference.md#run-log",
   "screens.md": "runs.md",
   "tls-and-logins.md": "security.md#tls-and-logins",

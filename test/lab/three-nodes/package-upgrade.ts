@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
 import type { Hosts } from "../hosts.ts";
 import { expectNoLoss } from "./changes.ts";
 import type { Database } from "./database.ts";
@@ -113,8 +114,8 @@ export function testUpgradeRecipe(database: Database, name: string): void {
 
   test("the manual's recipe upgrades the package as it is printed", LIMIT, async () => {
     const manual = readFileSync(new URL("../../../docs/tasks.md", import.meta.url), "utf8");
-    const [, task = "", line = ""] =
-      /## Upgrade a package.*?tasks:\n +(.*?)\n.*? {4}muster (.*?)\n/s.exec(manual) ?? [];
+    const [, example = "", line = ""] = /## Upgrade a package.*?```yaml\n(.*?)```\s+muster (.*?)\n/s.exec(manual) ?? [];
+    const task = `upgrade: ${JSON.stringify(parse(example).tasks.upgrade)}`;
     await copyPackage(hosts, database, name);
     const version = await publishNewerPackage(hosts, database);
     await configureTasks(hosts, database, task);
