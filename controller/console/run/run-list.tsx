@@ -41,10 +41,11 @@ export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
   return <Table of="runs" columns={columns} rows={byJob.get("") ?? []} keyOf={({ id }) => id} detail={detail} />;
 }
 
-/** A job that is done and verified needs no sentence. */
+/** A single run that is done and verified needs no sentence. That of a larger job names its hosts or clusters. */
 function describeJob(job: RunInfo, runs: readonly RunInfo[]) {
   const { steps, stepsFinished, state, sentence } = job;
-  const said = nameResult(job) === "done" && job.powerObstacles.length === 0 ? "" : omitState(state, sentence);
+  const isPlain = nameResult(job) === "done" && job.powerObstacles.length === 0 && !isOrderId(job.id);
+  const said = isPlain ? "" : omitState(state, sentence);
   if (steps === 0 && runs.length === 0) return said;
   return (
     <>
