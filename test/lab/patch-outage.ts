@@ -35,11 +35,9 @@ export async function installPatch({ hosts, admin, nodes }: ChangedCluster, seco
     const before = parse(await hosts.run(host, ["cat", AGENT_CONFIG]));
     await hosts.write(host, "/root/patch", `#!/bin/sh -e\n${note}\nsleep ${seconds}\n${note}\n`, "700");
     await hosts.write(host, RECORD, "");
-    await hosts.write(
-      host,
-      AGENT_CONFIG,
-      stringify({ ...before, patching, tasks: { note: { run: ["/root/patch"] } } }),
-    );
+    // Other tests replace the tasks by deleting their one line.
+    const tasks = "tasks: {note: {run: [/root/patch]}}\n";
+    await hosts.write(host, AGENT_CONFIG, stringify({ ...before, patching, tasks: undefined }) + tasks);
     await hosts.run(host, ["systemctl", "restart", "muster-agent"], { deadlineMs: WITHIN_MS });
   };
   await Promise.all(nodes.map(install));

@@ -168,6 +168,7 @@ const OF_OCIENT: readonly Reader[] = [
 
 const OF_SINGLESTORE: readonly Reader[] = [
   [/^Role (\w+), unless it is stopped$/, (sight, role) => hasInEveryRow("role", new RegExp(role))(sight)],
+  [/^a MemSQL ID in its row$/, hasInEveryRow("memsql id", /^[0-9A-F]+$/)],
   // The simulator lists addresses, which a person would look up.
   [
     /^these (?:leaves|aggregators) and no other: (.*)$/,
