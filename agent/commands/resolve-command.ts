@@ -134,7 +134,10 @@ export function listProductTraces(
   const { start } = definition.procedures;
   const phases = start && "phases" in start ? start.phases : [];
   const [first] = phases.filter((phase) => !phase.owing && definition.actions[phase.do]);
-  const programs = resolve(definition.actions[first?.do ?? ""]?.run[0]);
+  // Half of a host's scripts name systemctl, and it cannot start a unit that is held.
+  const programs = resolve(definition.actions[first?.do ?? ""]?.run[0]).filter(
+    (path) => basename(path) !== "systemctl",
+  );
   return {
     // A program outside the product's folders has other uses too.
     programs: programs

@@ -93,7 +93,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await tabTo(page, /^restart/i);
     await page.keyboard.press("Enter");
     await page.getByRole("button", { name: /^Restart bi-1/ }).waitFor();
-    await see("Not measured here yet: the stop, the start.");
+    await see("No time estimate yet.");
     await tabTo(page, /^Reason/);
     await page.keyboard.type("TLS");
     await tabTo(page, /^Type bi-1/);
@@ -189,7 +189,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     const system = ["Debian GNU/Linux 12 6.1.0-27-amd64", expect.stringMatching(/^41 d ago 20/)];
     const dated = (text: string) => expect.stringMatching(new RegExp(`^${text} \\d+ h ago$`));
     expect(await readFacts("db-1")).toEqual([
-      ...["bi-1 ● up coordinator", ...system, dated("none"), dated("not needed"), "settings not checked"],
+      ...["bi-1 ● up coordinator", ...system, dated("none"), dated("not needed"), ""],
     ]);
     expect((await readFacts("db-2")).slice(3)).toEqual([
       ...[dated("▲ pending"), dated("▲ needed"), "▲ needed bi-1: replaced: libssl.so.3"],

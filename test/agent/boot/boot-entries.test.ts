@@ -32,6 +32,11 @@ const enable = (name: string, text: string) => ({
   [`${WANTS}/${name}`]: `->${UNITS}/${name}`,
 });
 
+test("a unit that merely uses systemctl is no boot entry of Ocient", async () => {
+  const files = enable("site.service", writeService("ExecStart=/usr/bin/systemctl start chronyd"));
+  expect(await search(files, "ocient")).toEqual({ units: [], others: [] });
+});
+
 test.for<[string, Record<string, string>, string]>([
   ["an enabled unit", enable("bi.service", writeService(`ExecStart=${START}`)), "bi.service"],
   [
