@@ -38,7 +38,7 @@ test.for([
   { says: "Unrecognized option: net.bindIpAl", ...useVariables("", edit("s/bindIpAll/bindIpAl/")) },
   { says: "but net.bindIp is localhost", ...useVariables(`  OPTIONS="--config=${CONFIG} --bind_ip=localhost"`) },
   { says: "but net.port is 27018", ...useVariables(`OPTIONS="--config=${CONFIG} \\\n  --port=27018"`) },
-  { says: "storage.dbPath is /var/tmp, which does not hold", ...edit("s,/var/lib/mongodb,/var/tmp,") },
+  { says: "storage.dbPath is /var/tmp, which does not contain", ...edit("s,/var/lib/mongodb,/var/tmp,") },
   {
     says: "could not log in to mongo-1, mongo-3",
     cause: `echo anotherkeyofthelab | install -m 400 -o mongodb /dev/stdin /etc/open.key; ${OPEN_KEY.cause}`,

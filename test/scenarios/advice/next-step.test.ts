@@ -121,7 +121,7 @@ test("a roll of stopped nodes is refused at once if its last check needs others 
   await site.until(() => site.commands().includes("s2 kill-rolehostd"));
   await site.exits(0, "abort db");
   await site.settle();
-  expect(await site.exits(3, "patch db --hosts s1 --reboot never --yes")).toContain("cannot hold without f1, f2");
+  expect(await site.exits(3, "patch db --hosts s1 --reboot never --yes")).toContain("cannot be true without f1, f2");
 });
 
 test("a paused drain whose host has returned is an alarm, and ending it is recommended", async () => {

@@ -84,7 +84,7 @@ test("an undo whose node on trial needs a stopped node begins with the start of 
   await site.exits(0, "abort db").then(site.settle);
   await site.byHand("b", "stop");
   await site.pass(40_000);
-  expect(await site.exits(3, "plan roll db --undo db.1")).toContain("cannot hold without b");
+  expect(await site.exits(3, "plan roll db --undo db.1")).toContain("cannot be true without b");
   for (const _ of ["the start", "the undo"]) await site.carryOut("resume db");
   await site.exits(0, "status --check");
 });
@@ -121,7 +121,7 @@ test("an undo that needs a node which is still stopping is refused", async () =>
   await site.carryOut("roll db --nodes a --while-down change");
   site.stage.world.setFault?.("b", "never-reaches", true);
   await site.byHand("b", "stop");
-  expect(await site.exits(3, "plan roll db --undo db.1")).toContain("cannot hold without b");
+  expect(await site.exits(3, "plan roll db --undo db.1")).toContain("cannot be true without b");
 });
 
 test("there is a way on for a half changed canary leaf that was started from outside, and is still detached", async () => {
