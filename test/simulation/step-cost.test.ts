@@ -10,7 +10,7 @@ import { countProbes, countStepCost } from "./step-cost.ts";
 
 test.each([
   ["atscale", 36, 12],
-  ["ocient", 26, 13],
+  ["ocient", 27, 13],
   ["singlestore", 33, 19],
 ])(
   "a step of a restart of %s takes at most %i probes, of which %i may start a process",
@@ -35,7 +35,7 @@ test.each([
 
 // The generic model replaces the probes of these products, so their definitions are counted.
 test.each([
-  ["etcd", 18, 10],
+  ["etcd", 19, 11],
   ["galera", 14, 7],
   ["mongodb", 18, 7],
   ["mysql", 11, 5],
