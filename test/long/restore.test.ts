@@ -23,7 +23,8 @@ const OWING = PRODUCT.replace(
   )
   .replace(
     "conditions:",
-    `conditions:
+    `standing: { up: up, stopped: stopped }
+conditions:
   released: { says: held and released, all: [{ that: held.exists }, { that: go.exists }] }
   free: { says: not held, all: [{ that: "!held.exists" }] }`,
   )
@@ -76,7 +77,9 @@ test("a run and an order that were open in the backup are not continued, and the
   await fleet.startController();
   expect(await listRuns()).toMatchObject([{ id: "shop.2", state: "aborted" }, { id: "shop.1" }]);
   expect(await fleet.root().call("GetOrder", { order: "order.1" })).toMatchObject({ state: "aborted" });
-  expect(await muster("status shop")).toContain("autostart");
+  expect(JSON.parse(await muster("status shop -o json")).clusters).toMatchObject([
+    { state: "up", debts: [{ what: expect.stringContaining("autostart"), run: "shop.2" }] },
+  ]);
   expect(fleet.isUp("h1")).toBe(true);
   await muster("start shop --yes");
   await muster("status shop --check");

@@ -11,7 +11,15 @@ import { STATE_CHECK } from "../drain/drain-phases.ts";
 import { drainRefusals, PATCH_JOB } from "../drain/drained-nodes.ts";
 import { appliesTo, isRollHalf, procedureOf, whyNotDrainable } from "../drain/roll-halves.ts";
 import { refuseLaterDrains, refuseUnsafeStop } from "../drain/unsafe-drains.ts";
-import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, moving, spokenState } from "../node-states.ts";
+import {
+  type ClusterSnapshot,
+  evaluateState,
+  goalOf,
+  isSeenFalse,
+  moving,
+  nodeStateNow,
+  spokenState,
+} from "../node-states.ts";
 import { isAuxiliary, issuesCommands } from "../phase-kinds.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import { findProcedureOfPart, isStartAction } from "../phases/turns.ts";
@@ -237,6 +245,11 @@ const isRejoin = (request: PlanRequest, phases: readonly PlannedPhase[]): boolea
 function aheadOfOrder(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
   const stopped = goalOf(snapshot.definition, "stop");
   const found: Refusal[] = [];
+  // A phase may have work for a node that is up, such as switching something on again.
+  const needsStart = (name: string): boolean => {
+    const node = findNode(snapshot.cluster, name);
+    return !node || nodeStateNow(snapshot, node).isNow !== "up";
+  };
   let waitingFor: string | null = null;
   for (const phase of phases.filter((p) => p.kind === "action")) {
     if (waitingFor !== null) {
@@ -252,7 +265,7 @@ function aheadOfOrder(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]
         });
       }
     }
-    waitingFor ??= phase.nodes[0] ?? null;
+    waitingFor ??= phase.nodes.find(needsStart) ?? null;
   }
   return found;
 }

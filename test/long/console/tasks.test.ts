@@ -38,7 +38,7 @@ test.skipIf(whySkipped !== "")(
     );
 
     await page.getByRole("button", { name: /undo move-data/ }).click();
-    await page.getByRole("button", { name: "Abort, and plan the undo" }).click();
+    await page.getByRole("button", { name: "Show the plan of the undo" }).click();
     await see("Undo of move-data, for leaf-1");
     await start("wh-prod", "");
     await reach("done");
