@@ -9,6 +9,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import { type ConditionOnNode, evaluateOnNode, nodeScope } from "../observations/node-evaluation.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
+import type { Debt } from "./debt.ts";
 import type { Part, PlannedNode } from "./plan-types.ts";
 import { listReadableProbes, probesOn } from "./required-probes.ts";
 
@@ -142,9 +143,21 @@ export function spokenState(definition: Definition, node: string, condition: str
   return { what: of === undefined ? node : `${of} on ${node}`, state };
 }
 
+/** Whether what a run has switched off is seen on again, as after a person's command. The record of the debt stays until a run pays it. */
+export function isSeenRestored(snapshot: ClusterSnapshot, debt: Debt): boolean {
+  const node = findNode(snapshot.cluster, debt.node);
+  const goal = findOwedGoal(snapshot.definition, debt.what);
+  if (!node || !goal || !isSeenFalse(evaluateState(snapshot, node, goal))) return false;
+  return evaluateState(snapshot, node, debt.paidBy).verdict.holds === "yes";
+}
+
+/** Undefined for a debt of one value of `each`, which only a run can judge. */
+const findOwedGoal = (definition: Definition, what: string): string | undefined =>
+  Object.values(definition.actions).find(({ owes }) => owes?.what === what)?.goal;
+
 /** What the action that owes this has brought about: "detached", "autostart off". */
 export function nameOwedState(definition: Definition, what: string): string {
-  const goal = Object.values(definition.actions).find(({ owes }) => owes?.what === what)?.goal;
+  const goal = findOwedGoal(definition, what);
   if (!goal) return `${what.replace(": ", " ")} switched off`;
   const { of, state = goal } = definition.conditions[goal] ?? {};
   return of === undefined ? state : `${of} ${state}`;

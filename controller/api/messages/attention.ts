@@ -20,7 +20,7 @@ import { notNewest } from "../../orchestrator/planning/planner.ts";
 import { describeRivals, hasOutlastedHandOver, listRivalWriters } from "../../plan/checks/two-leaders.ts";
 import { describeDrain } from "../../plan/drain/drained-nodes.ts";
 import { readDrift } from "../../plan/found-options.ts";
-import { nameOwedState } from "../../plan/node-states.ts";
+import { isSeenRestored, nameOwedState } from "../../plan/node-states.ts";
 import type { DrainedHost } from "../../plan/plan-types.ts";
 import { type ClusterFacts, listHostDrains, listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
@@ -285,9 +285,10 @@ function reportDrift({ open, known: { cluster, definition }, snapshot }: Current
 }
 
 /** Debts that no open run will pay. On a stopped cluster they wait for the start, on a drained host for its return. */
-function owed(recorded: ClusterFacts, { open, known, state }: CurrentCluster, away: ReadonlySet<string>): Found[] {
+function owed(recorded: ClusterFacts, now: CurrentCluster, away: ReadonlySet<string>): Found[] {
+  const { open, known, state, snapshot } = now;
   const debts = listUnfinished(recorded, { kind: "debt" }).filter(
-    ({ debt }) => !away.has(findNode(known.cluster, debt.node)?.host ?? ""),
+    ({ debt }) => !away.has(findNode(known.cluster, debt.node)?.host ?? "") && !isSeenRestored(snapshot, debt),
   );
   if (open || state === "stopped" || debts.length === 0) return [];
   const alike = Map.groupBy(debts, ({ debt, job }) => `${nameOwedState(known.definition, debt.what)} (run ${job})`);

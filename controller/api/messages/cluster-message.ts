@@ -8,6 +8,7 @@ import type { ClusterStatusInput } from "../../../shared/wire/generated/muster/c
 import type { NodeStatusInput } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { readNotes } from "../../plan/checks/shown-notes.ts";
+import { isSeenRestored } from "../../plan/node-states.ts";
 import { estimateTimeLeft, listUsualTimes } from "../../run/earlier/estimate-run.ts";
 import { outlineOf } from "../../run/earlier/run-outline.ts";
 import { findQuotedError } from "../../run/model/quoted-error.ts";
@@ -35,6 +36,7 @@ export function clusterView(
   const facts = orchestrator.facts(cluster.name);
   const { speed } = orchestrator.observations;
   const bindings = statusBindings(now.snapshot, facts.bindings, wallMs, speed);
+  const debts = facts.debts.filter((debt) => now.open || !isSeenRestored(now.snapshot, debt));
   const nodes = (isSummary ? [] : now.nodes).map((node) => nodeView(lastSeen, now, node, bindings, speed));
   return {
     name: cluster.name,
@@ -45,7 +47,7 @@ export function clusterView(
     declared: now.nodes.length,
     nodes,
     bindings,
-    debts: debtsOf(facts.debts, now.known.definition),
+    debts: debtsOf(debts, now.known.definition),
     run: now.open?.run.id ?? "",
     runState: now.open ? stateOf(now.open.run) : "",
     runSentence: sanitize(now.open?.sentence ?? ""),

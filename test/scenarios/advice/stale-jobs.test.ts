@@ -54,6 +54,23 @@ test("Ocient: a stop that was aborted after the LAT raises an alarm, which a sta
   expect(site.commands()).toEqual(["l1 stop-lat", "l1 start-lat"]);
 });
 
+test("Ocient: the alarm for the LAT ends when a person starts it, and returns if it stops again", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  const hosts = site.stage.world as OcientHosts;
+  hosts.fault("f1:query-holds");
+  await site.begin("stop db --graceful");
+  await site.until(() => site.commands().includes("l1 stop-lat"));
+  await site.pass(10_000);
+  await abort(site);
+  expect(await site.exits(1, "status --check")).toContain("LAT stopped");
+  void hosts.run("l1", "start-lat", ["/usr/bin/systemctl", "start", "lat"]);
+  await site.pass(60_000);
+  expect(await site.exits(0, "status db --check")).not.toContain("To restore");
+  void hosts.run("l1", "stop-lat", ["/usr/bin/systemctl", "stop", "lat"]);
+  await site.pass(60_000);
+  expect(await advise(site)).toBe("start db");
+});
+
 test("Ocient: the alarm for a stopped pipeline advises a start, and not the rest of the stop", async () => {
   const site = await openHistorySite({ product: "ocient" });
   (site.stage.world as OcientHosts).world.pipelines.push({
