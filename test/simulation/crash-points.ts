@@ -26,6 +26,7 @@ export interface Crashed {
 
 const SEED = 7;
 const ENDS_WITHIN_MS = 30 * 60_000;
+const PLANS_WITHIN_MS = 60_000;
 
 export const sortOf = ({ process, kind }: CrashPoint): string => `${process.split(" ")[0]}: ${kind}`;
 
@@ -72,8 +73,9 @@ export async function runOnce(
   await operator.start(stage.scene.verb, stage.scene.leader);
   const over = () => ["ended", "paused"].includes((operator.open?.run ?? operator.run)?.life.is ?? "");
   await stage.someoneLeads();
-  // If it was killed before the run was journalled, there is none: the person requests it again.
-  if (operator.run === null) await operator.start(stage.scene.verb, stage.scene.leader);
+  // If it was killed before the run was journalled, there is none. The person requests it again, once the first plan has been refused.
+  if (!(await stage.clock.until(() => operator.run !== null, PLANS_WITHIN_MS)))
+    await operator.start(stage.scene.verb, stage.scene.leader);
   await stage.clock.until(over, ENDS_WITHIN_MS);
   judgePause(stage, operator, victim);
   const paused = await answerPause(operator);
