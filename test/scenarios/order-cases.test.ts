@@ -89,6 +89,18 @@ test("SingleStore: a restart does not start the aggregators if a leaf that it le
   expect(site.listRunning()).toEqual(["l1"]);
 });
 
+test("SingleStore: a roll leaves the master running while the agent of a leaf is silent", async () => {
+  const site = await openHistorySite({ product: "singlestore" });
+  await site.begin("roll db");
+  await site.until(() => site.commands().includes("c1 stop-node"));
+  // The leaf serves on, and its agent stays away.
+  Object.assign(site.stage.hosts.get("l1") ?? {}, { powered: false });
+  site.stage.hosts.get("l1")?.killAgent();
+  await site.settle();
+  expect(await site.exits(5, "watch db")).toContain("so m1 keeps running");
+  expect(site.commands()).not.toContain("m1 stop-node");
+});
+
 test("Ocient: a start without the only Loader says that pipelines are resumed without it", async () => {
   const site = await openHistorySite({ product: "ocient" });
   await site.carryOut("stop db");

@@ -20,6 +20,7 @@ import { isOnDeadHost } from "../model/evolve-host-dead.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
 import type { Run, RunPhase } from "../model/run.ts";
+import { findTurn } from "../model/run-turns.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
@@ -35,9 +36,18 @@ export function checkOrder(run: Run, input: DecisionInput, phase: RunPhase, node
     const move = findMove(order, node, phase.plan.action, phase.plan.until);
     return move ? { node, move } : [];
   });
-  const ofMoves = moves.flatMap(({ node, move }) => judgeMove(order, states, node, move));
+  // A roll does not stop a node that it could not start again without risk to the data.
+  const returns = moves.flatMap(({ node, move }) =>
+    move === "stop" && isStartedInTurn(run, order, phase, node) ? { node, move: "start" as const } : [],
+  );
+  const ofReturns = returns
+    .flatMap(({ node, move }) => judgeMove(order, states, node, move))
+    .filter(
+      ({ by, risk }) => risk.losesData && risk.name !== SECOND_CLUSTER && !isStartedInTurn(run, order, phase, by),
+    );
+  const ofMoves = [...moves.flatMap(({ node, move }) => judgeMove(order, states, node, move)), ...ofReturns];
   const stale = new Map([
-    ...moves.flatMap(({ node, move }) => listStaleMembers(run, input, order, states, node, move)),
+    ...[...moves, ...returns].flatMap(({ node, move }) => listStaleMembers(run, input, order, states, node, move)),
     ...(ofMoves.some((one) => holdsRun(run, input, one)) ? listUnseenRoles(run, input, order, states) : []),
   ]);
   if (stale.size > 0 && countHeldMs(input, "order") <= scaledDeadline(REVERIFY_WITHIN_MS, input.speed)) {
@@ -57,8 +67,14 @@ export function checkOrder(run: Run, input: DecisionInput, phase: RunPhase, node
   const found = verdict.is === "unknown" ? "is not seen" : isRunningOn ? "runs" : "is not ready";
   const passesWhen = `${by} is seen ${isRunningOn ? "stopped" : "ready"}`;
   const refusal = { passesWhen, override: `${risk.name}:${by}` };
-  return pause(input, readPauseRule(risk.name), `${by} ${found}: ${risk.says}`, by, null, refusal);
+  const effect = ofReturns.includes(verdict) ? `, so ${verdict.node} keeps running. At its restart` : ":";
+  return pause(input, readPauseRule(risk.name), `${by} ${found}${effect} ${risk.says}`, by, null, refusal);
 }
+
+const isStartedInTurn = (run: Run, order: ClusterOrder, phase: RunPhase, node: string): boolean =>
+  findTurn(run, phase)?.phases.some(
+    ({ plan }) => plan.nodes.includes(node) && findMove(order, node, plan.action, plan.until) === "start",
+  ) ?? false;
 
 /** Whether the run must pause: the verdict needs an override that nobody has given, or has a cost that nobody was told. */
 export function holdsRun(run: Run, { definition }: Pick<DecisionInput, "definition">, verdict: Verdict): boolean {

@@ -157,8 +157,8 @@ async function judgeBlackout(run: ChangedRun, host: string, { point, planned }: 
   const debt = run.listAlarms().find((alarm) => alarm.startsWith("debt"));
   if (debt && run.verb === "roll") return [`every node is back, but: ${debt}`];
   if (run.verb === "roll" && life?.is === "ended" && life.how !== "done") {
-    const [, command = "", named] = /(muster roll \w+)(?: --nodes ([\w,-]+))?/.exec(life.verdict) ?? [];
-    const left = command ? (named?.split(",") ?? planned) : [];
+    const [, named = ""] = /Left: the roll of ([^.]*)/.exec(life.verdict) ?? [];
+    const left = planned.filter((node) => namesNode(named, node));
     const forgotten = planned.filter((node) => ![...run.stopped, ...left, point.subject].includes(node));
     const [, onTrial = ""] = /Trial not passed: (.*?)\./.exec(life.verdict) ?? [];
     const mayRepeat = (node: string) =>
