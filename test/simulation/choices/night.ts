@@ -7,6 +7,7 @@ import { SingleStoreHosts } from "../products/singlestore.ts";
 import type { Hosts, Row } from "./rows.ts";
 
 const REFUSED = 3;
+const PROBES_MS = 5_000;
 /** A host boots, and a node that was stuck gets to its end. */
 const REPAIR_MS = 3 * 60_000;
 
@@ -71,6 +72,13 @@ export class Night {
   }
 
   readRun = () => this.#cli.session.call("GetRun", { run: this.fleet.run.id });
+
+  /** Advice rests on the probes of a heartbeat, which these agents otherwise leave out to save time. */
+  async readNextSteps() {
+    for (const host of this.fleet.stage.hosts.values()) host.beat();
+    await this.fleet.pass(PROBES_MS);
+    return (await this.readRun()).next;
+  }
 
   /**
    * Until the run pauses or ends. A graceful stop of Ocient that continues an aborted one asks about queries,

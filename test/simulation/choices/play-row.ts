@@ -108,8 +108,8 @@ async function abort(night: Night, choice: Choice, way: number): Promise<void> {
   await checkCounts(night);
   for (let typed = 0; ; typed++) {
     await night.fleet.pass(READING_MS);
-    if ((await night.readRun()).next[0]?.needs) await night.repairAll();
-    const step = (await night.readRun()).next[typed === 0 ? way : WAY_ON];
+    if ((await night.readNextSteps())[0]?.needs) await night.repairAll();
+    const step = (await night.readNextSteps())[typed === 0 ? way : WAY_ON];
     if (!step) return;
     if (step.needs || typed === MOST_STEPS) throw new Error(`no next step leads on: ${step.command} (${step.says})`);
     const refusal = await night.begin(step.command.replace("muster ", ""));
