@@ -77,9 +77,18 @@ export function untilPresent(hosts: Hosts, admin: string, members: readonly stri
   });
 }
 
+const REFUSED = 3;
+let lastRefusal = "";
+
+/** For the report of a failed test. */
+export const readLastRefusal = (): string => lastRefusal;
+
 /** A command line on the controller's host, without `muster`. */
-export function muster(hosts: Hosts, admin: string, line: string, deadlineMs = 60_000): Promise<Finished> {
-  return hosts.exec(admin, ["bash", "-lc", `cd && muster ${line}`], { deadlineMs });
+export async function muster(hosts: Hosts, admin: string, line: string, deadlineMs = 60_000): Promise<Finished> {
+  const finished = await hosts.exec(admin, ["bash", "-lc", `cd && muster ${line}`], { deadlineMs });
+  if (finished.exitCode === REFUSED)
+    lastRefusal = `The last refusal: muster ${line}\n${finished.stdout}${finished.stderr}`;
+  return finished;
 }
 
 /** Installs or upgrades; a part that runs is started again. */

@@ -29,9 +29,9 @@ export async function restore(hosts: Hosts): Promise<void> {
   await awaitVoters(hosts, "at-coord", ["at-coord", "at-eng1", "at-eng2"]);
   await maintenance(hosts, "at-eng1", "off");
   await untilLedBy(hosts, "at-eng1");
-  await until("Muster sees who leads", SEEN_WITHIN_MS, async () => {
+  await until("Muster sees every node up, and who leads", SEEN_WITHIN_MS, async () => {
     const seen = await clusterSeen(hosts);
     const [leader] = seen?.bindings ?? [];
-    return seen?.runState === "" && leader?.standing === "seen" && leader.node === "at-eng1";
+    return seen?.state === "up" && seen.runState === "" && leader?.standing === "seen" && leader.node === "at-eng1";
   });
 }
