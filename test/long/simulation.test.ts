@@ -2,6 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import { expect, test } from "vitest";
+import { FUTILE } from "../simulation/advised-person.ts";
 import { DELIBERATE_BUGS } from "../simulation/bugs/catalogue.ts";
 import { crashEverywhere } from "../simulation/crash-points.ts";
 import { allProducts } from "../simulation/products/all.ts";
@@ -14,10 +15,15 @@ const products = await allProducts();
 
 test("random storms keep every promise", LONG, async () => {
   const first = randomInt(1e8);
+  const futile = [];
   for (let seed = first; seed < first + 200; seed += 1) {
     const { faults } = await playStorm(drawScript(seed, products));
-    expect(faults, `npm run -s simulate -- --seed ${seed} --trace`).toEqual([]);
+    const harmful = faults.filter((fault) => !FUTILE.test(fault));
+    expect(harmful, `npm run -s simulate -- --seed ${seed} --trace`).toEqual([]);
+    if (faults.length > 0) futile.push(seed);
   }
+  // With the budget of 3 in 1,000 used up, one search in 40 would have more.
+  expect(futile.length, `futile advice, seeds ${futile}`).toBeLessThanOrEqual(2);
 });
 
 test.each(products)("$name has the same storm twice for the same seed", LONG, async (product) => {

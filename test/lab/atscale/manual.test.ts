@@ -17,10 +17,10 @@ testManualRuns(hosts, {
     start: "while pgrep -f 'bin/[s]upervisord'; do sleep 1; done; su - atscale -c /opt/atscale/bin/atscale_start",
   },
   unknownForm: {
-    during: "stop",
+    during: "start",
     findHosts: async () => ["at-qe1"],
     tool: "/opt/atscale/bin/atscale_service_control",
-    filter: "sed -E 's/no such file|refused connection/is dormant/'",
+    filter: "sed -E 's/RUNNING/is awake/'",
     reason: /supervisor/,
   },
 });

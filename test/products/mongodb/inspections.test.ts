@@ -60,6 +60,7 @@ net:
   expect(await read("settings")).toEqual({
     ...{ replicaSet: "007", data: `${folder}/data`, logs: "", runtime: "/srv/pid" },
     ...{ reads: expect.stringContaining("/ca.pem"), certificates: "/a.pem" },
+    ...{ dbPath: `${folder}/data`, port: "27017" },
   });
 });
 

@@ -58,6 +58,8 @@ interface AnyWorld {
   hosts: Record<string, unknown>;
   nodes?: Record<string, unknown>;
   metadata?: unknown;
+  agenda: { due: { kind: string; call?: string; node?: string } }[];
+  calls: Record<string, { node: string }>;
 }
 
 export class DriftingCluster implements ProductWorld {
@@ -91,6 +93,11 @@ export class DriftingCluster implements ProductWorld {
     for (const name of Object.keys(layout))
       if (layout[name] === this.layout[name]) fresh.hosts[name] = world.hosts[name];
     Object.assign(world, { setup: fresh.setup, hosts: fresh.hosts });
+    // What was due for a node that has left never happens.
+    world.agenda = world.agenda.filter(({ due }) => {
+      const node = due.node ?? world.calls[due.call ?? ""]?.node;
+      return node === undefined || node in layout;
+    });
     if (fresh.nodes) {
       for (const [name, node] of Object.entries(fresh.nodes))
         Object.assign(node as object, world.nodes?.[name], { copies: (node as { copies: unknown }).copies });
