@@ -16,6 +16,9 @@ const REWORDED: [string, string][] = [
   ["wait as long again", "wait again, with the same timeout"],
   ["it is left as it is", "it may stay on, and whatever runs there crashes if its power is cut"],
   ["go on without", "continue without"],
+  ["paused the order", "paused the job"],
+  ["the order paused", "the job paused"],
+  ["steps of an order", "steps of a job"],
 ];
 const SCREENS = new Map(
   REWORDED.reduce((text, [old, now]) => text.replaceAll(old, now), readFileSync(`${RECORDING}.txt`, "utf8"))
