@@ -15,6 +15,7 @@ import type { ListedMember } from "../observations/layout/read-layout.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { Debt } from "./debt.ts";
 import type { ObservedProxy } from "./proxies/proxy-state.ts";
+import type { PlannedProxy, ProxyDuty } from "./proxies/proxy-types.ts";
 import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-types.ts";
 import type { PlannedTask, TaskJob } from "./tasks/task-types.ts";
 import type {
@@ -276,34 +277,6 @@ export interface GivenValues {
   readonly values: Readonly<Record<string, string>>;
   /** By parameter: why it could not be read. */
   readonly unread?: Readonly<Record<string, string>>;
-}
-
-/** What the proxies do around a phase. */
-export interface ProxyDuty {
-  /** Each node is drained before its command. */
-  readonly drains?: boolean;
-  /** The leader's command interrupts writes, so poolers are paused before it. */
-  readonly interrupts?: boolean;
-  /** After the leader's command, proxies are pointed at the node that takes writes. */
-  readonly routes?: boolean;
-  /** For display. */
-  readonly steps: readonly string[];
-}
-
-export interface PlannedProxy {
-  readonly name: string;
-  /** Of its definition. */
-  readonly digest: string;
-  /** The run goes on if it cannot be used. */
-  readonly isOptional: boolean;
-  /** The servers that were drained already. Missing if it was not asked. */
-  readonly drained?: readonly string[];
-  /** The backends that it cannot drain or route, as the plan has said. */
-  readonly skips?: readonly string[];
-  /** The backends that it could pause. */
-  readonly pauses?: readonly string[];
-  /** It has a backend that leads to one node until Muster changes it. */
-  readonly hasFixedRoute?: boolean;
 }
 
 export interface PlannedBinding {

@@ -6,10 +6,11 @@ import { takesDown } from "../checks/stop-checks.ts";
 import { nodeStateNow } from "../node-states.ts";
 import { isAuxiliary } from "../phase-kinds.ts";
 import { isHandOver } from "../phases/turns.ts";
-import type { PlannedPhase, PlannedProxy, PlanRequest, ProxyDuty, Refusal } from "../plan-types.ts";
+import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 import { type Judgement, judgeDrains, judgeRoutes, listSuccessors, type Switchover } from "./judge-proxy.ts";
 import { isFixedRoute, listPausable, NO_OBSTACLES, type ObservedProxy, type ProxyServer } from "./proxy-state.ts";
+import type { PlannedProxy, ProxyDuty } from "./proxy-types.ts";
 
 export const PROXY_RULE = "proxy-unusable";
 export const PROXY_RISK = "may fail the requests of clients that use this proxy";

@@ -3,10 +3,10 @@ import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
 import type { Debt } from "../../plan/debt.ts";
-import type { PlannedProxy } from "../../plan/plan-types.ts";
 import { type ProxyObstacles, type ProxyState, readObstacles, readProxyState } from "../../plan/proxies/proxy-state.ts";
 import { PROXY_RISK, PROXY_RULE } from "../../plan/proxies/proxy-steps.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
+import type { PlannedProxy } from "../../plan/proxies/proxy-types.ts";
 import { maxObservationAge } from "../base/deadlines.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../base/decision.ts";
 import { pause } from "../base/pause-run.ts";
