@@ -58,7 +58,8 @@ export function resolveBinding(
   if (unmatched?.is === "unmatched") return nobody("unmatched", `${unmatched.by}: ${unmatched.reason}`);
   const boundNodes = listings.filter((t) => t.is === "bound");
   const [first, ...others] = boundNodes;
-  if (!first) return nobody("absent", `${listings.map((t) => t.by).join(", ")} list no ${binding.title}`);
+  const verb = listings.length === 1 ? "lists" : "list";
+  if (!first) return nobody("absent", `${listings.map((t) => t.by).join(", ")} ${verb} no ${binding.title}`);
   const denies = listings.find((t) => t.is === "none");
   if (denies) return nobody("disagreed", `${first.by} says ${describe(first)}, ${denies.by} lists no ${binding.title}`);
   const differs = others.find((o) => o.node !== first.node || o.identity !== first.identity);

@@ -506,8 +506,16 @@ conditions:
           "Patroni runs, and Postgres does not. If the logs keep saying \"No cluster leader\", Consul may need the vote of a stopped node. "
         remedy: >-
           "Do not run atscale_start there, because its copy could take the lead: run Consul alone there until every server votes, end it, and resume (muster docs products/atscale)"
+        # The vendor does not say what atscale_start does where the supervisor runs, as it does after a stop that failed halfway.
+        stoppedNames: >-
+          services.services.filter(s, s.state == "STOPPED" &&
+          (has(baseline.services) ? s.name in baseline.services : !s.name.startsWith("virtual"))).map(s, s.name)
       cases:
         - { when: "@patroniWaits", then: "@cause + @remedy" }
+        - when: size(@stoppedNames) > 0
+          then: >-
+            "Start the stopped services, and resume. As " + option.user + " on that host: " + option.root +
+            "/bin/atscale_service_control start " + @stoppedNames.join(" ")
         - { when: "!@unelected", then: '""' }
         - { when: postgres.paused, then: '"Patroni elects no leader in maintenance mode: " + @patronictl + " resume"' }
       otherwise: >-

@@ -11,6 +11,11 @@ test("after an aborted roll of SingleStore, the printed commands finish the roll
   expect(played).toMatchObject({ pauses: 1, findings: [] });
 });
 
+test("after a stop of AtScale that failed halfway, the printed commands bring the node back", async () => {
+  const played = await playRow({ table: TABLES.atscale, procedure: "stop db", node: "q1", fault: "disk-full" });
+  expect(played.findings).toEqual([]);
+});
+
 test("the table fails if a choice does not name its cost", async () => {
   const { definition } = TABLES.singlestore;
   const { failover: _removed, ...risks } = definition.risks ?? {};

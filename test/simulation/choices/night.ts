@@ -131,6 +131,18 @@ export class Night {
     await this.fleet.pass(REPAIR_MS);
   }
 
+  /** The simulated atscale_start leaves a half stopped node as it is. The person types the command that the pause gives, if any. */
+  async startNamedServices(): Promise<void> {
+    const { pause } = await this.readRun();
+    const [, command] = /bin\/(atscale_service_control start [\w ]+)/.exec(JSON.stringify(pause)) ?? [];
+    const resume = pause?.choices.find(({ asks }) => asks === "resume");
+    if (!command || !resume) return;
+    void this.fleet.hosts.call(this.#row.node, ...command.split(" "));
+    await this.fleet.pass(REPAIR_MS);
+    await this.choose(resume);
+    await this.settle();
+  }
+
   /** Starts a run. Returns the refusal, or null. */
   async begin(line: string): Promise<string | null> {
     this.steps.push(line);

@@ -109,12 +109,15 @@ async function abort(night: Night, choice: Choice, way: number): Promise<void> {
   for (let typed = 0; ; typed++) {
     await night.fleet.pass(READING_MS);
     if ((await night.readNextSteps())[0]?.needs) await night.repairAll();
-    const step = (await night.readNextSteps())[typed === 0 ? way : WAY_ON];
+    const steps = await night.readNextSteps();
+    // A person does not take a second way of which the screen says that it is refused.
+    const step = steps[typed === 0 && !steps[way]?.needs ? way : WAY_ON];
     if (!step) return;
     if (step.needs || typed === MOST_STEPS) throw new Error(`no next step leads on: ${step.command} (${step.says})`);
     const refusal = await night.begin(step.command.replace("muster ", ""));
     if (refusal !== null) throw new Error(`the printed next step is ${refusal}`);
     await night.settle();
+    if (night.isPaused) await night.startNamedServices();
     if (night.isPaused) throw new Error(`the printed next step does not finish: ${night.fleet.sentence}`);
   }
 }

@@ -5,7 +5,7 @@
 import { isPaused } from "./faults.ts";
 import { aliveOn, harm, hostOf, isUp, type Scene } from "./scene.ts";
 import type { Role, World } from "./state.ts";
-import { nodesWith, rolesOf } from "./topology.ts";
+import { keyServiceOf, nodesWith, rolesOf } from "./topology.ts";
 
 /** Every harm with its meaning. */
 export const harms: Readonly<Record<string, string>> = {
@@ -70,12 +70,9 @@ export function judgeStart(scene: Scene, node: string): void {
     return;
   }
   if (host.supervisor === "up") {
-    harm(
-      scene,
-      "repeated",
-      node,
-      `atscale_start on ${node}, which ${host.job === "starting" ? "is starting" : "is up"}`,
-    );
+    const isHalfStopped = host.services[keyServiceOf(world.setup, node)]?.state === "STOPPED";
+    if (host.job === "starting") harm(scene, "repeated", node, `atscale_start on ${node}, which is starting`);
+    else if (!isHalfStopped) harm(scene, "repeated", node, `atscale_start on ${node}, which is up`);
     return;
   }
   const roles = rolesOf(world.setup, node);
