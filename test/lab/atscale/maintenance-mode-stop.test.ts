@@ -8,9 +8,10 @@ import { muster } from "./muster.ts";
 import { advisedResume, advisedShutdown, currentRun, untilItRests } from "./run.ts";
 import { acknowledged, runsPostgres } from "./seen.ts";
 import { restore, sharedCluster } from "./shared-cluster.ts";
-import { asAtScale, commandsSince, maintenance } from "./vendor.ts";
+import { asAtScale, commandsSince, knowsOfMaintenance, maintenance } from "./vendor.ts";
 
 const MINUTE = 60_000;
+const DELAYS_STOP = "/run/lab-delays-stop";
 const hosts = sharedCluster();
 const now = () => Date.now() / 1000;
 
@@ -51,11 +52,14 @@ test("switched on while a replica stops, its Postgres runs on: that is named, an
   timeout: 15 * MINUTE,
 }, async () => {
   const began = now();
+  await hosts.write("at-eng2", DELAYS_STOP, "");
   await muster(hosts, `stop ${CLUSTER} --yes --detach`);
   await until("the replica is told to stop", 5 * MINUTE, async () =>
     (await commandsSince(hosts, began)).some(({ host }) => host === "at-eng2"),
   );
   await maintenance(hosts, "at-eng1", "on");
+  await until("the replica's Patroni knows of it", MINUTE, () => knowsOfMaintenance(hosts, "at-eng2"));
+  await hosts.run("at-eng2", ["rm", DELAYS_STOP]);
   const left = await untilItRests(hosts, 5 * MINUTE);
   expect({ state: left.state, rule: left.pause?.rule, node: left.pause?.node }).toEqual({
     ...{ state: "paused", rule: "blocked", node: "at-eng2" },

@@ -35,6 +35,13 @@ export async function maintenance(hosts: Hosts, engine: Engine, mode: "on" | "of
   });
 }
 
+/** Each Patroni learns of the mode in its next loop, up to ten seconds after the listing shows it. */
+export async function knowsOfMaintenance(hosts: Hosts, engine: Engine): Promise<boolean> {
+  const signal = AbortSignal.timeout(ANSWER_WITHIN_MS);
+  const answer = await fetch(`http://${hosts.address(engine)}:${REST_PORT}/patroni`, { signal });
+  return ((await answer.json()) as { pause?: boolean }).pause === true;
+}
+
 /**
  * Waits until the other copy receives every row: Patroni lists a copy as running before that, promotes it when told to, and the rows that it
  * lacks are lost.
