@@ -137,12 +137,10 @@ test(
     const before = (await commandLog(lab.dir)).length;
     const floors = async (without: string[]) =>
       (await lab.plan("roll", { without })).refused.filter(({ rule }) => rule === "member-floor");
-    await eventually("the silence is seen", async () => (await floors([])).length > 0);
+    const rules = async () => (await lab.plan("roll")).refused.map(({ rule }) => rule);
+    await eventually("the silence is seen", async () => (await rules()).includes("agent-silent"));
 
-    const told = (await floors([])).filter(({ override }) => override.endsWith(`:${other}`));
-    expect(told.map(({ message }) => message)).toEqual([
-      expect.stringContaining("healthy without it, which Muster cannot confirm: 1 of 3 qualify, 2 needed"),
-    ]);
+    expect(await rules()).toEqual(["agent-silent"]);
     expect((await floors([silent])).map(({ message }) => message).toSorted()).toEqual(
       [other, leader]
         .toSorted()

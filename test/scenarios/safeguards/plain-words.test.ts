@@ -19,7 +19,7 @@ test("a SingleStore roll says what it leaves detached, and which need for a rest
   expect(await site.exits(0, "runs --ticket CHG-8 --orders")).toBe("No run matches.\n");
 });
 
-test("a leaf that cannot be checked names the master that is down", { tags: ["long"] }, async () => {
+test("the pause of a leaf names the master that is down", { tags: ["long"] }, async () => {
   const site = await openHistorySite({ product: "singlestore" });
   site.failTask(1);
   await site.carryOut("roll db --before change --nodes l2");
@@ -30,7 +30,7 @@ test("a leaf that cannot be checked names the master that is down", { tags: ["lo
   };
   await site.exits(0, "retry db l2");
   await site.settle();
-  expect(await site.exits(0, "why db")).toContain("l2 cannot be checked while the master-aggregator m1 is down");
+  expect(await site.exits(0, "why db")).toContain("no node can come online without m1");
 });
 
 test("a command that its agent has refused says so, and how the node stands", async () => {

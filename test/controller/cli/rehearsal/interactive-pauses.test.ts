@@ -75,9 +75,9 @@ it.skipIf(!existsSync("/usr/bin/script"))(
     const address = /^[^;\s]+/.exec(shown)?.[0] ?? "";
     await shows("Type lab to continue:");
     terminal.stdin?.write("lab\r");
-    await shows("2 run the command on e1 again");
+    await shows("1 run the command on e1 again");
     await shows(PROMPT);
-    terminal.stdin?.write("2\r");
+    terminal.stdin?.write("1\r");
     await shows("PAUSED");
     await shows(PROMPT);
     expect(await muster(["abort", "lab", "--controller", address])).toMatchObject({ exit: 0 });
