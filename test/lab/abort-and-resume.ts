@@ -55,7 +55,9 @@ export async function abortAndResume(site: ChangedCluster, verb: "roll" | "resta
   await type(0, `abort ${cluster}`);
   const verdict = (await type(1, `watch ${cluster}`)).replace(/^.*(?=^Aborted)/ms, "");
   console.log(`Aborted during ${moment}:\n${verdict}`);
-  expect(verdict).toMatch(new RegExp(`^Next +muster resume ${cluster}$`, "m"));
+  await until("a resume is offered", 120_000, async () =>
+    (await readRun()).next.some(({ command }) => command === `muster resume ${cluster}`),
+  );
   console.log((await type(0, `resume ${cluster} --yes`)).replaceAll(/^\d\d:\d\d:\d\dZ .*\n/gm, ""));
   expect(await readRecord()).toEqual(nodes);
   await until(

@@ -72,12 +72,13 @@ export function refusals(
   const found = [
     // Covers all parts: a restart whose start is not possible is refused before its stop.
     ...callTheRoll(request, snapshot, phases),
-    // A node that is starting may not answer yet. A return waits for it, and gives no command before it is seen.
-    ...(request.verb === "return" ? [] : unseen(snapshot, own)),
-    ...blockedNodes(snapshot, own),
+    // Advice quotes the first refusal. A node that does not answer because it is stopping needs a wait, and must not be left out.
     ...(isRollHalf(request.verb)
       ? wrongWay(snapshot, own, request.verb === "drain" ? "stop" : "start", true)
       : wrongWay(snapshot, own, first, adopts(request, first))),
+    // A node that is starting may not answer yet. A return waits for it, and gives no command before it is seen.
+    ...(request.verb === "return" ? [] : unseen(snapshot, own)),
+    ...blockedNodes(snapshot, own),
     ...(first === "start" && !adopts(request, first) && !isRejoin(request, own) ? aheadOfOrder(snapshot, own) : []),
     ...always,
   ];

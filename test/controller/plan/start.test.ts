@@ -9,6 +9,7 @@ import {
   services,
   stoppedNode,
   stoppedWorld,
+  Unseen,
   upNode,
   upWorld,
 } from "../../support/atscale-sight.ts";
@@ -40,6 +41,13 @@ describe("start", () => {
     const given = planned("start", stoppedWorld(), { facts: seen, options: options({ leader: "bi-02" }) });
     expect(given.refused).toEqual([]);
     expect(given.bindings.leader).toMatchObject({ node: "bi-02", standing: "given", detail: "TL 3" });
+  });
+
+  test("says first that a node is stopping, if its supervisor refuses to answer for that reason", () => {
+    const world = upWorld();
+    const stopping = { ...world["bi-04"], services: new Unseen("Fault 6: SHUTDOWN_STATE", "unknown") };
+    const [refused] = planned("start", { ...world, "bi-04": stopping }).refused;
+    expect(refused).toMatchObject({ message: "bi-04 has a stop in progress", passesWhen: "its stop has ended" });
   });
 
   test("with no leader remembered refuses", () => {

@@ -6,7 +6,7 @@ import { until } from "../until.ts";
 import { awaitVoters } from "./consul.ts";
 import { ADMIN, CLUSTER, HOSTS } from "./hosts.ts";
 import { clusterSeen, muster } from "./muster.ts";
-import { maintenance, start, untilLedBy } from "./vendor.ts";
+import { awaitShutdown, maintenance, start, untilLedBy } from "./vendor.ts";
 
 /** A stopped cluster is probed only every half minute. */
 const SEEN_WITHIN_MS = 180_000;
@@ -25,6 +25,7 @@ export async function restore(hosts: Hosts): Promise<void> {
   }
   await hosts.run(ADMIN, ["systemctl", "start", "muster-nats", "muster-controller"]);
   await muster(hosts, `abort ${CLUSTER}`);
+  await Promise.all(HOSTS.map((host) => awaitShutdown(hosts, host)));
   await start(hosts, ...HOSTS);
   await awaitVoters(hosts, "at-coord", ["at-coord", "at-eng1", "at-eng2"]);
   await maintenance(hosts, "at-eng1", "off");

@@ -10,6 +10,7 @@ const ROOT = "/opt/atscale";
 const PATRONICTL = `${ROOT}/current/python/bin/python3 ${ROOT}/current/bin/database/patronictl -c ${ROOT}/conf/patroni.yml`;
 const REST_PORT = 10521;
 const ANSWER_WITHIN_MS = 3_000;
+const SHUTDOWN_WITHIN_MS = 120_000;
 const MAINTENANCE_WITHIN_MS = 120_000;
 /** Patroni gives up a lost leader after 30 s (ttl); an election and a copy that catches up take additional time. */
 const LED_WITHIN_MS = 180_000;
@@ -20,6 +21,14 @@ export function asAtScale(hosts: Hosts, host: Host, command: string): Promise<Fi
 
 export async function start(hosts: Hosts, ...named: readonly Host[]): Promise<void> {
   await Promise.all(named.map((host) => asAtScale(hosts, host, `${ROOT}/bin/atscale_start`)));
+}
+
+/** A supervisor that is shutting down takes no start. Returns at once on any other host. */
+export async function awaitShutdown(hosts: Hosts, host: Host): Promise<void> {
+  await until(`no shutdown is in progress on ${host}`, SHUTDOWN_WITHIN_MS, async () => {
+    const { stdout, stderr } = await asAtScale(hosts, host, `${ROOT}/bin/atscale_service_control status`);
+    return !(stdout + stderr).includes("SHUTDOWN_STATE");
+  });
 }
 
 function patronictl(hosts: Hosts, engine: Engine, words: string): Promise<Finished> {
