@@ -2,6 +2,7 @@
 
 import type { Clock } from "../../shared/clock.ts";
 import { type Cluster, listNodesOn } from "../../shared/cluster/cluster.ts";
+import { numberOf } from "../journal/chain.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { isResting } from "../orders/occupancy.ts";
 import { type Facts, noFacts } from "../plan/plan-types.ts";
@@ -65,15 +66,21 @@ function listOpenJobs(state: StoredState, cluster: string): OpenJob[] {
   const run = findOpenRun(state, cluster);
   const orders = [...state.orders.open.values()].filter(({ clusters }) => clusters.includes(cluster));
   return [
-    ...(run
-      ? [{ id: run.id, verb: run.plan.verb, job: nameJob(run), isIdle: false, startedAtMs: run.startedAtMs }]
-      : []),
+    ...(run ? [run] : []).map((one) => ({
+      id: one.id,
+      verb: one.plan.verb,
+      job: nameJob(one),
+      isIdle: false,
+      startedAtMs: one.startedAtMs,
+      runsBefore: (numberOf(one.id).number ?? 1) - 1,
+    })),
     ...orders.map((order) => ({
       id: order.id,
       verb: order.verb,
       job: nameJob({ ...order, order: null }),
       isIdle: order.life.is === "paused" || isResting(order, cluster),
       startedAtMs: order.startedAtMs,
+      runsBefore: order.runsBefore?.[cluster] ?? 0,
     })),
   ];
 }

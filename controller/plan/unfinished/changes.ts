@@ -112,6 +112,8 @@ export interface OpenJob {
   /** An order that is paused, or waits for a window. It leaves its clusters to others. */
   readonly isIdle: boolean;
   readonly startedAtMs?: number;
+  /** The number of the cluster's newest run before it began. */
+  readonly runsBefore?: number;
 }
 
 export type TaskChanges = readonly TaskChange[];
@@ -127,6 +129,9 @@ export const listAttempts = (changes: TaskChanges = []): NodeChange[] =>
 
 export const findAttempt = (change: TaskChange | undefined, node: string): Attempt | undefined =>
   change && Object.hasOwn(change.attempts, node) ? change.attempts[node] : undefined;
+
+/** Orders attempts. Their times cannot, because they come from the clocks of several controllers. */
+export const readRunNumber = ({ command }: Attempt): number => numberOf(command.split("/")[0] ?? "").number ?? 0;
 
 export const isUnresolved = ({ result, acceptedBy, repairedBy }: Attempt): boolean =>
   result !== "done" && acceptedBy === undefined && repairedBy === undefined;
@@ -163,9 +168,10 @@ export function hasHadTask(
 
 /** By node: the last time that the task or its undo ran, in any job. */
 export function findLastAttempts(changes: TaskChanges = [], task = ""): Map<string, NodeChange> {
-  const readNumber = ({ attempt }: NodeChange): number => numberOf(attempt.command.split("/")[0] ?? "").number ?? 0;
   const attempts = listAttempts(changes.filter((change) => change.task === task));
-  return new Map(attempts.sort((a, b) => readNumber(a) - readNumber(b)).map((one) => [one.node, one]));
+  return new Map(
+    attempts.sort((a, b) => readRunNumber(a.attempt) - readRunNumber(b.attempt)).map((one) => [one.node, one]),
+  );
 }
 
 /** The changes of other jobs that were made on top of this one. */

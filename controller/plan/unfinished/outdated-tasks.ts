@@ -3,7 +3,7 @@
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { formatTaskAction, type TaskAction } from "../../../shared/tasks.ts";
 import type { Facts } from "../plan-types.ts";
-import { type Attempt, findAttempt, isUnresolved, type NodeChange, type TaskChange } from "./changes.ts";
+import { type Attempt, findAttempt, isUnresolved, type NodeChange, readRunNumber, type TaskChange } from "./changes.ts";
 import { dropPending, mapAttempts } from "./update-changes.ts";
 
 /** A task that prepares a change, such as a backup, vouches for the data of this long. */
@@ -24,12 +24,11 @@ export function reviseChanges(facts: Facts, wallMs: number): Facts {
   const revised = changes.flatMap((change) => {
     if (!unfinished.has(change.job) && change.job !== changes.at(-1)?.job) return change;
     // Nothing becomes outdated while its job is at work.
-    const atMs = Math.min(
-      wallMs,
-      ...openJobs.flatMap(({ job, startedAtMs = 0 }) => (job === change.job ? startedAtMs : [])),
-    );
+    const open = openJobs.filter(({ job }) => job === change.job);
+    const atMs = Math.min(wallMs, ...open.map(({ startedAtMs = 0 }) => startedAtMs));
     const marked = mapAttempts([change], (found) => {
-      const outdated = judgeAttempt(facts, found, atMs, unfinished.has(change.job));
+      const isCurrent = open.some(({ runsBefore = 0 }) => readRunNumber(found.attempt) > runsBefore);
+      const outdated = isCurrent ? undefined : judgeAttempt(facts, found, atMs, unfinished.has(change.job));
       const attempt = addLateUndo(facts, found);
       return outdated ? { ...attempt, outdated } : attempt;
     });
@@ -55,7 +54,7 @@ function judgeAttempt(
   isJobUnfinished: boolean,
 ): Attempt["outdated"] {
   const ageMs = atMs - attempt.atMs;
-  if (attempt.result !== "done" || attempt.isUndo || attempt.digest === "" || ageMs <= 0) return undefined;
+  if (attempt.result !== "done" || attempt.isUndo || attempt.digest === "") return undefined;
   const digest = findTaskDigest(facts, attempt.host, { name: change.task, isUndo: false });
   if (isJobUnfinished && digest && digest !== attempt.digest && change.moment !== "before") return "task-changed";
   if (change.moment !== "before" || ageMs < PREPARES_FOR_MS) return undefined;

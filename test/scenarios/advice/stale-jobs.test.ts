@@ -104,6 +104,15 @@ test("a resume repeats a corrected task on the node that had the earlier command
   await site.exits(0, "status --check");
 });
 
+test("a corrected task is repeated although the controller's clock is now behind the earlier command", async () => {
+  const site = await failOnSecondNode();
+  await abort(site);
+  for (const controller of site.stage.controllers) controller.wallOffsetMs -= 3_600_000;
+  await editTasks(site, { change: { run: ["/opt/install", "15.8"] } });
+  await site.exits(0, "resume db --yes");
+  expect([...site.tasks.lastRun.values()]).toEqual(Array(3).fill("/opt/install 15.8"));
+});
+
 test("a person can keep the earlier command, and the job then ends", async () => {
   const site = await failOnSecondNode();
   await abort(site);
