@@ -121,10 +121,10 @@ export interface NodeFact {
     | null;
   /** Where its host differs from the cluster file or a pin. */
   readonly drift?: readonly string[];
-  /** The checks of its next start. `says` is empty where one passes. */
+  /** The checks of its next start. `says` is empty where one passes. `inapplicable`: it cannot run in the node's present state. */
   readonly checks?: readonly {
     readonly name: string;
-    readonly holds: "yes" | "no" | "unknown";
+    readonly holds: "yes" | "no" | "unknown" | "inapplicable";
     readonly says: string;
   }[];
   /** What the next boot would not bring back. */

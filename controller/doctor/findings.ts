@@ -86,6 +86,7 @@ const CATALOGUE = {
   "next-start-ready": ["next-start", "ok", "passes every check for its next start"],
   "next-start-fails": ["next-start", "failed", "fails the check {}", "Correct what the reason names before the node stops or its host reboots."],
   "next-start-unchecked": ["next-start", "unknown", "not checked: {}", "Correct what the reason names, on the host or in the cluster file's options."],
+  "next-start-skipped": ["next-start", "skipped", "a check does not apply in this state: {}", "Run muster doctor again when the node is up."],
   "reboot-loses-path": ["next-start", "warning", "would lack what its start needs after a reboot ({})", "Before its host reboots, correct /etc/fstab for a volume, or add a line to /etc/tmpfiles.d for a folder."],
   "boot-by-muster": ["boot", "ok", "autostart is on"],
   "boot-by-units": ["boot", "ok", "its units start at boot"],

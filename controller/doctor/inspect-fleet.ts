@@ -22,7 +22,7 @@ import { noObservations, type Reading } from "../observations/observation-reader
 import type { Orchestrator } from "../orchestrator/orchestrator.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { listBootFindings } from "../plan/checks/boot-checks.ts";
-import { evaluateCheck, listChecks } from "../plan/checks/stop-checks.ts";
+import { evaluateCheck, listCheckProbes, listChecks } from "../plan/checks/stop-checks.ts";
 import { canDrain, isRollHalf } from "../plan/drain/roll-halves.ts";
 import { readDrift } from "../plan/found-options.ts";
 import { nodeStateNow } from "../plan/node-states.ts";
@@ -149,9 +149,13 @@ async function inspectCluster(
       state: nodeStateNow(snapshot, node).isNow,
       probes: results.ok && reachable.has(node.host) ? probes : null,
       drift: readDrift(readObservation(node.name, ROLL_CALL_PROBE)),
-      checks: checks.map(({ name }, i) => {
+      checks: checks.map((check, i) => {
+        const { name } = check;
         const found = broken[i]?.find((one) => one.node === node.name);
         if (!found) return { name, holds: "yes", says: "" } as const;
+        const readings = listCheckProbes(definition, node, [check]).map((probe) => readObservation(node.name, probe));
+        if (!found.known && readings.some((reading) => !reading.seen && reading.why === "not-asked"))
+          return { name, holds: "inapplicable", says: "" } as const;
         return { name, holds: found.known ? "no" : "unknown", says: found.why || found.refusal.message } as const;
       }),
       boot: listBootFindings(snapshot, node),

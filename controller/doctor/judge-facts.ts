@@ -255,7 +255,7 @@ function listFailingChecks(subject: string, { checks = [], boot = [] }: Pick<Nod
     .filter(({ holds }) => holds !== "yes")
     .map(
       ({ name: about, holds, says: detail }): Result => ({
-        code: holds === "no" ? "next-start-fails" : "next-start-unchecked",
+        code: holds === "no" ? "next-start-fails" : holds === "unknown" ? "next-start-unchecked" : "next-start-skipped",
         subject,
         about,
         detail,

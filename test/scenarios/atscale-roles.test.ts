@@ -34,6 +34,8 @@ test(
       const bindings = (await scene.status()).clusters[0]?.bindings ?? [];
       return bindings.some(({ node, standing }) => node === "e1" && standing === "seen");
     });
+    // The controller records the leader every two real seconds, which are two minutes in a rehearsal.
+    await scene.pass(6 * 60_000);
     for (const node of ["e2", "e1", "c1"]) {
       await scene.byHand(node, "atscale_stop");
       await scene.until(`${node} is seen stopped`, async () => {

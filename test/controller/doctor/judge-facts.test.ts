@@ -150,6 +150,8 @@ test.each<[verdict: string, code: string, fault: Fault]>([
   ["ok", "probe-not-applicable", { node: probe("not-asked") }],
   ["ok", "probe-needs-node", { node: { state: "stopped", ...probe("unknown") }, run: "stopped" }],
   ["failed", "probe-fails", { node: { state: "stopped", ...probe("cannot-ask") }, run: "stopped" }],
+  ["ok", "next-start-skipped", { node: { checks: [{ name: "keeps-address", holds: "inapplicable", says: "" }] } }],
+  ["unknown", "next-start-unchecked", { node: { checks: [{ name: "can-start", holds: "unknown", says: SECRET }] } }],
   ["failed", "commands-refused", { node: { rollCall: { holds: "no", evidence: [SECRET] } } }],
   ["ok", "boot-by-muster", {}],
   ["warning", "boot-only-observed", { host: { observesOnly: true } }],

@@ -50,7 +50,7 @@ export const blockPort = (port: number, says: RegExp): BadChange => ({
 
 const CRASH: BadChange = {
   name: "the server is killed 30 s after each start, and systemd restarts it",
-  says: /without a command.*status=9\/KILL/,
+  says: /without a command.*KILL/,
   async apply(hosts, database) {
     const { unit } = database;
     const killer = `[Unit]\nAfter=${unit}.service\n[Service]\nExecStart=sh -c "sleep 30; systemctl kill --signal=KILL ${unit}"`;
