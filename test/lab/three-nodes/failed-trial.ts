@@ -63,7 +63,7 @@ export function testFailedTrial(database: Database): void {
       const { attention } = JSON.parse((await muster(hosts, "status -o json")).stdout);
       const order = /(order\.\d+) paused/.exec(JSON.stringify(attention))?.[1];
       if (order) return await type(`resume ${order}`).then(() => false);
-      const advice = /muster ((?:host return|start|roll) [^"]+)"/.exec(JSON.stringify(attention))?.[1];
+      const advice = /muster ((?:host return|start|roll|resume) [^"]+)"/.exec(JSON.stringify(attention))?.[1];
       await type(`${advice ?? `roll ${cluster}`} --yes`);
       return false;
     });
