@@ -26,7 +26,7 @@ test.for([
   await runScript("systemctl daemon-reload");
   const screen = (await night.expectExit(0, `${line} --yes`)).replaceAll(/\s+/g, " ");
   expect(screen).toContain(
-    `LOWER LIMITS THAN BEFORE: ${node} (max open files of etcd fell from ${before} to ${await readOpenFiles()}). `,
+    `LOWER LIMITS THAN BEFORE: ${node} (max open files of etcd fell from ${before} to ${await readOpenFiles()})`,
   );
   expect(screen).not.toContain("not compared");
 });
