@@ -121,7 +121,8 @@ export class HarmJudge {
     const isWhole = (node: string): boolean => world.findCluster(node).nodes.every(world.isRunning);
     const isDrained = (node: string): boolean => this.#site.office?.drainedHosts("").has(world.findHost(node)) ?? false;
     const unexplained = off.filter((node) => !this.#wantedDown.has(node) || (isWhole(node) && !isDrained(node)));
-    for (const node of this.#wantedDown) if (!off.includes(node)) this.#wantedDown.delete(node);
+    // A drain lasts until the return of its host, even if an override has started the node meanwhile.
+    for (const node of this.#wantedDown) if (!off.includes(node) && !isDrained(node)) this.#wantedDown.delete(node);
     if (unexplained.length === 0) return;
     // What a lost run or one after the backup has switched off is on no record, as the next plan says.
     const isKnown = stage.nats.losses === 0 && stage.witness.restoredMs === null;
