@@ -8,7 +8,7 @@ import { expectNoLoss, listStops } from "../three-nodes/changes.ts";
 import { ADMIN } from "../three-nodes/database.ts";
 import { judge, listCommands, untilItWrites } from "../three-nodes/judge.ts";
 import { expectExit } from "../three-nodes/proxied.ts";
-import { installRelease, useRepository } from "../three-nodes/releases.ts";
+import { installRelease, testPausedRoll, useRepository } from "../three-nodes/releases.ts";
 import { muster, sharedCluster, untilItRests } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { readVariant } from "../variant.ts";
@@ -71,25 +71,33 @@ test.skipIf(readVariant().tls)(
   },
 );
 
-test("apt upgrade takes a site from c831172 to this version, and it rolls afterwards", {
-  timeout: 4 * WITHIN_MS,
-}, async () => {
-  const cluster = await installRelease(hosts, database, "c831172");
-  expect(await expectExit(hosts, 0, "--version")).toContain("0.2.0+c831172");
-  const current = await packagesOf(REPOSITORY);
-  for (const host of [ADMIN, ...nodes]) {
-    await useRepository(hosts, host, current);
-    await runOn([host], "DEBIAN_FRONTEND=noninteractive apt -y -o Dpkg::Options::=--force-confold upgrade");
-  }
-  const readVersions = async () => {
-    const { hosts: agents = [] } = JSON.parse((await muster(hosts, "hosts -o json")).stdout || "{}");
-    return agents.map(({ version }: { version: string }) => version.split("+")[0]);
-  };
-  await expect.poll(readVersions, { timeout: 120_000 }).toEqual(nodes.map(() => VERSION));
-  expect(await expectExit(hosts, 0, "--version")).toContain(VERSION);
-  await expectExit(hosts, 0, `wait ${cluster} --for up --timeout 2m`);
-  const sinceMs = Date.now();
-  await expectExit(hosts, 0, `roll ${cluster} --soak 3s --yes`);
-  expect((await listStops(hosts, database, sinceMs)).toSorted()).toEqual(nodes);
-  await expectNoLoss(hosts, database);
-});
+const LAST_RELEASE = "77c8675";
+
+testPausedRoll(database, LAST_RELEASE);
+
+test.for(["c831172", LAST_RELEASE])(
+  "apt upgrade takes a site from %s to this version, and it rolls afterwards",
+  {
+    timeout: 4 * WITHIN_MS,
+  },
+  async (commit) => {
+    const cluster = await installRelease(hosts, database, commit);
+    expect(await expectExit(hosts, 0, "--version")).toContain(`+${commit}`);
+    const current = await packagesOf(REPOSITORY);
+    for (const host of [ADMIN, ...nodes]) {
+      await useRepository(hosts, host, current);
+      await runOn([host], "DEBIAN_FRONTEND=noninteractive apt -y -o Dpkg::Options::=--force-confold upgrade");
+    }
+    const readVersions = async () => {
+      const { hosts: agents = [] } = JSON.parse((await muster(hosts, "hosts -o json")).stdout || "{}");
+      return agents.map(({ version }: { version: string }) => version.split("+")[0]);
+    };
+    await expect.poll(readVersions, { timeout: 120_000 }).toEqual(nodes.map(() => VERSION));
+    expect(await expectExit(hosts, 0, "--version")).toContain(VERSION);
+    await expectExit(hosts, 0, `wait ${cluster} --for up --timeout 2m`);
+    const sinceMs = Date.now();
+    await expectExit(hosts, 0, `roll ${cluster} --soak 3s --yes`);
+    expect((await listStops(hosts, database, sinceMs)).toSorted()).toEqual(nodes);
+    await expectNoLoss(hosts, database);
+  },
+);

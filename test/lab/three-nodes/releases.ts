@@ -83,7 +83,8 @@ export function testOlderAgents(of: DatabaseOf, commit: keyof typeof DIGESTS): v
     const readStatus = async (): Promise<object> => {
       const { stdout } = await muster(hosts, `status ${cluster} -o json`);
       const { clusters, attention }: Partial<Status> = JSON.parse(stdout || "{}");
-      return { up: clusters?.[0]?.up, attention };
+      // The gap between the versions is an alarm too.
+      return { up: clusters?.[0]?.up, attention: attention?.filter(({ message }) => !message.includes(commit)) };
     };
     const awaitUp = () => expect.poll(readStatus, SOON).toMatchObject({ up: nodes.length, attention: [older] });
     const renewAll = async (verb: string): Promise<void> => {
