@@ -77,7 +77,9 @@ test("a member that is cut off from its peers is not up, and no other may be sto
       expect(isNow).not.toBe("up");
       return /no leader/.test(evidence);
     });
-    expect(await readRefusals("roll keys")).toContain("member-floor: etcd-1");
+    expect(await readRefusals("roll keys --nodes etcd-1")).toContain("member-floor: etcd-1");
+    // A whole roll begins with that member, and checks the floor again before the next stop.
+    expect((await readPlan("roll keys")).phases.find(({ action }) => action === "stop")?.nodes).toEqual(["etcd-3"]);
   } finally {
     await route("delete");
   }
