@@ -21,6 +21,8 @@ const STOP = "systemctl stop muster-agent muster-controller muster-nats || true"
 /** Keeps the agent's configuration, which has the pinned options. */
 const PURGE = `cp -aT /etc/muster /root/configuration; dpkg --purge muster-agent muster-controller muster muster-runtime
 [ ! -e /root/configuration/agent.yaml ] || cp -aT /root/configuration /etc/muster`;
+/** Earlier tests append these to agent.yaml, and older agents refuse them. */
+const FORGET_NEWER_KEYS = "sed -Ei '/^(tasks|patching):/d' /etc/muster/agent.yaml";
 
 /** Removes Muster from the hosts, and sets the fleet of the other tests aside until this test ends. */
 export async function setFleetAside(hosts: Hosts, database: Database) {
@@ -54,6 +56,7 @@ rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/srv/apt ./' >/etc
 export async function installRelease(hosts: Hosts, database: Database, commit: string): Promise<string> {
   const released = await buildRelease(commit);
   const fleet = await setFleetAside(hosts, database);
+  for (const host of database.nodes) await hosts.run(host, ["sh", "-ec", FORGET_NEWER_KEYS]);
   const cluster = `old-${Date.now()}`;
   await installMuster(hosts, released, { ...fleet, cluster, file: fleet.file.replace(database.cluster, cluster) });
   return cluster;
