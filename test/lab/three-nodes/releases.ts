@@ -21,8 +21,9 @@ const STOP = "systemctl stop muster-agent muster-controller muster-nats || true"
 /** Keeps the agent's configuration, which has the pinned options. */
 const PURGE = `cp -aT /etc/muster /root/configuration; dpkg --purge muster-agent muster-controller muster muster-runtime
 [ ! -e /root/configuration/agent.yaml ] || cp -aT /root/configuration /etc/muster`;
-/** Earlier tests append these to agent.yaml, and older agents refuse them. */
-const FORGET_NEWER_KEYS = "sed -Ei '/^(tasks|patching):/d' /etc/muster/agent.yaml";
+/** Earlier tests add these keys to agent.yaml, and older agents refuse them. */
+const FORGET_NEWER_KEYS = `awk '/^[^ ]/ { drop = /^(tasks|patching):/ } !drop' /etc/muster/agent.yaml >/root/agent.yaml
+cat /root/agent.yaml >/etc/muster/agent.yaml`;
 
 /** Removes Muster from the hosts, and sets the fleet of the other tests aside until this test ends. */
 export async function setFleetAside(hosts: Hosts, database: Database) {
