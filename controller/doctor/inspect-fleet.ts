@@ -154,7 +154,8 @@ async function inspectCluster(
         const found = broken[i]?.find((one) => one.node === node.name);
         if (!found) return { name, holds: "yes", says: "" } as const;
         const readings = listCheckProbes(definition, node, [check]).map((probe) => readObservation(node.name, probe));
-        if (!found.known && readings.some((reading) => !reading.seen && reading.why === "not-asked"))
+        // A probe that needs a value of an inapplicable one fails with that one's code.
+        if (!found.known && readings.some((reading) => !reading.seen && reading.code === "not-asked"))
           return { name, holds: "inapplicable", says: "" } as const;
         return { name, holds: found.known ? "no" : "unknown", says: found.why || found.refusal.message } as const;
       }),
