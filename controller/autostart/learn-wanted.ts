@@ -68,6 +68,11 @@ function leaveOut(record: WantedRecord, { node, who, atMs }: Extract<RunEvent, {
 function followUnattendedRun(record: WantedRecord, { run, event }: RunChange): WantedRecord {
   const isStop = run.plan.verb === "stop";
   if (event.type === "run-created" && !isStop) return changeNodes(record, listHeldBy(record, UPS_ACTOR), releaseNode);
+  // The nodes that an aborted patch has left down are wanted again once the UPS has started them, also if nobody sees them up afterwards.
+  if (event.type === "run-ended" && event.how === "done" && !isStop) {
+    const started = [...run.issued.keys()].filter((node) => readIntent(record, node).wanted === "down");
+    return changeNodes(record, started, () => ({ wanted: "up", who: run.who, sinceMs: run.lastAtMs }));
+  }
   if (run.approval?.is === "autostart") {
     if (event.type !== "command-issued" || !isStop) return countStarts(record, event);
     return changeNodes(record, [event.node], (intent) =>

@@ -63,6 +63,27 @@ test("after aborting a paused outage patch, the UPS starts what was stopping and
   expect(attentionNow(site.office(), 0)).toMatchObject([{ cluster: "app", reason: "cluster-stopped" }]);
 });
 
+test("a cluster that falls right after the UPS has started it from an aborted patch is reported", async () => {
+  const site = await openSite();
+  await site.desk.start(["db", "app"], { outage: ["db", "app"], hosts: ["a", "d"], reboot: "never" });
+  await site.stage.clock.until(() => site.ran.length === 2, 60_000);
+  await site.desk.call((office) => office.orders.request("order.1", { do: "pause", who: "ann", reason: "" }));
+  await site.reach("OB LB", "stopped");
+  site.upsd.status = "OL";
+  const isStarted = () =>
+    site
+      .office()
+      .runs("db")
+      .some(({ verb, life }) => verb === "start" && life.is === "ended");
+  await site.stage.clock.until(isStarted, 600_000);
+  for (const host of ["a", "b", "c"]) site.stage.hosts.get(host)?.losePower(5_000);
+  await site.hold("OL", 120);
+  expect(site.running()).toEqual([]);
+  expect(attentionNow(site.office(), 0)).toContainEqual(
+    expect.objectContaining({ cluster: "db", reason: "cluster-stopped" }),
+  );
+});
+
 test("a node that is seen running is not left out, although no heartbeat of its host has arrived yet", () => {
   const nodes = ["a", "b", "c"].map((host) => ({ name: `db-${host}`, host }));
   const situation = {
