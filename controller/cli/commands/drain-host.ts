@@ -1,4 +1,5 @@
 /** Drains or returns a host: waits for its turn, shows the plan, starts the order and follows it. Repeating it changes nothing. */
+import { formatChange } from "../../../shared/advice/format-request.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { DrainedHost } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
@@ -81,10 +82,12 @@ async function tryOnce(attempt: Attempt): Promise<number> {
   }
   waitIfRefused(attempt, first.plan);
   if (flags.dryRun) {
-    const { document, render, refusal } = first.change;
+    const { id, document, render, refusal } = first.change;
+    const options = { ...planOptions(flags), hosts: [host], job: flags.job ?? "" };
+    const lines = refusal === null ? [`  run      ${formatChange({ verb, clusters: [], options })} --plan ${id}`] : [];
     const state = refusal === null ? "planned" : "refused";
     printResult(context, { order: null, state, changed: refusal === null, plan: document }, (style) =>
-      render(" Nothing was executed.", style),
+      [render(" Nothing was executed.", style), ...lines].join("\n"),
     );
     return refusal === null ? EXIT.done : EXIT.refused;
   }

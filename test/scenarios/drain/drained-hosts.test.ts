@@ -17,6 +17,15 @@ const open = async (text = file("abc")) => {
   return { ...cli, commands: () => cli.commands().filter((command) => / (stop|start)$/.test(command)) };
 };
 
+test("a dry run prints the command that runs its plan", async () => {
+  const { exits, commands } = await open();
+  for (const verb of ["drain", "return"]) {
+    const [, line] = /^ {2}run +muster (.+)$/m.exec(await exits(0, `host ${verb} b --job kernel --dry-run`)) ?? [];
+    await exits(0, `${line} --yes`);
+  }
+  expect(commands()).toEqual(["b stop", "b start"]);
+});
+
 test("a drain shows its plan first, is shown everywhere, and both commands can be repeated", async () => {
   const { exits, commands, drained, office, session, fleet } = await open();
   const json = async (line: string) => JSON.parse(await exits(0, `${line} -o json`));
