@@ -45,6 +45,11 @@ export const COMMON_EXCUSES = {
     reason: "The tool of a resumed --by-task did not start a stopped node. Nobody can know that before it has run.",
     ceiling: 0.03,
   },
+  "edit-found-by-check": {
+    reason:
+      "A task had renamed a node, and its run had ended before the check. The advised start made that check, and paused.",
+    ceiling: 0.03,
+  },
   "hand-over-was-optional": {
     reason: "The hand-over failed or was interrupted, and the definition lets the leader stop without it.",
     ceiling: 0.03,
