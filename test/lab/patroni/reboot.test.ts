@@ -57,6 +57,8 @@ afterAll(async () => {
   await runShell(`systemctl stop ${unit}; umount -l ${volume} || true; rm -r ${volume}; mv /srv/vol ${volume}`);
   await runShell(`systemctl restart muster-agent ${unit}; ${wasEnabled ? `systemctl enable ${unit}` : ""}`);
   await waitForPlan("roll");
+  // Muster remembers the volume from its last stop, and would refuse a later test's start.
+  await expectExit(0, `restart ${SCOPE} --yes --override volume-missing:${host}`);
 }, WITHIN_MS);
 
 const addDropIn = (text: string): Promise<string> =>
