@@ -56,10 +56,14 @@ test("a certificate of the fleet gives the rights of its owner, and nobody else 
 
 test("Prometheus reads the metrics of each controller as a viewer, and accepts them", async () => {
   const read = (controller: string) => ask(`${at(controller)}/metrics`, { as: certificate("eve") });
-  const { status, headers, text } = await read("c1");
+  // The controller learns when an agent's certificate ends from its first call to that agent.
+  const { status, headers, text } = await vi.waitFor(async () => {
+    const answer = await read("c1");
+    expect(answer.text).toMatch(/^muster_certificate_expiry_timestamp_seconds\{host="h1"\} \d+$/m);
+    return answer;
+  }, PATIENTLY);
   expect({ status, type: headers["content-type"] }).toEqual({ status: 200, type: METRICS_CONTENT_TYPE });
   expect(text).toMatch(/^muster_leader 1$/m);
-  expect(text).toMatch(/^muster_certificate_expiry_timestamp_seconds\{host="h1"\} \d+$/m);
   expect((await read("c2")).text).toMatch(/^muster_leader 0$/m);
   if (promtool) expect((await execa(promtool, ["check", "metrics"], { input: text, all: true })).all).toBe("");
 });
