@@ -143,7 +143,11 @@ function withdrawCommands(
   const isOfEnd = (effect: Effect): boolean =>
     endsStep(effect) || (isOfType("held-listed")(effect) && own.effects.some(endsStep));
   const hasChanged = own.effects.some(isOfType("command-issued"));
-  const isObjected = own.objects === true || hasChanged || own.effects.some(endsStep);
+  // An automatic run would not act on a node whose observations have all expired. Its host may have lost power.
+  const isUnobserved = doubted.some(
+    ({ command, wasIn }) => wasIn !== null && evaluateNode(run, input, command.node, wasIn, 0).ageMs === null,
+  );
+  const isObjected = own.objects === true || hasChanged || isUnobserved || own.effects.some(endsStep);
   const { sinceMs = input.now, objectedMs = isObjected ? input.now : undefined } = input.timers.objection ?? {};
   const objectedFor = input.now - (objectedMs ?? input.now);
   const isDue = objectedFor >= OBJECTION_MS * input.speed || input.now - sinceMs >= UNCHECKED_MS * input.speed;

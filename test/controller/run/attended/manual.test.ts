@@ -136,6 +136,16 @@ test("a command that is no longer safe is withdrawn, and returns with a warning"
   expect(await desk.awaitCommand()).toContain("If you have already run it, do not run it again");
 });
 
+test("a command is withdrawn as soon as the last observation of its node is too old to act on", async () => {
+  const { fleet, ...desk } = await openDesk("atscale");
+  await desk.begin("stop db --manual");
+  await desk.typeNext();
+  const [shown] = findShownCommands(await desk.awaitCommand());
+  fleet.delivers = ({ host }) => host !== shown?.host;
+  await fleet.pass(35_000);
+  expect(findShownCommands(await desk.why())).toEqual([]);
+});
+
 test("a person can overrule a gate that cannot read a vendor's output, and the verdict names it", long, async () => {
   const { fleet, ...desk } = await openDesk("singlestore");
   await fleet.start("stop");
