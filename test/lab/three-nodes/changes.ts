@@ -80,7 +80,7 @@ export function testBlackouts(database: Database, verbs: readonly ("roll" | "pat
     await awaitState(hosts, "up");
     const gate = await closeStartGate(hosts, database);
     await expectExit(hosts, 130, `${verb} ${cluster} --yes --detach${verb === "patch" ? " --reboot never" : ""}`);
-    const first = await gate.awaitNode();
+    await gate.awaitNode();
     const { run, order } = (await readStatus(hosts)).clusters?.[0] ?? {};
     await untilItWrites(hosts);
     await Promise.all([ADMIN, ...nodes].map((host) => hosts.crash(host)));
@@ -95,10 +95,11 @@ export function testBlackouts(database: Database, verbs: readonly ("roll" | "pat
       for (const host of nodes)
         expect(await hosts.run(host, ["sh", "-c", "wc -l </root/patches; rm /root/patches"])).toBe("1");
     } else {
-      const left = /--nodes\s+([\w,-]+)/.exec(why)?.[1]?.split(",");
-      expect(left?.toSorted()).toEqual(nodes.filter((node) => node !== first));
+      // The blackout has restarted every node, so a roll without a task leaves nothing to resume.
+      expect(JSON.parse((await muster(hosts, `why ${run} -o json`)).stdout).state).toBe("aborted");
     }
     await awaitState(hosts, "up");
+    if (verb === "roll") await expectExit(hosts, 0, "status");
     await expectNoLoss(hosts, database);
   });
 }
