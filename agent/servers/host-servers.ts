@@ -45,6 +45,8 @@ const memorySchema = z.object({
   units: z.record(z.string(), z.string()),
   /** By PRODUCT/UNIT,UNIT. */
   options: z.record(z.string(), z.record(z.string(), z.any())),
+  /** By PRODUCT/SERVER/UNIT: the settings when the server last ran. A stopped server's files are read on top of them. */
+  ranWith: z.record(z.string(), foundServerSchema.shape.settings).default({}),
 });
 
 interface ProductState {
@@ -82,7 +84,7 @@ export class HostServers implements ServerFinder {
   readonly #file: string | null;
   readonly #clock: Pick<Clock, "now">;
   readonly #pins: ProbeDependencies["pinnedOptions"];
-  readonly #memory: z.infer<typeof memorySchema> = { servers: {}, units: {}, options: {} };
+  readonly #memory: z.infer<typeof memorySchema> = { servers: {}, units: {}, options: {}, ranWith: {} };
   readonly #products = new Map<string, ProductState>();
   /** By product and CLUSTER/NODE: the units of the nodes that were probed. */
   readonly #claims = new Map<string, readonly string[]>();
@@ -228,7 +230,8 @@ export class HostServers implements ServerFinder {
     }
     const remembered = `${node.product}/${Object.values(units).join()}`;
     const values = findOptions(definition, found, stated, this.#memory.options[remembered] ?? {}, existsSync);
-    if (Object.keys(found).length > 0) this.#memory.options[remembered] = values;
+    // An edit of a stopped server's files may be taken back, and must then leave nothing behind.
+    if (Object.values(found).some(({ running }) => running)) this.#memory.options[remembered] = values;
     if (node.cluster !== DISCOVERY) this.#claims.set(`${node.product}/${key}`, Object.values(units));
     const state = { stamp, units, found, values: { ...values, ...ofUnits } };
     nodes.set(key, state);
@@ -300,11 +303,14 @@ export class HostServers implements ServerFinder {
         const key = `${one.server}/${one.unit}`;
         const last = state.scripts.get(key);
         const isSame = !isDue && last && (pid === 0 || pid === last.pid) && last.stamp === stampFiles(last);
-        const read = isSame ? last : await readServerSettings(servers[one.server], one, pid, dependencies, signal);
+        const ranWith = pid === 0 ? this.#memory.ranWith[`${product}/${key}`] : undefined;
+        const given = { ...one, settings: ranWith ?? one.settings };
+        const read = isSame ? last : await readServerSettings(servers[one.server], given, pid, dependencies, signal);
         const sinceMs = last?.pid === pid ? last.sinceMs : this.#clock.now();
         const { settings, error } = read;
         state.scripts.set(key, { settings, error, stamp: stampFiles(read), pid, sinceMs });
         if (settings.unrelated) continue;
+        if (pid !== 0) this.#memory.ranWith[`${product}/${key}`] = settings;
         const others = result.running.filter(({ server, unit }) => server === one.server && unit !== one.unit);
         found.push({ ...one, settings, error, otherUnits: others.map(({ unit }) => unit) });
       }
@@ -322,7 +328,7 @@ export class HostServers implements ServerFinder {
 
   /** A full disk only costs the memory after a restart. */
   #save(): void {
-    for (const entries of [this.#memory.units, this.#memory.options])
+    for (const entries of [this.#memory.units, this.#memory.options, this.#memory.ranWith])
       for (const key of Object.keys(entries).slice(0, -MOST)) delete entries[key];
     const text = JSON.stringify(this.#memory);
     const file = this.#file;

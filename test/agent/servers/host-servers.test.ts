@@ -17,8 +17,9 @@ import { resolveTemplate } from "../../../shared/definition/template.ts";
 import { DISCOVERY } from "../../../shared/state/found-server.ts";
 import { describeUnit } from "../../support/inspected-host.ts";
 
-const definition = loadDefinition("shared/products/etcd/product.yaml");
+const etcd = loadDefinition("shared/products/etcd/product.yaml");
 
+let definition = etcd;
 let root = "";
 let nowMs = 0;
 let units: Record<string, UnitProperties> = {};
@@ -34,7 +35,7 @@ const writeListeners = () => writeFileSync(join(root, "proc/net/tcp"), `  sl loc
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "muster-servers-"));
   mkdirSync(join(root, "proc/net"), { recursive: true });
-  [units, listeners, pins] = [{}, [], {}];
+  [definition, units, listeners, pins] = [etcd, {}, [], {}];
   writeListeners();
   startAgent();
 });
@@ -109,6 +110,26 @@ test("the first probe after a task has the settings as they are now", async () =
   startServer(71, "/system.slice/dcs.service", 22379);
   await servers.expire();
   expect((await look({}, "keys", 1_000)).values).toMatchObject({ clientPort: 22379 });
+});
+
+test("a value that only a stopped server's file showed is forgotten when the edit is taken back", async () => {
+  const found =
+    "has(found.etcd.settings.wal) ? found.etcd.settings.wal : found.etcd.running ? '/srv/ran' : unknown('')";
+  definition = { ...etcd, options: { ...etcd.options, walDir: { type: "path", default: "/", why: "", found } } };
+  const config = join(root, "etcd.yaml");
+  const findAfterEdit = async (text: string) => {
+    writeFileSync(config, text);
+    await servers.expire();
+    return (await look()).values.walDir;
+  };
+  addUnit("dcs");
+  startServer(70, "/system.slice/dcs.service", 12379);
+  writeFileSync(join(root, "proc/70/cmdline"), `etcd\0--config-file=${config}\0`);
+  expect(await findAfterEdit("name: a")).toBe("/srv/ran");
+  stopServer(70);
+  expect(await findAfterEdit("wal-dir: /srv/other")).toBe("/srv/other");
+  startAgent();
+  expect(await findAfterEdit("name: a")).toBe("/srv/ran");
 });
 
 test("nothing is sent to another user's process on the port of the stopped server", async () => {
