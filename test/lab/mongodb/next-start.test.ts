@@ -50,7 +50,7 @@ test.for([
     repair: `${OPEN_KEY.repair}; rm /etc/open.key`,
   },
   { says: "out of reach for mongodb: /srv/gone/mongod.log", ...edit("s,/var/log/mongodb,/srv/gone,") },
-  { says: "replication.replSetName is other", ...edit("s/replSetName: docs/replSetName: other/") },
+  { says: "replSetName other instead of replSetName docs", ...edit("s/replSetName: docs/replSetName: other/") },
 ])("nothing is stopped: $says", LIMIT, (fault) =>
   expectRefusedBeforeStop(hosts, database, { host: "mongo-2", verbs: ["roll"], ...fault }),
 );
