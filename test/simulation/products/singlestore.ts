@@ -183,7 +183,11 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     if (leafMs === undefined) return false;
     const isLeftAlone = [node, master].every((one) => (this.witness?.findDecision(one)?.atMs ?? -1) < leafMs);
     const wasMasterAway = masterMs === leafMs || (masterMs > leafMs && isLeftAlone);
-    return Math.round(atMs) <= (wasMasterAway ? masterMs + MASTER_BACK_MS : leafMs);
+    if (wasMasterAway) return Math.round(atMs) <= masterMs + MASTER_BACK_MS;
+    // A master that was still starting when the leaf crashed reacts once it is up.
+    const wasStarting =
+      isLeftAlone && leafMs - (this.witness?.findDecision(master)?.atMs ?? -Infinity) < MASTER_BACK_MS;
+    return Math.round(atMs) <= leafMs + (wasStarting ? MASTER_BACK_MS : 0);
   }
 
   protected override perform(effect: OwnEffect): void {

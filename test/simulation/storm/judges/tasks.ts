@@ -2,6 +2,7 @@
 
 import type { PlannedStep } from "../../../../controller/orders/order-events.ts";
 import type { PlannedTask } from "../../../../controller/plan/tasks/task-types.ts";
+import { AUTOSTART_ACTOR } from "../../../../controller/run/model/run.ts";
 import { isBootHold } from "../../../../shared/boot-holds.ts";
 import { readNodeCommand } from "../../../../shared/node-command.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
@@ -22,6 +23,8 @@ export class TaskJudge {
   readonly #jobs = new Map<string, Set<string>>();
   /** Runs in which a person has overridden a rule about tasks. */
   readonly #waived = new Set<string>();
+  /** Runs that autostart has ended after a reboot. Nobody has given them up. */
+  readonly #interrupted = new Set<string>();
   /** By change: the nodes for which it was asked, except those that a person has left out or skipped. */
   readonly #targets = new Map<string, Set<string>>();
   /** "CHANGE NODE" of each step that a person has skipped in an order. Its later runs still list these nodes. */
@@ -36,14 +39,13 @@ export class TaskJudge {
     const { stage, world } = site;
     this.#site = site;
     this.#followTargets();
+    this.#followResumes();
     stage.witness.onEvent.add((log, _n, event) => {
       if ("accept" in event && event.accept.some((rule) => /^(task|undo|change)/.test(rule))) this.#waived.add(log);
       if (event.type === "run-created" && event.plan.tasks?.length && !event.options?.undo && !event.options?.resumes) {
         const { name } = event.cluster;
         this.#jobs.set(name, (this.#jobs.get(name) ?? new Set<string>()).add(event.order?.id ?? log));
       }
-      if (event.type === "run-created" && site.isAdvised && event.options?.resumes && !event.order)
-        this.#judgeWanted(log, event.plan.tasks ?? []);
       if (event.type === "command-ended" && event.ended.outcome === "exited" && event.ended.code === 0)
         this.#noteSuccess(event.id);
       if (event.type === "command-performed" && event.id.includes("/undo.")) this.#noteSuccess(event.id);
@@ -131,6 +133,15 @@ export class TaskJudge {
       [...stage.hosts.values()].flatMap(({ units }) => units.holds.list()).filter((id) => !awaitsStart(id));
     if (!(await this.#site.passUntil(() => listHolds().length === 0, 90_000)))
       this.#site.fault(`hold: the status is green, and ${listHolds()} was never lifted`);
+  }
+
+  #followResumes(): void {
+    this.#site.stage.witness.onEvent.add((log, _n, event) => {
+      if (event.type === "abort-asked" && event.who === AUTOSTART_ACTOR) this.#interrupted.add(log);
+      if (event.type !== "run-created" || !this.#site.isAdvised || event.order) return;
+      const resumed = event.options?.resumes;
+      if (resumed && !this.#interrupted.has(resumed)) this.#judgeWanted(log, event.plan.tasks ?? []);
+    });
   }
 
   /** Nobody wants the tasks of a job any more that was given up before any of them began. */
