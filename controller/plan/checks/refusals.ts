@@ -245,6 +245,7 @@ const isRejoin = (request: PlanRequest, phases: readonly PlannedPhase[]): boolea
 /** For a start: nodes that already run although an earlier one is not up yet. */
 function aheadOfOrder(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
   const stopped = goalOf(snapshot.definition, "stop");
+  const restart = formatVerb("restart", snapshot.cluster.name);
   const found: Refusal[] = [];
   // A phase may have work for a node that is up, such as switching something on again.
   const needsStart = (name: string): boolean => {
@@ -261,7 +262,7 @@ function aheadOfOrder(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]
         found.push({
           rule: "out-of-order",
           message,
-          passesWhen: `${name} is stopped`,
+          passesWhen: `${name} is stopped. To stop what runs and start all in order: ${restart}`,
           override: `out-of-order:${name}`,
         });
       }

@@ -104,6 +104,20 @@ test("a start that leaves out AtScale's only coordinator is refused at once", as
   );
 });
 
+test("engines that run on after half a stop and the loss of their coordinator are shown the restart, as a choice", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.begin("stop db");
+  await site.until(() => site.commands().some((command) => command.endsWith(" stop")));
+  await site.exits(0, "abort db");
+  await site.settle();
+  await site.cutPower(["c1"], 90_000);
+  const status = await site.exits(1, "status --check");
+  expect(readAdvice(status)).not.toMatch(/^restart/);
+  expect(status).toMatch(/c1 must start first.*: muster restart db/);
+  await site.carryOut("restart db");
+  expect(site.listRunning()).toEqual(site.nodes);
+});
+
 test("a resume is refused at once if a later turn needs a node that stays drained", async () => {
   const site = await openHistorySite({ product: "ocient" });
   await site.begin("roll db --nodes f1,a1");
