@@ -23,7 +23,7 @@ const rejectQueries = (which: string): string => `mariadb --skip-ssl -e 'set glo
 test.for([
   ["rejects queries", rejectQueries("ALL"), rejectQueries("NONE")],
   ["has no quorum", changeRoutes("add"), changeRoutes("del")],
-] as const)("a member that %s is not up, and refuses a roll", limit, async ([cause, fault, remedy]) => {
+] as const)("a member that %s is not up, and refuses the roll of another", limit, async ([cause, fault, remedy]) => {
   await runShell("gal-3", fault);
   try {
     await until("it refuses a client", LONG.deadlineMs, () =>
@@ -32,7 +32,7 @@ test.for([
         () => true,
       ),
     );
-    expect(await runMuster("plan roll shop", REFUSED)).toContain("others-synced");
+    expect(await runMuster("plan roll shop --nodes gal-1", REFUSED)).toContain("others-synced");
     expect(await runMuster("status shop")).toMatch(new RegExp(`2/3.*${cause}`));
   } finally {
     await runShell("gal-3", remedy);
