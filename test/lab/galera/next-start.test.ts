@@ -26,7 +26,7 @@ test.for([
     "systemctl set-environment _WSREP_NEW_CLUSTER=--wsrep-new-cluster",
     "systemctl unset-environment _WSREP_NEW_CLUSTER",
   ],
-  ["other instead of shop", configure("wsrep_cluster_name = other"), `rm ${EXTRA}`],
+  ["wsrep_cluster_name", configure("wsrep_cluster_name = other"), `rm ${EXTRA}`],
   ["needs the program mariadb-backup", configure("wsrep_sst_method = mariabackup"), `rm ${EXTRA}`],
   [
     "encryption keys cannot be loaded",
