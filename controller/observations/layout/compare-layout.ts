@@ -11,6 +11,7 @@ import { sameHost } from "../match-member.ts";
 import { type ReadingOn, readAgain, recordReadings } from "../unchanged-node.ts";
 import {
   type Difference,
+  describeListedRoles,
   describeOtherOption,
   describeOtherRoles,
   describeRetiredVoter,
@@ -149,9 +150,7 @@ function compareMembers(input: LayoutInput): Comparison {
       .map((node) => describeUnlisted(definition, node)),
     ...matchings
       .flatMap(({ pairs }) => [...pairs].filter(([node, member]) => !hasRoles(node, member)))
-      .map(([node, { role, roles = [] }]) =>
-        describeOtherRoles(definition, node, role ? [...node.roles, role] : roles),
-      ),
+      .map(([node, member]) => describeListedRoles(input, node, member)),
     ...lists
       .flatMap(({ members }) => members.filter((one) => one.votes && isGone(one) && !isDeclaredByName(cluster, one)))
       .map((member) => describeRetiredVoter(input, member)),

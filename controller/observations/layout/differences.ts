@@ -96,6 +96,15 @@ export const describeOtherRoles = (
   passesWhen: `nodes.${node.name} in the cluster file has \`roles: [${roles.join(", ")}]\``,
 });
 
+/** The product may only remember the role, from before its server was taken out of use. */
+export function describeListedRoles(compared: Compared, node: ClusterNode, member: ListedMember): Difference {
+  const { role, roles = [], votes, runs } = member;
+  const difference = describeOtherRoles(compared.definition, node, role ? [...node.roles, role] : roles);
+  const removal = role && votes && !runs && describeRemoval(compared);
+  if (!removal) return difference;
+  return { ...difference, passesWhen: `${difference.passesWhen}, or, if its ${role} is gone for good, ${removal}` };
+}
+
 export const describeOtherOption = (
   { title }: Definition,
   option: string,

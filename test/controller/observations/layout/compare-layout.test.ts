@@ -85,6 +85,14 @@ test.each(["", "retired: [10.0.0.9]"])("a Sentinel that is gone is answered with
   ]);
 });
 
+test("a Sentinel that is gone from a host whose server stays is answered with SENTINEL RESET", () => {
+  const site = listSentinels("10.0.0.2", "10.0.0.3");
+  const nodes = { ...site.nodes, c: { roles: ["server"], member: "10.0.0.3" } };
+  expect(listDifferences({ ...site, nodes })).toEqual([
+    expect.stringMatching(/roles: \[server, sentinel\].*gone for good, each Sentinel got SENTINEL RESET mymaster/),
+  ]);
+});
+
 describe("an AtScale host with the role spare", () => {
   const show = (state: string, name = "virtualization_worker") => ({
     services: {
