@@ -58,6 +58,8 @@ test("with Sentinel on a host of its own, a roll and a restart lose no write", l
     `systemctl stop ${database.unit}; ${sentinel} SET mymaster quorum 1; ${sentinel} RESET mymaster`,
   );
   const declareServer = (host: string) => ({ [host]: { roles: ["server"], member: hosts.address(host) } });
+  // Muster reads the other Sentinels from the file, which a reset does not rewrite at once.
+  await runShell("red-3", `${sentinel} FLUSHCONFIG`);
   await apply({
     ...usual,
     options: { ...usual.options, sentinelHosts: `${hosts.address("red-2")} ${hosts.address("red-3")}` },

@@ -87,7 +87,9 @@ export function testProcedures(of: DatabaseOf): void {
     const readNodes = async (): Promise<NodeStatus[]> =>
       JSON.parse((await muster(hosts, `status ${cluster} -o json`)).stdout).clusters[0].nodes;
     const readNeeds = async () =>
-      (await readNodes()).map((node) => `${node.needsRestart} ${node.restartReason}`.trim());
+      (await readNodes()).map(({ needsRestart, restartReason }) =>
+        needsRestart === "no" ? "no" : `${needsRestart} ${restartReason}`,
+      );
     const seen = { timeout: MINUTE, interval: 3_000 };
     // An earlier test may have changed a file of settings.
     await run("roll --if-needed");
