@@ -169,17 +169,33 @@ test("a group without its majority gets no second bootstrap, and a restart recov
   await runMuster("restart orders --yes");
 });
 
-test("a member in ERROR holds up a roll, and a start joins it although its bootstrap flag is on", limit, async () => {
+/** The member fails at the next write that it applies, and stays in ERROR after its table is back. */
+async function whileTableIsHidden(host: string, act: () => Promise<unknown>): Promise<void> {
   const rename = (from: string, to: string) =>
     query(
       hosts,
-      third,
+      host,
       `set global super_read_only = off; set sql_log_bin = 0; rename table shop.${from} to shop.${to}; set global super_read_only = on`,
     );
   await rename("writes", "hidden");
-  await awaitState(hosts, third, "ERROR");
-  const refusal = await runMuster("roll orders --yes", REFUSED).finally(() => rename("hidden", "writes"));
-  expect(refusal).toContain("it is ERROR");
+  await awaitState(hosts, host, "ERROR");
+  await act().finally(() => rename("hidden", "writes"));
+}
+
+test("a roll takes a member in ERROR first, and touches no other one while it cannot join", limit, async () => {
+  const readPids = () =>
+    Promise.all(
+      [primary, second].map((host) => hosts.run(host, ["systemctl", "show", "-p", "MainPID", database.unit])),
+    );
+  const before = await readPids();
+  await whileTableIsHidden(third, () => runMuster("roll orders --yes", PAUSED));
+  expect(await readPids()).toEqual(before);
+  await runMuster(`retry orders ${third}`);
+  await runMuster("watch orders");
+});
+
+test("a start joins a member in ERROR although its bootstrap flag is on", limit, async () => {
+  await whileTableIsHidden(third, () => runMuster(`ok-to-stop ${second}`, REFUSED));
   for (const host of [primary, third]) await query(hosts, host, "set global group_replication_bootstrap_group = on");
   await runMuster("start orders --yes");
 });
