@@ -29,10 +29,10 @@ async function runMuster(line: string): Promise<void> {
   expect(exitCode, stdout + stderr).toBe(0);
 }
 
-/** The roll is refused at every attempt, also while the cause is not known yet. */
+/** A roll of a healthy node is refused at every attempt, also while the cause is not known yet. */
 async function expectNotUp(cause: string): Promise<void> {
   await until(`a refusal names the cause: ${cause}`, LONG.deadlineMs, async () => {
-    const { refused } = await makePlan("roll");
+    const { refused } = await makePlan("roll", "--nodes mq-1");
     expect(
       refused.map(({ rule }) => rule),
       cause,
@@ -70,7 +70,7 @@ test("a node in maintenance mode, with an alarm or after stop_app is not up", LI
   }
 });
 
-test("a node that is cut off from its peers is not up, and a roll is refused", LIMIT, async () => {
+test("a node that is cut off from its peers is not up, and no other one may be rolled", LIMIT, async () => {
   // Its agent and the client still reach it.
   const changeRoutes = async (verb: string) => {
     for (const peer of ["mq-1", "mq-2"]) await runOn("mq-3", `ip route ${verb} blackhole ${hosts.address(peer)}`);
