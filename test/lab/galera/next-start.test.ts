@@ -26,7 +26,6 @@ test.for([
     "systemctl set-environment _WSREP_NEW_CLUSTER=--wsrep-new-cluster",
     "systemctl unset-environment _WSREP_NEW_CLUSTER",
   ],
-  ["wsrep_cluster_name", configure("wsrep_cluster_name = other"), `rm ${EXTRA}`],
   ["needs the program mariadb-backup", configure("wsrep_sst_method = mariabackup"), `rm ${EXTRA}`],
   [
     "encryption keys cannot be loaded",
@@ -76,3 +75,13 @@ test("the plan names a backup lock and a long transaction, and the roll waits fo
   }
   await runMuster("watch shop");
 });
+
+test("nothing is stopped: another cluster's name", limit, () =>
+  expectRefusedBeforeStop(hosts, database, {
+    host: "gal-2",
+    cause: configure("wsrep_cluster_name = other"),
+    repair: `rm ${EXTRA}`,
+    says: "wsrep_cluster_name",
+    doctorSays: "other instead of shop",
+  }),
+);

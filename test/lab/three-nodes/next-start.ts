@@ -17,13 +17,15 @@ export interface StartFault {
   readonly repair: string;
   /** What the refusal and doctor must quote. */
   readonly says: string;
+  /** What doctor must quote instead, where another check than the refusal's finds the fault. */
+  readonly doctorSays?: string;
   /** Default: restart and roll. */
   readonly verbs?: readonly string[];
 }
 
 export async function expectRefusedBeforeStop(hosts: Hosts, database: Database, fault: StartFault): Promise<void> {
   const { cluster, nodes } = database;
-  const { host, cause, repair, says, verbs = ["restart", "roll"] } = fault;
+  const { host, cause, repair, says, doctorSays = says, verbs = ["restart", "roll"] } = fault;
   // The client prints a line for each write that fails.
   const readHarm = async () => ({
     commands: await listCommands(hosts, nodes),
@@ -38,7 +40,7 @@ export async function expectRefusedBeforeStop(hosts: Hosts, database: Database, 
       expect(`${stdout} ${stderr}`.replaceAll(/\s+/g, " ")).toContain(says);
       expect(exitCode, `${stdout}\n${stderr}`).toBe(REFUSED);
     }
-    expect((await muster(hosts, `doctor ${cluster} -o json`, WITHIN_MS)).stdout).toContain(says);
+    expect((await muster(hosts, `doctor ${cluster} -o json`, WITHIN_MS)).stdout).toContain(doctorSays);
   } finally {
     await hosts.run(host, ["sh", "-ec", repair]);
   }
