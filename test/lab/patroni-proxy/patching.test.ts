@@ -19,12 +19,12 @@ describe("a patch night behind PgBouncer and HAProxy", () => {
 
   test("names the next leader, and warns of a switchover only where there is one", LIMIT, async () => {
     const { cluster } = night.database;
-    const roll = (await night.expectExit(0, `plan roll ${cluster}`)).replaceAll(/\s+/g, " ");
+    const roll = (await night.expectExit(0, `plan roll ${cluster} -o wide`)).replaceAll(/\s+/g, " ");
     expect(roll).toContain("Clients of a paused pool wait during the switchover");
     expect(roll).toMatch(/--candidate pg-\d /);
     const [, former] = /Leader (pg-\d)/.exec(roll) ?? [];
     const [run] = new RegExp(`${cluster}\\.\\d+`).exec(await night.expectExit(0, `roll ${cluster} --yes`)) ?? [];
-    expect(await night.expectExit(0, `why ${run}`)).toMatch(new RegExp(`Leader +${former} .*until its turn`));
+    expect(await night.expectExit(0, `why ${run} -o wide`)).toMatch(new RegExp(`Leader +${former} .*until its turn`));
     expect(await night.expectExit(0, `plan patch ${cluster} --hosts ${former}`)).not.toContain("switchover");
   });
 });
