@@ -9,10 +9,16 @@ import { fileURLToPath } from "node:url";
 import { type Browser, chromium } from "playwright-core";
 import { readPages } from "../../controller/http/pages.ts";
 import { sumSpans } from "../../shared/timeline/spans.ts";
+import { FLEET_TYPES, type FleetMethod } from "../../shared/wire/fleet-client.ts";
+import { normalizeMessage } from "../../shared/wire/load-proto.ts";
 
 const NODES = 1_000;
 const ROUNDS = 7;
 const pages = readPages(fileURLToPath(new URL("../../controller/console/built", import.meta.url)));
+
+/** The API gives every field that an answer leaves out its default, and the pages rely on that. */
+const completeAnswer = (method: FleetMethod, answer: object): object =>
+  normalizeMessage(FLEET_TYPES[method].resolvedResponseType, answer);
 
 const step = (n: number) => ({
   ...{ node: `db-${n}`, state: "looking", says: "3 processes left, port 10520 open", lookAgeMs: 900 },
@@ -23,7 +29,7 @@ const phase = (index: number, state: string, counts: object, steps: object[]) =>
   ...{ elapsedMs: 60_000, usualMs: -1, endedMs: 0 },
 });
 /** As the API answers `steps=exceptions`: counts, and at most 20 nodes of a phase. */
-const run = {
+const run = completeAnswer("GetRun", {
   ...{ id: "big.1", cluster: "big", product: "atscale", title: "AtScale", verb: "stop", state: "running", who: "ann" },
   ...{ reason: "", ticket: "", startedMs: Date.now(), endedMs: 0, elapsedMs: 60_000, leftMs: -1, events: 4_000 },
   ...{ sentence: "Waiting for db-1.", verdict: "", bindings: [], debts: [], refused: [], hindrances: [], usual: null },
@@ -37,7 +43,7 @@ const run = {
     ),
     phase(2, "ahead", { ahead: NODES }, []),
   ],
-};
+});
 const cluster = {
   ...{ name: "big", title: "AtScale", product: "atscale", state: "up", up: NODES, declared: NODES, run: "" },
   ...{ quorums: [], bindings: [], debts: [] },
@@ -49,10 +55,10 @@ const cluster = {
 const spans = [{ kind: "command", fromMs: 0, toMs: 60_000, phase: 1 }] as const;
 const bar = { spans, times: sumSpans(spans) };
 const rows = cluster.nodes.slice(0, 12).map(({ node }) => ({ ...bar, name: node }));
-const timeline = { ...bar, phases: [], rows, totalRows: NODES };
+const timeline = completeAnswer("GetTimeline", { ...bar, rows, totalRows: NODES });
 const tiers = [{ name: "Engines", mode: "serial", nodes: cluster.nodes.map(({ node }) => node) }];
 const picture = { tiers, bindings: [], quorums: [], notes: [], proxies: [], needs: [], neededBy: [], run: null };
-const status = { picture, attention: [], degraded: "", drained: [], clusters: [cluster] };
+const status = completeAnswer("GetStatus", { picture, clusters: [cluster] });
 const session = { name: "ann", role: "operator", clusters: [], controller: "bench", leads: true, leader: "" };
 
 const server = createServer((request, response) => {
