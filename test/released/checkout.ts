@@ -4,7 +4,16 @@ import { join } from "node:path";
 import { execa } from "execa";
 
 const CLONE = join(import.meta.dirname, "../..");
-export const RELEASES = ["8509c16", "0d4bce8", "d380e60", "c831172", "1e228e4", "5432805", "77c8675"] as const;
+export const RELEASES = [
+  "8509c16",
+  "0d4bce8",
+  "d380e60",
+  "c831172",
+  "1e228e4",
+  "5432805",
+  "77c8675",
+  "6867ddc",
+] as const;
 
 /** Without this clone's servers and programs. */
 export const RELEASE_ENV = { MUSTER_NATS_SERVER: undefined, MUSTER_PROGRAMS: undefined };

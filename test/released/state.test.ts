@@ -17,7 +17,16 @@ import { RELEASES } from "./checkout.ts";
 import { FIXTURES, openInstallation } from "./installation.ts";
 
 const WAIT = { timeout: 100_000, interval: 200 };
-const BUNDLED = { "8509c16": 3, "0d4bce8": 7, d380e60: 12, c831172: 12, "1e228e4": 12, "5432805": 12, "77c8675": 12 };
+const BUNDLED = {
+  "8509c16": 3,
+  "0d4bce8": 7,
+  d380e60: 12,
+  c831172: 12,
+  "1e228e4": 12,
+  "5432805": 12,
+  "77c8675": 12,
+  "6867ddc": 12,
+};
 
 test.each(RELEASES)("a run that %s left paused finishes, and no command runs twice", async (release) => {
   await using site = await openInstallation(release);

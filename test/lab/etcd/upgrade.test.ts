@@ -71,7 +71,7 @@ test.skipIf(readVariant().tls)(
   },
 );
 
-const LAST_RELEASE = "77c8675";
+const LAST_RELEASE = "6867ddc";
 
 testPausedRoll(database, LAST_RELEASE);
 
