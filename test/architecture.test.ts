@@ -28,6 +28,7 @@ const LAYERS = [
   "replication",
   "store",
   "agents",
+  "health",
   "advice",
   "autostart",
   "ups",

@@ -4,11 +4,11 @@ import { judgeNatsVersion } from "../../shared/bus/judge-nats-version.ts";
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
+import type { UpsProblemCode } from "../health/ups-problems.ts";
 import { hasEnded } from "../observations/observation-reader.ts";
 import { workTogether } from "../observations/version-gap.ts";
 import { clusterState } from "../plan/node-states.ts";
 import { shortList } from "../run/model/truncate-evidence.ts";
-import type { UpsAlarm } from "../ups/describe-ups.ts";
 import type {
   CertificateFact,
   ClusterFact,
@@ -105,7 +105,7 @@ function judgeObserving({ fleet, ups }: Facts): Result[] {
 function judgeUps(ups: Ups): Result[] {
   const subject = ups.name || "ups";
   const results = ups.alarms.map(
-    ({ reason, message }): Result => ({ code: reason as UpsAlarm, subject, detail: message }),
+    ({ reason, message }): Result => ({ code: reason as UpsProblemCode, subject, detail: message }),
   );
   if (ups.name === "") return results;
   if (ups.power === "unknown" && !results.some(({ code }) => code === "ups-unreachable"))

@@ -4,21 +4,19 @@ import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { nameResult } from "../../shared/wire/shown-states.ts";
-import type { AttentionReason } from "../api/messages/attention-reasons.ts";
 import { lifeNow } from "../approvals/approval.ts";
 import { isLeftToAutostart } from "../autostart/decide-autostart.ts";
+import { PROBLEMS, type ProblemCode } from "../health/problems.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Order } from "../orders/order.ts";
 import { switchesPower } from "../orders/plans/scope.ts";
 import { judgeOrderResult, judgeRunResult } from "../orders/results.ts";
-import type { RedundancyAlarm } from "../replication/judge-redundancy.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { isCausedBy } from "../run/model/pause-reasons.ts";
 import type { Run } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
-import type { UpsAlarm } from "../ups/describe-ups.ts";
-import { FLEET, type Notice, type Severity } from "./notice.ts";
+import { FLEET, type Notice } from "./notice.ts";
 
 /** Nobody wants to hear of an end later than this: also the bound for repeated attempts, and what a new receiver learns of the past. */
 export const TOLD_WITHIN_MS = 3_600_000;
@@ -159,45 +157,8 @@ export function approvalNotices({ approvals }: Pick<OrchestratorApi, "approvals"
 /** Longer than a restart of an agent, of NATS or of a controller, after which nothing is known for a while. */
 export const LASTS_MS = 120_000;
 
-/** Null: there is a notice of its own for it. */
-const SEVERITIES: Readonly<Record<AttentionReason | RedundancyAlarm, Severity | null>> = {
-  "journal-gap": "critical",
-  "redundancy-lost": "warning",
-  "store-filling": "warning",
-  "run-paused": null,
-  "order-paused": null,
-  "approval-waiting": null,
-  "cluster-stopped": "critical",
-  "change-unfinished": "critical",
-  "change-incomplete": "warning",
-  "versions-mixed": "warning",
-  "host-busy": "warning",
-  "autostart-blocked": "critical",
-  "cluster-missing": "critical",
-  "login-refused": "warning",
-  "proxy-failed": "warning",
-  "unit-held": "warning",
-  "two-leaders": "critical",
-  "dead-host-answers": "critical",
-  "node-differs": "warning",
-  "agent-silent": "warning",
-  "host-drained": "warning",
-  "host-removed": "warning",
-  "agent-hindered": "warning",
-  "agent-unreachable": "warning",
-  "agent-duplicate": "warning",
-  "nats-unreachable": "warning",
-  debt: "warning",
-  "binding-disputed": "warning",
-  "trial-failed": "warning",
-  "member-undeclared": "warning",
-  "layout-differs": "warning",
-  "definition-differs": "warning",
-  "definition-invalid": "warning",
-  "version-differs": "warning",
-  "file-differs": "warning",
-  "site-differs": "warning",
-};
+/** These have notices of their own. */
+const TOLD_ELSEWHERE: readonly ProblemCode[] = ["run-paused", "order-paused", "approval-waiting"];
 
 interface Matter {
   /** As it was last seen. */
@@ -234,8 +195,8 @@ function noticeOf(
   { cluster = "", reason = "", message = "", command = "", next }: AttentionInput,
   wallMs: number,
 ): Notice[] {
-  const severity = SEVERITIES[reason as AttentionReason];
-  if (!severity) return [];
+  if (TOLD_ELSEWHERE.includes(reason as ProblemCode)) return [];
+  const { severity } = PROBLEMS[reason as ProblemCode];
   return [
     {
       ...{ id: `${cluster}/${reason}`, event: "needs-person", cluster, run: null, severity, over: false },
@@ -252,21 +213,10 @@ function noticeOf(
 
 // Notices about the UPS. Unlike those of clusters they are sent at once: a battery lasts minutes.
 
-const ALARMS: Readonly<Record<UpsAlarm, readonly [Severity, title: string]>> = {
-  "ups-on-battery": ["critical", "power cut"],
-  "ups-unreachable": ["warning", "no contact"],
-  "ups-hindered": ["warning", "Muster may be unable to act"],
-  "ups-degraded": ["warning", "it may not protect the site"],
-  "ups-start-blocked": ["warning", "the site may not start by itself"],
-  "ups-battery-short": ["warning", "the battery is too small"],
-  "ups-not-stopped": ["critical", "not everything is stopped"],
-  "ups-not-started": ["critical", "not everything is started"],
-};
-
 export function upsNotices({ alarms, lastVerdict, lastAtMs }: Ups, wallMs: number): Notice[] {
   const about = { cluster: FLEET, run: null, page: "/", over: false };
   const notices = alarms.map(({ reason, message: text, command }): Notice => {
-    const [severity, title] = ALARMS[reason as UpsAlarm];
+    const { severity, title } = PROBLEMS[reason as ProblemCode];
     const id = `${FLEET}/${reason}`;
     return { ...about, id, event: "needs-person", severity, title: `UPS: ${title}`, text, command, atMs: wallMs };
   });

@@ -1,17 +1,16 @@
 /** Says what Muster itself would survive, from the controllers' reports. Pure. */
 import { sanitize } from "../../shared/parsers/sanitize.ts";
-import type { Attention } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { ControllerReport } from "../../shared/wire/generated/muster/controller/v1/ControllerReport.ts";
 import type { ControllerState } from "../../shared/wire/generated/muster/controller/v1/ControllerState.ts";
 import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
+import { listControllerProblems } from "../health/controller-problems.ts";
+import { toAttention } from "../health/problem.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import type { Refusal } from "../plan/plan-types.ts";
 import { isSameHost } from "./local-nats.ts";
 import { GROUP_SIZE } from "./site-record.ts";
 
 const LAGS = "its NATS server has no current replica of the journal";
-
-export type RedundancyAlarm = "journal-gap" | "redundancy-lost" | "store-filling";
 
 /** A controller of the fleet, with its report or the reason why there is none. */
 export type Peer = { readonly name: string } & (
@@ -68,30 +67,9 @@ export function judgeRedundancy(facts: RedundancyFacts): Redundancy {
       : "Muster stops if it loses NATS";
   const otherwise = isHealthy ? "NATS has not confirmed three current replicas of the journal" : atRisk;
   const sentence = `${survivesHostLoss ? "Muster survives the loss of any one host" : otherwise}; ${copies}.`;
-  const alarms: Attention[] = [];
-  const raise = (reason: RedundancyAlarm, message: string, command: string): void =>
-    void alarms.push({ cluster: "", reason, message: sanitize(message), command, next: null });
   const [gap] = peers.flatMap(({ report }) => report?.gaps ?? []);
-  const unwell = controllers.flatMap(({ name, problem }) => (problem === "" ? [] : `Controller ${name}: ${problem}.`));
-  if (gap !== undefined) {
-    const remedy = "Start every controller: one with a whole copy repairs it. Otherwise restore a backup";
-    raise(
-      "journal-gap",
-      `The journal is incomplete, so clusters and runs may be missing: ${gap}. ${remedy}`,
-      "muster audit verify",
-    );
-  } else if (controllers.length > 1 && unwell.length > 0 && !isSettling)
-    raise(
-      "redundancy-lost",
-      `${unwell.join(" ")} ${sentence}`,
-      removed.length > 0 ? "muster controller replicate" : "muster doctor",
-    );
-  if (storeUse !== null)
-    raise(
-      "store-filling",
-      `NATS has used ${storeUse}. Raise max_file_store in /etc/muster/nats.conf, one host at a time`,
-      "systemctl restart muster-nats",
-    );
+  const problems = listControllerProblems({ controllers, sentence, gap, isSettling, storeUse });
+  const alarms = problems.map((problem) => toAttention(problem));
   return { controllers, verifiedCopies, survivesHostLoss, sentence, alarms };
 }
 

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { actionSchema } from "./schema/action-schema.ts";
 import { bindingSchema, type furthestSchema } from "./schema/binding-schema.ts";
 import { conditionSchema } from "./schema/condition-schema.ts";
+import { healthSchema } from "./schema/health-schema.ts";
 import { identitySchema, writersSchema } from "./schema/identity-schema.ts";
 import { layoutSchema } from "./schema/layout-schema.ts";
 import { optionSchema } from "./schema/option-schema.ts";
@@ -130,6 +131,8 @@ export const definitionSchema = z.strictObject({
   rules: z.record(name, ruleSchema).default({}),
   notes: z.record(name, noteSchema).default({}),
   checks: z.record(name, checkSchema).optional(),
+  /** Left out: the requirements of its roll, and its checks for the next start, are its problems. */
+  health: healthSchema.optional(),
   /** Who a node is. A node that Muster has changed must come back as the same. Left out: not checked. */
   identity: identitySchema.optional(),
   /** Left out: two leaders are noticed only where the listings of a binding disagree. */

@@ -10,7 +10,7 @@ export function addDocs(program: MusterCommand): void {
       ["muster docs", "list the pages and files"],
       ["muster docs PRODUCT", "how to prepare a product"],
       ["muster docs reference/PRODUCT", "its options, commands, statements and rules"],
-      ["muster docs reference/rules", "the rules, pauses and alarms of all products"],
+      ["muster docs reference/rules", "the rules, pauses and problems of all products"],
       ["muster docs examples/bi-prod.yaml > bi.yaml", "an example"],
     ])
     .perform(async (context, page: string | undefined) => {

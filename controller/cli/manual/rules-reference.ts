@@ -1,8 +1,7 @@
-/** Writes the reference of the rules, pauses and alarms that all products share. Pure. */
-import type { AttentionReason } from "../../api/messages/attention-reasons.ts";
-import type { RedundancyAlarm } from "../../replication/judge-redundancy.ts";
+/** Writes the reference of the rules, pauses and problems that all products share. Pure. */
+import { formatDuration } from "../../../shared/duration-text.ts";
+import { PROBLEM_CODES, PROBLEMS, type ProblemCode } from "../../health/problems.ts";
 import type { PAUSE_REASONS } from "../../run/model/pause-reasons.ts";
-import type { UpsAlarm } from "../../ups/describe-ups.ts";
 import { formatCode, formatSection, formatTable, joinParagraphs } from "./markdown.ts";
 import { ROLE_RULES, SHARED_RULES } from "./shared-rules.ts";
 
@@ -54,55 +53,6 @@ const ORDER_PAUSES: Readonly<Record<string, string>> = {
   "still-on": "A host has accepted its power-off, and stays on.",
 };
 
-const ALARMS: Readonly<Record<AttentionReason | RedundancyAlarm | UpsAlarm | "journal-unwritable", string>> = {
-  "agent-duplicate": "Two agents report under the name of one host.",
-  "agent-hindered": "An agent reports a problem of its own, such as a wrong setting.",
-  "agent-silent": "An agent has stopped reporting. That says nothing about its database.",
-  "agent-unreachable": "An agent reports, but the controller cannot call it.",
-  "approval-waiting": "A change waits for a second person.",
-  "autostart-blocked":
-    "Autostart cannot bring the cluster back without a person, or repeats a start that failed after a long wait.",
-  "binding-disputed": "The nodes disagree about who leads.",
-  "change-incomplete": "A task has reached only some of its nodes.",
-  "change-unfinished": "A task or patch has left a node half changed, so Muster does not start it.",
-  "two-leaders": "Two nodes take writes apart from each other. The alarm says which to stop, and what to save.",
-  "unit-held": "A task still holds the unit of a node that no cluster file has.",
-  "cluster-missing": "Agents probe a cluster of which the journal has no file.",
-  "cluster-stopped": "Every node is stopped, and nobody asked for that.",
-  "dead-host-answers": "A host that was declared dead reports again.",
-  debt: "Something that a run has switched off is not restored yet.",
-  "definition-differs": "Hosts and controller have different definitions of the product.",
-  "definition-invalid": "The product's definition has errors on a host, so plans are refused.",
-  "file-differs": "The cluster file in the controller's folder is not the one in use.",
-  "host-busy": "A command of ended work still runs on a host. Do not power it off.",
-  "host-drained": "A drained host has not returned in time, or its drain is incomplete.",
-  "host-removed": "A host was removed from the fleet, but is still in a cluster file.",
-  "journal-gap": "Events are missing in the journal.",
-  "journal-unwritable": "The controller's disk is full or failing, so no new command starts.",
-  "layout-differs": "Roles, members or options differ between the cluster file and the product.",
-  "login-refused": "Muster cannot log in to the database.",
-  "member-undeclared": "The product lists a member that the cluster file lacks.",
-  "nats-unreachable": "NATS listens on loopback only, so other hosts cannot report.",
-  "node-differs": "A node is down, failed or unknown, and no run explains it.",
-  "order-paused": "A job of several runs waits for a person.",
-  "proxy-failed": "A proxy has failed its last check.",
-  "redundancy-lost": "A controller of the group is missing or hindered.",
-  "run-paused": "A run waits for a person.",
-  "site-differs": "A server runs with other settings than the cluster file or a pin says.",
-  "store-filling": "The store of NATS is nearly full.",
-  "trial-failed": "A node has failed as a canary or in its soak. No change reaches another node.",
-  "ups-battery-short": "The battery's runtime does not cover the stop and the reserve.",
-  "ups-degraded": "The UPS is on mains with `BYPASS`, `RB`, `OB`, or `DISCHRG` below 100%.",
-  "ups-hindered": "Muster cannot log in or reach NATS, a cluster is invalid, or a restore has disarmed the UPS.",
-  "ups-not-started": "A cluster is still down after a power cut.",
-  "ups-not-stopped": "A node was not seen stopped in a power cut.",
-  "ups-on-battery": "The UPS is on battery, or in forced shutdown.",
-  "ups-start-blocked": "The UPS is on mains, but a start would wait for the charge, `OFF` or `LB`.",
-  "ups-unreachable": "The UPS has given no reading for 15 s.",
-  "version-differs": "An agent's version of Muster is too far from the controller's.",
-  "versions-mixed": "A change has left the nodes in different versions of the product.",
-};
-
 const tabulate = (head: string, meanings: Readonly<Record<string, string>>): string =>
   formatTable(
     [head, "meaning"],
@@ -111,9 +61,14 @@ const tabulate = (head: string, meanings: Readonly<Record<string, string>>): str
       .map((name) => [formatCode(name), meanings[name] ?? ""]),
   );
 
+function describeProblem(code: ProblemCode): string[] {
+  const { severity, afterMs, meaning } = PROBLEMS[code];
+  return [formatCode(code), severity, afterMs === 0 ? "none" : formatDuration(afterMs), meaning];
+}
+
 export function writeRulesReference(): string {
   return joinParagraphs(
-    "# Rules, pauses and alarms: reference",
+    "# Rules, pauses and problems: reference",
     "These apply to every product. `muster docs reference/PRODUCT` has a product's own rules and checks.",
     formatSection(
       "Rules",
@@ -131,9 +86,9 @@ export function writeRulesReference(): string {
       tabulate("reason", { ...RUN_PAUSES, ...ORDER_PAUSES }),
     ),
     formatSection(
-      "Alarms",
-      "`muster status` lists them, each with its next command. The names are the `reason` in its JSON, in metrics and in notifications.",
-      tabulate("alarm", ALARMS),
+      "Problems",
+      "`muster status` lists them, the worst first, each with its next step. The codes are the `reason` in its JSON and in metrics. Notifications and alerts follow once a problem has lasted for its delay.",
+      formatTable(["code", "severity", "delay", "meaning"], PROBLEM_CODES.toSorted().map(describeProblem)),
     ),
   );
 }

@@ -12,6 +12,8 @@ import type { Agents } from "../../agents/agents.ts";
 import type { PowerSetup } from "../../agents/power-devices.ts";
 import { LEADERLESS } from "../../autostart/leaderless-stop.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
+import { toAttention } from "../../health/problem.ts";
+import { listMissingUpsProblems, listUpsProblems } from "../../health/ups-problems.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { findObservedBoot, latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
 import { allNeedsOf, needsOf } from "../../orders/needs.ts";
@@ -85,7 +87,10 @@ export class UpsExecutor implements UpsApi {
 
   describe(): Ups {
     const site = this.#readSite();
-    return site ? describeUps(site) : describeMissingUps(this.#dependencies.store.state.ups);
+    const { ups } = this.#dependencies.store.state;
+    const problems = site ? listUpsProblems(site) : listMissingUpsProblems(ups);
+    const described = site ? describeUps(site) : describeMissingUps(ups);
+    return { ...described, alarms: problems.map((problem) => toAttention(problem)) };
   }
 
   /** What autostart waits for before it starts this cluster; null if nothing. */

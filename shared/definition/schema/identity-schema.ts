@@ -35,6 +35,8 @@ export const writersSchema = z.strictObject({
   overlap: durationSchema.prefault("5s"),
   /** What a person does on a node that must give way, so that its writes are kept. `{option}` is an option's value. */
   remedy: z.string().min(1),
+  /** What a person does so that `group` is known, where that needs a login that a site may not have set up. */
+  checkedWhen: z.string().optional(),
 });
 
 export type IdentityPart = keyof z.infer<typeof identitySchema>;

@@ -67,6 +67,11 @@ export function expandShortForms(document: ShortDocument): Expanded {
         return [reported, { ...defaults, ...entryOf(common, name), ...rule }];
       }),
     );
+  const reportHealth = (health: Fields): Fields => ({
+    ...health,
+    problems: mapFields(health.problems, withReported),
+    ignores: mapValues(fieldsOf(health.ignores), (names) => listOf(names).map(report)),
+  });
   // The keys of a preset's `errors` are merged too: most products add only their files.
   const withUnits = (probe: Fields, name: string): Fields => {
     const { errors } = entryOf(ofPresets("probes"), name);
@@ -104,6 +109,7 @@ export function expandShortForms(document: ShortDocument): Expanded {
     }),
     ...expandDiscovery(Object.keys({ ...merge("probes"), ...needs }), expansion),
     ...(own.shortcuts !== undefined && { shortcuts: mapFields(own.shortcuts, withReported) }),
+    ...(own.health !== undefined && { health: reportHealth(fieldsOf(own.health)) }),
     ...(own.risks !== undefined && { risks: mapFields(own.risks, withReported) }),
   };
   if (problems.length > 0) throw new InputError(problems.slice(0, LIMITS.problems));
@@ -111,8 +117,8 @@ export function expandShortForms(document: ShortDocument): Expanded {
   return { data, lineOf, scripts: expansion.scripts, reportedAs };
 }
 
-/** Keys of actions, phases, shortcuts and risks that list rules or requirements. */
-const NAME_RULES = ["requires", "meanwhile", "enough", "overrides", "accepting"];
+/** Keys of actions, phases, shortcuts, risks and problems that list rules or requirements. */
+const NAME_RULES = ["requires", "meanwhile", "enough", "overrides", "accepting", "from"];
 
 const lacksRollCall = ({ phases }: Fields): boolean => !listOf(phases).some((one) => fieldsOf(one).do === ROLL_CALL.do);
 

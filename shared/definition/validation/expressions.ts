@@ -61,6 +61,7 @@ export function findPlace([section, entry, key, , part]: readonly PropertyKey[])
   if (section === "actions" && key === "given") return "given";
   if (section === "identity" || section === "writers") return "given";
   if (section === "rules" || section === "notes" || section === "checks") return "rule";
+  if (section === "health" && entry === "problems") return "rule";
   if (section === "bindings" && key !== "furthest") return "listedRow";
   return section === "procedures" && part === "held" ? "held" : "node";
 }
@@ -135,6 +136,7 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
   }
   for (const [name, { takesOver, spare }] of Object.entries(d.tolerances ?? {}))
     yield* all(["tolerances", name], { takesOver, spare });
+  yield* listHealthExpressions(d);
   for (const [name, note] of Object.entries(d.notes)) yield* one(["notes", name, "says"], note.says);
   for (const [name, { passes, says }] of Object.entries(d.checks ?? {})) yield* all(["checks", name], { passes, says });
   for (const [name, { passes, agree, says }] of Object.entries(d.rules))
@@ -148,6 +150,12 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
       yield* all(["procedures", name, "phases", i, "held"], { by, besides });
     }
   }
+}
+
+function* listHealthExpressions({ health }: DefinitionFile): Generator<Written> {
+  yield* all(["health"], { leads: health?.leads, repair: health?.repair });
+  for (const [name, { unless }] of Object.entries(health?.problems ?? {}))
+    yield* one(["health", "problems", name, "unless"], unless);
 }
 
 function* listLayoutExpressions({ layout, probes }: DefinitionFile): Generator<Written> {

@@ -35,6 +35,7 @@ export function badReferences(document: ReadDocument<DefinitionFile>): Problem[]
   ofRules(d, need);
   checkRisksAndShortcuts(d, need);
   checkTolerances(d, need);
+  checkHealth(d, need);
   ofProxy(d, need);
   for (const role of d.layout?.toldBy ?? []) need(["layout", "toldBy"], "role", role, d.roles);
   for (const option of Object.keys(d.layout?.options ?? {}))
@@ -139,6 +140,24 @@ function checkTolerances(d: DefinitionFile, need: Need): void {
   for (const [name, tolerance] of Object.entries(d.tolerances ?? {}))
     for (const key of ["of", "toldBy"] as const)
       selector({ ...d, bindings: {} }, need, ["tolerances", name, key], tolerance[key] ?? "all");
+}
+
+function checkHealth(d: DefinitionFile, need: Need): void {
+  if (!d.health) return;
+  const { serves = [], costs, problems, ignores } = d.health;
+  for (const [i, { of, show, lessBy }] of serves.entries()) {
+    const at = ["health", "serves", i];
+    selector({ ...d, bindings: {} }, need, [...at, "of"], of);
+    need([...at, "show"], "condition", show, d.conditions);
+    need([...at, "lessBy"], "number option", lessBy, optionsOf(d, "number"));
+  }
+  for (const role of Object.keys(costs)) need(["health", "costs", role], "role", role, d.roles);
+  const known = { ...d.rules, ...d.requirements, ...d.checks };
+  const needRules = (path: readonly PropertyKey[], names: readonly string[]): void => {
+    for (const [i, name] of names.entries()) need(["health", ...path, i], "rule, requirement or check", name, known);
+  };
+  for (const [name, { from }] of Object.entries(problems)) needRules(["problems", name, "from"], from);
+  for (const [kind, names] of Object.entries(ignores)) needRules(["ignores", kind], names);
 }
 
 function ofBindings(d: DefinitionFile, need: Need): void {

@@ -6,6 +6,7 @@ import { renderStatus } from "../../../../../controller/cli/output/render-status
 import { renderExplain } from "../../../../../controller/cli/output/run/render-explain.ts";
 import { renderRunLine } from "../../../../../controller/cli/output/run/run-line.ts";
 import { renderRunTree } from "../../../../../controller/cli/output/run/run-tree.ts";
+import { toAttention } from "../../../../../controller/health/problem.ts";
 import { age, took } from "../../../../../shared/duration-text.ts";
 import { ended, pausedRun, planOf, runOf, runPhaseOf, stepOf, WALL_MS } from "../../support/messages.ts";
 
@@ -158,6 +159,7 @@ describe("the status", () => {
           pendingSettings: [],
           replacedPrograms: [],
           failed: false,
+          leads: false,
         },
       },
     ],
@@ -190,19 +192,18 @@ describe("the status", () => {
     orderSentence: "",
     autostart: null,
     runError: null,
+    health: null,
   };
-  const attention = [
-    {
-      cluster: "bi-prod",
-      message: "leader changed bi-02 -> bi-03",
-      command: "muster why bi-prod",
-      reason: "run-paused",
-      next: null,
-    },
-  ];
+  const paused = {
+    code: "run-paused",
+    message: "leader changed bi-02 -> bi-03",
+    command: "muster why bi-prod",
+  } as const;
+  const attention = [toAttention(paused, "bi-prod")];
   const status = {
     clusters: [cluster],
     attention,
+    muted: [],
     controller: "c1",
     epoch: 3,
     drained: [],

@@ -50,6 +50,7 @@ test("the status shows how many are up, and who is not", () => {
       pendingSettings: [],
       replacedPrograms: [],
       failed: false,
+      leads: false,
     },
   }));
   const cluster: ClusterStatus = {
@@ -67,6 +68,7 @@ test("the status shows how many are up, and who is not", () => {
     },
     ...{ run: "", runState: "", runSentence: "", runPhase: 0, runPhases: 0, runPausedMs: -1, runLeftMs: -1 },
     labels: {},
+    health: null,
     description: "",
     ...{ order: "", orderSentence: "", autostart: null, runError: null, quorums: [], seenAgeMs: 999 },
   };
@@ -74,6 +76,7 @@ test("the status shows how many are up, and who is not", () => {
     {
       clusters: [cluster],
       attention: [],
+      muted: [],
       controller: "m",
       epoch: 1,
       drained: [],

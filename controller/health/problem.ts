@@ -1,0 +1,38 @@
+/** One problem, as the model finds it, and as the API shows it. Pure. */
+import { sanitize } from "../../shared/parsers/sanitize.ts";
+import type { Attention } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
+import { PROBLEMS, type ProblemCode } from "./problems.ts";
+
+export interface Problem {
+  readonly code: ProblemCode;
+  /** Tells several problems of one code and cluster apart. */
+  readonly name?: string;
+  /** The nodes, hosts or jobs that it is about. A problem grows when it gets a further one. */
+  readonly subjects?: readonly string[];
+  readonly message: string;
+  /** What it means for the database and its users. */
+  readonly cost?: string;
+  /** What to type next. Missing if that depends on the state of the whole cluster. */
+  readonly command?: string;
+  /** What a person does where no command of Muster helps. */
+  readonly remedy?: string;
+}
+
+/** `cluster`: empty for a problem of Muster itself, or of the UPS. */
+export function toAttention(problem: Problem, cluster = ""): Attention {
+  const { code, name = "", subjects = [], message, cost = "", command = "", remedy } = problem;
+  const byHand = { command, needs: "repair", risk: "", verb: "", clusters: [], options: null };
+  return {
+    cluster,
+    reason: code,
+    severity: PROBLEMS[code].severity,
+    name,
+    subjects: [...subjects],
+    message: sanitize(message),
+    cost: sanitize(cost),
+    command,
+    next: remedy ? { ...byHand, says: sanitize(remedy) } : null,
+    sinceMs: 0,
+    mute: null,
+  };
+}
