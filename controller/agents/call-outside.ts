@@ -18,9 +18,12 @@ const LONGEST_RETRY_AFTER_MS = 3_600_000;
 export class RefusedError extends MusterError {
   /** How long it asks to be left alone; 0 if it does not say. */
   readonly retryAfterMs: number;
+  /** It would refuse any other request too. */
+  readonly isOverloaded: boolean;
 
-  constructor(message: string, headers: Headers) {
+  constructor(message: string, { status, headers }: Response) {
     super("not-delivered", message);
+    this.isOverloaded = status === 429 || status === 503;
     const after = headers.get("retry-after") ?? "";
     // A date is one of the service's own clock.
     const ms = /^[\d.]+$/.test(after)
@@ -61,7 +64,7 @@ export async function callOutside(request: OutsideRequest): Promise<string> {
       throw new MusterError("not-delivered", `${host} answers with more than ${answerBytes} bytes`);
     if (answer.ok) return text;
     const says = hidden(sanitize(text), [url, ...secrets]).slice(0, SHOWN_CHARACTERS);
-    throw new RefusedError(`${host} answers ${answer.status}${says === "" ? "" : `: ${says}`}`, answer.headers);
+    throw new RefusedError(`${host} answers ${answer.status}${says === "" ? "" : `: ${says}`}`, answer);
   } catch (error) {
     if (error instanceof MusterError) throw error;
     if (deadline.aborted)

@@ -5,7 +5,7 @@ import type { Result } from "../orders/results.ts";
 /** critical wakes somebody; info is what somebody did on purpose. */
 export type Severity = "critical" | "warning" | "info";
 
-/** `cluster` of a notice about the UPS. No cluster can have this name. */
+/** `cluster` of a notice about Muster itself or the UPS. No cluster can have this name. */
 export const FLEET = "_fleet";
 
 export interface Notice extends Partial<Result> {
@@ -38,7 +38,7 @@ export function overNotice({ id, event, cluster }: Pick<Notice, "id" | "event" |
     text: "No action is needed any more.",
     command: `muster status ${cluster}`,
     page: `/clusters/${cluster}`,
-    ...(cluster === FLEET && { title: `UPS: ${id.slice(FLEET.length + 1)} is over`, command: "muster ups", page: "/" }),
+    ...(cluster === FLEET && { title: `${id.slice(FLEET.length + 1)} is over`, command: "muster status", page: "/" }),
   };
 }
 

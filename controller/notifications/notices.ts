@@ -199,7 +199,14 @@ function noticeOf(
   const { severity } = PROBLEMS[reason as ProblemCode];
   return [
     {
-      ...{ id: `${cluster}/${reason}`, event: "needs-person", cluster, run: null, severity, over: false },
+      ...{
+        id: `${cluster || FLEET}/${reason}`,
+        event: "needs-person",
+        cluster: cluster || FLEET,
+        run: null,
+        severity,
+        over: false,
+      },
       ...{
         title: `${cluster || "Muster"} needs a person`,
         text: [message, next?.says, next?.risk].filter(Boolean).join("\n"),

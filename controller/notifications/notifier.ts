@@ -11,6 +11,7 @@ import { adviseOn } from "../api/messages/next-steps.ts";
 import { attentionNow } from "../api/messages/status-message.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { RunResults } from "../store/run-results.ts";
+import { guardSource } from "./guard-source.ts";
 import type { Notice } from "./notice.ts";
 import {
   approvalNotices,
@@ -43,6 +44,7 @@ interface NotifierDependencies {
 export class Notifier {
   readonly #dependencies: NotifierDependencies;
   readonly #receivers: readonly Receiver[];
+  readonly #sources: readonly (() => readonly Notice[])[];
   readonly #clusters = new ClusterNotices();
   /** By cluster: as it was when its ended runs were last read. */
   readonly #results = new Map<string, RunResults>();
@@ -60,6 +62,14 @@ export class Notifier {
     this.#receivers = Object.entries(config.receivers).map(
       ([name, receiver]) => new Receiver(name, receiver, { orchestrator, clock, log, linkOf, signal }),
     );
+    this.#sources = [
+      () => upsNotices(orchestrator.ups.describe(), clock.wall()),
+      () => pausedNotices(orchestrator),
+      () => approvalNotices(orchestrator, clock.wall()),
+      () => autostartNotices(orchestrator, clock.wall()),
+      () => this.#ended(clock.wall()),
+      () => this.#lastingMatters(clock.now(), clock.wall()),
+    ].map((read) => guardSource<readonly Notice[]>(read, [], log));
   }
 
   /** Sends what is new. Resolves when receivers have answered; another turn may begin before. */
@@ -68,14 +78,7 @@ export class Notifier {
     if (!orchestrator.leading().leads || this.#receivers.length === 0) return;
     const now = clock.now();
     this.#beganAt ??= now;
-    const current = [
-      ...upsNotices(orchestrator.ups.describe(), clock.wall()),
-      ...pausedNotices(orchestrator),
-      ...approvalNotices(orchestrator, clock.wall()),
-      ...autostartNotices(orchestrator, clock.wall()),
-      ...this.#ended(clock.wall()),
-      ...this.#lastingMatters(now, clock.wall()),
-    ];
+    const current = this.#sources.flatMap((read) => read());
     const settled = now - this.#beganAt >= SETTLED_AFTER_MS;
     await Promise.all(this.#receivers.map((receiver) => receiver.tell(current, settled)));
   }

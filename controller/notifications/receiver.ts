@@ -1,9 +1,9 @@
-/** Brings one receiver up to date: sends what it was not told yet, one notice after the other, and writes down what it has taken. */
+/** Brings one receiver up to date: sends what it was not told yet, the most urgent first. No notice waits for the outcome of another. */
 import type { Clock } from "../../shared/clock.ts";
 import type { ReceiverConfig } from "../../shared/config/notifications.ts";
 import type { Logger } from "../../shared/log.ts";
 import { callOutside, RefusedError } from "../agents/call-outside.ts";
-import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import { Deliveries, type NoticeJournal } from "./deliveries.ts";
 import { type Notice, overNotice } from "./notice.ts";
 import { requestFor } from "./request-for.ts";
 
@@ -15,7 +15,7 @@ const LONGEST_PAUSE_MS = 300_000;
 const FROM_OBSERVATIONS: readonly string[] = ["needs-person", "autostart"];
 
 export interface ReceiverDependencies {
-  readonly orchestrator: Pick<OrchestratorApi, "notified" | "recordNotified" | "listNotifiedClusters">;
+  readonly orchestrator: NoticeJournal;
   readonly clock: Clock;
   readonly log: Logger;
   readonly linkOf: (page: string) => string;
@@ -31,52 +31,46 @@ export class Receiver {
   readonly #name: string;
   readonly #config: ReceiverConfig;
   readonly #dependencies: ReceiverDependencies;
-  /** By notice. One that a service refuses holds up no other. */
+  readonly #deliveries: Deliveries;
+  /** By the notice's id. */
   readonly #attempts = new Map<string, Attempts>();
-  /** Taken by the service, and not in the journal yet: NATS may be away for a moment. */
-  #taken: Notice | null = null;
-  /** From Retry-After. A rate limit applies to all notices. */
+  /** The ids of the notices that wait for the service's answer. */
+  readonly #sending = new Set<string>();
+  /** From the Retry-After of an overloaded service, which applies to all notices. */
   #blockedUntil = Number.NEGATIVE_INFINITY;
-  #sending: Promise<void> | null = null;
 
   constructor(name: string, config: ReceiverConfig, dependencies: ReceiverDependencies) {
     this.#name = name;
     this.#config = config;
     this.#dependencies = dependencies;
+    this.#deliveries = new Deliveries(name, dependencies.orchestrator, dependencies.log);
   }
 
   /**
-   * `current`: all that holds now. `settled`: what is missing in it is over, also where the cluster itself needed somebody. Sends
-   * at most one. Resolves when it has an answer, for which nobody has to wait.
+   * `current`: all that holds now. `settled`: what is missing in it is over, also where the cluster itself needed somebody. Sends at
+   * most one new notice and repeats one that has failed, because chats limit their rate. Resolves when both are answered and recorded.
    */
   async tell(current: readonly Notice[], settled: boolean): Promise<void> {
-    if (this.#sending || this.#dependencies.clock.now() < this.#blockedUntil) return;
-    const next = this.#taken ?? this.#next(current, settled);
-    if (!next) return;
-    this.#sending = this.#send(next);
-    await this.#sending;
-    this.#sending = null;
+    const now = this.#dependencies.clock.now();
+    const due = now < this.#blockedUntil ? [] : this.#listDue(current, settled);
+    const first = due.find(({ id }) => !this.#attempts.has(id));
+    const repeated = due.find(({ id }) => now >= (this.#attempts.get(id)?.nextAt ?? Number.POSITIVE_INFINITY));
+    await Promise.all([this.#deliveries.retryWrites(), first && this.#send(first), repeated && this.#send(repeated)]);
   }
 
-  #next(current: readonly Notice[], settled: boolean): Notice | undefined {
-    const { orchestrator, clock } = this.#dependencies;
-    const told = orchestrator
-      .listNotifiedClusters()
-      .flatMap((name) =>
-        orchestrator.notified(name).flatMap((one) => (one.receiver === this.#name ? [{ ...one, cluster: name }] : [])),
-      );
+  #listDue(current: readonly Notice[], settled: boolean): Notice[] {
+    const open = this.#deliveries.listOpen();
     const ids = new Set(current.map(({ id }) => id));
-    const over = told
+    const over = open
       .filter(
-        ({ notice, event }) =>
-          event !== "finished" && !ids.has(notice) && (settled || !FROM_OBSERVATIONS.includes(event)),
+        ({ id, event }) => event !== "finished" && !ids.has(id) && (settled || !FROM_OBSERVATIONS.includes(event)),
       )
-      .map(({ notice, event, cluster }) => overNotice({ id: notice, event, cluster }, clock.wall()));
-    const known = new Set(told.map(({ notice }) => notice));
+      .map((delivery) => overNotice(delivery, this.#dependencies.clock.wall()));
+    const known = new Set(open.map(({ id }) => id));
     const fresh = current.filter((notice) => !known.has(notice.id) && this.#wants(notice));
-    for (const id of this.#attempts.keys()) if (!ids.has(id) && !known.has(id)) this.#attempts.delete(id);
-    const now = clock.now();
-    return [...over, ...fresh].find(({ id }) => now >= (this.#attempts.get(id)?.nextAt ?? now));
+    const due = new Set([...over, ...fresh].map(({ id }) => id));
+    for (const id of this.#attempts.keys()) if (!due.has(id)) this.#attempts.delete(id);
+    return sortByUrgency([...over, ...fresh]).filter(({ id }) => !this.#sending.has(id));
   }
 
   #wants({ event, cluster, severity }: Notice): boolean {
@@ -87,26 +81,39 @@ export class Receiver {
   }
 
   async #send(notice: Notice): Promise<void> {
-    const { orchestrator, log, clock, linkOf, signal } = this.#dependencies;
-    const about = { receiver: this.#name, notice: notice.id };
+    const { log, linkOf, signal } = this.#dependencies;
+    this.#sending.add(notice.id);
     try {
-      if (this.#taken !== notice)
-        await callOutside({ ...requestFor(this.#config, notice, linkOf(notice.page)), signal });
-      this.#taken = notice;
-      this.#attempts.delete(notice.id);
-      const { event, over } = notice;
-      await orchestrator.recordNotified(notice.cluster, { ...about, event, over });
-      this.#taken = null;
-      log.info({ ...about, over }, "notified");
+      await callOutside({ ...requestFor(this.#config, notice, linkOf(notice.page)), signal });
     } catch (error) {
-      if (signal.aborted) return;
-      if (this.#taken)
-        return log.warn({ ...about, reason: (error as Error).message }, "notified, and cannot write it down yet");
-      if (error instanceof RefusedError) this.#blockedUntil = clock.now() + error.retryAfterMs;
-      const failed = (this.#attempts.get(notice.id)?.failed ?? 0) + 1;
-      const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (failed - 1), LONGEST_PAUSE_MS);
-      this.#attempts.set(notice.id, { failed, nextAt: clock.now() + pauseMs });
-      log.warn({ ...about, failed, reason: (error as Error).message }, "could not notify; trying again");
+      if (!signal.aborted) this.#postpone(notice, error as Error);
+      return;
+    } finally {
+      this.#sending.delete(notice.id);
     }
+    this.#attempts.delete(notice.id);
+    log.info({ receiver: this.#name, notice: notice.id, over: notice.over }, "notified");
+    await this.#deliveries.add(notice, notice.over);
   }
+
+  #postpone({ id }: Notice, error: Error): void {
+    const { log, clock } = this.#dependencies;
+    const askedMs = error instanceof RefusedError ? error.retryAfterMs : 0;
+    if (error instanceof RefusedError && error.isOverloaded)
+      this.#blockedUntil = Math.max(this.#blockedUntil, clock.now() + askedMs);
+    const failed = (this.#attempts.get(id)?.failed ?? 0) + 1;
+    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (failed - 1), LONGEST_PAUSE_MS);
+    this.#attempts.set(id, { failed, nextAt: clock.now() + Math.max(pauseMs, askedMs) });
+    log.warn({ receiver: this.#name, notice: id, failed, reason: error.message }, "could not notify; trying again");
+  }
+}
+
+const URGENCY: Readonly<Record<Notice["severity"], number>> = { critical: 2, warning: 1, info: 0 };
+
+/** The end of a notice keeps its place before its cluster's new ones: after them it would read as their end. */
+function sortByUrgency(notices: readonly Notice[]): Notice[] {
+  const worst = new Map<string, number>();
+  for (const { cluster, severity } of notices) worst.set(cluster, Math.max(worst.get(cluster) ?? 0, URGENCY[severity]));
+  const rate = ({ over, cluster, severity }: Notice): number => (over ? (worst.get(cluster) ?? 0) : URGENCY[severity]);
+  return notices.toSorted((a, b) => rate(b) - rate(a));
 }

@@ -10,14 +10,19 @@ interface Arrived {
   readonly body: unknown;
 }
 
+interface Answer {
+  readonly status: number;
+  readonly body: string;
+  readonly headers?: Record<string, string>;
+}
+
+export const TAKEN: Answer = { status: 200, body: "ok" };
+
 export interface Webhooks extends AsyncDisposable {
   readonly url: string;
   readonly arrived: Arrived[];
   /** By path: how it answers from now on. Default: 200. */
-  readonly answers: Map<
-    string,
-    { readonly status: number; readonly body: string; readonly headers?: Record<string, string> }
-  >;
+  readonly answers: Map<string, Answer | ((body: string) => Answer | Promise<Answer>)>;
 }
 
 export async function startWebhooks(): Promise<Webhooks> {
@@ -25,8 +30,10 @@ export async function startWebhooks(): Promise<Webhooks> {
   const answers: Webhooks["answers"] = new Map();
   const server = createServer(async (request, response) => {
     const { url: path = "", headers } = request;
-    arrived.push({ path, headers, body: JSON.parse(await text(request)) });
-    const { status, body, headers: more } = answers.get(path) ?? { status: 200, body: "ok" };
+    const sent = await text(request);
+    arrived.push({ path, headers, body: JSON.parse(sent) });
+    const answer = answers.get(path) ?? TAKEN;
+    const { status, body, headers: more } = typeof answer === "function" ? await answer(sent) : answer;
     response.writeHead(status, status === 302 ? { location: "/elsewhere" } : more).end(body);
   });
   server.listen(0, "127.0.0.1");

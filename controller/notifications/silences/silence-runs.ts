@@ -7,6 +7,7 @@
 import type { Clock } from "../../../shared/clock.ts";
 import type { AlertmanagerConfig } from "../../../shared/config/notifications.ts";
 import type { Logger } from "../../../shared/log.ts";
+import { RefusedError } from "../../agents/call-outside.ts";
 import { isExpectedDown } from "../../api/messages/hosts-message.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Run } from "../../run/model/run.ts";
@@ -57,12 +58,15 @@ export class RunSilences {
     const isOver = [...(this.#known?.keys() ?? [])].some((run) => !moving.has(run));
     if (this.#known && !isOver && ![...moving.keys()].some((run) => this.#isDue(run))) return;
     const known = await this.#read();
-    for (const [run, silence] of known) {
-      if (moving.has(run)) continue;
-      if (!silence.ended) await this.#alertmanager.end(silence.id);
-      known.delete(run);
-    }
-    for (const run of moving.values()) if (this.#isDue(run.id)) await this.#silence(run, known);
+    const ending = [...known].filter(([run]) => !moving.has(run));
+    const due = [...moving.values()].filter(({ id }) => this.#isDue(id));
+    await attemptAll([
+      ...ending.map(([run, silence]) => async () => {
+        if (!silence.ended) await this.#alertmanager.end(silence.id);
+        known.delete(run);
+      }),
+      ...due.map((run) => () => this.#silence(run, known)),
+    ]);
   }
 
   /** Only the alerts of the host itself, so the labels must name hosts: the rest of its cluster matters more than ever. */
@@ -120,6 +124,17 @@ export class RunSilences {
     known.set(id, { id: made, by, startsAt, endsAtMs, ended: false });
     if (!before) log.info({ run: id, silence: made }, "silenced the alerts of the cluster");
   }
+}
+
+/** A change that Alertmanager refuses holds up no other. Throws the first error, at once if every call would fail. */
+async function attemptAll(changes: readonly (() => Promise<void>)[]): Promise<void> {
+  let refusal: RefusedError | undefined;
+  for (const change of changes)
+    await change().catch((error: unknown) => {
+      if (!(error instanceof RefusedError) || error.isOverloaded) throw error;
+      refusal ??= error;
+    });
+  if (refusal) throw refusal;
 }
 
 function describeMoving({ id, cluster, plan, life }: Run): Silenced[] {

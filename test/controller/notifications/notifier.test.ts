@@ -1,154 +1,34 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { pino } from "pino";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { z } from "zod";
+import { expect, test } from "vitest";
 import { NO_OPTIONS } from "../../../controller/advice/fleet-state.ts";
 import type { Approval, ApprovalLife } from "../../../controller/approvals/approval.ts";
 import { LASTS_MS } from "../../../controller/notifications/notices.ts";
-import { Notifier } from "../../../controller/notifications/notifier.ts";
 import { readPauseRule } from "../../../controller/run/model/pause-reasons.ts";
 import type { RunEventBody } from "../../../controller/run/model/run-events.ts";
-import { notificationsSchema } from "../../../shared/config/notifications.ts";
 import { clusterOf, stoppedWorld, upWorld } from "../../support/atscale-sight.ts";
-import { startWebhooks, type Webhooks } from "../../support/webhooks.ts";
-import { FakeOffice, fleetOf, noApprovals, planned, record, runOf, WALL } from "../api/fake-orchestrator.ts";
+import { fleetOf, noApprovals, WALL } from "../api/fake-orchestrator.ts";
+import { SECRET, useNotifiedSite } from "./notified-site.ts";
+import { PAGE, SLACK, TEAMS } from "./service-bodies.ts";
 
-const SECRET = "R0UT1NG-K3Y";
 const MINUTE_MS = 60_000;
-let folder: string;
-let webhooks: Webhooks;
-let orchestrator: FakeOffice;
-let passedMs: number;
-let log: string;
-let stopping: AbortController;
+const site = useNotifiedSite();
+const { leader, arrivals, receivers } = site;
 
-beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "muster-notices-"));
-  webhooks = await startWebhooks();
-  const secrets = { key: SECRET, slack: `${webhooks.url}/slack/${SECRET}`, teams: `${webhooks.url}/teams/${SECRET}` };
-  for (const [name, text] of Object.entries(secrets)) writeFileSync(join(folder, name), `${text}\n`);
-});
-afterAll(async () => {
-  await webhooks[Symbol.asyncDispose]();
-  rmSync(folder, { recursive: true, force: true });
-});
-beforeEach(() => {
-  webhooks.arrived.length = 0;
-  webhooks.answers.clear();
-  orchestrator = new FakeOffice();
-  orchestrator.observations = fleetOf(upWorld());
-  orchestrator.records = [record(runOf(planned("stop"), []))];
-  passedMs = 0;
-  log = "";
-  stopping = new AbortController();
-});
-afterEach(() => stopping.abort());
-
-const JSON_RECEIVER = () => ({ type: "json", url: `${webhooks.url}/json`, tokenFile: join(folder, "key") });
-const PAGERDUTY = () => ({ type: "pagerduty", url: `${webhooks.url}/pagerduty`, keyFile: join(folder, "key") });
-const CHATS = () => ({
-  slack: { type: "slack", urlFile: join(folder, "slack") },
-  teams: { type: "teams", urlFile: join(folder, "teams") },
-});
-
-/** A controller that has just begun to lead. */
-function leader(receivers: Readonly<Record<string, object>>): Notifier {
-  const write = (line: string) => {
-    log += line;
-  };
-  const clock = { now: () => passedMs, wall: () => WALL + passedMs, sleep: async () => {} };
-  const config = notificationsSchema.parse({ receivers });
-  const console = "https://muster.example.com:7411";
-  return new Notifier({ orchestrator, config, console, clock, log: pino({}, { write }) }, stopping.signal);
-}
-
-/** All that has arrived once a turn sends nothing more. */
-async function arrivals(notifier: Notifier, count: number): Promise<readonly unknown[]> {
-  for (let before = -1; before !== webhooks.arrived.length; ) {
-    before = webhooks.arrived.length;
-    await notifier.turn();
-  }
-  expect(webhooks.arrived).toHaveLength(count);
-  return webhooks.arrived.map(({ body }) => body);
-}
-
-const happen = (event: RunEventBody) => orchestrator.happen("bi-prod.42", event);
+const happen = (event: RunEventBody) => site.orchestrator.happen("bi-prod.42", event);
 const pause = (rule = "roles-changed", reason = "the leader <has> changed") =>
   happen({ type: "paused", rule: readPauseRule(rule), reason, node: null, seen: null });
 const resume = () => happen({ type: "resumed", who: "ann", accept: [], token: 2 });
 const end = () => happen({ type: "run-ended", how: "done", verdict: "SAFE TO POWER OFF" });
 
-// As the services describe their bodies. Unknown fields are refused.
-const SLACK = z.strictObject({
-  text: z.string().min(1).max(40_000),
-  blocks: z
-    .array(
-      z.discriminatedUnion("type", [
-        z.strictObject({
-          type: z.literal("section"),
-          text: z.strictObject({
-            type: z.literal("plain_text"),
-            emoji: z.literal(false),
-            text: z.string().min(1).max(3000),
-          }),
-        }),
-        z.strictObject({
-          type: z.literal("context"),
-          elements: z
-            .array(z.strictObject({ type: z.literal("mrkdwn"), verbatim: z.literal(true), text: z.string() }))
-            .max(10),
-        }),
-      ]),
-    )
-    .max(50),
-});
-const TEAMS = z.strictObject({
-  type: z.literal("message"),
-  attachments: z.tuple([
-    z.strictObject({
-      contentType: z.literal("application/vnd.microsoft.card.adaptive"),
-      contentUrl: z.null(),
-      content: z.looseObject({
-        type: z.literal("AdaptiveCard"),
-        version: z.string(),
-        // The only element with text that is not read as Markdown.
-        body: z.array(
-          z.object({
-            type: z.literal("RichTextBlock"),
-            inlines: z.tuple([z.object({ type: z.literal("TextRun"), text: z.string() })]),
-          }),
-        ),
-      }),
-    }),
-  ]),
-});
-const PAGE = z.discriminatedUnion("event_action", [
-  z.strictObject({
-    event_action: z.literal("trigger"),
-    routing_key: z.string(),
-    dedup_key: z.string().max(255),
-    client: z.string(),
-    client_url: z.url(),
-    links: z.array(z.strictObject({ href: z.url(), text: z.string() })),
-    payload: z.strictObject({
-      summary: z.string().max(1024),
-      source: z.string(),
-      severity: z.enum(["critical", "error", "warning", "info"]),
-      timestamp: z.iso.datetime(),
-      class: z.string(),
-      custom_details: z.record(z.string(), z.string()),
-    }),
-  }),
-  z.strictObject({ event_action: z.literal("resolve"), routing_key: z.string(), dedup_key: z.string() }),
-]);
-
 test("a paused run: each service gets a body that it takes, with a link to the run", async () => {
-  const notifier = leader({ program: JSON_RECEIVER(), oncall: PAGERDUTY(), ...CHATS() });
+  const notifier = leader({
+    program: receivers().program,
+    oncall: receivers().oncall,
+    slack: receivers().slack,
+    teams: receivers().teams,
+  });
   pause();
   await arrivals(notifier, 4);
-  const bodyFor = (path: string) => webhooks.arrived.find((one) => one.path.startsWith(path))?.body;
+  const bodyFor = (path: string) => site.webhooks.arrived.find((one) => one.path.startsWith(path))?.body;
   const link = "https://muster.example.com:7411/runs/bi-prod.42";
   expect(bodyFor("/json")).toEqual({
     ...{ id: "bi-prod.42/paused/1", event: "paused", cluster: "bi-prod", run: "bi-prod.42", over: false },
@@ -158,16 +38,16 @@ test("a paused run: each service gets a body that it takes, with a link to the r
   expect(JSON.stringify(SLACK.parse(bodyFor("/slack")))).toContain("the leader &lt;has&gt; changed");
   expect(JSON.stringify(TEAMS.parse(bodyFor("/teams")))).toContain(link);
   expect(PAGE.parse(bodyFor("/pagerduty"))).toMatchObject({ client_url: link, payload: { severity: "critical" } });
-  expect(webhooks.arrived.find(({ path }) => path === "/json")?.headers.authorization).toBe(`Bearer ${SECRET}`);
+  expect(site.webhooks.arrived.find(({ path }) => path === "/json")?.headers.authorization).toBe(`Bearer ${SECRET}`);
 });
 
 /** What the three services get when `who` asks for an approval. */
 async function askApproval(who: string, reason: string) {
   const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who, reason, ticket: "", options: NO_OPTIONS };
   const approval = { id: "9f3a2c11", wants, askedAtMs: WALL, untilMs: WALL + 1, life: { is: "waiting" } };
-  orchestrator.approvals = { ...noApprovals, all: () => [approval as unknown as Approval] };
-  await arrivals(leader({ oncall: PAGERDUTY(), ...CHATS() }), 3);
-  const findBody = (path: string) => webhooks.arrived.find((one) => one.path.startsWith(path))?.body;
+  site.orchestrator.approvals = { ...noApprovals, all: () => [approval as unknown as Approval] };
+  await arrivals(leader({ oncall: receivers().oncall, slack: receivers().slack, teams: receivers().teams }), 3);
+  const findBody = (path: string) => site.webhooks.arrived.find((one) => one.path.startsWith(path))?.body;
   const { text, blocks } = SLACK.parse(findBody("/slack"));
   return {
     mattermost: text,
@@ -214,23 +94,23 @@ test.each([
   ["99999999", 60 * MINUTE_MS],
 ])("after Retry-After: %s the receiver gets nothing, not even another notice", async (after, waitMs) => {
   const headers = { "retry-after": after, date: "Thu, 01 Jan 2026 00:00:00 GMT" };
-  webhooks.answers.set("/json", { status: 429, body: "", headers });
-  const notifier = leader({ program: JSON_RECEIVER() });
+  site.webhooks.answers.set("/json", { status: 429, body: "", headers });
+  const notifier = leader({ program: receivers().program });
   pause();
   await arrivals(notifier, 1);
-  webhooks.answers.clear();
+  site.webhooks.answers.clear();
   resume();
   pause();
-  passedMs = waitMs - 1;
+  site.passedMs = waitMs - 1;
   await arrivals(notifier, 1);
-  passedMs = waitMs;
+  site.passedMs = waitMs;
   await arrivals(notifier, 2);
 });
 
 test("an incident is closed when the run goes on, also by the next leader, and nothing is told twice", async () => {
   pause();
-  await arrivals(leader({ oncall: PAGERDUTY() }), 1);
-  const next = leader({ oncall: PAGERDUTY() });
+  await arrivals(leader({ oncall: receivers().oncall }), 1);
+  const next = leader({ oncall: receivers().oncall });
   await arrivals(next, 1);
   resume();
   const [opened, closed] = (await arrivals(next, 2)).map((body) => PAGE.parse(body));
@@ -238,88 +118,88 @@ test("an incident is closed when the run goes on, also by the next leader, and n
 });
 
 test("an incident is closed when its cluster is removed", async () => {
-  const notifier = leader({ oncall: PAGERDUTY() });
+  const notifier = leader({ oncall: receivers().oncall });
   pause();
   await arrivals(notifier, 1);
   end();
-  orchestrator.known = [];
+  site.orchestrator.known = [];
   expect((await arrivals(notifier, 2))[1]).toMatchObject({ event_action: "resolve" });
 });
 
 test("a run that ended while no controller could tell it is told by the next leader, but not hours later", async () => {
   end();
-  orchestrator.endedRuns = { stop: { done: 1 } };
+  site.orchestrator.endedRuns = { stop: { done: 1 } };
   const expected = {
     event: "finished",
     title: expect.stringContaining("stop of bi-prod not verified after"),
     // Its log has no step.
     severity: "warning",
   };
-  expect(await arrivals(leader({ program: JSON_RECEIVER() }), 1)).toMatchObject([expected]);
-  orchestrator.told = [];
-  passedMs = 61 * MINUTE_MS;
-  await arrivals(leader({ program: JSON_RECEIVER() }), 1);
+  expect(await arrivals(leader({ program: receivers().program }), 1)).toMatchObject([expected]);
+  site.emptyJournal();
+  site.passedMs = 61 * MINUTE_MS;
+  await arrivals(leader({ program: receivers().program }), 1);
 });
 
 test("who pauses a run wakes nobody, and a channel hears of it", async () => {
-  const notifier = leader({ oncall: PAGERDUTY(), program: JSON_RECEIVER() });
+  const notifier = leader({ oncall: receivers().oncall, program: receivers().program });
   pause("asked", "ann asked for it");
   expect(await arrivals(notifier, 1)).toMatchObject([{ severity: "info", text: "ann asked for it" }]);
 });
 
 test("a service that is down is tried again, ever more rarely, and holds up no other", async () => {
-  webhooks.answers.set("/pagerduty", { status: 500, body: `no such key: ${SECRET}` });
-  const notifier = leader({ oncall: PAGERDUTY(), program: JSON_RECEIVER() });
+  site.webhooks.answers.set("/pagerduty", { status: 500, body: `no such key: ${SECRET}` });
+  const notifier = leader({ oncall: receivers().oncall, program: receivers().program });
   pause();
   await arrivals(notifier, 2);
-  passedMs += 5_000;
+  site.passedMs += 5_000;
   await arrivals(notifier, 3);
-  passedMs += 5_000;
+  site.passedMs += 5_000;
   await arrivals(notifier, 3);
-  webhooks.answers.clear();
-  passedMs += 5_000;
+  site.webhooks.answers.clear();
+  site.passedMs += 5_000;
   await arrivals(notifier, 4);
-  passedMs += 10 * MINUTE_MS;
+  site.passedMs += 10 * MINUTE_MS;
   await arrivals(notifier, 4);
-  expect(log).toContain("answers 500: no such key: ***");
-  expect(log).not.toContain(SECRET);
+  expect(site.log).toContain("answers 500: no such key: ***");
+  expect(site.log).not.toContain(SECRET);
 });
 
 test("what a service has taken is not sent again because the journal is away for a moment", async () => {
-  const record = orchestrator.recordNotified;
-  orchestrator.recordNotified = () => Promise.reject(new Error("ctl-1 does not lead"));
-  const notifier = leader({ program: JSON_RECEIVER() });
+  const record = site.orchestrator.recordNotified;
+  site.orchestrator.recordNotified = () => Promise.reject(new Error("ctl-1 does not lead"));
+  const notifier = leader({ program: receivers().program });
   pause();
   await arrivals(notifier, 1);
-  orchestrator.recordNotified = record;
+  site.orchestrator.recordNotified = record;
   await arrivals(notifier, 1);
-  await arrivals(leader({ program: JSON_RECEIVER() }), 1);
+  await arrivals(leader({ program: receivers().program }), 1);
 });
 
 test("a redirect is not followed: the secret goes only where the configuration says", async () => {
-  webhooks.answers.set(`/slack/${SECRET}`, { status: 302, body: "" });
+  site.webhooks.answers.set(`/slack/${SECRET}`, { status: 302, body: "" });
   pause();
-  await arrivals(leader({ slack: CHATS().slack }), 1);
-  expect(log).toContain("answers 302");
-  expect(log).not.toContain(SECRET);
+  await arrivals(leader({ slack: receivers().slack }), 1);
+  expect(site.log).toContain("answers 302");
+  expect(site.log).not.toContain(SECRET);
 });
 
 test("a cluster that fell is told once that has lasted, and over once it has been up as long", async () => {
-  orchestrator.records = [];
-  orchestrator.observations = fleetOf(stoppedWorld());
-  const notifier = leader({ program: JSON_RECEIVER() });
+  site.orchestrator.records = [];
+  site.orchestrator.observations = fleetOf(stoppedWorld());
+  const notifier = leader({ program: receivers().program });
   await arrivals(notifier, 0);
-  passedMs = LASTS_MS - 1;
+  site.passedMs = LASTS_MS - 1;
   await arrivals(notifier, 0);
-  passedMs = LASTS_MS + 30_000;
+  site.passedMs = LASTS_MS + 30_000;
   const matter = { id: "bi-prod/cluster-stopped", event: "needs-person", severity: "critical", over: false };
   expect(await arrivals(notifier, 1)).toMatchObject([matter]);
-  orchestrator.observations = fleetOf(upWorld());
+  site.orchestrator.observations = fleetOf(upWorld());
   // With nodes of its own: what is known of the others belongs to the observations before.
-  orchestrator.known = orchestrator.known.map((known) => ({ ...known, cluster: clusterOf() }));
-  passedMs += 30_000;
+  site.orchestrator.known = site.orchestrator.known.map((known) => ({ ...known, cluster: clusterOf() }));
+  site.passedMs += 30_000;
   await arrivals(notifier, 1);
-  passedMs += LASTS_MS;
+  site.passedMs += LASTS_MS;
   expect((await arrivals(notifier, 2))[1]).toMatchObject({ ...matter, severity: "info", over: true });
 });
 
@@ -328,8 +208,8 @@ test("a change that waits for approval is told with a link to it, and over once 
   const options = { overrides: [], without: [], leader: null };
   const about = { id: "9f3a2c11", wants: { ...wants, options, onPause: "ask" }, askedAtMs: WALL, untilMs: WALL + 1 };
   let life: ApprovalLife = { is: "waiting" };
-  orchestrator.approvals = { ...noApprovals, all: () => [{ ...about, life } as Approval] };
-  const notifier = leader({ program: JSON_RECEIVER() });
+  site.orchestrator.approvals = { ...noApprovals, all: () => [{ ...about, life } as Approval] };
+  const notifier = leader({ program: receivers().program });
   expect(await arrivals(notifier, 1)).toMatchObject([
     {
       ...{ event: "approval-wanted", title: "ann asks for approval: stop bi-prod", text: "kernel" },
@@ -342,11 +222,11 @@ test("a change that waits for approval is told with a link to it, and over once 
 
 test("a receiver hears only of its events and clusters, and a standby tells nobody", async () => {
   const notifier = leader({
-    ends: { ...JSON_RECEIVER(), events: ["finished"] },
-    other: { ...JSON_RECEIVER(), clusters: ["other"] },
+    ends: { ...receivers().program, events: ["finished"] },
+    other: { ...receivers().program, clusters: ["other"] },
   });
   pause();
   await arrivals(notifier, 0);
-  orchestrator.lead = { leads: false, leader: null };
-  await arrivals(leader({ program: JSON_RECEIVER() }), 0);
+  site.orchestrator.lead = { leads: false, leader: null };
+  await arrivals(leader({ program: receivers().program }), 0);
 });

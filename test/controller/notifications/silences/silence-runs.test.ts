@@ -126,6 +126,22 @@ describe.skipIf(program === null)("Alertmanager", () => {
     expect(await active()).toEqual([]);
   });
 
+  test("silences a run although the silence of another is refused", async () => {
+    const own = orchestrator.records;
+    orchestrator.records = [record(runOf(planned("stop"), [], "bi-prod.999")), ...own];
+    const send = globalThis.fetch;
+    using _ = vi
+      .spyOn(globalThis, "fetch")
+      .mockImplementation(async (to, init) =>
+        String(init?.body).includes("bi-prod.999") ? new Response("too large", { status: 400 }) : send(to, init),
+      );
+    await expect(controller().turn()).rejects.toThrow("answers 400: too large");
+    expect(await suppressed(DOWN)).toEqual([true]);
+    orchestrator.records = own;
+    pause();
+    await controller().turn();
+  });
+
   test("finds alerts by hosts, with or without a port", async () => {
     const silences = controller({ labels: ["instance={hosts}"] });
     await silences.turn();

@@ -1,0 +1,68 @@
+/** What one receiver has taken: the journal's record, and the deliveries that the journal lacks because NATS is away or refuses them. */
+import type { Logger } from "../../shared/log.ts";
+import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import type { Notice } from "./notice.ts";
+
+export type Delivery = Pick<Notice, "id" | "event" | "cluster">;
+
+export type NoticeJournal = Pick<OrchestratorApi, "notified" | "recordNotified" | "listNotifiedClusters">;
+
+interface Unrecorded {
+  readonly delivery: Delivery;
+  readonly over: boolean;
+  isWriting: boolean;
+  hasFailed: boolean;
+}
+
+export class Deliveries {
+  readonly #receiver: string;
+  readonly #journal: NoticeJournal;
+  readonly #log: Logger;
+  /** By the notice's id. */
+  readonly #unrecorded = new Map<string, Unrecorded>();
+
+  constructor(receiver: string, journal: NoticeJournal, log: Logger) {
+    this.#receiver = receiver;
+    this.#journal = journal;
+    this.#log = log;
+  }
+
+  /** The notices that the receiver has taken, and whose end it was not told. */
+  listOpen(): Delivery[] {
+    const recorded = this.#journal.listNotifiedClusters().flatMap((cluster) =>
+      this.#journal
+        .notified(cluster)
+        .filter(({ receiver, notice }) => receiver === this.#receiver && !this.#unrecorded.has(notice))
+        .map(({ notice, event }): Delivery => ({ id: notice, event, cluster })),
+    );
+    return [...recorded, ...this.#unrecorded.values().flatMap(({ delivery, over }) => (over ? [] : [delivery]))];
+  }
+
+  /** Counts at once, whether or not the journal takes it. */
+  async add(delivery: Delivery, over: boolean): Promise<void> {
+    const entry: Unrecorded = { delivery, over, isWriting: false, hasFailed: false };
+    this.#unrecorded.set(delivery.id, entry);
+    await this.#write(entry);
+  }
+
+  async retryWrites(): Promise<void> {
+    const waiting = [...this.#unrecorded.values()].filter(({ isWriting }) => !isWriting);
+    await Promise.all(waiting.map((entry) => this.#write(entry)));
+  }
+
+  async #write(entry: Unrecorded): Promise<void> {
+    const { id, event, cluster } = entry.delivery;
+    const about = { receiver: this.#receiver, notice: id };
+    entry.isWriting = true;
+    try {
+      await this.#journal.recordNotified(cluster, { ...about, event, over: entry.over });
+      if (this.#unrecorded.get(id) === entry) this.#unrecorded.delete(id);
+    } catch (error) {
+      if (!entry.hasFailed)
+        this.#log.warn({ ...about, reason: (error as Error).message }, "notified, and cannot write it down yet");
+      entry.hasFailed = true;
+    } finally {
+      entry.isWriting = false;
+    }
+  }
+}
