@@ -3,7 +3,7 @@
  * allowed or said here that is not there.
  */
 
-import { PassThrough } from "node:stream";
+import { addAbortSignal, PassThrough } from "node:stream";
 import type { UntypedServiceImplementation } from "@grpc/grpc-js";
 import { MusterError } from "../../shared/errors.ts";
 import type { Admission } from "../../shared/grpc/admission.ts";
@@ -19,7 +19,7 @@ export interface LocalCalls {
   /** Throws MusterError("not-allowed") unless this caller may make this call. */
   admit<M extends FleetMethod>(method: M, request: RequestOf<M>, caller: Caller): void;
   call<M extends UnaryMethod>(method: M, request: RequestOf<M>, caller: Caller): Promise<ResponseOf<M>>;
-  /** Ends when the signal aborts. */
+  /** Ends when the signal aborts, without waiting for the handler. */
   watch<M extends StreamMethod>(
     method: M,
     request: RequestOf<M>,
@@ -51,19 +51,16 @@ export function localCalls(admit: Admission, lookup: HandlerLookup): LocalCalls 
     },
     watch: async function* (method, request, caller, signal) {
       const call = new LocalStream(admitted(method, request as object, caller));
-      const cancel = () => call.emit("cancelled");
-      signal.addEventListener("abort", cancel, { once: true });
       try {
         (handlerOf(method) as (call: object) => void)(call);
-        for await (const message of call) {
+        for await (const message of addAbortSignal(signal, call)) {
           if (signal.aborted) return;
           yield received(method, message);
         }
       } catch (error) {
         if (!signal.aborted) throw (error as HandlerError).cause ?? error;
       } finally {
-        signal.removeEventListener("abort", cancel);
-        cancel();
+        call.emit("cancelled");
       }
     },
   };

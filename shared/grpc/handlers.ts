@@ -33,7 +33,7 @@ async function attempt<Request, Response>(
 /** A shared abort reason: without one, the end of each call creates an exception with a stack trace. */
 const GONE = "the caller is gone";
 
-/** `signal` aborts when the caller goes away or its deadline passes; the iterable must then end. */
+/** `signal` aborts when the caller goes away or its deadline passes; the iterable must then end. A cancelled call is ended too, for its reader. */
 export function streaming<Request, Response>(
   answer: (request: Request, signal: AbortSignal) => AsyncIterable<Response>,
   onError: OnFault,
@@ -44,12 +44,12 @@ export function streaming<Request, Response>(
     call.on("error", () => gone.abort(GONE));
     try {
       for await (const message of answer(call.request, gone.signal)) {
-        if (gone.signal.aborted) return;
+        if (gone.signal.aborted) break;
         if (!call.write(message)) await drained(call, gone.signal);
       }
       call.end();
     } catch (error) {
-      if (gone.signal.aborted) return;
+      if (gone.signal.aborted) return void call.end();
       onError(error);
       call.emit("error", toServiceError(error));
     }
