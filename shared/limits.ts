@@ -65,6 +65,8 @@ export const LIMITS = {
   /** Entries of `windows.open` and of `windows.closed`. A site has a few openings, and some twenty holidays a year. */
   openings: 32,
   freezes: 256,
+  /** The clusters that one cluster needs. A large site has some hundred. */
+  needs: 1000,
   /** A product definition or configuration. The longest definition has 36 KiB and 7,400 tokens. */
   document: { bytes: 512 * KIB, tokens: 100_000 },
   /** A capture: raw output of all probes of a cluster, some MiB. Only the command line reads it. */
@@ -111,6 +113,10 @@ export const LIMITS = {
   nodesPerHost: 256,
   /** Names in one list of a request: roles of a node, probes to run. A definition has up to 20 probes. */
   names: 256,
+  /** Entries of a list among a plan's options. It may name every node of a cluster. */
+  optionEntries: 10_000,
+  /** One such entry, or a text among the options. The longest is a rule with a host's name. */
+  entryCharacters: 512,
   /** Of one patch: its steps are one event, and are sent to whoever watches it. */
   hostsPerOrder: 1000,
   /** How long one call may wait for a plan to pass. It goes on probing even if its caller has left. */
@@ -132,6 +138,8 @@ export const LIMITS = {
 
   /** The body of a request: at most a cluster file as JSON text. */
   httpBodyBytes: 4 * MIB,
+  /** The values in a body of JSON. A patch of a thousand hosts has as many. */
+  httpBodyValues: 10_000,
   /** The body of a request that anybody may send: a link to the console. Strangers may have thousands open over HTTP/2. */
   strangersBodyBytes: 16 * KIB,
   /** The headers of a request. A cookie has up to 4 KB. */

@@ -1,7 +1,8 @@
 /** Finds the route of a request, and reads its path, query and body against the route's schemas. All errors are told at once. */
 import type { IncomingMessage } from "node:http";
 import type { z } from "zod";
-import { parseJson } from "../../shared/document/parse-json.ts";
+import { shorten } from "../../shared/document/nearest.ts";
+import { parseSmallJson } from "../../shared/document/parse-json.ts";
 import { InputError, type Problem } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { HttpError } from "./problem.ts";
@@ -88,8 +89,10 @@ const problem = (file: string, message: string, fix: string): Problem => ({ file
 
 const problemsIn = (file: string, error: z.ZodError | undefined): Problem[] =>
   (error?.issues ?? []).map((issue) => {
-    const where = issue.path.map(String).join(".");
-    return problem(file, where === "" ? issue.message : `${where}: ${issue.message}`, "see /openapi.json");
+    const where = issue.path.map(String).map(shorten).join(".");
+    // This message quotes every unknown key, whole.
+    const says = issue.code === "unrecognized_keys" ? shorten(issue.message) : issue.message;
+    return problem(file, where === "" ? says : `${where}: ${says}`, "see /openapi.json");
   });
 
 async function readFileBody(request: IncomingMessage): Promise<{ readonly text: string }> {
@@ -104,7 +107,7 @@ async function readJson(request: IncomingMessage, most: number): Promise<unknown
     throw new HttpError(415, "bad-input", "write the body as JSON, with the header Content-Type: application/json");
   const text = await readText(request, most);
   try {
-    return text === "" ? {} : parseJson(text);
+    return text === "" ? {} : parseSmallJson(text, LIMITS.httpBodyValues);
   } catch (error) {
     throw new InputError([problem("body", (error as Error).message, "write one JSON object")]);
   }

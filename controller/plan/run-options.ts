@@ -7,7 +7,9 @@ import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../shared/cluster/names.ts";
 import { readOptionValues, resolveOptions } from "../../shared/definition/options.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { shorten } from "../../shared/document/nearest.ts";
 import { InputError } from "../../shared/errors.ts";
+import { LIMITS } from "../../shared/limits.ts";
 import { warnOfIgnoredOptions } from "../../shared/verbs.ts";
 import { partsOf } from "./phases/phases.ts";
 import type { PlanOptions, PlanRequest } from "./plan-types.ts";
@@ -22,16 +24,18 @@ export function withRunOptions(
   const perRun = Object.entries(definition.options).flatMap(([name, { perRun: may }]) => (may === true ? [name] : []));
   const fixed = Object.keys(set).filter((name) => !perRun.includes(name));
   const problem = (message: string, fix: string) => ({ file: "(command line)", line: 0, message, fix });
-  const problems = fixed.map((name) =>
-    problem(
-      `${definition.title} has nothing called "${name}" that is set for one run`,
-      name === "withReboot"
-        ? `to reboot its hosts one by one: ${formatVerb("patch", cluster.name, { reboot: "always" })}`
-        : perRun.length > 0
-          ? `one of: ${perRun.join(", ")}`
-          : "leave it out",
-    ),
-  );
+  const problems = fixed
+    .slice(0, LIMITS.problems)
+    .map((name) =>
+      problem(
+        `${definition.title} has nothing called "${shorten(name)}" that is set for one run`,
+        name === "withReboot"
+          ? `to reboot its hosts one by one: ${formatVerb("patch", cluster.name, { reboot: "always" })}`
+          : perRun.length > 0
+            ? `one of: ${perRun.join(", ")}`
+            : "leave it out",
+      ),
+    );
   if (problems.length > 0) throw new InputError(problems);
   const resolved = resolveOptions(definition, { ...cluster.options, ...readOptionValues(definition, set) });
   if (!resolved.ok) throw new InputError(resolved.problems.map(({ message, fix }) => problem(message, fix)));

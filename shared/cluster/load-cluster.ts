@@ -5,7 +5,7 @@
 
 import { createHash } from "node:crypto";
 import { withFeatureFlags } from "../definition/feature-flags.ts";
-import { isNodeOption, readOptionValues, resolveOptions } from "../definition/options.ts";
+import { isNodeOption, type OptionProblem, readOptionValues, resolveOptions } from "../definition/options.ts";
 import { PROCEDURES } from "../definition/procedures.ts";
 import type { Definition } from "../definition/schema.ts";
 import { isNormalText, normalizeText } from "../document/decode-text.ts";
@@ -97,17 +97,7 @@ function validateCluster(definitions: Definitions, file: string, text: string, f
   if (document.raw !== null) {
     problems.push(...hostProblems(file, document, loose), ...productProblems(file, document, loose, definitions));
     if (definition) problems.push(...roleProblems(file, document, loose, definition));
-    if (options && !options.ok) {
-      const { lineOf } = document;
-      problems.push(
-        ...options.problems.map(({ option, message, fix }) => ({
-          file,
-          line: lineOf(["options", option]),
-          message,
-          fix,
-        })),
-      );
-    }
+    if (options && !options.ok) problems.push(...placeOptionProblems(file, document, ["options"], options.problems));
   }
   const { value } = document;
   if (value && definition) problems.push(...nodeOptionProblems(file, document, value, definition));
@@ -182,7 +172,7 @@ function clusterNode(name: string, node: ClusterFile["nodes"][string], definitio
 
 function nodeOptionProblems(
   file: string,
-  { lineOf }: Document,
+  document: Document,
   { nodes }: ClusterFile,
   definition: Definition,
 ): Problem[] {
@@ -197,13 +187,24 @@ function nodeOptionProblems(
         message: `option ${option} cannot differ from node to node`,
         fix: `move it to the cluster's options; a node may have: ${allowed.join(", ") || "none"}`,
       }));
-    return [...shared, ...(resolved.ok ? [] : resolved.problems)].map(({ option, message, fix }) => ({
-      file,
-      line: lineOf(["nodes", node, "options", option]),
-      message,
-      fix,
-    }));
+    const problems = [...shared, ...(resolved.ok ? [] : resolved.problems)];
+    return placeOptionProblems(file, document, ["nodes", node, "options"], problems);
   });
+}
+
+/** `path`: of the map of options. The name of an unknown option may be as long as the file. */
+function placeOptionProblems(
+  file: string,
+  { lineOf }: Document,
+  path: readonly string[],
+  problems: readonly OptionProblem[],
+): Problem[] {
+  return problems.map(({ option, message, fix }) => ({
+    file,
+    line: lineOf([...path, option]),
+    message: message.replace(option, shorten),
+    fix,
+  }));
 }
 
 type Document = Pick<Inspected<ClusterFile>, "lineOf">;
@@ -225,7 +226,7 @@ function productProblems(
     product,
     [...definitions.values()].filter(({ proxy }) => !proxy),
   );
-  return [{ file, line: lineOf(["product"]), message: `unknown product "${product}"`, fix }];
+  return [{ file, line: lineOf(["product"]), message: `unknown product "${shorten(product)}"`, fix }];
 }
 
 function hostProblems(file: string, { lineOf }: Document, { nodes, complete }: PartialCluster): Problem[] {

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { PROCEDURES } from "../definition/procedures.ts";
 import { allowPhrases } from "../document/fit-schema.ts";
 import { allowSpellings } from "../document/read.ts";
+import { LIMITS } from "../limits.ts";
 import { labelsSchema } from "./labels.ts";
 import { createProxiesSchema } from "./proxies.ts";
 import { rolloutSchema } from "./rollout.ts";
@@ -54,7 +55,7 @@ export const clusterFileSchema = z.strictObject({
   /** Members that the product still lists, and that are gone for good: by the names in its listing. */
   retired: z.array(z.string().min(1).max(300)).max(1_000).optional(),
   /** Clusters that it reads from: started before it, stopped after it. */
-  needs: z.array(clusterName).default([]),
+  needs: z.array(clusterName).max(LIMITS.needs, `name at most ${LIMITS.needs} clusters`).default([]),
   /** What a second person must approve before it starts: these procedures, or with `true` all. */
   approval: z.union([z.boolean(), z.array(z.enum(PROCEDURES))]).default(false),
   /** Whether Muster starts the nodes that ran before their host rebooted. */

@@ -99,6 +99,21 @@ test("refuses what is too long, too deep, unknown or no method of a path", async
   expect((await call("/v1/status", { method: "DELETE" })).headers.allow).toBe("GET");
 });
 
+const buildKeys = (count: number): object => Object.fromEntries(Array.from({ length: count }, (_, i) => [`k${i}`, 1]));
+
+test.each([
+  ["too many values", { options: { set: buildKeys(100_000) } }, "it has more than 10000 values"],
+  ["too many options", { options: { set: buildKeys(1_000) } }, "1000 options, more than 256"],
+  ["a long option", { options: { set: { a: "x".repeat(100_000) } } }, "characters, more than 65536"],
+  ["an option with a long name", { options: { set: { ["x".repeat(100_000)]: 1 } } }, "options.set.xxx"],
+  ["many unknown keys", buildKeys(9_000), 'Unrecognized keys: "k0", "k1"'],
+  ["a long unknown key", { ["x".repeat(100_000)]: 1 }, 'Unrecognized key: "xxx'],
+])("a request with %s gets a short refusal", async (_, given, says) => {
+  const { status, text, body } = await start(given);
+  expect({ status, isShort: text.length < 2_000 }).toEqual({ status: 400, isShort: true });
+  expect(body.detail).toContain(says);
+});
+
 test("a reader of a run's log goes on after the last id that it has", async () => {
   const { run, ...about } = openRun();
   at.office.records = [{ run, ...about }];

@@ -35,6 +35,12 @@ test("an option that cannot be set for one run is refused with those that can", 
   expect(problems[0]?.fix).toBe("one of: graceful, limit");
 });
 
+test("a refusal lists a hundred unknown options at most, and shortens their names", () => {
+  const problems = refused(Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`${i}${"x".repeat(300)}`, 1])));
+  expect(problems).toHaveLength(100);
+  expect(problems[0]?.message).toBe(`P has nothing called "0${"x".repeat(99)}..." that is set for one run`);
+});
+
 test("a wrong value is refused with what to write", () => {
   expect(refused({ graceful: "maybe", limit: 5 }).map(({ fix }) => fix)).toEqual([
     "write true or false",

@@ -17,6 +17,24 @@ function problemsOf(text: string): string[] {
   }
 }
 
+const ONE_ENGINE = "cluster: bi\nproduct: atscale\nnodes: { c: { roles: [coordinator] }, e: { roles: [engine] } }\n";
+
+test("a cluster may need a thousand others, and no more", () => {
+  const needing = (count: number): string =>
+    `${ONE_ENGINE}needs: [${Array.from({ length: count }, (_, i) => `c${i}`)}]`;
+  expect(problemsOf(needing(1_000))).toEqual([]);
+  expect(problemsOf(needing(1_001))).toEqual(["4: needs: name at most 1000 clusters"]);
+});
+
+test.each([
+  ["options", `${ONE_ENGINE}options: { ? NAME : 1 }`],
+  ["a node's options", ONE_ENGINE.replace("[engine]", "[engine], options: { ? NAME : 1 }")],
+  ["product", ONE_ENGINE.replace("atscale", "NAME")],
+])("a long name under %s is shortened in its error", (_, text) => {
+  const problems = problemsOf(text.replace("NAME", "x".repeat(100_000)));
+  expect(problems.map((problem) => problem.slice(-110))).toEqual([expect.stringContaining(`"${"x".repeat(100)}..."`)]);
+});
+
 test("a wrong key hides no wrong role: all errors are reported at once, sorted by line", () => {
   const text = [
     "cluster: Bi_Prod",
