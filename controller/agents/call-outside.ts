@@ -3,6 +3,7 @@
  * another secret into an error.
  */
 import { readFileSync } from "node:fs";
+import type { Login } from "../../shared/config/notifications.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
@@ -49,7 +50,9 @@ export interface OutsideRequest {
 /** The answer's text. Throws MusterError("not-delivered") unless the service took the request. */
 export async function callOutside(request: OutsideRequest): Promise<string> {
   const { url, method = "POST", headers = {}, body, secrets = [], answerBytes, signal } = request;
-  const { host } = new URL(url);
+  const { host, username, password } = new URL(url);
+  if (username || password)
+    throw new MusterError("not-delivered", `the URL of ${host} has a login, which is never sent: take it out`);
   const deadline = AbortSignal.timeout(ANSWER_WITHIN_MS);
   try {
     const answer = await fetch(url, {
@@ -94,6 +97,18 @@ function reasonOf(error: unknown): string {
 
 const hidden = (text: string, secrets: readonly string[]) =>
   secrets.reduce((shown, secret) => (secret === "" ? shown : shown.replaceAll(secret, "***")), text);
+
+/** The part of a request that logs in, if a login is configured. Throws like `readSecret`. */
+export function readLogin({ tokenFile, user, passwordFile }: Login): Pick<OutsideRequest, "headers" | "secrets"> {
+  if (tokenFile !== undefined) {
+    const token = readSecret(tokenFile);
+    return { headers: { authorization: `Bearer ${token}` }, secrets: [token] };
+  }
+  if (passwordFile === undefined) return {};
+  const password = readSecret(passwordFile);
+  const encoded = Buffer.from(`${user}:${password}`).toString("base64");
+  return { headers: { authorization: `Basic ${encoded}` }, secrets: [encoded, password] };
+}
 
 /** Read at each use, so that a new secret needs no restart. Throws MusterError("not-delivered") that names the file. */
 export function readSecret(file: string): string {

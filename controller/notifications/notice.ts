@@ -1,12 +1,9 @@
 /** A notice: one thing that people want to know of without looking. */
-import type { NoticeEvent } from "../../shared/config/notifications.ts";
+import { FLEET, type NoticeEvent } from "../../shared/config/notifications.ts";
 import type { Result } from "../orders/results.ts";
 
 /** critical wakes somebody; info is what somebody did on purpose. */
 export type Severity = "critical" | "warning" | "info";
-
-/** `cluster` of a notice about Muster itself or the UPS. No cluster can have this name. */
-export const FLEET = "_fleet";
 
 export interface Notice extends Partial<Result> {
   /** The same at every controller, and of nothing else: `bi-prod.4/paused/2`. */

@@ -1,4 +1,5 @@
 /** The notices that follow from the events of runs, approvals, clusters and UPSes. */
+import { FLEET } from "../../shared/config/notifications.ts";
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
@@ -16,7 +17,7 @@ import { isCausedBy } from "../run/model/pause-reasons.ts";
 import type { Run } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
-import { FLEET, type Notice } from "./notice.ts";
+import type { Notice } from "./notice.ts";
 
 /** Nobody wants to hear of an end later than this: also the bound for repeated attempts, and what a new receiver learns of the past. */
 export const TOLD_WITHIN_MS = 3_600_000;

@@ -1,7 +1,7 @@
 /** The request that tells a receiver of a notice, in the form that its service takes. */
 import type { ReceiverConfig } from "../../shared/config/notifications.ts";
 import { MusterError } from "../../shared/errors.ts";
-import { type OutsideRequest, readSecret } from "../agents/call-outside.ts";
+import { type OutsideRequest, readLogin, readSecret } from "../agents/call-outside.ts";
 import type { Notice } from "./notice.ts";
 
 /** Escaped, both together stay below the smallest limit of a message, the 28 KB of Teams. A reason has at most 2,000 characters. */
@@ -11,11 +11,8 @@ const TEXT_CHARACTERS = 5000;
 /** `link`: of the notice's page. Throws MusterError("not-delivered") if a file with a secret is wrong. */
 export function requestFor(receiver: ReceiverConfig, notice: Notice, link: string): OutsideRequest {
   switch (receiver.type) {
-    case "json": {
-      const token = receiver.tokenFile === undefined ? null : readSecret(receiver.tokenFile);
-      const headers = token === null ? {} : { authorization: `Bearer ${token}` };
-      return { url: receiver.url, headers, body: jsonBody(notice, link), secrets: token === null ? [] : [token] };
-    }
+    case "json":
+      return { url: receiver.url, body: jsonBody(notice, link), ...readLogin(receiver) };
     case "slack":
       return { url: secretUrl(receiver.urlFile), body: slackBody(shortenNotice(notice), link) };
     case "teams":

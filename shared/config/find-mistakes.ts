@@ -7,6 +7,7 @@ import { basename } from "node:path";
 import { clusterName } from "../cluster/schema.ts";
 import { normalizeText } from "../document/decode-text.ts";
 import { shorten } from "../document/nearest.ts";
+import { FLEET } from "./notifications.ts";
 
 type Path = readonly string[];
 
@@ -29,6 +30,7 @@ const OWN_FILE = /^(?:socket|natsUsers\.(?:file|pidFile))$/;
 const FOLDER = /^(?:state|clusters|products\.\d+)$/;
 const ENDPOINT = /^(?:listen|http\.listen|agents\.addresses\..*|nats\.servers\.\d+)$/;
 const CLUSTERS = /^(?:ups|notifications\.receivers\.[\w-]+)\.clusters$/;
+const SERVICE_URL = /^(?:alertmanager|notifications\.receivers\.[\w-]+)\.url$/;
 
 /** `written`: the document as plain data, where `all` and `[all]` still differ. */
 export function findMistakes(value: unknown, written: unknown = value, path: Path = []): Mistake[] {
@@ -49,7 +51,8 @@ export const listWrongSettings = (config: unknown): string[] =>
 
 function judgeSetting(key: string, value: unknown, written: unknown): Verdict[] {
   if (Array.isArray(value) && COMMAND.test(key)) return [...judgeProgram(value[0], true), ...judgeArguments(value)];
-  if (Array.isArray(value) && CLUSTERS.test(key)) return judgeClusters(value, written);
+  if (Array.isArray(value) && CLUSTERS.test(key))
+    return judgeClusters(key.startsWith("ups.") ? value : value.filter((name) => name !== FLEET), written);
   if (key === "ups.startAtCharge" && typeof value === "number" && value > 0 && value < 1)
     return [wrong(`is ${value}, which counts as ${value}%`, `write ${Math.round(value * 100)}%, or 0% for any charge`)];
   if (typeof value !== "string") return [];
@@ -57,8 +60,15 @@ function judgeSetting(key: string, value: unknown, written: unknown): Verdict[] 
     return [doubtful("contains a no-break space, an invisible character or typographic quotes", "type it again")];
   if (ENDPOINT.test(key) && !value.startsWith("unix:") && Number(/:(\d+)$/.exec(value)?.[1]) > 65_535)
     return [wrong(`is ${shorten(value)}`, "write a port up to 65535")];
+  if (SERVICE_URL.test(key)) return judgeServiceUrl(value);
   if (PROGRAM.test(key)) return judgeProgram(value, false);
   return FILE.test(key) || OWN_FILE.test(key) || FOLDER.test(key) ? judgePath(key, value) : [];
+}
+
+function judgeServiceUrl(text: string): Verdict[] {
+  const url = URL.parse(text);
+  const fix = "take it out; for Alertmanager or a receiver of the type json, write `user` and `passwordFile`";
+  return url?.username || url?.password ? [wrong("has a login, which is never sent", fix)] : [];
 }
 
 function judgeClusters(names: readonly string[], written: unknown): Verdict[] {

@@ -8,6 +8,28 @@ export type NoticeEvent = (typeof NOTICE_EVENTS)[number];
 const url = z.url({ protocol: /^https?$/, error: "write a URL that begins with https:// or http://" });
 const file = z.string().startsWith("/", "write the whole path of a file");
 
+/** The `cluster` of a notice about Muster itself or the UPS. No cluster can have this name. */
+export const FLEET = "_fleet";
+
+const loginShape = {
+  /** Its content is sent as a bearer token. */
+  tokenFile: file.optional(),
+  /** These two are sent as a basic login. */
+  user: z
+    .string()
+    .regex(/^[^:]+$/, "write a name without a colon")
+    .optional(),
+  passwordFile: file.optional(),
+};
+
+export type Login = z.infer<z.ZodObject<typeof loginShape>>;
+
+function checkLogin({ tokenFile, user, passwordFile }: Login, context: z.RefinementCtx): void {
+  if ((user === undefined) !== (passwordFile === undefined))
+    context.addIssue("write `user` and `passwordFile` together");
+  else if (user !== undefined && tokenFile !== undefined) context.addIssue("write either `user` or `tokenFile`");
+}
+
 const filters = {
   /** Default: all. */
   events: z
@@ -19,8 +41,8 @@ const filters = {
 };
 
 const receiverSchema = z.discriminatedUnion("type", [
-  /** Plain JSON, for programs. `tokenFile`: its content is sent as a bearer token. */
-  z.strictObject({ type: z.literal("json"), url, tokenFile: file.optional(), ...filters }),
+  /** Plain JSON, for programs. */
+  z.strictObject({ type: z.literal("json"), url, ...loginShape, ...filters }).superRefine(checkLogin),
   /** Their URLs are secrets: whoever knows one can write to the channel. */
   z.strictObject({ type: z.literal("slack"), urlFile: file, ...filters }),
   z.strictObject({ type: z.literal("teams"), urlFile: file, ...filters }),
@@ -38,15 +60,17 @@ export const notificationsSchema = z.strictObject({
   receivers: z.record(z.string().regex(/^[\w-]{1,64}$/, "write letters, digits, - and _"), receiverSchema).default({}),
 });
 
-export const alertmanagerSchema = z.strictObject({
-  url,
-  tokenFile: file.optional(),
-  /** Labels of the alerts to silence. {cluster} is the cluster's name, {hosts} any of its hosts, with or without a port. */
-  labels: z
-    .array(z.string().regex(/^[a-zA-Z_]\w*=./, "write LABEL=VALUE"))
-    .min(1)
-    .default(["cluster={cluster}"]),
-});
+export const alertmanagerSchema = z
+  .strictObject({
+    url,
+    ...loginShape,
+    /** Labels of the alerts to silence. {cluster} is the cluster's name, {hosts} any of its hosts, with or without a port. */
+    labels: z
+      .array(z.string().regex(/^[a-zA-Z_]\w*=./, "write LABEL=VALUE"))
+      .min(1)
+      .default(["cluster={cluster}"]),
+  })
+  .superRefine(checkLogin);
 
 export type ReceiverConfig = z.infer<typeof receiverSchema>;
 export type NotificationsConfig = z.infer<typeof notificationsSchema>;

@@ -13,14 +13,21 @@ export interface Alertmanager extends AsyncDisposable {
   readonly url: string;
 }
 
-export async function startAlertmanager(program: string): Promise<Alertmanager> {
+interface AlertmanagerOptions {
+  /** Its basic login: the bcrypt hash of each user's password. */
+  readonly users?: Readonly<Record<string, string>>;
+}
+
+export async function startAlertmanager(program: string, { users }: AlertmanagerOptions = {}): Promise<Alertmanager> {
   const folder = mkdtempSync(join(tmpdir(), "muster-alertmanager-"));
   writeFileSync(join(folder, "config.yaml"), "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n");
+  writeFileSync(join(folder, "web.yaml"), JSON.stringify({ basic_auth_users: users }));
   const running = execa(
     existsSync(TEMPLATES) ? program : withTemplatesIn(folder, program),
     [
       `--config.file=${join(folder, "config.yaml")}`,
       `--storage.path=${folder}`,
+      `--web.config.file=${join(folder, "web.yaml")}`,
       "--web.listen-address=127.0.0.1:0",
       "--cluster.listen-address=",
     ],

@@ -4,7 +4,7 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { AlertmanagerConfig } from "../../../shared/config/notifications.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
-import { callOutside, type OutsideRequest, readSecret } from "../../agents/call-outside.ts";
+import { callOutside, type OutsideRequest, readLogin } from "../../agents/call-outside.ts";
 
 export interface Silence {
   readonly id: string;
@@ -60,13 +60,10 @@ export class Alertmanager {
   }
 
   async #call(path: string, request: Pick<OutsideRequest, "method" | "body" | "answerBytes">): Promise<string> {
-    const { url, tokenFile } = this.#config;
-    const token = tokenFile === undefined ? null : readSecret(tokenFile);
     return await callOutside({
       ...request,
-      url: `${url.replace(/\/$/, "")}/api/v2/${path}`,
-      headers: token === null ? {} : { authorization: `Bearer ${token}` },
-      secrets: token === null ? [] : [token],
+      ...readLogin(this.#config),
+      url: `${this.#config.url.replace(/\/$/, "")}/api/v2/${path}`,
       signal: this.#signal,
     });
   }

@@ -176,6 +176,16 @@ test("what a service has taken is not sent again because the journal is away for
   await arrivals(leader({ program: receivers().program }), 1);
 });
 
+test("a program gets its basic login, which the log never shows", async () => {
+  const { tokenFile: passwordFile, ...program } = receivers().program;
+  const login = Buffer.from(`ann:${SECRET}`).toString("base64");
+  site.webhooks.answers.set("/json", { status: 401, body: `${login} is ann:${SECRET}` });
+  pause();
+  await arrivals(leader({ program: { ...program, user: "ann", passwordFile } }), 1);
+  expect(site.webhooks.arrived[0]?.headers.authorization).toBe(`Basic ${login}`);
+  expect(site.log).toContain("answers 401: *** is ann:***");
+});
+
 test("a redirect is not followed: the secret goes only where the configuration says", async () => {
   site.webhooks.answers.set(`/slack/${SECRET}`, { status: 302, body: "" });
   pause();

@@ -6,7 +6,9 @@ import { afterAll, expect, test } from "vitest";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
 import { checkConfig, logMistakes } from "../../../shared/config/check-installation.ts";
 import { controllerConfigSchema } from "../../../shared/config/controller.ts";
+import { listWrongSettings } from "../../../shared/config/find-mistakes.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
+import { notificationsSchema } from "../../../shared/config/notifications.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "muster-settings-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -36,6 +38,8 @@ test.each<readonly [() => Parameters<typeof checkConfig>[0], string]>([
   [() => agent(`state: ${file}`), "name a folder"],
   [() => agent("listen: 0.0.0.0:74200"), "up to 65535"],
   [() => device("/usr/sbin/fence_ipmilan -P"), "under options"],
+  [() => controller("alertmanager: { url: 'http://ann:pw@am:9093' }"), "write `user` and `passwordFile`"],
+  [() => controller("notifications: { receivers: { a: { type: json, url: 'https://ann@h/' } } }"), "has a login"],
   [() => ups("startAtCharge: 0.8"), "write 80%"],
   [() => ups("clusters: all"), "leave the key out for all clusters, or write [all]"],
   [() => ups('clusters: ["*"]'), "no cluster can be called"],
@@ -77,4 +81,12 @@ test.each(["80", '"80"', "80%", "80 %", "80 percent"])("%s is a charge of 80%%",
 
 test.each(["101%", "-1", "most", '"80,5%"', '""', "null"])("%s is not a charge", (text) => {
   expect(() => ups(`startAtCharge: ${text}`)).toThrow("write a percentage");
+});
+
+test("a receiver may choose the problems of Muster itself", () => {
+  const { receivers } = notificationsSchema.parse({
+    receivers: { a: { type: "json", url: "https://h/@team", clusters: ["_fleet", "bi"] } },
+  });
+  expect(listWrongSettings({ notifications: { receivers } })).toEqual([]);
+  expect(listWrongSettings({ ups: { clusters: ["_fleet"] } })).toHaveLength(1);
 });
