@@ -31,7 +31,7 @@ export function toAttention(problem: Problem, cluster = ""): Attention {
     message: sanitize(message),
     cost: sanitize(cost),
     command,
-    next: remedy ? { ...byHand, says: sanitize(remedy) } : null,
+    next: remedy ? { ...byHand, says: sanitize(remedy).replace(/\.$/, "") } : null,
     sinceMs: 0,
     mute: null,
   };

@@ -5,6 +5,7 @@ import { isNameShared, type ObservationStore } from "./observation-store.ts";
 
 interface AgentFault {
   readonly rule: "agent-unreachable" | "agent-duplicate";
+  readonly host: string;
   readonly message: string;
   readonly passesWhen: string;
   readonly override: null;
@@ -23,6 +24,7 @@ export function listAgentFaults(observations: ObservationStore, hosts: Iterable<
       return [
         {
           rule: "agent-duplicate",
+          host,
           message,
           override: null,
           passesWhen: "the copy is stopped, or has joined under its own name",
@@ -34,6 +36,7 @@ export function listAgentFaults(observations: ObservationStore, hosts: Iterable<
     return [
       {
         rule: "agent-unreachable",
+        host,
         message,
         override: null,
         passesWhen: "the controller reaches that address and port",

@@ -25,6 +25,7 @@ import { ChangeKeeper } from "./change-keeper.ts";
 import { ExecutorRegistry } from "./execution/executor-registry.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
+import { HealthProbes } from "./health-probes.ts";
 import { Leadership } from "./leadership.ts";
 import { assignNodes, NodeRefresher, repeatLostAssignments } from "./node-assignment.ts";
 import { checkOrderHosts } from "./orders/inspect-hosts.ts";
@@ -195,10 +196,24 @@ export function connectParts(given: OrchestratorDependencies) {
   });
   const bindings = new BindingRecorder(shared);
   const refresher = new NodeRefresher(shared);
+  const healthProbes = new HealthProbes(shared);
   const reassign = repeatLostAssignments(shared);
   const ups = new UpsExecutor({ ...context, orders });
   const autostart = new AutostartExecutor({ ...context, orders, ups });
-  return { ...context, ups, autostart, starter, orders, executor, approvals, bindings, refresher, reassign, changes };
+  return {
+    ...context,
+    ups,
+    autostart,
+    starter,
+    orders,
+    executor,
+    approvals,
+    bindings,
+    refresher,
+    healthProbes,
+    reassign,
+    changes,
+  };
 }
 
 /** Calls the handlers that want to know of every change: an observation, an event, a sentence. */

@@ -121,6 +121,7 @@ export class Orchestrator implements OrchestratorApi {
         if (leadership.mayIssue()) this.#parts.changes.settleCommands();
         if (leadership.mayIssue()) this.#parts.changes.placeHolds();
         if (leadership.mayIssue()) void this.#parts.changes.liftHolds();
+        if (leadership.mayIssue()) this.#parts.healthProbes.requestDue();
         if (leadership.mayIssue()) await bindings.record();
         if (leadership.mayIssue()) await recordSightings(this.#parts);
         if (leadership.mayIssue()) await store.keepSnapshot();

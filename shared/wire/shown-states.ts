@@ -3,6 +3,33 @@
 export const nameNodeState = ({ state, failed }: { readonly state: string; readonly failed: boolean }): string =>
   failed ? "failed" : state;
 
+interface ShownCluster {
+  readonly state: string;
+  readonly up: number;
+  readonly health?: {
+    readonly serving: string;
+    readonly stopped: object | null;
+    readonly hostsOff: readonly object[];
+  } | null;
+}
+
+/** `state` is unknown as soon as one node is. This word also says what the other nodes show. */
+export function nameClusterState({ state, up, health }: ShownCluster): string {
+  if (!health || !["up", "partial", "unknown"].includes(state)) return state;
+  if (state === "unknown" && up === 0 && health.hostsOff.length > 0) return "off";
+  if (health.serving === "no") return health.stopped ? "stopped" : "down";
+  return state === "unknown" && health.serving === "yes" ? "serving" : state;
+}
+
+/** "serves, and can lose 1 more node". Empty for a cluster that is down on purpose. */
+export function describeServing(health: { serving: string; spareNodes: number; stopped: object | null }): string {
+  const { serving, spareNodes, stopped } = health;
+  if (stopped) return "";
+  if (serving !== "yes") return serving === "no" ? "does not serve" : "unknown whether it serves";
+  if (spareNodes <= 0) return spareNodes < 0 ? "serves" : "serves, and has no node to spare";
+  return `serves, and can lose any ${spareNodes === 1 ? "one node" : `${spareNodes} nodes`}`;
+}
+
 /** Of a run or an order. */
 export const nameResult = ({
   state,

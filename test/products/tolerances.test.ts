@@ -1,6 +1,6 @@
 /** How many more nodes may fail, as the console words it, for the products without a plain majority. */
 import { expect, test } from "vitest";
-import { listQuorums, listTolerances } from "../../controller/api/messages/quorum-message.ts";
+import { listQuorums, listTolerances } from "../../controller/health/quorums.ts";
 import { nodeStateNow } from "../../controller/plan/node-states.ts";
 import { probesReadBy } from "../../controller/plan/required-probes.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";

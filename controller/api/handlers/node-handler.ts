@@ -96,13 +96,13 @@ function listNodes(orchestrator: OrchestratorApi, request: NodesRequest): NodeLi
   const nodes: NodeRowInput[] = [];
   const counts: Record<string, number> = {};
   let [total, remaining] = [0, 0];
-  for (const { known, byName } of clusters)
-    for (const entry of byName) {
-      if (!matches(entry, known)) continue;
+  for (const owner of clusters)
+    for (const entry of owner.byName) {
+      if (!matches(entry, owner)) continue;
       total += 1;
       counts[entry.state.isNow] = (counts[entry.state.isNow] ?? 0) + 1;
-      if ((compareText(known.cluster.name, lastCluster) || compareText(entry.node.name, lastNode)) <= 0) continue;
-      if (nodes.length < limit) nodes.push(buildNodeRow(orchestrator, entry, known));
+      if ((compareText(owner.known.cluster.name, lastCluster) || compareText(entry.node.name, lastNode)) <= 0) continue;
+      if (nodes.length < limit) nodes.push(buildNodeRow(orchestrator, entry, owner));
       else remaining += 1;
     }
   const { cluster = "", node = "" } = nodes.at(-1) ?? {};
@@ -133,15 +133,15 @@ function listChanges(orchestrator: OrchestratorApi, request: NodesRequest): Requ
     throw new MusterError("bad-input", "after is no revision; pass that of a list, or the id of the last event");
   if (id && (id !== table.id || Number(number) > table.revision))
     throw new MusterError("cursor-expired", "the controller or a cluster file has changed since that revision");
-  const changed = clusters.flatMap(({ known, byName }) =>
-    byName.filter((entry) => entry.revision > Number(number)).map((entry) => ({ entry, known })),
+  const changed = clusters.flatMap((owner) =>
+    owner.byName.filter((entry) => entry.revision > Number(number)).map((entry) => ({ entry, owner })),
   );
-  const { matching = [], others = [] } = Object.groupBy(changed, ({ entry, known }) =>
-    matches(entry, known) ? "matching" : "others",
+  const { matching = [], others = [] } = Object.groupBy(changed, ({ entry, owner }) =>
+    matches(entry, owner) ? "matching" : "others",
   );
   return {
-    nodes: matching.map(({ entry, known }) => buildNodeRow(orchestrator, entry, known)),
-    removed: id ? others.map(({ entry, known }) => `${known.cluster.name}/${entry.node.name}`) : [],
+    nodes: matching.map(({ entry, owner }) => buildNodeRow(orchestrator, entry, owner)),
+    removed: id ? others.map(({ entry, owner }) => `${owner.known.cluster.name}/${entry.node.name}`) : [],
     revision,
   };
 }

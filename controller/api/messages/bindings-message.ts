@@ -136,13 +136,16 @@ const bindings = new WeakMap<Cluster, Map<string, Known<ObservedBinding>>>();
 const shown = new WeakMap<ClusterSnapshot, Map<string, ObservedBinding>>();
 
 /** The same as `resolveBinding`, but resolved again only if a listing has changed: a status asks several times. */
-export function bindingNow(snapshot: ClusterSnapshot, name: string): ObservedBinding {
+function bindingNow(snapshot: ClusterSnapshot, name: string): ObservedBinding {
   const ofStatus = shown.get(snapshot) ?? new Map<string, ObservedBinding>();
   shown.set(snapshot, ofStatus);
   const known = ofStatus.get(name) ?? resolveAgain(snapshot, name);
   ofStatus.set(name, known);
   return known;
 }
+
+export const readBindings = (snapshot: ClusterSnapshot): Record<string, ObservedBinding> =>
+  Object.fromEntries(Object.keys(snapshot.definition.bindings).map((name) => [name, bindingNow(snapshot, name)]));
 
 function resolveAgain({ cluster, definition, readObservation }: ClusterSnapshot, name: string): ObservedBinding {
   const ofCluster = bindings.get(cluster) ?? new Map<string, Known<ObservedBinding>>();

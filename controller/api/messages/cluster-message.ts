@@ -6,6 +6,8 @@ import type { BindingStatusInput } from "../../../shared/wire/generated/muster/c
 import type { ClusterInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
 import type { ClusterStatusInput } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import type { NodeStatusInput } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
+import { type CurrentNode, isOnItsWayUp } from "../../health/cluster-view.ts";
+import { describeQuorums } from "../../health/quorums.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { readNotes } from "../../plan/checks/shown-notes.ts";
 import { isSeenRestored } from "../../plan/node-states.ts";
@@ -15,15 +17,12 @@ import { findQuotedError } from "../../run/model/quoted-error.ts";
 import type { Run } from "../../run/model/run.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import type { CurrentNode } from "../nodes/node-entry.ts";
-import { explainRestart } from "../nodes/node-rows.ts";
+import { explainRestart, findRestartNeed } from "../nodes/node-rows.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { statusBindings } from "./bindings-message.ts";
 import type { CurrentCluster, LastSeen } from "./cluster-state.ts";
 import { inOrder } from "./order-message.ts";
-import { describeQuorums } from "./quorum-message.ts";
 import { debtsOf, stateOf } from "./run-message.ts";
-import { isOnItsWayUp } from "./starting-nodes.ts";
 
 export function clusterView(
   orchestrator: OrchestratorApi,
@@ -103,7 +102,7 @@ const findShownAge = (lastSeen: LastSeen, cluster: string, { isNow, node, ageMs 
 
 function nodeView(
   lastSeen: LastSeen,
-  { known, open, starting }: CurrentCluster,
+  { known, open, starting, leader }: CurrentCluster,
   node: CurrentNode,
   bindings: readonly BindingStatusInput[],
   speed: number,
@@ -119,8 +118,9 @@ function nodeView(
     evidence: prefix + sanitize(node.evidence),
     ageMs: wireAge(ageMs, speed),
     bindings: bindings.flatMap((b) => (b.standing === "seen" && b.node === node.node ? [b.name ?? ""] : [])),
+    leads: node.node === leader,
     version: node.restart.version,
-    needsRestart: node.restart.needed,
+    needsRestart: findRestartNeed(node, known.definition),
     restartReason: explainRestart(node, known.definition),
     pendingSettings: [...node.restart.settings],
     replacedPrograms: [...node.restart.programs],

@@ -4,15 +4,14 @@
  */
 
 import type { AutostartDecision } from "../../autostart/decide-autostart.ts";
+import { type CurrentNode, isOnItsWayUp, type Starting } from "../../health/cluster-view.ts";
 import type { ObservationStore, ReceivedObservation } from "../../observations/observation-store.ts";
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { type ClusterSnapshot, type ClusterState, clusterState } from "../../plan/node-states.ts";
 import { currentPhase, type Run } from "../../run/model/run.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import type { CurrentNode } from "../nodes/node-entry.ts";
 import { findAgeMs } from "../nodes/node-entry.ts";
 import { getNodeTable, takeSnapshot } from "../nodes/node-table.ts";
-import { isOnItsWayUp, type Starting } from "./starting-nodes.ts";
 
 export interface CurrentCluster {
   readonly known: KnownCluster;
@@ -22,6 +21,7 @@ export interface CurrentCluster {
   readonly starting: ReadonlyMap<string, Starting>;
   /** How long two nodes have been seen to take writes apart from each other. Null if they are not. */
   readonly rivalsForMs: number | null;
+  readonly leader: string | null;
   /** The open run. */
   readonly open: RunRecord | null;
   readonly state: ClusterState;
@@ -34,7 +34,7 @@ export function currentCluster(orchestrator: OrchestratorApi, known: KnownCluste
   const open = orchestrator.openRuns(cluster.name)[0] ?? null;
   const time = orchestrator.now();
   const snapshot = takeSnapshot(orchestrator, known, time);
-  const { entries, starting, rivalsSince } = getNodeTable(orchestrator).read(known);
+  const { entries, starting, rivalsSince, leader } = getNodeTable(orchestrator).read(known);
   const nodes = entries.map((entry) => ({ ...entry.state, ageMs: findAgeMs(entry, time) }));
   const isStarting =
     starting.size > 0 && nodes.every((one) => one.isNow === "up" || isOnItsWayUp(starting.get(one.node)));
@@ -46,6 +46,7 @@ export function currentCluster(orchestrator: OrchestratorApi, known: KnownCluste
     nodes,
     starting,
     rivalsForMs,
+    leader,
     open,
     state,
     autostart: orchestrator.autostart.describe(cluster.name),

@@ -104,13 +104,6 @@ function runnerOf(observations: ObservationStore, host: string): string {
   return "";
 }
 
-/** Longer than patching and rebooting take. A host that is drained for longer may have been forgotten. */
-const EXPECTED_FOR_MS = 4 * 3_600_000;
-
-/** While this holds, nobody is told that the host is silent or that its nodes are down. */
-export const isExpectedDown = ({ state, atMs }: DrainedHost, wallMs: number): boolean =>
-  state !== "incomplete" && wallMs - atMs < EXPECTED_FOR_MS;
-
 export function drainedHostView(drain: DrainedHost): DrainedHostInput {
   const { host, state, who, reason, job, atMs, by, clusters } = drain;
   return {

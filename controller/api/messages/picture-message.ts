@@ -5,6 +5,7 @@ import type { PictureInput } from "../../../shared/wire/generated/muster/control
 import type { PictureRunInput } from "../../../shared/wire/generated/muster/controller/v1/PictureRun.ts";
 import type { RelatedClusterInput } from "../../../shared/wire/generated/muster/controller/v1/RelatedCluster.ts";
 import { isVerified } from "../../../shared/wire/step-states.ts";
+import { listDrainedNodes, listQuorums, listStoppingNodes, listTolerances } from "../../health/quorums.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { readNotes } from "../../plan/checks/shown-notes.ts";
@@ -17,7 +18,6 @@ import { skippedIn } from "../../run/model/skipped-nodes.ts";
 import { NO_AGE } from "./age.ts";
 import { statusBindings } from "./bindings-message.ts";
 import { currentCluster } from "./cluster-state.ts";
-import { listDrainedNodes, listQuorums, listStoppingNodes, listTolerances } from "./quorum-message.ts";
 import { stateOf } from "./run-message.ts";
 import { stepViews } from "./step-message.ts";
 

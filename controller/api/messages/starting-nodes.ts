@@ -4,16 +4,11 @@
  */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { ActionDefinition, Definition } from "../../../shared/definition/schema.ts";
+import type { Starting } from "../../health/cluster-view.ts";
 import { type ObservationStore, type ObservedNode, observationKey } from "../../observations/observation-store.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, moving, readNow } from "../../plan/node-states.ts";
 import type { PlannedNode } from "../../plan/plan-types.ts";
 import { probesOn } from "../../plan/required-probes.ts";
-
-export interface Starting {
-  readonly forMs: number;
-  /** After this long it needs a person. */
-  readonly limitMs: number;
-}
 
 /** What was last seen of a node. */
 interface LastSeen {
@@ -63,9 +58,6 @@ export function findStartingNodes(
   }
   return starting;
 }
-
-export const isOnItsWayUp = (starting: Starting | undefined): boolean =>
-  starting !== undefined && starting.forMs < starting.limitMs;
 
 /** Those that end with the node up; if none does, all of the start. */
 function listStartActions(definition: Definition): ActionDefinition[] {

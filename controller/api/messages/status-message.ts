@@ -4,11 +4,11 @@ import type { AttentionInput } from "../../../shared/wire/generated/muster/contr
 import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { natsAway, selectClusters } from "../context.ts";
-import { attention, reportMissingClusters } from "./attention.ts";
+import { listClusterAttention, listOwnAttention, sortBySeverity, toHealthMessage } from "../health/problem-messages.ts";
+import { createHealthReader } from "../health/read-health.ts";
 import { clusterView } from "./cluster-message.ts";
 import { currentCluster, lastSeenMs } from "./cluster-state.ts";
-import { drainedHostView, unreachableHosts } from "./hosts-message.ts";
-import { reportStrayHolds } from "./unfinished-alarms.ts";
+import { drainedHostView } from "./hosts-message.ts";
 
 /** An empty `cluster` means all. Throws MusterError("not-found"). `wallMs`: milliseconds since 1970. */
 export function statusView(
@@ -18,25 +18,33 @@ export function statusView(
   { selector = "", summary = false } = {},
 ): StatusInput {
   const known = selectClusters(orchestrator, { cluster, selector });
-  const current = known.map((one) => currentCluster(orchestrator, one));
+  const readHealth = createHealthReader(orchestrator, wallMs);
+  const evaluated = known
+    .map((one) => currentCluster(orchestrator, one))
+    .map((current) => ({ current, health: readHealth(current) }));
   const lastSeen = lastSeenMs(orchestrator.observations, orchestrator.now());
-  const unreachable = new Set(unreachableHosts(orchestrator));
   const drained = orchestrator.drainedHosts(cluster);
   const ups = orchestrator.ups.describe();
   const isFed = cluster === "" || ups.clusters.includes(cluster);
   const redundancy = orchestrator.redundancy();
+  const isShown = ({ cluster: about, reason = "" }: AttentionInput): boolean => {
+    if (reason.startsWith("ups-")) return isFed;
+    if (about === "") return cluster === "" || reason !== "definition-invalid";
+    return (cluster === "" || about === cluster) && (selector === "" || reason === "definition-invalid");
+  };
+  const attention = sortBySeverity([
+    ...listOwnAttention(orchestrator, wallMs).filter(isShown),
+    ...listClusterAttention(orchestrator, evaluated, wallMs),
+  ]);
+  const severities = new Map(attention.toReversed().map((one) => [one.cluster, one.severity]));
   return {
     ...(redundancy && { redundancy }),
     ...(isFed && ups.name !== "" && { ups }),
-    clusters: current.map((now) => clusterView(orchestrator, now, lastSeen, wallMs, summary)),
-    attention: [
-      ...(redundancy?.alarms ?? []),
-      ...(isFed ? ups.alarms : []),
-      ...listUnusable(orchestrator).filter((one) => cluster === "" || one.cluster === cluster),
-      ...(cluster === "" && selector === "" ? reportMissingClusters(orchestrator) : []),
-      ...reportStrayHolds(orchestrator).filter((one) => selector === "" && (cluster === "" || one.cluster === cluster)),
-      ...current.flatMap((now) => attention(orchestrator, now, unreachable, wallMs)),
-    ],
+    clusters: evaluated.map(({ current, health }) => ({
+      ...clusterView(orchestrator, current, lastSeen, wallMs, summary),
+      health: toHealthMessage(health, severities.get(current.known.cluster.name) ?? ""),
+    })),
+    attention,
     drained: [...drained.values()]
       .filter(({ clusters }) => selector === "" || known.some((one) => one.cluster.name in clusters))
       .map(drainedHostView),
@@ -48,24 +56,11 @@ export function statusView(
   };
 }
 
-/** What needs a person, of all clusters. */
+/** What needs a person in the whole fleet, apart from the UPS. */
 export function attentionNow(orchestrator: OrchestratorApi, wallMs: number): AttentionInput[] {
-  const unreachable = new Set(unreachableHosts(orchestrator));
-  return orchestrator
-    .clusters()
-    .flatMap((known) => attention(orchestrator, currentCluster(orchestrator, known), unreachable, wallMs))
-    .concat(
-      listUnusable(orchestrator).filter(({ cluster }) => cluster !== ""),
-      reportMissingClusters(orchestrator),
-      reportStrayHolds(orchestrator),
-      orchestrator.redundancy()?.alarms ?? [],
-    );
+  const { attention = [] } = statusView(orchestrator, "", wallMs, { summary: true });
+  return attention.filter(({ reason = "" }) => !reason.startsWith("ups-"));
 }
-
-const listUnusable = (orchestrator: OrchestratorApi): AttentionInput[] =>
-  orchestrator
-    .listUnusable()
-    .map(({ cluster, message, command }) => ({ cluster, message, command, reason: "definition-invalid" }));
 
 function standby(orchestrator: OrchestratorApi): string {
   const leading = orchestrator.leading();

@@ -2,28 +2,18 @@
 
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { sameValue } from "../../../shared/state/same-value.ts";
+import type { CurrentNode } from "../../health/cluster-view.ts";
 import type { Baseline } from "../../observations/condition-input.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import type { ReadingOn, UnchangedNode } from "../../observations/unchanged-node.ts";
 import { isUnchanged, oldestMs, readAgain, recordReadings, rememberNode } from "../../observations/unchanged-node.ts";
-import type { RefusedLogin } from "../../plan/checks/refused-logins.ts";
 import { findRefusedLogins } from "../../plan/checks/refused-logins.ts";
 import { type ClusterSnapshot, judgeNode, readNow } from "../../plan/node-states.ts";
-import type { PendingRestart } from "../../plan/pending-restart.ts";
 import { findPendingRestart } from "../../plan/pending-restart.ts";
-import type { PlannedNode } from "../../plan/plan-types.ts";
 import { probesOn } from "../../plan/required-probes.ts";
 import { mayComeUp } from "../messages/starting-nodes.ts";
 
 const UNIT_FAILED = 'unit.active == "failed"';
-
-export interface CurrentNode extends PlannedNode {
-  readonly restart: PendingRestart;
-  readonly mayComeUp: boolean;
-  /** It is stopped, but not cleanly. */
-  readonly hasFailed: boolean;
-  readonly refusedLogin: RefusedLogin | undefined;
-}
 
 /** What a state was evaluated from. */
 interface Basis {

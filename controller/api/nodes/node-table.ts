@@ -10,12 +10,15 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
+import { findLeader } from "../../health/availability.ts";
+import type { Starting } from "../../health/cluster-view.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { listRivalWriters } from "../../plan/checks/two-leaders.ts";
 import type { ClusterSnapshot } from "../../plan/node-states.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import { findStartingNodes, type Starting } from "../messages/starting-nodes.ts";
+import { readBindings } from "../messages/bindings-message.ts";
+import { findStartingNodes } from "../messages/starting-nodes.ts";
 import { createEntry, type NodeEntry, updateEntry } from "./node-entry.ts";
 
 /** Between two passes over all nodes. */
@@ -29,6 +32,7 @@ interface ClusterEntries {
   starting: ReadonlyMap<string, Starting>;
   /** Since when two nodes have been seen to take writes apart from each other. */
   rivalsSince?: number | undefined;
+  leader: string | null;
 }
 
 const tables = new WeakMap<OrchestratorApi, NodeTable>();
@@ -75,7 +79,15 @@ class NodeTable {
 
   /** Otherwise each reader brings its clusters up to date, which costs little. */
   get isUpdatedInBackground(): boolean {
-    return this.#isKeptCurrent && isLarge({ nodes: { length: this.#size } });
+    return this.#isKeptCurrent && this.isLarge;
+  }
+
+  get isLarge(): boolean {
+    return isLarge({ nodes: { length: this.#size } });
+  }
+
+  findEntries(cluster: string): ClusterEntries | undefined {
+    return this.#clusters.get(cluster);
   }
 
   read(known: KnownCluster): ClusterEntries {
@@ -141,6 +153,11 @@ class NodeTable {
       cluster.starting = findStartingNodes(moment.snapshot, states, observations, moment.now);
       const hasRivals = listRivalWriters(moment.snapshot).length > 0;
       cluster.rivalsSince = hasRivals ? (cluster.rivalsSince ?? moment.now) : undefined;
+      const leader = findLeader(moment.snapshot, readBindings(moment.snapshot));
+      if (leader === cluster.leader) return;
+      for (const entry of cluster.entries)
+        if (entry.node.name === leader || entry.node.name === cluster.leader) entry.revision = ++this.revision;
+      cluster.leader = leader;
     };
   }
 
@@ -163,7 +180,7 @@ class NodeTable {
     const earlier = new Map(before?.entries.map((entry) => [entry.node.name, entry]));
     const entries = cluster.nodes.map((node) => createEntry(node, earlier.get(node.name), this.#clock.wall()));
     const byName = entries.toSorted((a, b) => compareText(a.node.name, b.node.name));
-    const opened = { known, entries, byName, starting: before?.starting ?? new Map() };
+    const opened = { known, entries, byName, starting: before?.starting ?? new Map(), leader: before?.leader ?? null };
     this.#clusters.set(cluster.name, opened);
     this.#size += entries.length - earlier.size;
     this.id = createId();

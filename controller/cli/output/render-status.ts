@@ -8,15 +8,15 @@ import type { Autostart } from "../../../shared/wire/generated/muster/controller
 import type { ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import type { NodeStatus } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
-import { nameNodeState } from "../../../shared/wire/shown-states.ts";
-import { explainNextStep } from "./next-lines.ts";
+import { describeServing, nameClusterState, nameNodeState } from "../../../shared/wire/shown-states.ts";
 import { bindingLines } from "./plan/binding-lines.ts";
+import { healthNoteLines, renderMuted, renderProblems } from "./render-health.ts";
 import { drainedLines, NO_CLUSTERS } from "./render-lists.ts";
 import { debtLines } from "./run/run-blocks.ts";
 import { alike, nameOfGroup } from "./text/alike.ts";
 import { columns } from "./text/columns.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";
-import { paint, type TextStyle, toneOf } from "./text/style.ts";
+import { type TextStyle, type Tone, toneOf } from "./text/style.ts";
 import { textWidth } from "./text/text-width.ts";
 import { wrap, wrapInTone, wrapUnder } from "./text/wrap.ts";
 
@@ -30,6 +30,7 @@ export function renderStatus(message: Status, detailed: boolean, style: TextStyl
     ...(detailed
       ? status.clusters.flatMap((cluster) => ["", ...details(cluster, style)])
       : status.clusters.flatMap((cluster) => [...autostartLines(cluster, style), ...pendingLines(cluster, style)])),
+    ...status.clusters.flatMap((cluster) => healthNoteLines(cluster, style)),
     ...drainedLines(
       status.drained,
       style,
@@ -37,8 +38,18 @@ export function renderStatus(message: Status, detailed: boolean, style: TextStyl
     ),
     ...(status.ups ? wrapUnder("UPS  ", describeUps(status.ups, status.attention), style.width) : []),
     ...(mayReassure || status.attention.length > 0 ? attention(status, style) : []),
+    ...renderMuted(status.muted ?? [], style),
     ...status.clusters.flatMap((cluster) => debtLines(cluster.debts, style, cluster.name)),
   ].join("\n");
+}
+
+const shoutIfBad = (state: string): string => (state === "unknown" || state === "down" ? state.toUpperCase() : state);
+
+/** A cluster with a problem is never green. */
+function chooseTone(cluster: ClusterStatus): Tone {
+  const tone = toneOf(nameClusterState(cluster));
+  if (cluster.health?.severity === "critical") return "bad";
+  return cluster.health?.severity === "warning" && tone === "good" ? "warn" : tone;
 }
 
 const ROLE_TITLE = "QUORUM / ROLE";
@@ -49,13 +60,13 @@ function table(clusters: readonly ClusterStatus[], style: TextStyle): string[] {
     cells: [
       cluster.name,
       cluster.title || cluster.product,
-      cluster.state === "unknown" ? "UNKNOWN" : cluster.state,
-      `${cluster.state === "unknown" ? "?" : cluster.up}/${cluster.declared}`,
+      shoutIfBad(nameClusterState(cluster)),
+      `${nameClusterState(cluster) === "unknown" && cluster.up === 0 ? "?" : cluster.up}/${cluster.declared}`,
       listRoles(cluster).join(", ") || "-",
       run(cluster),
       age(cluster.seenAgeMs),
     ],
-    tone: toneOf(cluster.state),
+    tone: chooseTone(cluster),
     roles: listRoles(cluster),
   }));
   const at = header.indexOf(ROLE_TITLE);
@@ -110,6 +121,7 @@ function details(cluster: ClusterStatus, style: TextStyle): string[] {
   return [
     ...columns(["NODE", "HOST", "ROLES", "STATE", "SEEN", "EVIDENCE"], rows, style),
     ...bindingLines(cluster.bindings, style),
+    ...servingLines(cluster, style),
     ...versionLines(cluster.nodes, style),
     ...(cluster.autostart ? wrapUnder("Autostart  ", describeAutostart(cluster.autostart), style.width) : []),
     ...(cluster.orderSentence === "" ? [] : wrapUnder("Job        ", cluster.orderSentence, style.width)),
@@ -121,6 +133,11 @@ function details(cluster: ClusterStatus, style: TextStyle): string[] {
           style.width,
         )),
   ];
+}
+
+function servingLines({ health, run }: ClusterStatus, style: TextStyle): string[] {
+  const text = health && run === "" ? describeServing(health) : "";
+  return text === "" ? [] : wrapUnder("Service    ", text, style.width);
 }
 
 /** Each node that may run has its version and its need for a restart; nodes that are alike share an entry. */
@@ -166,41 +183,29 @@ function pendingLines(cluster: ClusterStatus, style: TextStyle): string[] {
 }
 
 /** False if a run is open or the state is unknown: other rows cover those. */
-const isAtRest = ({ state, run, autostart }: ClusterStatus) =>
-  run === "" && (autostart?.state ?? "ready") === "ready" && (state === "up" || state === "stopped");
+const isAtRest = (cluster: ClusterStatus): boolean =>
+  cluster.run === "" &&
+  (cluster.autostart?.state ?? "ready") === "ready" &&
+  ["up", "stopped", "off"].includes(nameClusterState(cluster));
 
 /** A battery that is too small has its own alarm below, in the same words. */
 function describeUps({ sentence, fitSentence }: NonNullable<Status["ups"]>, alarms: readonly Attention[]): string {
   return alarms.some(({ reason }) => reason === "ups-battery-short") ? sentence : `${sentence} ${fitSentence}`;
 }
 
-function attention({ attention, clusters, degraded, drained, ups }: Status, style: TextStyle): string[] {
+function attention({ attention, muted, clusters, degraded, drained, ups }: Status, style: TextStyle): string[] {
   if (attention.length === 0) {
     if (ups && ups.phase !== "idle") return [];
     if (degraded !== "" || drained.length > 0 || clusters.length === 0 || !clusters.every(isAtRest)) return [];
     if (clusters.some((cluster) => listPending(cluster).length > 0)) return [];
-    const stopped = clusters.filter(({ state }) => state === "stopped").map(({ name }) => name);
+    if (muted?.length) return [];
+    const stopped = clusters.filter(({ state }) => state !== "up").map(({ name }) => name);
+    const powerOn = clusters.some(({ health }) => health?.hostsOff.length);
     if (stopped.length === 0) return ["Nothing to do."];
-    return wrap(`Nothing to do. To start what was stopped: ${formatVerb("start", stopped)}`, style.width);
+    return wrap(
+      `Nothing to do. To start what was stopped: ${formatVerb("start", stopped, powerOn ? { powerOn } : {})}`,
+      style.width,
+    );
   }
-  // Several alarms of a cluster share their next step, which follows the last of them.
-  const isShared = ({ cluster, command, next }: Attention, index: number): boolean =>
-    Boolean(next) && attention.slice(index + 1).some((one) => one.cluster === cluster && one.command === command);
-  const alarms = attention.map((one, index) => (isShared(one, index) ? { ...one, command: "", next: null } : one));
-  const rows = alarms.map(({ cluster, message, command }) => ({ cells: [` ${cluster}`, message, command] }));
-  const widest = Math.max(
-    ...rows.map(({ cells }) => cells.slice(0, 2).join("  ").length + (cells[2] ?? "").length + 2),
-  );
-  const title = paint(style, "warn", "Needs a person");
-  if (widest + 2 <= style.width && alarms.every(({ next }) => !next))
-    return ["", title, ...columns(["", "", ""], rows, style).slice(1)];
-  return [
-    "",
-    title,
-    ...alarms.flatMap(({ cluster, message, command, next }) => [
-      ...wrapUnder(`  ${cluster}  `, message, style.width),
-      ...(command ? [`    ${command}`] : []),
-      ...(next ? wrapInTone(style, "dim", "    (", `${explainNextStep(next)})`) : []),
-    ]),
-  ];
+  return renderProblems(attention, style);
 }

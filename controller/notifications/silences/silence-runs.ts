@@ -8,7 +8,7 @@ import type { Clock } from "../../../shared/clock.ts";
 import type { AlertmanagerConfig } from "../../../shared/config/notifications.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { RefusedError } from "../../agents/call-outside.ts";
-import { isExpectedDown } from "../../api/messages/hosts-message.ts";
+import { isExpectedDown } from "../../health/shutdowns.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Run } from "../../run/model/run.ts";
 import { Alertmanager, matchersOf, type Silence } from "./alertmanager.ts";

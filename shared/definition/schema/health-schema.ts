@@ -12,6 +12,8 @@ const servingSchema = requirementSchema.pick({ of: true, show: true, enough: tru
 const problemSchema = z.strictObject({
   /** Rules, requirements and checks. The first that fails describes the problem. */
   from: z.array(name).min(1),
+  /** What is wrong, in a few words. What was seen follows it. */
+  says: z.string().min(1).optional(),
   /** CEL, as in a rule, on the node that fails: true if that is normal there, as during a backup or a drain. */
   unless: expression.optional(),
   /** What it means for the database and its users, in whole sentences. */

@@ -522,6 +522,15 @@ conditions:
         "Patroni does not promote a replica that may lack writes. If no newer copy survives, give them up: " +
         @patronictl + " failover " + postgres.cluster + " --candidate " + row.member + " --force"
 
+  answers:
+    says: its engine answers
+    all: [{ that: ping.status == 200 && ping.body.contains("OK") }]
+  takes-writes:
+    says: its Postgres leads
+    all:
+      - that: ports.ports.exists(p, p.port == option.postgresPort && p.state == "open")
+      - that: row.role in ["leader", "standby_leader"]
+
   drained:
     says: out of the load balancer
     state: out of the load balancer
@@ -660,6 +669,12 @@ rules:
     byHand: "no line Maintenance mode: on"
     recheck: true
     source: "reference: patroni docs, pause"
+  in-maintenance:
+    verbs: [status]
+    on: { is: leader }
+    passes: "!postgres.paused"
+    says: '"reports that Patroni is in maintenance mode"'
+    passesWhen: Patroni is resumed
   # As another node's listing reports it; if the services run, the node's own listing counts (up, blocked).
   paused-start:
     verbs: [start]
@@ -744,6 +759,62 @@ checks:
       "is not archiving its WAL: " + archiver.says + ". A change of leader can leave a gap in the archive"
     passesWhen: the waiting WAL files are archived
 
+health:
+  serves:
+    - { of: { roles: [engine, query-engine] }, show: answers, enough: 1, else: no engine answers }
+    - { of: { roles: [engine, database] }, show: takes-writes, enough: 1, else: no copy of Postgres leads }
+  costs:
+    coordinator: Without the coordinator's vote in Consul, losing an engine too can leave Postgres without a leader.
+    engine: An engine, its Design Center and its copy of Postgres are missing.
+    database: A copy of Postgres is missing.
+    query-engine: The other engines take its queries.
+  repair:
+    let:
+      ended: >-
+        services.services.filter(s, s.state in ["EXITED", "FATAL", "STOPPED"] &&
+        (has(baseline.services) ? s.name in baseline.services : s.state != "STOPPED" || !s.name.startsWith("virtual"))).map(s, s.name)
+    cases:
+      # A copy that starts out of turn could take the lead.
+      - when: size(@ended) > 0 && !("database" in @ended)
+        then: >-
+          "Look for the cause in " + option.root + "/log on " + node.host + ". Then, as " + option.user + ": " + option.root +
+          "/bin/atscale_service_control start " + @ended.join(" ")
+      - when: '"leader" in node.mayBear && has(row.role) && row.role != "leader" && !@lagWithinLimit'
+        then: '"Wait if its lag falls. Otherwise check the disk of " + node.host + ", its network, and the log of Postgres there"'
+    otherwise: '""'
+  problems:
+    maintenance-mode:
+      from: [in-maintenance, paused]
+      cost: If the Leader fails, no replica takes over. Muster refuses to stop the cluster.
+      remedy: "Unless somebody is working on it, run as {user} on an engine: {root}/{patronictl} -c {root}/{patroniConfig} resume"
+    replica-lag:
+      from: [replica-lag]
+      cost: A failover to this replica would lose the writes that it lacks.
+      remedy: Wait if the lag falls. Otherwise check that host's disk and network, and the log of Postgres there.
+    config-differs:
+      from: [config-differs]
+      cost: AtScale requires the same file on every host, and Muster refuses a stop and a start.
+      remedy: Compare {root}/conf/atscale.yaml on those hosts, and copy the right one to all.
+    role-mismatch:
+      from: [role-mismatch]
+      cost: The order of a stop would be wrong, so Muster refuses it.
+      remedy: Correct the node's roles in the cluster file, and apply it.
+    foreign-files:
+      from: [root-owned]
+      cost: AtScale may be unable to write them at its next start.
+      remedy: Give them back to {user} with chown.
+    coordinator-follows:
+      from: [coordinator-follows]
+      cost: No safe order of a stop exists, so Muster refuses one, also in a power cut.
+      remedy: "Make it the Leader, as {user}: {root}/{patronictl} -c {root}/{patroniConfig} switchover"
+    archive-stuck:
+      from: [archiver-ends]
+      cost: Its WAL fills the disk, backups lack the latest writes, and a stop would hang.
+      remedy: Make the archive reachable again, and see why the archive_command does not end.
+  ignores:
+    setup: [one-role, one-node-per-host, coordinator-engine]
+    step: [coordinator-starts-late, still-leads, paused-start, data-missing, volume-missing]
+
 identity:
   cluster: { on: { roles: [engine, database] }, next: '"system identifier " + controldata.systemId' }
 
@@ -751,6 +822,7 @@ writers:
   on: { roles: [engine, database] }
   group: 'receiver.copy[0].recovery ? "" : node.name'
   remedy: run {root}/bin/atscale_stop as {user}, and copy {postgresData} before it starts again, because Patroni may then discard its writes
+  checkedWhen: Muster can log in to Postgres there (muster docs products/atscale)
 
 notes:
   coordinator-alone:

@@ -906,6 +906,51 @@ checks:
     passesWhen: its host has what LAT needs
     byHand: { lat: "LoadState=loaded, or not-found on a host without LAT" }
 
+health:
+  serves:
+    - { of: { roles: [administrator] }, show: ready, enough: majority, else: the administrators have no majority }
+    - { of: { roles: [sql] }, show: listening, enough: 1, else: no SQL node accepts connections }
+    - of: { roles: [foundation] }
+      show: ready
+      enough: all
+      lessBy: parityWidth
+      else: more Foundation nodes are down than the parity covers
+  costs:
+    administrator: The system stops once it lacks a majority of administrators.
+    sql: Clients must connect to another SQL node.
+    foundation: Its data is computed from parity, which slows queries and leaves less protection.
+    loader: Its loads stand still.
+  repair: '"Look for the cause in " + option.log + " on " + node.host + ". Muster does not repair a node that runs"'
+  problems:
+    segments:
+      from: [segments-whole]
+      says: not every segment is INTACT
+      # The segments of a drained Foundation node are missing until it returns, and a rebuild is the repair at work.
+      unless: >-
+        declared.exists(n, "foundation" in n.roles && n.name in node.down) || segments.rows.all(r, r.status in ["INTACT", "REBUILDING"])
+      cost: Their data has less parity left, or is unavailable. Muster refuses a roll.
+      remedy: >-
+        Bring back every Foundation node that is down. If all run, find the segments in sys.segment_groups, check their drives,
+        and rebuild them as Ocient's manual says.
+  ignores:
+    work: [idle, queries-ended]
+    setup: [one-role, one-node-per-host, parity-width, managed-system]
+    step: [restart-forbidden, data-vanished, volume-missing]
+    nodes:
+      - no-such-unit
+      - outside-unit
+      - quiescing
+      - no-majority
+      - administrators-ready
+      - sql-listening
+      - foundation-ready
+      - administrator-floor
+      - one-at-a-time
+      - nobody-quiescing
+      - another-sql
+      - parity-kept
+      - answers
+
 identity:
   name: { is: "@ownName" }
 

@@ -913,6 +913,10 @@ conditions:
         else: 'cluster.leaves.filter(l, l.state != "online").map(l, "leaf " + string(l.host) + ":" + string(l.port) + " " + l.state).join(", ")'
       - { that: size(@offline) == 0, else: '@offline.map(d, d.database_name + " is offline").join(", ")' }
 
+  databases-online:
+    says: no database offline
+    all: [{ that: size(@offline) == 0 }]
+
   autostart-held:
     says: its host starts no node at boot
     of: autostart
@@ -1198,6 +1202,23 @@ rules:
       cluster.databases: SUMMARY healthy. Write down each database that is not
     recheck: true
     source: T
+  # The two halves of not-online, for the status. A member that the cluster file has retired stays listed.
+  copies-online:
+    verbs: [status]
+    on: { roles: [master-aggregator] }
+    passes: >-
+      cluster.leaves.all(row, row.state == "online" || node.retired.exists(name, name in [@endpoint, string(row.host)])) &&
+      !cluster.databases.exists(d, d.summary.lowerAscii() == "degraded")
+    says: >-
+      "reports " + (@leavesNotOnline +
+      cluster.databases.filter(d, d.summary.lowerAscii() == "degraded").map(d, "database " + d.database_name + " degraded")).join(", ")
+    passesWhen: every leaf is online, and no database is degraded
+  aggregators-online:
+    verbs: [status]
+    on: { roles: [master-aggregator] }
+    passes: cluster.aggregators.all(row, row.state == "online" || node.retired.exists(name, name in [@endpoint, string(row.host)]))
+    says: '"reports " + @aggregatorsNotOnline.join(", ")'
+    passesWhen: every aggregator is online
   orphans:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
@@ -1328,6 +1349,66 @@ checks:
         lag: 'r.volume_lag_mb == null ? " has an unknown lag" : " is " + string(r.volume_lag_mb) + " MB behind"'
       is: '"reports that " + @lagging.map(r, "the disaster recovery copy of " + r.database_name + @lag).join(", and ")'
     passesWhen: that copy has caught up
+
+health:
+  serves:
+    - {
+        of: { roles: [master-aggregator, child-aggregator] },
+        show: connectable,
+        enough: 1,
+        else: no aggregator accepts connections,
+      }
+    - { of: { roles: [leaf] }, show: connectable, enough: 1, else: no leaf accepts connections }
+    - { of: { roles: [master-aggregator] }, show: databases-online, enough: told, else: a database is offline }
+  leads: '@running && @me.role == "master"'
+  costs:
+    master-aggregator: Without the master no leaf fails over, and schema changes fail.
+    child-aggregator: Clients must connect to another aggregator.
+    leaf: Its partitions have one copy left, or none with redundancy 1.
+  repair: >-
+    "Muster cannot repair a node that runs. Read memsql.log on " + node.host + ", and SHOW CLUSTER STATUS on the master. " +
+    "Do not restart a leaf that may hold the last copy of a partition"
+  problems:
+    # A drain detaches a leaf, and its return attaches and rebalances it.
+    copies-missing:
+      from: [copies-online, last-copy, redundancy-needed]
+      unless: '@copies < 2.0 || declared.exists(n, "leaf" in n.roles && n.name in node.down)'
+      cost: Some partitions have only one copy left. If that leaf fails, their database goes offline.
+      remedy: >-
+        On the master, SHOW LEAVES names the leaf that is not online. Check its memsql.log and its network; attach a detached one
+        with ATTACH LEAF. Once all are online, run RESTORE REDUNDANCY on each degraded database.
+    aggregator-offline:
+      from: [aggregators-online]
+      unless: size(node.down) > 0
+      cost: That aggregator may not serve its clients. Muster refuses a stop.
+      remedy: Bring it back if it is down. If it runs, check its memsql.log, and its network to the master.
+    orphans:
+      from: [orphans, no-orphans]
+      cost: An orphan may be the last copy of its rows. Muster refuses a stop and a roll.
+      remedy: Do not drop it unchecked. Follow the vendor's "Understanding Orphaned Partitions".
+    unbalanced:
+      from: [balance-needed, partitions-balanced]
+      unless: "!@allLeavesOnline || size(@healthy) < size(cluster.databases) || size(needs.restore) > 0"
+      cost: Some leaves do more than their share of the work. Muster refuses a stop and a roll.
+      remedy: Run REBALANCE PARTITIONS on those databases.
+  ignores:
+    setup: [one-role, distinct-nodes, redundancy, ma-redundancy, master-idle]
+    step:
+      - still-detached
+      - data-kept
+      - master-with-leaf
+      - detach-first
+      - data-missing
+      - leaves-first
+      - leaves-missing
+      - aggregator-left-out
+      - leaf-without-copy
+      - leaf-pair
+      - id-missing
+      - data-vanished
+      - volume-missing
+    # copies-online and aggregators-online stand for not-online.
+    nodes: [leaf-floor, master-online, another-aggregator, one-group, voting-members, outside-unit, not-online]
 
 identity:
   name: { next: '"MemSQL ID " + @id' }

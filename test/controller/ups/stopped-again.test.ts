@@ -1,8 +1,8 @@
 /** The stop for a power cut goes on after its first order has ended. */
 
 import { expect, test } from "vitest";
-import { reportFallen } from "../../../controller/api/messages/fallen-cluster.ts";
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
+import { listNodeProblems } from "../../../controller/health/node-problems.ts";
 import { makeWay } from "../../../controller/orders/policies/make-way.ts";
 import type { Situation } from "../../../controller/orders/policies/policy.ts";
 import { listSilentNodes, UNATTENDED_POLICY } from "../../../controller/orders/policies/unattended.ts";
@@ -154,16 +154,18 @@ test("a stop that has failed is tried again if the power fails during the start"
 });
 
 test("a cluster that the UPS has left stopped is reported when the UPS no longer does", () => {
-  const report = (alarms: object[]) => {
-    const orchestrator = {
-      readWanted: () => ({ nodes: { a: { wanted: "up", heldBy: UPS_ACTOR } } }),
-      runs: () => [{ verb: "stop", byUps: true, life: { is: "ended", how: "done" } }],
-      ups: { describe: () => ({ phase: "idle", alarms }) },
+  const report = (reportsUnstarted: boolean) => {
+    const view = {
+      cluster: { name: "db", nodes: [{ name: "a" }] },
+      nodes: [{ node: "a", isNow: "stopped" }],
+      state: "stopped",
+      wanted: { nodes: { a: { wanted: "up", heldBy: UPS_ACTOR } } },
+      listRuns: () => [{ verb: "stop", byUps: true, life: { is: "ended", how: "done" } }],
     };
-    const current = { known: { cluster: { name: "db", nodes: [{ name: "a" }] } }, state: "stopped" };
-    return reportFallen(orchestrator as never, current as never).map(({ reason }) => reason);
+    const problems = listNodeProblems(view as never, { is: "no", because: "" }, { isIdle: true, reportsUnstarted });
+    return problems.map(({ code }) => code);
   };
-  expect([report([{ reason: "ups-not-started" }]), report([])]).toEqual([[], ["cluster-stopped"]]);
+  expect([report(true), report(false)]).toEqual([[], ["cluster-stopped"]]);
 });
 
 test("a start gives up a cluster that a person has stopped since it was ordered", () => {

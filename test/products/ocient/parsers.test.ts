@@ -83,7 +83,6 @@ test.each([
   ["an I/O error that exits with 0", raw("I/O Error: Broken pipe\n"), "pyocient says: I/O Error"],
   ["an error after the first block", raw(`${row({ id: "a" })}\nI/O Error: Broken pipe\n`), "pyocient says: I/O Error"],
   ["an earlier statement's error", raw("", 0, "Error: login refused\n"), "pyocient says: Error: login refused"],
-  ["only a warning", raw("the server [x] is in recovery\n"), "no rows in the output"],
   ["a statement without rows", raw("OK\n"), "no rows in the output"],
   ["rows that are cut off", raw('[\n    {\n        "query_id": "a"\n'), "cut off"],
   ["a second block that is cut off", raw(`${row({ id: "a" })}\n[\n    {\n        "query_id": "b`), "cut off"],
@@ -92,6 +91,10 @@ test.each([
   ["an array with something else in it", raw('[{"query_id": "a"}, 3]'), "not arrays of rows"],
 ])("%s is unreadable", (_, output, reason) => {
   expect(readQueries(output)).toEqual({ ok: false, reason: expect.stringContaining(reason) });
+});
+
+test("a warning of the server without rows is an empty list", () => {
+  expect(readQueries(raw("the license [x] expires in 21 days\n"))).toEqual({ ok: true, value: { queries: [] } });
 });
 
 test("rows come with their column names in lower case and their values as they are", () => {

@@ -2,7 +2,7 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ATTENTION_REASONS } from "../../../controller/api/messages/attention-reasons.ts";
+import { PROBLEM_CODES } from "../../../controller/health/problems.ts";
 import { PAUSE_REASONS } from "../../../controller/run/model/pause-reasons.ts";
 import type { Witness } from "../judge/witness.ts";
 import type { ProductModel } from "../products/model.ts";
@@ -92,7 +92,7 @@ export class Coverage {
       `pairs that acted together, rarest first: ${pairs.join("; ")}`,
       listUnreached("pauses", Object.keys(PAUSE_REASONS)),
       listUnreached("refusals", [...listSharedRules(), ...ofProducts]),
-      listUnreached("alarms", ATTENTION_REASONS),
+      listUnreached("alarms", PROBLEM_CODES),
     ];
   }
 }

@@ -30,6 +30,7 @@ export function toneOf(state: string): Tone {
     case "not verified":
     case "paused":
     case "partial":
+    case "serving":
     case "moving":
     case "starting":
     case "stopping":
@@ -37,6 +38,7 @@ export function toneOf(state: string): Tone {
       return "warn";
     case "failed":
     case "aborted":
+    case "down":
     case "unknown":
       return "bad";
     default:

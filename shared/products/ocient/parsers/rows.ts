@@ -16,8 +16,8 @@ import type { formats } from "../results.ts";
 export type Rows = Result<(typeof formats)["pyocient-rows"]>;
 
 /**
- * All rows, or why there are none. Zero rows print nothing at all, so empty output means no rows only if nothing else was printed. The exit
- * code covers only the last statement, and a failing socket is reported on stdout, so anything that looks like an error counts.
+ * All rows, or why there are none. Zero rows print nothing at all, and the server's warnings are plain text on stdout, without a prefix.
+ * The exit code covers only the last statement, and a failing socket is reported on stdout, so anything that looks like an error counts.
  */
 export function readRows(raw: RawOutput): ParseResult<Rows> {
   if (raw.exit !== 0) {
@@ -31,7 +31,10 @@ export function readRows(raw: RawOutput): ParseResult<Rows> {
   if (error !== undefined) return no(`pyocient says: ${shortenText(error, 200)}`);
   if (broken) return no("the rows are cut off");
   if (values.length === 0) {
-    const said = [...around, ...listLines(raw.stderr).filter((line) => !/warning/i.test(line))];
+    const said = [
+      ...around.filter((line) => NO_RESULT_SET.test(line)),
+      ...listLines(raw.stderr).filter((line) => !/warning/i.test(line)),
+    ];
     return said[0] === undefined
       ? { ok: true, value: { rows: [] } }
       : no(`no rows in the output: ${firstOutputLine(raw)}`);
@@ -42,6 +45,8 @@ export function readRows(raw: RawOutput): ParseResult<Rows> {
 
 /** Printed on stdout below the rows with options -u and -t. */
 const TRAILER = /^(?:Query UUID:|Execution time:)/;
+/** The answer to a statement that returns no result set. */
+const NO_RESULT_SET = /^(?:OK$|Modified )/;
 /** `I/O Error: ...`, `Error: ...`. Text of a row is never on its own line. */
 const ERROR = /^(?:\S+ )?error:/i;
 

@@ -62,10 +62,12 @@ it("a paused order needs a person, with the command for details and every choice
     step: 0,
   });
   const orchestrator = waiting(paused);
-  expect(statusView(orchestrator, "bi-prod", WALL).attention).toContainEqual({
-    ...{ cluster: "bi-prod", reason: "order-paused", command: "muster why order.7" },
-    message: `order.7 paused for 30 s: ${reason}`,
-  });
+  expect(statusView(orchestrator, "bi-prod", WALL).attention).toContainEqual(
+    expect.objectContaining({
+      ...{ cluster: "bi-prod", reason: "order-paused", command: "muster why order.7" },
+      message: `order.7 paused for 30 s: ${reason}`,
+    }),
+  );
   const view = orderView(orchestrator, paused, WALL);
   expect(view).toMatchObject({ state: "paused", pause: { rule: "predecessor-failed", reason } });
   expect(view.pause?.choices?.map(({ command }) => command)).toEqual([

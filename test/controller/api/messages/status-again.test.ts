@@ -16,6 +16,12 @@ import {
 } from "../../../support/atscale-sight.ts";
 import { FakeOffice, fleetOf, NOW, WALL } from "../fake-orchestrator.ts";
 
+/** Only a controller that has watched knows when a problem began. */
+const omitFirstSeen = ({ attention = [], ...status }: ReturnType<typeof statusView>) => ({
+  ...status,
+  attention: attention.map(({ sinceMs: _, ...problem }) => problem),
+});
+
 function scene() {
   const office = new FakeOffice();
   office.observations = fleetOf(upWorld());
@@ -45,7 +51,7 @@ function scene() {
       other.observations = office.observations;
       other.now = office.now;
       const status = statusView(office, "", WALL + now);
-      expect(status).toEqual(statusView(other, "", WALL + now));
+      expect(omitFirstSeen(status)).toEqual(omitFirstSeen(statusView(other, "", WALL + now)));
       const [cluster] = status.clusters ?? [];
       return { state: cluster?.state, ages: cluster?.nodes?.map(({ ageMs }) => ageMs), bindings: cluster?.bindings };
     },

@@ -205,7 +205,7 @@ describe("needs a person", () => {
     fleetOf({ "bi-05": last ?? {} }, { ageMs: 540_000, agentAgeMs: 540_000 }, orchestrator.observations);
     const { cluster, attention } = statusOf(orchestrator);
     expect(cluster.state).toBe("unknown");
-    expect(attention).toEqual([["1 agent is silent: bi-05 (last heard 9 min ago)", "muster hosts"]]);
+    expect(attention).toEqual([["1 agent is silent: bi-05 (last heard 9 min ago)", "muster docs guides/missing-host"]]);
   });
 
   test("a host that was declared dead but is alive: the open run does not use it", () => {
@@ -221,7 +221,7 @@ describe("needs a person", () => {
 
   test("several silent agents in one line, those with those that never reported", () => {
     const orchestrator = officeOf(upWorld(), { agentAgeMs: 180_000, agents: ["bi-01", "bi-02", "bi-03", "bi-04"] });
-    const [[message] = []] = statusOf(orchestrator).attention;
+    const [, [message] = []] = statusOf(orchestrator).attention;
     expect(message).toBe(
       "5 agents are silent: bi-01 (last heard 3 min ago), bi-02 (last heard 3 min ago), bi-03 (last heard 3 min ago), bi-04 (last heard 3 min ago), bi-05 (never reported)",
     );
@@ -243,7 +243,7 @@ describe("needs a person", () => {
     world["bi-05"] = { "roll-call": upNode("query-engine")["roll-call"] };
     const [[message, command] = []] = statusOf(officeOf(world)).attention;
     expect(message).toMatch(/^bi-05 is in an unknown state \(.*never checked/);
-    expect(command).toBe("muster doctor");
+    expect(command).toBe("muster doctor bi-prod");
   });
 
   test("an open run hides no node that has stopped before its turn", () => {

@@ -231,7 +231,7 @@ describe("the status", () => {
   it("has a row a cluster, what needs a person with the next command, and the debts", () => {
     const text = renderStatus(status, false, WIDE);
     expect(text).toMatch(/^bi-prod +AtScale +partial +3\/5 +leader bi-03 +\.42 PAUSED 3 min +2 s$/m);
-    expect(text).toMatch(/Needs a person\n +bi-prod +leader changed bi-02 -> bi-03 +muster why bi-prod/);
+    expect(text).toMatch(/Needs a person\n +bi-prod +CRITICAL: leader changed bi-02 -> bi-03\n +muster why bi-prod/);
     expect(text).toContain("bi-02: autostart off (run bi-prod.30, 2026-10-14 22:04:11Z)");
   });
 

@@ -1,24 +1,29 @@
-/** How many nodes of a group meet a requirement, and how many of them are spare. */
+/** How many nodes of a group meet a requirement, and how many of them are spare. Pure. */
 
-import { nodeNamed } from "../../../shared/cluster/cluster.ts";
-import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
-import type { QuorumInput } from "../../../shared/wire/generated/muster/controller/v1/Quorum.ts";
-import { describeSpare, nameQuorum } from "../../../shared/wire/spare-nodes.ts";
-import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
-import { evaluateRequirement, type RequirementResult } from "../../plan/checks/requirement.ts";
-import { takesDown } from "../../plan/checks/stop-checks.ts";
-import { judgeTolerance } from "../../plan/checks/tolerance.ts";
-import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
-import { bindingOf, select } from "../../plan/phases/select.ts";
-import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
-import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
-import { currentPhase } from "../../run/model/run.ts";
+import { nodeNamed } from "../../shared/cluster/cluster.ts";
+import type { Definition, RequirementDefinition } from "../../shared/definition/schema.ts";
+import type { QuorumInput } from "../../shared/wire/generated/muster/controller/v1/Quorum.ts";
+import { describeSpare, nameQuorum } from "../../shared/wire/spare-nodes.ts";
+import { evaluateRequirement, type RequirementResult } from "../plan/checks/requirement.ts";
+import { takesDown } from "../plan/checks/stop-checks.ts";
+import { judgeTolerance } from "../plan/checks/tolerance.ts";
+import { type ClusterSnapshot, evaluateState } from "../plan/node-states.ts";
+import { bindingOf, select } from "../plan/phases/select.ts";
+import type { Facts, PlannedNode } from "../plan/plan-types.ts";
+import { listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { currentPhase, type Run } from "../run/model/run.ts";
 
 export const listDrainedNodes = ({ cluster }: ClusterSnapshot, facts: Facts): string[] =>
   listUnfinished({ cluster, facts }, { kind: "drain" }).flatMap(({ nodes }) => nodes);
 
 /** A node may still be seen up after its stop command has begun. */
-export function listStoppingNodes({ run, definition }: Pick<RunRecord, "run" | "definition">): string[] {
+export function listStoppingNodes({
+  run,
+  definition,
+}: {
+  readonly run: Run;
+  readonly definition: Definition;
+}): string[] {
   const phase = currentPhase(run)?.phase;
   if (!phase || !takesDown(definition, phase.plan)) return [];
   return [...phase.steps].flatMap(([node, { is }]) => (is === "open" || is === "ended" ? node : []));

@@ -1,0 +1,61 @@
+/** Keeps the costly part of each cluster's health until something that it has read changes. */
+
+import { type Assessment, assessCluster, isChanging } from "../../health/cluster-health.ts";
+import type { ClusterView } from "../../health/cluster-view.ts";
+import { listDrainedNodes } from "../../health/quorums.ts";
+import { readHealthObservations } from "../../health/rule-problems.ts";
+import type { ObservationReader } from "../../observations/observation-reader.ts";
+import { type ReadingOn, readAgain, recordReadings } from "../../observations/unchanged-node.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { getNodeTable } from "../nodes/node-table.ts";
+
+/** In a large fleet some value changes every second. While no node changes its state, a cluster is assessed only as often as agents report. */
+const LARGE_FLEET_EVERY_MS = 30_000;
+
+interface KeptAssessment {
+  readonly assessment: Assessment;
+  /** What it was made from besides the observations, compared by identity. */
+  readonly inputs: readonly unknown[];
+  readonly readings: readonly ReadingOn[];
+  readonly ruleReadings: readonly ReadingOn[];
+  checkedAt: number;
+}
+
+/** By the cluster's entry in the node table, which a new file or definition replaces. */
+const kept = new WeakMap<object, KeptAssessment>();
+
+export function readAssessment(orchestrator: OrchestratorApi, view: ClusterView): Assessment {
+  const table = getNodeTable(orchestrator);
+  const owner = table.findEntries(view.cluster.name) ?? view;
+  const inputs = listInputs(orchestrator, view);
+  const known = kept.get(owner);
+  const isSame = known?.inputs.length === inputs.length && known.inputs.every((input, i) => input === inputs[i]);
+  if (isSame && table.isLarge && view.now - known.checkedAt < LARGE_FLEET_EVERY_MS) return known.assessment;
+  const { readObservation } = view.snapshot;
+  const readForRules = readHealthObservations(view.observations, view, view, view.listRuns()[0]);
+  if (isSame && readAgain(known.readings, readObservation) && readAgain(known.ruleReadings, readForRules)) {
+    known.checkedAt = view.now;
+    return known.assessment;
+  }
+  const reading = (read: ObservationReader): ClusterView["snapshot"] => ({ ...view.snapshot, readObservation: read });
+  const { value, readings } = recordReadings(readObservation, (read) =>
+    recordReadings(readForRules, (ofRules) => assessCluster({ ...view, snapshot: reading(read) }, reading(ofRules))),
+  );
+  kept.set(owner, { assessment: value.value, inputs, readings, ruleReadings: value.readings, checkedAt: view.now });
+  return value.value;
+}
+
+function listInputs(orchestrator: OrchestratorApi, view: ClusterView): unknown[] {
+  const { baseline, undeclared } = view.facts;
+  return [
+    baseline,
+    undeclared,
+    listDrainedNodes(view.snapshot, view.facts).join(),
+    isChanging(view),
+    view.open?.run,
+    orchestrator.results(view.cluster.name),
+    view.hostsOff.size,
+    view.leader,
+    ...view.nodes.map(({ isNow }) => isNow),
+  ];
+}

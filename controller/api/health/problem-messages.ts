@@ -1,0 +1,105 @@
+/** The problems of the fleet as messages: the worst first, each with its next step, and with when it was first seen. */
+
+import type { Attention, AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
+import type { HealthInput } from "../../../shared/wire/generated/muster/controller/v1/Health.ts";
+import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
+import { type ClusterHealth, compareHealth } from "../../health/cluster-health.ts";
+import { listFleetProblems } from "../../health/fleet-problems.ts";
+import { type Problem, toAttention } from "../../health/problem.ts";
+import type { ProblemCode } from "../../health/problems.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { listStrayHolds } from "../../plan/unfinished/needed-holds.ts";
+import type { CurrentCluster } from "../messages/cluster-state.ts";
+import { findAdvice } from "../messages/next-steps.ts";
+
+/** These problems get a start if one passes, also where a job has a next step of its own. */
+const MENDED_BY_START: readonly ProblemCode[] = ["node-differs", "debt"];
+
+export interface EvaluatedCluster {
+  readonly current: CurrentCluster;
+  readonly health: ClusterHealth;
+}
+
+/** The problems of Muster itself, of the UPS, and of clusters without a usable file. */
+export function listOwnAttention(orchestrator: OrchestratorApi, wallMs: number): AttentionInput[] {
+  const fleet = new Map(orchestrator.clusters().map((known) => [known.cluster.name, known]));
+  const problems = listFleetProblems({
+    unusable: orchestrator.listUnusable(),
+    missing: orchestrator.listMissingClusters(),
+    strayHolds: listStrayHolds(orchestrator.observations, fleet),
+  });
+  const all: Attention[] = [
+    ...(orchestrator.redundancy()?.alarms ?? []),
+    ...orchestrator.ups.describe().alarms,
+    ...problems.map((problem) => toAttention(problem, problem.cluster)),
+  ];
+  return addFirstSeen(orchestrator, "", all, wallMs);
+}
+
+/** The clusters in the worst state first. */
+export function listClusterAttention(
+  orchestrator: OrchestratorApi,
+  clusters: readonly EvaluatedCluster[],
+  wallMs: number,
+): AttentionInput[] {
+  return clusters
+    .toSorted((a, b) => compareHealth(a.health, b.health))
+    .flatMap(({ current, health: { problems } }) => {
+      const { name } = current.known.cluster;
+      const steps = problems.some(({ command }) => !command) ? findAdvice(orchestrator, current, wallMs) : [];
+      const attention = problems.map((problem) => addNextStep(problem, name, steps));
+      return addFirstSeen(orchestrator, name, attention, wallMs);
+    });
+}
+
+/** A problem without a command of its own gets the advice for its cluster. Its own remedy counts where Muster has nothing to offer. */
+function addNextStep(problem: Problem, cluster: string, steps: readonly NextStepInput[]): AttentionInput {
+  if (problem.command) return toAttention(problem, cluster);
+  const start = steps.find(({ verb, options, needs }) => verb === "start" && !options?.resumes && !needs);
+  const next = MENDED_BY_START.includes(problem.code) ? (start ?? steps[0]) : steps[0];
+  if (!next || (problem.remedy && (!next.says || next.needs === "repair")))
+    return toAttention({ ...problem, command: `muster doctor ${cluster}` }, cluster);
+  return { ...toAttention(problem, cluster), command: next.command ?? "", next: next.says ? next : null };
+}
+
+/** By cluster, and then by what identifies a problem: when it was first seen. */
+const firstSeen = new WeakMap<OrchestratorApi, Map<string, ReadonlyMap<string, number>>>();
+
+function addFirstSeen(
+  orchestrator: OrchestratorApi,
+  owner: string,
+  problems: readonly AttentionInput[],
+  wallMs: number,
+): AttentionInput[] {
+  const owners = firstSeen.get(orchestrator) ?? new Map<string, ReadonlyMap<string, number>>();
+  firstSeen.set(orchestrator, owners);
+  const before = owners.get(owner);
+  const after = new Map<string, number>();
+  const dated = problems.map((problem) => {
+    const key = `${problem.cluster}/${problem.reason}/${problem.name}`;
+    const sinceMs = Math.round(Math.min(before?.get(key) ?? wallMs, wallMs));
+    after.set(key, sinceMs);
+    return { ...problem, sinceMs };
+  });
+  if (after.size > 0) owners.set(owner, after);
+  else owners.delete(owner);
+  return dated;
+}
+
+/** Keeps the order within each severity. */
+export const sortBySeverity = (problems: readonly AttentionInput[]): AttentionInput[] =>
+  problems.toSorted((a, b) => Number(b.severity === "critical") - Number(a.severity === "critical"));
+
+/** `severity`: of its worst problem that is not muted. */
+export function toHealthMessage(health: ClusterHealth, severity: string): HealthInput {
+  const { serving, spareNodes, leader, stopped, hostsOff, unchecked } = health;
+  return {
+    serving,
+    spareNodes: spareNodes ?? -1,
+    leader: leader ?? "",
+    severity,
+    stopped: stopped && { ...stopped, sinceMs: Math.round(stopped.sinceMs) },
+    hostsOff: [...hostsOff].map(([host, off]) => ({ host, ...off, sinceMs: Math.round(off.sinceMs) })),
+    unchecked: [...unchecked],
+  };
+}

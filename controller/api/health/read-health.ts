@@ -1,0 +1,87 @@
+/** Collects what the model of health reads from the orchestrator and the node table. It decides nothing. */
+
+import { listNodesOn } from "../../../shared/cluster/cluster.ts";
+import { isDone } from "../../advice/fleet-state.ts";
+import type { Approval } from "../../approvals/approval.ts";
+import { type ClusterHealth, evaluateHealth, type FleetSituation } from "../../health/cluster-health.ts";
+import type { ClusterView, Shutdown } from "../../health/cluster-view.ts";
+import { findHostsOff } from "../../health/shutdowns.ts";
+import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { notNewest } from "../../orchestrator/planning/planner.ts";
+import { waitingFor } from "../messages/approval-message.ts";
+import { readBindings } from "../messages/bindings-message.ts";
+import type { CurrentCluster } from "../messages/cluster-state.ts";
+import { unreachableHosts } from "../messages/hosts-message.ts";
+import { foreseeRefusal } from "../messages/next-steps.ts";
+import { meanwhile, ongoingWorkNow } from "../messages/run-message.ts";
+import { readAssessment } from "./kept-assessments.ts";
+
+/** Returns the function that reads one cluster's health at this moment. */
+export function createHealthReader(
+  orchestrator: OrchestratorApi,
+  wallMs: number,
+): (current: CurrentCluster) => ClusterHealth {
+  const { phase, alarms } = orchestrator.ups.describe();
+  const fleet: FleetSituation = {
+    isRemoved: orchestrator.isRemoved,
+    cannotReport: new Set(unreachableHosts(orchestrator)),
+    natsIsAway: orchestrator.natsAwaySince() !== null,
+    ups: { isIdle: phase === "idle", reportsUnstarted: alarms.some(({ reason }) => reason === "ups-not-started") },
+    findProduct: (name) => orchestrator.products().find(({ product }) => product === name),
+  };
+  const hostsOff = findHostsOff(orchestrator.orders.all(), orchestrator.observations, orchestrator.now());
+  return (current) => {
+    const { known } = current;
+    const view = buildView(orchestrator, current, hostsOff, wallMs);
+    const approvals = waitingFor(orchestrator, known.cluster.name, wallMs).map((approval) => ({
+      approval,
+      obstacle: describeObstacle(orchestrator, approval, wallMs),
+    }));
+    const records = { approvals, outdatedDefinition: notNewest(known), fileWarning: known.warning };
+    return evaluateHealth(view, readAssessment(orchestrator, view), records, fleet);
+  };
+}
+
+function buildView(
+  orchestrator: OrchestratorApi,
+  { known: { cluster, definition }, ...current }: CurrentCluster,
+  allHostsOff: ReadonlyMap<string, Shutdown>,
+  wallMs: number,
+): ClusterView {
+  const { observations } = orchestrator;
+  const now = orchestrator.now();
+  const hosts = new Map<string, AgentPresence>();
+  for (const { host } of cluster.nodes) hosts.set(host, agentPresence(observations, host, now));
+  const going = current.open ? ongoingWorkNow({ ...current.open, observations }, { now, wallMs }) : [];
+  return {
+    ...current,
+    cluster,
+    definition,
+    facts: orchestrator.facts(cluster.name),
+    bindings: readBindings(current.snapshot),
+    ongoingWork: meanwhile(going),
+    wanted: orchestrator.readWanted(cluster.name),
+    listRuns: () => orchestrator.runs(cluster.name),
+    findOrder: (id) => orchestrator.orders.find(id),
+    hosts,
+    hostsOff: new Map([...allHostsOff].filter(([host]) => listNodesOn(cluster, host).length > 0)),
+    observations,
+    now,
+    wallMs,
+  };
+}
+
+function describeObstacle(orchestrator: OrchestratorApi, approval: Approval, wallMs: number): string | undefined {
+  const { wants, askedAtMs, changedCluster } = approval;
+  const refusal = foreseeRefusal(orchestrator, wants, wallMs);
+  if (refusal) return `It would be refused now: ${refusal.message.replace(/\.$/, "")}`;
+  if (changedCluster) return `Its plan was made before the file of ${changedCluster} changed`;
+  const overtaking = orchestrator
+    .clusters()
+    .flatMap(({ cluster: { name } }) => (wants.clusters.includes(name) ? orchestrator.runs(name).slice(0, 1) : []))
+    .find(
+      (run) => run.verb === (wants.verb === "start" ? "start" : "stop") && isDone(run) && run.startedAtMs > askedAtMs,
+    );
+  return overtaking && `Its plan was made before the ${overtaking.verb} ${overtaking.id}`;
+}

@@ -1,0 +1,95 @@
+/** Whether a cluster serves, who leads it, and how many more nodes it can lose. Each answer uses the nodes that were seen. Pure. */
+
+import { nodeNamed } from "../../shared/cluster/cluster.ts";
+import type { ServingDefinition } from "../../shared/definition/schema/health-schema.ts";
+import type { Definition, RequirementDefinition } from "../../shared/definition/schema.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
+import type { ConditionOnNode } from "../observations/node-evaluation.ts";
+import { assume, evaluateRequirement } from "../plan/checks/requirement.ts";
+import { evaluateForDisplay } from "../plan/checks/shown-notes.ts";
+import { type ClusterSnapshot, evaluateState, goalOf } from "../plan/node-states.ts";
+import { bindingOf, select } from "../plan/phases/select.ts";
+import type { ClusterView, CurrentNode } from "./cluster-view.ts";
+import { listDrainedNodes, listQuorums, listStoppingNodes, listTolerances } from "./quorums.ts";
+
+export type Serving =
+  | { readonly is: "yes" | "unknown" }
+  /** `because`: what it lacks. */
+  | { readonly is: "no"; readonly because: string };
+
+export function evaluateServing(view: ClusterView): Serving {
+  const { cluster, definition, nodes } = view;
+  const needs = listServingNeeds(definition);
+  if (needs.every(({ show }) => show === goalOf(definition, "start")) && nodes.every(({ isNow }) => isNow === "up"))
+    return { is: "yes" };
+  const byName = new Map(nodes.map((node) => [node.node, node]));
+  const evaluate = (name: string, condition: string): ConditionOnNode =>
+    evaluateNode(view, byName.get(name), condition);
+  const question = { cluster, definition, self: null, without: [], relaxed: false, boundNodes: {}, evaluate };
+  const results = needs.flatMap((need) => {
+    const { holds, members } = evaluateRequirement(question, toRequirement(need));
+    // A cluster need not have every role.
+    return members === 0 ? [] : { holds, because: need.else };
+  });
+  const unmet = results.find(({ holds }) => holds === "no");
+  if (unmet) return { is: "no", because: unmet.because };
+  return { is: results.length > 0 && results.every(({ holds }) => holds === "yes") ? "yes" : "unknown" };
+}
+
+function evaluateNode(view: ClusterView, node: CurrentNode | undefined, condition: string): ConditionOnNode {
+  if (!node || node.isNow === "stopped" || view.hostsOff.has(node.host)) return assume("no");
+  if (node.isNow === "up" && condition === goalOf(view.definition, "start")) return assume("yes");
+  // Only a definition can say that a node which runs in part serves nothing.
+  if (!view.definition.health?.serves) return assume("unknown");
+  return evaluateState(view.snapshot, nodeNamed(view.cluster, node.node), condition);
+}
+
+const listServingNeeds = memoizeLast((definition: Definition): readonly ServingDefinition[] => {
+  if (definition.health?.serves) return definition.health.serves;
+  const show = goalOf(definition, "start") ?? "";
+  const majorities = Object.values(definition.requirements)
+    .filter(({ of, enough }) => enough === "majority" && bindingOf(of) === null)
+    .map(({ of }): ServingDefinition => ({ of, show, enough: "majority", else: "it has lost its majority" }));
+  return [{ of: "all", show, enough: 1, else: "no node is up" }, ...majorities];
+});
+
+const toRequirement = ({ else: says, ...need }: ServingDefinition): RequirementDefinition => ({
+  ...need,
+  says,
+  self: "counted",
+  passesWhen: "",
+  overridable: false,
+});
+
+/** Null if no node, or more than one, is seen to lead. */
+export function findLeader(snapshot: ClusterSnapshot, bindings: ClusterView["bindings"]): string | null {
+  const { cluster, definition } = snapshot;
+  const leads = definition.health?.leads;
+  if (leads === undefined) {
+    const [bound] = Object.values(bindings);
+    return bound?.is === "seen" ? bound.node : null;
+  }
+  const candidates = hasLeader(definition) ? select(cluster, definition.writers?.on ?? "all", {}) : [];
+  const leaders = candidates.filter((node) => {
+    const { result } = evaluateForDisplay(snapshot, node, leads);
+    return result.known && result.value === true;
+  });
+  return leaders.length === 1 ? (leaders[0]?.name ?? null) : null;
+}
+
+export const hasLeader = ({ health, bindings }: Definition): boolean =>
+  health?.leads === undefined ? Object.keys(bindings).length > 0 : health.leads !== "false";
+
+/** For a cluster that serves: the tightest of its quorums and tolerances. Null if its definition has none, or one is unknown. */
+export function countSpareNodes(view: ClusterView): number | null {
+  const { snapshot, facts, open, nodes, definition } = view;
+  const leaving = [...listDrainedNodes(snapshot, facts), ...(open ? listStoppingNodes(open) : [])];
+  const groups = [...listQuorums(snapshot, leaving), ...listTolerances(snapshot, leaving, nodes)];
+  if (groups.length === 0 || groups.some(({ whyUnknown }) => whyUnknown)) return null;
+  // The last node of a role that the product needs is never spare. What a role with only one node costs is up to the tolerances.
+  const ofRoles = Object.entries(definition.roles)
+    .filter(([, { min, max }]) => min > 0 && max !== 1)
+    .map(([role]) => nodes.filter(({ roles, isNow }) => isNow === "up" && roles.includes(role)).length - 1);
+  const ofGroups = groups.map(({ healthy = 0, needed = 0 }) => healthy - needed);
+  return Math.max(0, Math.min(...ofGroups, ...ofRoles));
+}

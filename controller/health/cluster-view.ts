@@ -1,0 +1,79 @@
+/** Everything that the model of health reads about one cluster. */
+import type { Definition } from "../../shared/definition/schema.ts";
+import type { AutostartDecision } from "../autostart/decide-autostart.ts";
+import type { WantedRecord } from "../autostart/wanted-record.ts";
+import type { AgentPresence } from "../observations/agent-presence.ts";
+import type { ObservedBinding } from "../observations/bindings.ts";
+import type { ObservationStore } from "../observations/observation-store.ts";
+import type { Order } from "../orders/order.ts";
+import type { RefusedLogin } from "../plan/checks/refused-logins.ts";
+import type { ClusterSnapshot, ClusterState } from "../plan/node-states.ts";
+import type { PendingRestart } from "../plan/pending-restart.ts";
+import type { PlannedNode } from "../plan/plan-types.ts";
+import type { ClusterFacts } from "../plan/unfinished/unfinished.ts";
+import type { RunOutline } from "../run/earlier/run-outline.ts";
+import type { Run } from "../run/model/run.ts";
+
+/** The one view of a node, which the status, the list of nodes and the metrics all show. */
+export interface CurrentNode extends PlannedNode {
+  readonly restart: PendingRestart;
+  readonly mayComeUp: boolean;
+  /** It is stopped, but not cleanly. */
+  readonly hasFailed: boolean;
+  readonly refusedLogin: RefusedLogin | undefined;
+}
+
+/** A node that was seen starting, and has not been up since. */
+export interface Starting {
+  readonly forMs: number;
+  /** After this long it needs a person. */
+  readonly limitMs: number;
+}
+
+export const isOnItsWayUp = (starting: Starting | undefined): boolean =>
+  starting !== undefined && starting.forMs < starting.limitMs;
+
+/** Something that is down on purpose. */
+export interface Shutdown {
+  readonly who: string;
+  /** Empty if the job is no longer remembered. */
+  readonly job: string;
+  readonly sinceMs: number;
+}
+
+export interface ClusterView extends ClusterFacts {
+  readonly definition: Definition;
+  readonly snapshot: ClusterSnapshot;
+  /** In the order of the cluster file. */
+  readonly nodes: readonly CurrentNode[];
+  readonly state: ClusterState;
+  readonly starting: ReadonlyMap<string, Starting>;
+  /** How long two nodes have been seen to take writes apart from each other. Null if they are not. */
+  readonly rivalsForMs: number | null;
+  readonly leader: string | null;
+  readonly bindings: Readonly<Record<string, ObservedBinding>>;
+  readonly open: { readonly run: Run; readonly definition: Definition } | null;
+  /** What continues on the hosts although the open run is paused, in sentences. */
+  readonly ongoingWork: string;
+  readonly autostart: AutostartDecision | null;
+  readonly wanted: WantedRecord;
+  /** The runs that are remembered, newest first. */
+  readonly listRuns: () => readonly RunOutline[];
+  readonly findOrder: (id: string) => Order | undefined;
+  /** The hosts of its nodes. */
+  readonly hosts: ReadonlyMap<string, AgentPresence>;
+  /** The hosts among them that Muster has switched off. */
+  readonly hostsOff: ReadonlyMap<string, Shutdown>;
+  readonly observations: ObservationStore;
+  /** Monotonic, by the clock of the observations. */
+  readonly now: number;
+  readonly wallMs: number;
+}
+
+/** More names than this do not help; the command lists all. */
+const NAMES_SHOWN = 5;
+
+export function listSome(items: readonly string[], between = ", "): string {
+  const shown = items.slice(0, NAMES_SHOWN).join(between);
+  return items.length > NAMES_SHOWN ? `${shown}${between}and ${items.length - NAMES_SHOWN} more` : shown;
+}

@@ -1,0 +1,153 @@
+/** The problems of jobs: those that wait for a person, and what ended jobs have left unfinished. Pure. */
+
+import { formatSteering } from "../../shared/advice/format-request.ts";
+import { findNode } from "../../shared/cluster/cluster.ts";
+import { listNames } from "../../shared/document/nearest.ts";
+import { inOneUnit } from "../../shared/duration-text.ts";
+import type { Approval } from "../approvals/approval.ts";
+import { isLeftToAutostart, QUIET_FOR_MS } from "../autostart/decide-autostart.ts";
+import { describeDrain } from "../plan/drain/drained-nodes.ts";
+import { isRollHalf } from "../plan/drain/roll-halves.ts";
+import { isSeenRestored, nameOwedState } from "../plan/node-states.ts";
+import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
+import { isAttended, isUnfinishedChange, listHostDrains, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import type { RunOutline } from "../run/earlier/run-outline.ts";
+import { type ClusterView, listSome } from "./cluster-view.ts";
+import type { Problem } from "./problem.ts";
+import { isExpectedDown } from "./shutdowns.ts";
+
+export interface WaitingApproval {
+  readonly approval: Approval;
+  /** Why it could not start any more, as a sentence. */
+  readonly obstacle: string | undefined;
+}
+
+export function listJobProblems(view: ClusterView, approvals: readonly WaitingApproval[]): Problem[] {
+  return [
+    ...findPausedRun(view),
+    ...listDeadHostsThatAnswer(view),
+    ...listPausedOrders(view),
+    ...approvals.map((waiting) => describeApproval(waiting, view.wallMs)),
+    ...listUnfinishedChanges(view),
+    ...listOverdueDrains(view),
+    ...findBlockedAutostart(view),
+  ];
+}
+
+function findPausedRun({ open, autostart, ongoingWork, cluster, wallMs }: ClusterView): Problem[] {
+  if (open?.run.life.is !== "paused" || isLeftToAutostart(open.run, autostart)) return [];
+  const { id, life } = open.run;
+  const message = `${id} paused for ${inOneUnit(wallMs - life.atMs)}: ${life.reason}${ongoingWork && `.${ongoingWork}`}`;
+  return [{ code: "run-paused", subjects: [id], message, command: `muster why ${cluster.name}` }];
+}
+
+/** Commands whose result was closed as unknown may still run on a host that was declared dead. */
+function listDeadHostsThatAnswer({ open, hosts }: ClusterView): Problem[] {
+  if (!open) return [];
+  return [...open.run.deadHosts].flatMap(([host, { who, reason }]): Problem[] => {
+    if (hosts.get(host)?.is !== "present") return [];
+    const text = `${who} declared ${host} dead (${reason}), but its agent answers again`;
+    const message = `${text}: ${open.run.id} does not use it; see what runs there before anything else is done`;
+    return [{ code: "dead-host-answers", subjects: [host], message, command: `muster why ${open.run.id}` }];
+  });
+}
+
+/** A paused run of an order is reported as that run. */
+function listPausedOrders(view: ClusterView): Problem[] {
+  return listUnfinished(view, { kind: "open-work" }).flatMap(({ work: { id } }): Problem[] => {
+    const { life } = view.findOrder(id) ?? {};
+    if (life?.is !== "paused") return [];
+    const message = `${id} paused for ${inOneUnit(view.wallMs - life.atMs)}: ${life.reason}`;
+    return [{ code: "order-paused", subjects: [id], message, command: `muster why ${id}` }];
+  });
+}
+
+function describeApproval({ approval: { id, wants, untilMs }, obstacle }: WaitingApproval, wallMs: number): Problem {
+  const { verb, clusters, who } = wants;
+  const hosts = isRollHalf(verb) ? wants.options.hosts : undefined;
+  const what = clusters.length === 1 && !hosts ? verb : `${verb} ${(hosts ?? clusters).join(", ")}`;
+  const message = `${who} asks to ${what}, and a second person must approve it within ${inOneUnit(untilMs - wallMs)}`;
+  const about = { code: "approval-waiting", subjects: [id] } as const;
+  return obstacle
+    ? { ...about, message: `${message}. ${obstacle}`, command: `muster decline ${id}` }
+    : { ...about, message, command: `muster approve ${id}` };
+}
+
+function listUnfinishedChanges(view: ClusterView): Problem[] {
+  return listUnfinished(view, { effect: "raisesAlarm" }).flatMap((one): Problem[] => {
+    const text = describeUnfinished(one);
+    const subjects = one.nodes;
+    if (one.kind === "trial") {
+      // An open run reports it by its own pause.
+      if (one.trial.is !== "failed" || view.open?.run.trials[one.node]) return [];
+      const message = `${text}. Muster changes no other node until ${one.node} has passed a new trial`;
+      return [{ code: "trial-failed", subjects, message }];
+    }
+    if (isAttended(view, one.job)) return [];
+    if (one.kind === "command" && one.command.boot === undefined)
+      return [describeBusyHost(view, text, one.command.host)];
+    if (!isUnfinishedChange(one) && one.kind !== "failed-check") return [];
+    if (one.kind === "incomplete") return [{ code: "change-incomplete", subjects, message: text }];
+    return [
+      { code: "change-unfinished", subjects, message: `${text}, so Muster does not start ${listNames(subjects)}` },
+    ];
+  });
+}
+
+function describeBusyHost({ hosts }: ClusterView, text: string, host: string): Problem {
+  const about = { code: "host-busy", subjects: [host] } as const;
+  if (hosts.get(host)?.is === "present") return { ...about, message: `${text}. Do not power that host off` };
+  const message = `${text}, whose agent is silent. If that host is lost for good: ${formatSteering({ do: "host-dead", host })}`;
+  return { ...about, message, command: "muster hosts" };
+}
+
+function listOverdueDrains(view: ClusterView): Problem[] {
+  return listHostDrains(view).flatMap((drain): Problem[] => {
+    // Nobody is working on a host that an aborted patch has left drained.
+    const { verb, life } = view.findOrder(drain.by) ?? {};
+    const isAbandoned = verb === "patch" && life?.is === "ended" && life.how !== "done";
+    if (isExpectedDown(drain, view.wallMs) && !isAbandoned) return [];
+    const how =
+      drain.state === "incomplete" ? `its ${drain.verb} is incomplete, so nodes may run there` : "it has not returned";
+    const message = `${describeDrain(drain)} ${inOneUnit(view.wallMs - drain.atMs)} ago; ${how}`;
+    return [{ code: "host-drained", subjects: [drain.host], message }];
+  });
+}
+
+function findBlockedAutostart({ autostart, open, cluster: { name }, listRuns }: ClusterView): Problem[] {
+  if (autostart?.state === "blocked") {
+    const { sentence, command } = autostart;
+    return [{ code: "autostart-blocked", message: sentence, ...(command && { command }) }];
+  }
+  if (open?.run.approval?.is !== "autostart" || open.run.life.is !== "running") return [];
+  const failed = findLongTry(listRuns().slice(1));
+  if (!failed) return [];
+  const took = inOneUnit(failed.lastAtMs - failed.startedAtMs);
+  const message = `${failed.id} has not brought ${name} up in ${took}, and autostart tries again in ${open.run.id}`;
+  return [{ code: "autostart-blocked", message, command: `muster why ${name}` }];
+}
+
+/** Among the failed tries right before the open run, one whose pause has called a person. `earlier`: newest first. */
+function findLongTry(earlier: readonly RunOutline[]): RunOutline | undefined {
+  for (const run of earlier) {
+    const { isUnattended, verb, life, pauses, startedAtMs, lastAtMs } = run;
+    if (!isUnattended || verb !== "start" || life.is !== "ended" || life.how === "done") return undefined;
+    if (pauses > 0 && lastAtMs - startedAtMs >= QUIET_FOR_MS) return run;
+  }
+  return undefined;
+}
+
+/** What no open run will switch on again. In a stopped cluster that waits for the start, and on a drained host for its return. */
+export function findDebts(view: ClusterView): Problem[] {
+  const { open, state, snapshot, cluster, definition } = view;
+  if (open || state === "stopped") return [];
+  const drained = new Set(listHostDrains(view).map(({ host }) => host));
+  const debts = listUnfinished(view, { kind: "debt" }).filter(
+    ({ debt }) => !drained.has(findNode(cluster, debt.node)?.host ?? "") && !isSeenRestored(snapshot, debt),
+  );
+  if (debts.length === 0) return [];
+  const alike = Map.groupBy(debts, ({ debt, job }) => `${nameOwedState(definition, debt.what)} (run ${job})`);
+  const texts = [...alike].map(([leftAs, same]) => `${listSome(same.map(({ debt }) => debt.node))}: ${leftAs}`);
+  const subjects = debts.map(({ debt }) => debt.node);
+  return [{ code: "debt", subjects, message: `not restored yet on ${listSome(texts, "; ")}` }];
+}
