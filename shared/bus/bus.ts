@@ -11,7 +11,7 @@ export interface BusMessage {
 /** A stored message. `sequence` is its position in the stream, from 1. */
 export interface StoredMessage extends BusMessage {
   readonly sequence: number;
-  /** The server's timestamp, given by `last`. Tells a message from a copy that got its sequence number after a loss. */
+  /** The server's timestamp, given by `last` and `next`. Tells a message from a copy that got its sequence number after a loss. */
   readonly storedAt?: string;
 }
 
@@ -25,6 +25,8 @@ export interface StreamShape {
   readonly mostAgeMs?: number;
   /** Beyond this the oldest messages are dropped. Left out: no limit. */
   readonly mostBytes?: number;
+  /** The stream is not created without `mostBytes`, even if the store is too small to reserve them. */
+  readonly needsLimit?: true;
   readonly storage: "file" | "memory";
   /** Its messages may be lost, so a single server need not sync each one. To change that, it is created again, empty. */
   readonly expendable?: true;
@@ -61,6 +63,8 @@ export interface Bus {
   put(subject: string, bytes: Uint8Array): Promise<void>;
   /** The newest message of a subject (`*` and `>` allowed), from the stream's leader. Fails with `no-stream`. */
   last(stream: string, subject: string): Promise<StoredMessage | null>;
+  /** The oldest message of a subject from sequence number `first` on, from the stream's leader. Fails with `no-stream`. */
+  next(stream: string, subject: string, first: number): Promise<StoredMessage | null>;
   /**
    * Everything under a subject in stream order, at least up to the message that was last at the time of the call. Ends only when complete;
    * otherwise throws `bus-away` or `no-stream`. `first`: only messages from this sequence number on.

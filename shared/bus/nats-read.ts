@@ -16,7 +16,7 @@ import {
 import { MusterError } from "../errors.ts";
 import type { StoredMessage } from "./bus.ts";
 import { busError } from "./nats-errors.ts";
-import { lastMessage, natsRequest } from "./nats-request.ts";
+import { from, lastMessage, natsRequest } from "./nats-request.ts";
 
 /** Up to this many messages are requested one by one: 0.2 s on loopback. */
 const FEW = 1_000;
@@ -180,9 +180,6 @@ async function messagesOf(
     throw busError(error, `reading ${subject} of ${stream}`);
   }
 }
-
-/** nats-server accepts this since 2.9, although the client's types allow it only for direct requests. */
-const from = (seq: number, subject: string) => ({ seq, next_by_subj: subject });
 
 // Reads a part of a stream through a consumer: the fastest way while JetStream can create one.
 

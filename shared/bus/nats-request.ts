@@ -1,7 +1,7 @@
 /**
  * Sends requests to a stream's leader over one open connection, such as for the newest message of a subject.
  */
-import type { JetStreamManager, NatsConnection } from "nats";
+import type { JetStreamManager, MsgRequest, NatsConnection } from "nats";
 import type { StoredMessage } from "./bus.ts";
 import { busError, isNoMessage } from "./nats-errors.ts";
 
@@ -10,15 +10,33 @@ const ANSWER_WITHIN_MS = 2_000;
 /** Servers do not reply about a stream without a leader. The request is repeated, so that the reply comes soon after an election. */
 const ASK_AGAIN_MS = 500;
 
+export const lastMessage = (nc: NatsConnection, stream: string, subject: string): Promise<StoredMessage | null> =>
+  findMessage(nc, stream, subject, { last_by_subj: subject });
+
+export const nextMessage = (
+  nc: NatsConnection,
+  stream: string,
+  subject: string,
+  first: number,
+): Promise<StoredMessage | null> => findMessage(nc, stream, subject, from(first, subject));
+
+/** nats-server accepts this since 2.9, although the client's types allow it only for direct requests. */
+export const from = (seq: number, subject: string) => ({ seq, next_by_subj: subject });
+
 /** Asks the stream's leader, never a replica that may lag behind. */
-export async function lastMessage(nc: NatsConnection, stream: string, subject: string): Promise<StoredMessage | null> {
+async function findMessage(
+  nc: NatsConnection,
+  stream: string,
+  subject: string,
+  query: MsgRequest,
+): Promise<StoredMessage | null> {
   try {
     const {
       subject: at,
       data,
       seq,
       timestamp,
-    } = await natsRequest(nc, ({ streams }) => streams.getMessage(stream, { last_by_subj: subject }));
+    } = await natsRequest(nc, ({ streams }) => streams.getMessage(stream, query));
     return { subject: at, bytes: data, sequence: seq, storedAt: timestamp };
   } catch (error) {
     if (isNoMessage(error)) return null;

@@ -89,7 +89,7 @@ export async function ensureStream(nc: NatsConnection, shape: StreamShape): Prom
   try {
     await shapeStream(nc, shape);
   } catch (error) {
-    if (!shape.mostBytes || !isStoreTooSmall(error)) throw error;
+    if (!shape.mostBytes || shape.needsLimit || !isStoreTooSmall(error)) throw error;
     const { mostBytes: _, ...unlimited } = shape;
     await shapeStream(nc, unlimited);
   }

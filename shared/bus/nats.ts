@@ -13,7 +13,7 @@ import { Certificates } from "../identity/certificates.ts";
 import type { Logger } from "../log.ts";
 import type { Bus, BusMessage, StoredMessage, StreamShape } from "./bus.ts";
 import { readMessages, subjectsUnder } from "./nats-read.ts";
-import { lastMessage, natsRequest } from "./nats-request.ts";
+import { lastMessage, natsRequest, nextMessage } from "./nats-request.ts";
 import { createBatch, createMessage, ensureStream, putMessage } from "./nats-write.ts";
 
 /** How long one server may take for the handshake. */
@@ -143,6 +143,10 @@ class NatsBus implements Bus {
 
   async last(stream: string, subject: string): Promise<StoredMessage | null> {
     return await lastMessage(this.#open(), stream, subject);
+  }
+
+  async next(stream: string, subject: string, first: number): Promise<StoredMessage | null> {
+    return await nextMessage(this.#open(), stream, subject, first);
   }
 
   readAll(stream: string, subject: string, first = 1): AsyncIterable<StoredMessage> {

@@ -81,6 +81,11 @@ class MemoryBus implements Bus {
     });
   }
 
+  async next(stream: string, subject: string, first: number): Promise<StoredMessage | null> {
+    for await (const message of this.readAll(stream, subject, first)) return message;
+    return null;
+  }
+
   async *readAll(stream: string, subject: string, first = 1): AsyncIterable<StoredMessage> {
     yield* await this.#with("readAll", subject, () => {
       const held = this.#nats.streams.get(stream);

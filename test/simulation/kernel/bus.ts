@@ -80,6 +80,8 @@ export function simBus({ nats, network, clock, process, host, onCreated }: BusPo
       ),
     put: (subject, bytes) => ask("put", () => nats.put(streamOf(subject), subject, bytes), { subject, bytes }),
     last: (stream, subject) => ask("last", () => nats.last(stream, subject)),
+    next: (stream, subject, first) =>
+      ask("next", () => nats.all(stream, subject).find(({ sequence }) => sequence >= first) ?? null),
     async *readAll(stream, subject, first = 1): AsyncIterable<StoredMessage> {
       yield* await ask("readAll", () => nats.all(stream, subject).filter(({ sequence }) => sequence >= first));
     },
