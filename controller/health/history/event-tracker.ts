@@ -1,0 +1,95 @@
+/** Turns successive views of the fleet into changes of the history. A new leader continues from what is stored. Pure. */
+import { ChangeRows, type HistoryChanges } from "./change-rows.ts";
+import { changeEvent, createEvent, FOLD_MS, type HistoryEvent, isWithin, MAX_SUBJECTS, toProblemKey } from "./event.ts";
+import type { FleetView, ViewedJob, ViewedProblem } from "./fleet-view.ts";
+import { ProblemRows } from "./problem-rows.ts";
+
+export interface StoredHistory {
+  /** The open rows, and those that have changed within FOLD_MS. */
+  readonly recent: readonly HistoryEvent[];
+  readonly marks: ReadonlyMap<string, string>;
+  readEvent(id: string): HistoryEvent | undefined;
+}
+
+const BAD_RESULTS: ReadonlySet<string> = new Set(["failed", "aborted", "not verified"]);
+
+export class EventTracker {
+  readonly #readEvent: StoredHistory["readEvent"];
+  readonly #writer: string;
+  readonly #problems: ProblemRows;
+  readonly #changes: ChangeRows;
+  readonly #takeovers: readonly HistoryEvent[];
+  #openJobs: readonly HistoryEvent[];
+  #jobs: FleetView["jobs"] | null = null;
+  #created = 0;
+
+  /** `writer`: begins the ids of new rows, and is different for each tracker. */
+  constructor({ recent, marks, readEvent }: StoredHistory, writer: string) {
+    const ofKinds = (...kinds: string[]): HistoryEvent[] => recent.filter(({ kind }) => kinds.includes(kind));
+    this.#readEvent = readEvent;
+    this.#writer = writer;
+    this.#problems = new ProblemRows(ofKinds("problem"), this.#createId);
+    this.#changes = new ChangeRows(ofKinds("leader", "version", "reboot"), marks, this.#createId);
+    this.#takeovers = ofKinds("controller");
+    this.#openJobs = ofKinds("job").filter(({ isOpen }) => isOpen);
+  }
+
+  /** The row that tells the reader where the history may have a gap. */
+  noteTakeover(controller: string, wallMs: number): HistoryEvent {
+    const key = `controller/${controller}`;
+    const earlier = this.#takeovers.find((event) => event.key === key && isWithin(FOLD_MS, event.changedMs, wallMs));
+    if (earlier) return changeEvent(earlier, wallMs, { count: earlier.count + 1 });
+    const text = `The controller ${controller} began to lead`;
+    return createEvent(wallMs, { id: this.#createId(), kind: "controller", key, subjects: [controller], text });
+  }
+
+  update(view: FleetView): HistoryChanges {
+    const mutes = view.problems.flatMap(describeMute).filter(({ id }) => !this.#readEvent(id));
+    const jobs = this.#updateJobs(view);
+    const { events, marks } = this.#changes.update(view);
+    return { events: [...jobs, ...events, ...this.#problems.update(view), ...mutes], marks };
+  }
+
+  #updateJobs({ jobs, wallMs }: FleetView): HistoryEvent[] {
+    if (jobs === this.#jobs) return [];
+    const rows = new Map(jobs.map(describeJob).map((row) => [row.id, row]));
+    const changed = [...rows.values()].filter(({ id, state }) => this.#readEvent(id)?.state !== state);
+    const lost = this.#openJobs
+      .filter(({ id }) => !rows.has(id))
+      .map((row) => changeEvent(row, wallMs, { isOpen: false, state: "unknown" }));
+    this.#openJobs = [...rows.values()].filter(({ isOpen }) => isOpen);
+    this.#jobs = jobs;
+    return [...changed, ...lost];
+  }
+
+  /** Rows of the same millisecond are listed in the order of their ids. */
+  readonly #createId = (): string => `${this.#writer}-${(++this.#created).toString(36).padStart(5, "0")}`;
+}
+
+/** The id of the row has the time, because a journal that was lost gives its numbers out again. */
+function describeJob({ id, startedMs, endedMs, verdict, ...job }: ViewedJob): HistoryEvent {
+  return createEvent(startedMs, {
+    ...job,
+    id: `job/${id}/${startedMs}`,
+    kind: "job",
+    job: id,
+    severity: BAD_RESULTS.has(job.state) ? "warning" : "info",
+    isOpen: endedMs === null,
+    changedMs: Math.max(startedMs, endedMs ?? 0),
+    text: `${job.verb} ${id} by ${job.who}${verdict && `: ${verdict}`}`,
+  });
+}
+
+function describeMute({ cluster, reason: code, name, subjects, message, mute }: ViewedProblem): HistoryEvent[] {
+  if (!mute) return [];
+  const until = `${new Date(mute.untilMs).toISOString().slice(0, 16).replace("T", " ")}Z`;
+  return [
+    createEvent(mute.atMs, {
+      ...{ kind: "mute", code, name, who: mute.who, reason: mute.reason },
+      id: `mute/${toProblemKey(cluster, code, name)}/${mute.atMs}`,
+      clusters: cluster === "" ? [] : [cluster],
+      subjects: subjects.slice(0, MAX_SUBJECTS),
+      text: `Muted by ${mute.who} until ${until}: ${message}`,
+    }),
+  ];
+}

@@ -1,0 +1,83 @@
+/** One row of the history, as it is stored. Its fields may grow, and never change. Pure. */
+import { z } from "zod";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { shortenText } from "../../../shared/shorten-text.ts";
+
+/** The lowest first. */
+export const EVENT_SEVERITIES = ["info", "warning", "critical"] as const;
+export type EventSeverity = (typeof EVENT_SEVERITIES)[number];
+
+export type EventKind = "problem" | "mute" | "leader" | "version" | "reboot" | "job" | "controller";
+
+/** What happens again within this time is counted in its earlier row. It is longer than a reboot takes. */
+export const FOLD_MS = 15 * 60_000;
+/** What happens to several nodes within this time has one cause, and shares a row. Idle agents report every 30 s. */
+export const TOGETHER_MS = 2 * 60_000;
+/** Further subjects get another row, so that no row grows with the fleet. */
+export const MAX_SUBJECTS = 200;
+const MAX_TEXT_CHARACTERS = 600;
+
+const text = z.string().default("");
+const names = z.array(z.string()).readonly().default([]);
+/** Milliseconds since 1970, by the clock of the controller that led. */
+const time = z.number().min(0).max(8.64e15);
+
+export const eventSchema = z.object({
+  id: z.string(),
+  /** An EventKind, or one of a later version. */
+  kind: z.string(),
+  /** Only events with the same key are folded into one row. */
+  key: text,
+  severity: z.enum(EVENT_SEVERITIES).catch("info"),
+  beganMs: time,
+  changedMs: time,
+  /** A problem or job that has not ended. Such a row is never dropped. */
+  isOpen: z.boolean().default(false),
+  state: text,
+  count: z.int().min(1).max(0xffff_ffff).default(1),
+  clusters: names,
+  subjects: names,
+  /** Of an open problem: the subjects that have recovered, and when it last began. */
+  recovered: names,
+  openedMs: time.default(0),
+  text,
+  code: text,
+  name: text,
+  job: text,
+  verb: text,
+  who: text,
+  reason: text,
+  ticket: text,
+});
+
+export type HistoryEvent = Readonly<z.infer<typeof eventSchema>>;
+
+type NewEvent = Partial<HistoryEvent> & { readonly id: string; readonly kind: EventKind; readonly text: string };
+
+export function createEvent(wallMs: number, fields: NewEvent): HistoryEvent {
+  const event = eventSchema.parse({ beganMs: wallMs, changedMs: wallMs, ...fields });
+  return { ...event, text: toLine(event.text), reason: toLine(event.reason), who: toLine(event.who) };
+}
+
+/** Makes a text of a person or a program one short, harmless line. */
+export const toLine = (line: string): string =>
+  shortenText(sanitize(line).replaceAll(/\s+/g, " ").trim(), MAX_TEXT_CHARACTERS);
+
+/** A row never changes before it began, even if the clock was set back. */
+export const changeEvent = (event: HistoryEvent, wallMs: number, fields: Partial<HistoryEvent>): HistoryEvent => ({
+  ...event,
+  ...fields,
+  changedMs: Math.max(wallMs, event.beganMs),
+});
+
+/** The distance counts in both directions, because the clock may have been set back. */
+export const isWithin = (spanMs: number, oneMs: number, otherMs: number): boolean => Math.abs(oneMs - otherMs) < spanMs;
+
+export const splitSubjects = (subjects: readonly string[]): string[][] =>
+  Array.from({ length: Math.ceil(subjects.length / MAX_SUBJECTS) }, (_, i) =>
+    subjects.slice(i * MAX_SUBJECTS, (i + 1) * MAX_SUBJECTS),
+  );
+
+/** Together, these three identify a problem. */
+export const toProblemKey = (cluster: string, code: string, name: string): string =>
+  `problem/${cluster}/${code}/${name}`;

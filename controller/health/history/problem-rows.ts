@@ -1,0 +1,196 @@
+/**
+ * Follows problems from one view of the fleet to the next. A row is one problem of the subjects that got it together, so a host that has
+ * been dead for a week does not hide the one that failed last night. A problem ends only when Muster could have seen it. Pure.
+ */
+import { listed } from "../../run/model/truncate-evidence.ts";
+import type { ProblemCode } from "../problems.ts";
+import {
+  changeEvent,
+  createEvent,
+  FOLD_MS,
+  type HistoryEvent,
+  isWithin,
+  MAX_SUBJECTS,
+  splitSubjects,
+  TOGETHER_MS,
+  toLine,
+  toProblemKey,
+} from "./event.ts";
+import type { FleetView, ViewedProblem } from "./fleet-view.ts";
+
+/** After three idle heartbeats, a new leader has heard every agent that lives. */
+export const AGENTS_HEARD_MS = 100_000;
+/** By then every probe has reported too, including those with a slow beat. */
+export const PROBES_HEARD_MS = 10 * 60_000;
+
+/** The journal alone tells whether these exist. */
+const OF_JOURNAL: ReadonlySet<string> = new Set<ProblemCode>(["run-paused", "order-paused", "approval-waiting"]);
+/** These can be seen only on a node whose state is known. For all others it is enough that its agent reports. */
+const OF_DATABASE: ReadonlySet<string> = new Set<ProblemCode>([
+  "two-leaders",
+  "not-serving",
+  "cluster-stopped",
+  "node-differs",
+  "unhealthy",
+  "would-not-start",
+  "versions-mixed",
+  "site-differs",
+  "binding-disputed",
+  "member-undeclared",
+  "layout-differs",
+]);
+const HEALTH_UNKNOWN: ProblemCode = "health-unknown";
+
+interface Row {
+  event: HistoryEvent;
+  /** Whether this controller has seen the problem since it began to watch. */
+  isConfirmed: boolean;
+  /** When an unconfirmed problem was first missing although its subjects were visible. */
+  missingSinceMs: number | null;
+}
+
+export class ProblemRows {
+  /** The open rows, and those that have ended lately, by key. */
+  readonly #rows = new Map<string, Row[]>();
+  readonly #createId: () => string;
+  #watchedMs = 0;
+
+  constructor(stored: readonly HistoryEvent[], createId: () => string) {
+    this.#createId = createId;
+    for (const [key, events] of Map.groupBy(stored, (event) => event.key))
+      this.#rows.set(
+        key,
+        events.map((event) => ({ event, isConfirmed: false, missingSinceMs: null })),
+      );
+  }
+
+  /** Returns the rows that are new or have changed. */
+  update(view: FleetView): HistoryEvent[] {
+    const before = new Set(this.#listRows().map(({ event }) => event));
+    if (view.watchedMs < this.#watchedMs) for (const row of this.#listRows()) row.isConfirmed = false;
+    this.#watchedMs = view.watchedMs;
+    const present = Map.groupBy(view.problems, ({ cluster, reason, name }) => toProblemKey(cluster, reason, name));
+    for (const key of new Set([...this.#rows.keys(), ...present.keys()])) {
+      const rows = (this.#rows.get(key) ?? []).filter(
+        ({ event }) => event.isOpen || isWithin(FOLD_MS, event.changedMs, view.wallMs),
+      );
+      const problems = present.get(key) ?? [];
+      const subjects = new Set(problems.flatMap((problem) => problem.subjects));
+      const [problem] = problems;
+      if (problem && isTrusted(problem, view)) this.#begin(key, rows, { ...problem, subjects: [...subjects] }, view);
+      for (const row of rows) if (row.event.isOpen) follow(row, problem ? subjects : null, view);
+      if (rows.length > 0) this.#rows.set(key, rows);
+      else this.#rows.delete(key);
+    }
+    return this.#listRows().flatMap(({ event }) => (before.has(event) ? [] : event));
+  }
+
+  #listRows(): Row[] {
+    return [...this.#rows.values()].flat();
+  }
+
+  /** Gives a row to each subject that no open row has: its earlier one, that of the others, or a new one. */
+  #begin(key: string, rows: Row[], problem: ViewedProblem, { wallMs }: FleetView): void {
+    const open = rows.filter(({ event }) => event.isOpen);
+    const covered = new Set(open.flatMap(({ event }) => listAffected(event)));
+    const fresh = new Set(problem.subjects.filter((subject) => !covered.has(subject)));
+    if (fresh.size === 0 && open.length > 0) return;
+    const isFirst = rows.length === 0;
+    for (const row of rows) {
+      const { event } = row;
+      const returned = new Set(event.subjects.filter((subject) => fresh.delete(subject)));
+      const isSameProblem = problem.subjects.length + event.subjects.length === 0;
+      if (returned.size > 0 || isSameProblem) row.event = reopen(event, returned, wallMs);
+    }
+    const hasOpenRow = rows.some(({ event }) => event.isOpen);
+    if (fresh.size === 0 && hasOpenRow) return;
+    const growing = rows.find(({ event }) => canTake(event, fresh.size, wallMs));
+    if (growing) {
+      const subjects = [...growing.event.subjects, ...fresh];
+      const isAlone = rows.every((row) => row === growing || !row.event.isOpen);
+      growing.event = { ...growing.event, subjects, text: describe(problem, isAlone ? [] : subjects) };
+      return;
+    }
+    const beganMs = isFirst && problem.sinceMs > 0 ? Math.min(problem.sinceMs, wallMs) : wallMs;
+    for (const subjects of fresh.size > 0 ? splitSubjects([...fresh]) : [[]]) {
+      const event = createEvent(beganMs, {
+        ...{ id: this.#createId(), kind: "problem", key, code: problem.reason, name: problem.name },
+        ...{ isOpen: true, state: "open", openedMs: beganMs, subjects },
+        severity: problem.severity === "critical" ? "critical" : "warning",
+        clusters: problem.cluster === "" ? [] : [problem.cluster],
+        text: describe(problem, subjects.length < problem.subjects.length ? subjects : []),
+      });
+      rows.push({ event, isConfirmed: true, missingSinceMs: null });
+    }
+  }
+}
+
+const listAffected = ({ subjects, recovered }: HistoryEvent): readonly string[] =>
+  recovered.length === 0 ? subjects : subjects.filter((subject) => !recovered.includes(subject));
+
+/** `only`: the subjects of the row, if the message is about others too. */
+const describe = ({ message }: ViewedProblem, only: readonly string[]): string =>
+  toLine(only.length > 0 ? `New for ${listed(only)}: ${message}` : message);
+
+function canTake({ isOpen, subjects, beganMs }: HistoryEvent, more: number, wallMs: number): boolean {
+  const isGrowing = subjects.length === 0 || isWithin(TOGETHER_MS, beganMs, wallMs);
+  return isOpen && isGrowing && subjects.length + more <= MAX_SUBJECTS;
+}
+
+function reopen(event: HistoryEvent, returned: ReadonlySet<string>, wallMs: number): HistoryEvent {
+  return changeEvent(event, wallMs, {
+    ...{ isOpen: true, state: "open", count: event.count + 1 },
+    openedMs: event.isOpen ? event.openedMs : wallMs,
+    recovered: (event.isOpen ? event.recovered : event.subjects).filter((subject) => !returned.has(subject)),
+  });
+}
+
+/** A new leader takes a node for unknown until it has heard its agent, and that is no event. */
+function isTrusted({ cluster, reason }: ViewedProblem, view: FleetView): boolean {
+  if (view.watchedMs >= AGENTS_HEARD_MS || OF_JOURNAL.has(reason)) return true;
+  if (cluster === "") return reason.startsWith("ups-");
+  return reason !== HEALTH_UNKNOWN && view.clusters.get(cluster)?.nodes.every(({ isUnknown }) => !isUnknown) === true;
+}
+
+/** Notes which subjects of an open row have recovered, and ends it with the last. `present`: null if the problem is not in the view. */
+function follow(row: Row, present: ReadonlySet<string> | null, view: FleetView): void {
+  const { event } = row;
+  const [cluster = ""] = event.clusters;
+  const end = (state: string, atMs: number): void => {
+    row.event = changeEvent(event, atMs, { isOpen: false, state, recovered: [] });
+  };
+  if (!present && view.isRemoved(cluster)) {
+    end("removed", view.wallMs);
+    return;
+  }
+  const affected = listAffected(event);
+  const isWhole = present !== null && (present.size === 0 || affected.length === 0);
+  const missing = isWhole ? [] : affected.filter((subject) => !present?.has(subject));
+  const isPresent = isWhole || missing.length < affected.length;
+  if (isPresent) [row.isConfirmed, row.missingSinceMs] = [true, null];
+  if (isPresent && missing.length === 0) return;
+
+  const isOfJournal = OF_JOURNAL.has(event.code);
+  const nodes = (!isOfJournal && view.clusters.get(cluster)?.nodes) || [];
+  const unknown = nodes.filter((node) => (OF_DATABASE.has(event.code) ? node.isUnknown : node.isSilent));
+  const hidden = new Set(unknown.flatMap(({ name, host }) => [name, host]));
+  const recovered = missing.filter((subject) => !hidden.has(subject));
+  if ((nodes.length > 0 && unknown.length === nodes.length) || isUnchecked(event, view)) {
+    row.missingSinceMs = null;
+  } else if (isPresent || recovered.length < missing.length) {
+    row.missingSinceMs = null;
+    if (recovered.length > 0 && view.watchedMs >= AGENTS_HEARD_MS)
+      row.event = { ...event, recovered: [...event.recovered, ...recovered] };
+  } else {
+    row.missingSinceMs ??= view.wallMs;
+    if (!(row.isConfirmed || isOfJournal || view.watchedMs >= PROBES_HEARD_MS)) return;
+    end("ended", row.missingSinceMs);
+    row.missingSinceMs = null;
+  }
+}
+
+/** Whether the rule behind a problem cannot be checked now. */
+const isUnchecked = ({ code, name, clusters }: HistoryEvent, { problems }: FleetView): boolean =>
+  code !== HEALTH_UNKNOWN &&
+  name !== "" &&
+  problems.some((one) => one.reason === HEALTH_UNKNOWN && one.name === name && one.cluster === clusters[0]);
