@@ -42,6 +42,8 @@ export const ALL_WHOLE_SNAPSHOTS = "muster.snapshot.whole.*";
 export const snapshotPart = (sequence: number, part: number) => `muster.snapshot.part.${sequence}.${part}`;
 export const snapshotParts = (sequence: number) => `muster.snapshot.part.${sequence}.*`;
 export const ALL_SNAPSHOTS = "muster.snapshot.>";
+/** Each message is a batch of changes to the history of events, written by the leading controller. */
+export const HISTORY_SUBJECT = "muster.history";
 
 /** `muster.member.FLEET.KIND.NAME.VERSION`: who belongs to the fleet, written by controllers. Created once and never changed. */
 export const memberSubject = (fleet: string, kind: string, name: string, version: number) =>

@@ -28,6 +28,7 @@ const LAYERS = [
   "replication",
   "store",
   "agents",
+  "history",
   "health",
   "advice",
   "autostart",

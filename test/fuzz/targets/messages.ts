@@ -1,6 +1,8 @@
 /**
  * All messages over NATS, by the second word of their subject. The bus drops a message whose handler throws, so an error is a right answer.
  */
+import { gzipSync } from "node:zlib";
+import { decodeBatch } from "../../../controller/history/history-batch.ts";
 import { memberSchema } from "../../../controller/identity/member-list.ts";
 import { decodeBody, parseSubject } from "../../../controller/journal/journal-entry.ts";
 import { parseSnapshot } from "../../../controller/journal/snapshots/snapshot.ts";
@@ -26,6 +28,11 @@ const SNAPSHOT = JSON.stringify({
   ...{ heads: { "a.1": 2 }, newest: { a: 1 }, open: ["a.1"], state: {} },
 });
 
+const BATCH = JSON.stringify({
+  ...{ version: 1, journal: "j", epoch: 1, number: 1, marks: [["leader/a", "a-1"]] },
+  events: [{ id: "a", kind: "reboot", text: "a-1 rebooted", beganMs: 1, changedMs: 1 }],
+});
+
 const store = emptyObservations();
 const received = { receivedAt: 1, retained: false };
 
@@ -37,6 +44,7 @@ export const messages: Targets = {
     recordHeartbeat(store, { heartbeat: agentHeartbeatCodec.decode(bytes), ...received }),
   ),
   beat: ofType("ControllerBeat", (bytes) => controllerHeartbeatCodec.decode(bytes)),
+  history: ofText(BATCH, (text) => [decodeBatch(Buffer.from(text)), decodeBatch(gzipSync(text))]),
   journal: ofText(EVENT, (text) => [decodeBody(text), parseSubject(`muster.journal.${text}`)]),
   lease: ofText('{"journal":"j","epoch":1,"controller":"a","address":"b"}', (text) => JSON.parse(text)),
   member: ofText('{"kind":"user","name":"a","keys":[],"version":1}', (text) => memberSchema.parse(JSON.parse(text))),
