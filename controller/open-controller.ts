@@ -1,5 +1,6 @@
 /** Opens everything that a controller works with, in the order in which the parts need each other. */
 
+import { join } from "node:path";
 import type { Bus } from "../shared/bus/bus.ts";
 import { connect } from "../shared/bus/nats.ts";
 import { type Clock, compressedClock, systemClock } from "../shared/clock.ts";
@@ -21,6 +22,9 @@ import { ProbeScheduler } from "./agents/probe-scheduler.ts";
 import { provePaths } from "./agents/prove-paths.ts";
 import { tellRemovals } from "./agents/tell-removals.ts";
 import { announceRuns } from "./announce-runs.ts";
+import { attachHistory } from "./api/events/attached-history.ts";
+import { EventIndex } from "./history/event-index.ts";
+import { History } from "./history/history.ts";
 import type { FleetIdentity } from "./identity/fleet-identity.ts";
 import { removedControllerKeys } from "./identity/members.ts";
 import { openJournal } from "./journal/journal.ts";
@@ -58,6 +62,7 @@ export interface Controller extends ControllerSetup {
   readonly clock: Clock;
   readonly status: ControllerStatus;
   readonly journal: Journal;
+  readonly history: History;
   readonly agents: Agents;
   readonly presence: PresenceCollector;
   readonly orchestrator: Orchestrator;
@@ -142,7 +147,10 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     leader: () => status.leaderAddress,
   });
   if (config.rehearsal?.worlds) announceRuns(orchestrator, config.rehearsal.worlds);
-  return { ...setup, bus, clock, status, journal, agents, presence, orchestrator, tellOfRemovals };
+  const index = new EventIndex(join(config.state, "history", "events.db"));
+  const history = new History({ bus, index, replicas, journal: journal.id, clock: systemClock, log });
+  attachHistory(orchestrator, history);
+  return { ...setup, bus, clock, status, journal, history, agents, presence, orchestrator, tellOfRemovals };
 }
 
 /** What a controller waits for and who leads: for operators, for systemd, and for the fence of its calls to agents. */

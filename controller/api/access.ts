@@ -37,6 +37,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   Diagnose: "viewer",
   MakePlan: "viewer",
   OkToStop: "viewer",
+  ListEvents: "viewer",
   ListRuns: "viewer",
   GetRun: "viewer",
   WatchRun: "viewer",

@@ -12,6 +12,7 @@ import { FleetClient } from "../../shared/wire/fleet-client.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Answers, ApiContext } from "./context.ts";
 import { approvalCalls } from "./handlers/approval-handler.ts";
+import { eventCalls } from "./handlers/event-handler.ts";
 import { followUpCalls } from "./handlers/follow-up-handler.ts";
 import { inventoryCalls } from "./handlers/inventory-handler.ts";
 import { logCalls } from "./handlers/log-handler.ts";
@@ -46,6 +47,7 @@ export function fleetHandlers(
     ...inventoryCalls(context),
     ...statusCalls(context),
     ...nodeCalls(context),
+    ...eventCalls(context),
     ...planCalls(context),
     ...runCalls(context),
     ...logCalls(context),

@@ -17,6 +17,7 @@ import { addConsole } from "./commands/console.ts";
 import { addDiscover } from "./commands/discover.ts";
 import { addDocs } from "./commands/docs.ts";
 import { addDoctor } from "./commands/doctor.ts";
+import { addEvents } from "./commands/events.ts";
 import { addExplain, addWatch } from "./commands/explain.ts";
 import { addHost } from "./commands/host.ts";
 import { addHosts } from "./commands/hosts.ts";
@@ -52,7 +53,10 @@ const changes: readonly Add[] = (["stop", "start", "restart", "roll", "patch"] a
 /** In the order in which a new user needs them. */
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
   ["Daily work:", [addStatus, addPlan, ...changes, addExplain, addResume, addAbort, addLog, addDocs]],
-  ["More about the state:", [addNodes, addHosts, addRuns, addTaskList, addWait, addWindows, addUps, addDoctor]],
+  [
+    "More about the state:",
+    [addEvents, addNodes, addHosts, addRuns, addTaskList, addWait, addWindows, addUps, addDoctor],
+  ],
   ["Follow and control a job:", [addWatch, addConsole, addTrace, addPause, addRetry, addSkip]],
   ["Practise, and single nodes or hosts:", [addRehearse, addOkToStop, addQuiesce, addHost]],
   ["Approvals:", [addApprovals, addApprove, addDecline]],

@@ -44,6 +44,7 @@ const NODE_STATES = listAll<PlannedNode["isNow"]>()("up", "stopped", "moving", "
 const STATES: Readonly<Record<string, readonly string[]>> = {
   "Run.state": [...RUN_STATES, "refused", "waiting", "none"],
   "RunInfo.state": RUN_STATES,
+  "HistoryEvent.state": ["", "open", "ended", "removed", ...RUN_STATES, "not verified", "unknown"],
   "LogPage.state": RUN_STATES,
   "Timeline.state": RUN_STATES,
   "RunPhase.state": listAll<RunPhase["state"]>()("ahead", "begun", "done"),

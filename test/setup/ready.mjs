@@ -50,6 +50,7 @@ const benches = {
   paths: "test/bench/paths.ts",
   scale: "test/bench/scale.ts",
   status: "test/bench/status.ts",
+  events: "test/bench/events.ts",
   takeover: "test/bench/takeover.ts",
 };
 const entries = {

@@ -99,7 +99,7 @@ async function* readOrders({ orders }: OrchestratorApi): AsyncGenerator<Order> {
   }
 }
 
-function parseMoment(field: string, text: string, wallMs: number): number | null {
+export function parseMoment(field: string, text: string, wallMs: number): number | null {
   if (text === "") return null;
   // Tables print a space between date and time.
   const time = text.replace(" ", "T");

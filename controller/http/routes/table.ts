@@ -2,6 +2,7 @@
 import { STREAM_ROUTES } from "../streams/stream-routes.ts";
 import { APPROVAL_ROUTES } from "./approval-routes.ts";
 import { CHANGE_ROUTES, UPS_ROUTES } from "./change-routes.ts";
+import { HISTORY_ROUTES } from "./history-routes.ts";
 import { NODE_ROUTES } from "./node-routes.ts";
 import { ORDER_ROUTES } from "./order-routes.ts";
 import { READ_ROUTES, RUN_ROUTES } from "./read-routes.ts";
@@ -10,6 +11,7 @@ import type { Route } from "./route.ts";
 export const ROUTES: readonly Route[] = [
   ...READ_ROUTES,
   ...NODE_ROUTES,
+  ...HISTORY_ROUTES,
   ...RUN_ROUTES,
   ...STREAM_ROUTES,
   ...CHANGE_ROUTES,
