@@ -164,7 +164,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await follow(/^stop bi-pair/);
     await follow(/^order\./);
     await see("2 of 2 steps");
-    await visit("/history");
+    await visit("/history?show=jobs");
     await see(/^stop order\./);
   });
 
