@@ -7,7 +7,7 @@ import { basename } from "node:path";
 import { clusterName } from "../cluster/schema.ts";
 import { normalizeText } from "../document/decode-text.ts";
 import { shorten } from "../document/nearest.ts";
-import { FLEET } from "./notifications.ts";
+import { FLEET, type Login } from "./notifications.ts";
 
 type Path = readonly string[];
 
@@ -30,7 +30,7 @@ const OWN_FILE = /^(?:socket|natsUsers\.(?:file|pidFile))$/;
 const FOLDER = /^(?:state|clusters|products\.\d+)$/;
 const ENDPOINT = /^(?:listen|http\.listen|agents\.addresses\..*|nats\.servers\.\d+)$/;
 const CLUSTERS = /^(?:ups|notifications\.receivers\.[\w-]+)\.clusters$/;
-const SERVICE_URL = /^(?:alertmanager|notifications\.receivers\.[\w-]+)\.url$/;
+const SERVICE = /^(?:alertmanager|notifications\.receivers\.[\w-]+)$/;
 
 /** `written`: the document as plain data, where `all` and `[all]` still differ. */
 export function findMistakes(value: unknown, written: unknown = value, path: Path = []): Mistake[] {
@@ -55,20 +55,21 @@ function judgeSetting(key: string, value: unknown, written: unknown): Verdict[] 
     return judgeClusters(key.startsWith("ups.") ? value : value.filter((name) => name !== FLEET), written);
   if (key === "ups.startAtCharge" && typeof value === "number" && value > 0 && value < 1)
     return [wrong(`is ${value}, which counts as ${value}%`, `write ${Math.round(value * 100)}%, or 0% for any charge`)];
+  if (SERVICE.test(key)) return judgeLogin(Object(value));
   if (typeof value !== "string") return [];
   if (normalizeText(key + value) !== key + value || /^[‘“„]/.test(value))
     return [doubtful("contains a no-break space, an invisible character or typographic quotes", "type it again")];
   if (ENDPOINT.test(key) && !value.startsWith("unix:") && Number(/:(\d+)$/.exec(value)?.[1]) > 65_535)
     return [wrong(`is ${shorten(value)}`, "write a port up to 65535")];
-  if (SERVICE_URL.test(key)) return judgeServiceUrl(value);
   if (PROGRAM.test(key)) return judgeProgram(value, false);
   return FILE.test(key) || OWN_FILE.test(key) || FOLDER.test(key) ? judgePath(key, value) : [];
 }
 
-function judgeServiceUrl(text: string): Verdict[] {
-  const url = URL.parse(text);
+function judgeLogin({ url = "", user, tokenFile }: Login & { readonly url?: string }): Verdict[] {
+  if (user && tokenFile) return [wrong("has two logins, and only the token is sent", "keep `user` or `tokenFile`")];
+  const { username, password } = URL.parse(url) ?? {};
   const fix = "take it out; for Alertmanager or a receiver of the type json, write `user` and `passwordFile`";
-  return url?.username || url?.password ? [wrong("has a login, which is never sent", fix)] : [];
+  return username || password ? [wrong("has a login in its URL, which is never sent", fix)] : [];
 }
 
 function judgeClusters(names: readonly string[], written: unknown): Verdict[] {

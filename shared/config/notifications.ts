@@ -24,10 +24,9 @@ const loginShape = {
 
 export type Login = z.infer<z.ZodObject<typeof loginShape>>;
 
-function checkLogin({ tokenFile, user, passwordFile }: Login, context: z.RefinementCtx): void {
+function checkLogin({ user, passwordFile }: Login, context: z.RefinementCtx): void {
   if ((user === undefined) !== (passwordFile === undefined))
     context.addIssue("write `user` and `passwordFile` together");
-  else if (user !== undefined && tokenFile !== undefined) context.addIssue("write either `user` or `tokenFile`");
 }
 
 const filters = {

@@ -94,8 +94,9 @@
 #  url: http://alertmanager.example.com:9093
 # A file whose content is sent as a bearer token. Default: none.
 #  tokenFile: /etc/muster/secrets/alertmanager
-# Instead of a token: the user of its basic login, and the file with the password. Default: none.
+# Instead of a token: the user of its basic login. Default: none.
 #  user: muster
+# The file with that user's password.
 #  passwordFile: /etc/muster/secrets/alertmanager
 # LABEL=VALUE of the alerts to silence, all of them; {cluster} is the cluster's name, {hosts} any of its hosts with or without a port.
 #  labels: ["cluster={cluster}"]

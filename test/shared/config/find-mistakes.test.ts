@@ -40,6 +40,10 @@ test.each<readonly [() => Parameters<typeof checkConfig>[0], string]>([
   [() => device("/usr/sbin/fence_ipmilan -P"), "under options"],
   [() => controller("alertmanager: { url: 'http://ann:pw@am:9093' }"), "write `user` and `passwordFile`"],
   [() => controller("notifications: { receivers: { a: { type: json, url: 'https://ann@h/' } } }"), "has a login"],
+  [
+    () => controller(`alertmanager: { url: 'http://am', user: ann, passwordFile: ${file}, tokenFile: ${file} }`),
+    "has two logins",
+  ],
   [() => ups("startAtCharge: 0.8"), "write 80%"],
   [() => ups("clusters: all"), "leave the key out for all clusters, or write [all]"],
   [() => ups('clusters: ["*"]'), "no cluster can be called"],

@@ -46,7 +46,6 @@ test("a login in the URL is refused, and not shown", async () => {
 test.each([
   [{ user: "ann" }, "write `user` and `passwordFile` together"],
   [{ passwordFile: "/a" }, "write `user` and `passwordFile` together"],
-  [{ user: "ann", passwordFile: "/a", tokenFile: "/b" }, "write either `user` or `tokenFile`"],
   [{ user: "ann:pw", passwordFile: "/a" }, "write a name without a colon"],
 ])("%j is no login", (login, says) => {
   const { error } = alertmanagerSchema.safeParse({ url: "http://127.0.0.1:1", ...login });
