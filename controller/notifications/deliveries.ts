@@ -1,9 +1,19 @@
 /** What one receiver has taken: the journal's record, and the deliveries that the journal lacks because NATS is away or refuses them. */
+import { tryOr } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Notice } from "./notice.ts";
 
-export type Delivery = Pick<Notice, "id" | "event" | "cluster">;
+export type Delivery = Pick<Notice, "id" | "event" | "cluster" | "subjects">;
+
+/** The journal has one text for a notice: its id, and after it the list of its subjects, by which the next leader sees a problem grow. */
+const encode = ({ id, subjects }: Delivery): string => (subjects ? `${id} ${JSON.stringify(subjects)}` : id);
+
+function decode(text: string): Pick<Delivery, "id" | "subjects"> {
+  const end = text.indexOf(" [");
+  const subjects = end < 0 ? null : tryOr(() => JSON.parse(text.slice(end)) as string[], null);
+  return subjects ? { id: text.slice(0, end), subjects } : { id: text };
+}
 
 export type NoticeJournal = Pick<OrchestratorApi, "notified" | "recordNotified" | "listNotifiedClusters">;
 
@@ -18,7 +28,7 @@ export class Deliveries {
   readonly #receiver: string;
   readonly #journal: NoticeJournal;
   readonly #log: Logger;
-  /** By the notice's id. */
+  /** By the notice's text in the journal. */
   readonly #unrecorded = new Map<string, Unrecorded>();
 
   constructor(receiver: string, journal: NoticeJournal, log: Logger) {
@@ -33,16 +43,21 @@ export class Deliveries {
       this.#journal
         .notified(cluster)
         .filter(({ receiver, notice }) => receiver === this.#receiver && !this.#unrecorded.has(notice))
-        .map(({ notice, event }): Delivery => ({ id: notice, event, cluster })),
+        .map(({ notice, event }): Delivery => ({ ...decode(notice), event, cluster })),
     );
     return [...recorded, ...this.#unrecorded.values().flatMap(({ delivery, over }) => (over ? [] : [delivery]))];
   }
 
   /** Counts at once, whether or not the journal takes it. */
-  async add(delivery: Delivery, over: boolean): Promise<void> {
+  async add({ id, event, cluster, subjects }: Delivery, over: boolean): Promise<void> {
+    const delivery: Delivery = { id, event, cluster, ...(subjects && { subjects }) };
     const entry: Unrecorded = { delivery, over, isWriting: false, hasFailed: false };
-    this.#unrecorded.set(delivery.id, entry);
+    this.#unrecorded.set(encode(delivery), entry);
     await this.#write(entry);
+  }
+
+  async replace(before: Delivery, after: Delivery): Promise<void> {
+    await Promise.all([this.add(after, false), this.add(before, true)]);
   }
 
   async retryWrites(): Promise<void> {
@@ -53,10 +68,11 @@ export class Deliveries {
   async #write(entry: Unrecorded): Promise<void> {
     const { id, event, cluster } = entry.delivery;
     const about = { receiver: this.#receiver, notice: id };
+    const notice = encode(entry.delivery);
     entry.isWriting = true;
     try {
-      await this.#journal.recordNotified(cluster, { ...about, event, over: entry.over });
-      if (this.#unrecorded.get(id) === entry) this.#unrecorded.delete(id);
+      await this.#journal.recordNotified(cluster, { ...about, notice, event, over: entry.over });
+      if (this.#unrecorded.get(notice) === entry) this.#unrecorded.delete(notice);
     } catch (error) {
       if (!entry.hasFailed)
         this.#log.warn({ ...about, reason: (error as Error).message }, "notified, and cannot write it down yet");

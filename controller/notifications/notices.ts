@@ -2,12 +2,11 @@
 import { FLEET } from "../../shared/config/notifications.ts";
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
-import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { nameResult } from "../../shared/wire/shown-states.ts";
 import { lifeNow } from "../approvals/approval.ts";
 import { isLeftToAutostart } from "../autostart/decide-autostart.ts";
-import { PROBLEMS, type ProblemCode } from "../health/problems.ts";
+import { PROBLEMS } from "../health/problems.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Order } from "../orders/order.ts";
 import { switchesPower } from "../orders/plans/scope.ts";
@@ -38,7 +37,7 @@ function pausedRun({ id, life, pauses, cluster, plan }: Run): Notice[] {
     {
       ...{ id: `${id}/paused/${pauses}`, event: "paused", cluster: cluster.name, run: id, over: false },
       // Whoever pauses a run knows of it, and nobody else should be woken.
-      severity: asked ? "info" : "critical",
+      severity: asked ? "info" : PROBLEMS["run-paused"].severity,
       title: `${plan.verb} of ${cluster.name} paused${asked ? "" : " and needs a person"}`,
       text: sanitize(
         [life.reason, ...(life.excerpts ?? []).flatMap(({ source, lines }) => [`${source}:`, ...lines])].join("\n"),
@@ -59,7 +58,7 @@ function pausedOrder(order: Order): Notice[] {
   return [
     {
       ...{ id: `${id}/paused/${life.atMs}`, event: "paused", cluster: first, run: id, over: false },
-      severity: isCausedBy(life, "person") ? "info" : "critical",
+      severity: isCausedBy(life, "person") ? "info" : PROBLEMS["order-paused"].severity,
       title: `${id}, ${verb} of ${clusters.length === 1 ? first : `${clusters.length} clusters`}, paused`,
       text: sanitize(life.reason),
       command: `muster why ${id}`,
@@ -141,7 +140,7 @@ export function approvalNotices({ approvals }: Pick<OrchestratorApi, "approvals"
       {
         // The same plan may be asked for again.
         ...{ id: `approval/${id}/${askedAtMs}`, event: "approval-wanted", cluster, run: null, over: false },
-        severity: "warning",
+        severity: PROBLEMS["approval-waiting"].severity,
         title: `${sanitize(wants.who)} asks for approval: ${wants.verb} ${wants.clusters.join(", ")}${hosts}`,
         text: sanitize(why) || "No reason was given.",
         command: `muster approve ${id}`,
@@ -152,86 +151,20 @@ export function approvalNotices({ approvals }: Pick<OrchestratorApi, "approvals"
   });
 }
 
-// What `muster status` lists under "Needs a person", as notices. Most of it passes by itself, such as an agent that restarts: only what has
-// lasted is told, and only what has been gone as long is over.
-
-/** Longer than a restart of an agent, of NATS or of a controller, after which nothing is known for a while. */
-export const LASTS_MS = 120_000;
-
-/** These have notices of their own. */
-const TOLD_ELSEWHERE: readonly ProblemCode[] = ["run-paused", "order-paused", "approval-waiting"];
-
-interface Matter {
-  /** As it was last seen. */
-  notice: Notice;
-  /** Since when it is there, or gone. */
-  changedAt: number;
-  here: boolean;
-  told: boolean;
-}
-
-export class ClusterNotices {
-  readonly #matters = new Map<string, Matter>();
-
-  /** `now`: monotonic. Returns what has lasted, also if it has just gone. */
-  update(attention: readonly AttentionInput[], now: number, wallMs: number): readonly Notice[] {
-    const current = new Map(attention.flatMap((one) => noticeOf(one, wallMs)).map((notice) => [notice.id, notice]));
-    for (const [id, notice] of current) {
-      const known = this.#matters.get(id);
-      if (!known) this.#matters.set(id, { notice, changedAt: now, here: true, told: false });
-      else if (known.here) known.notice = { ...notice, atMs: known.notice.atMs };
-      else Object.assign(known, { here: true, changedAt: now });
-    }
-    for (const [id, matter] of this.#matters) {
-      if (matter.here && !current.has(id)) Object.assign(matter, { here: false, changedAt: now });
-      const lasted = now - matter.changedAt >= LASTS_MS;
-      if (lasted && !matter.here) this.#matters.delete(id);
-      if (lasted && matter.here) matter.told = true;
-    }
-    return [...this.#matters.values()].filter(({ told }) => told).map(({ notice }) => notice);
-  }
-}
-
-function noticeOf(
-  { cluster = "", reason = "", message = "", command = "", next }: AttentionInput,
-  wallMs: number,
-): Notice[] {
-  if (TOLD_ELSEWHERE.includes(reason as ProblemCode)) return [];
-  const { severity } = PROBLEMS[reason as ProblemCode];
+/** The report of the last power cut. The UPS's problems are told like all others. */
+export function powerCutNotices({ lastVerdict, lastAtMs }: Ups, wallMs: number): Notice[] {
+  if (lastVerdict === "" || wallMs - lastAtMs > TOLD_WITHIN_MS) return [];
   return [
     {
       ...{
-        id: `${cluster || FLEET}/${reason}`,
-        event: "needs-person",
-        cluster: cluster || FLEET,
+        id: `${FLEET}/ups/${lastAtMs}`,
+        event: "finished",
+        cluster: FLEET,
         run: null,
-        severity,
+        severity: "info",
         over: false,
       },
-      ...{
-        title: `${cluster || "Muster"} needs a person`,
-        text: [message, next?.says, next?.risk].filter(Boolean).join("\n"),
-        command,
-        page: cluster ? `/clusters/${cluster}` : "/",
-        atMs: wallMs,
-      },
+      ...{ title: "UPS: report of a power cut", text: lastVerdict, command: "muster ups", page: "/", atMs: lastAtMs },
     },
-  ];
-}
-
-// Notices about the UPS. Unlike those of clusters they are sent at once: a battery lasts minutes.
-
-export function upsNotices({ alarms, lastVerdict, lastAtMs }: Ups, wallMs: number): Notice[] {
-  const about = { cluster: FLEET, run: null, page: "/", over: false };
-  const notices = alarms.map(({ reason, message: text, command }): Notice => {
-    const { severity, title } = PROBLEMS[reason as ProblemCode];
-    const id = `${FLEET}/${reason}`;
-    return { ...about, id, event: "needs-person", severity, title: `UPS: ${title}`, text, command, atMs: wallMs };
-  });
-  if (lastVerdict === "" || wallMs - lastAtMs > TOLD_WITHIN_MS) return notices;
-  const report = { id: `${FLEET}/ups/${lastAtMs}`, title: "UPS: report of a power cut", text: lastVerdict };
-  return [
-    ...notices,
-    { ...about, ...report, event: "finished", severity: "info", command: "muster ups", atMs: lastAtMs },
   ];
 }

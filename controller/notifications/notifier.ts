@@ -8,31 +8,36 @@ import type { Clock } from "../../shared/clock.ts";
 import type { NotificationsConfig } from "../../shared/config/notifications.ts";
 import type { Logger } from "../../shared/log.ts";
 import { adviseOn } from "../api/messages/next-steps.ts";
-import { attentionNow } from "../api/messages/status-message.ts";
+import { PROBLEMS } from "../health/problems.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { RunResults } from "../store/run-results.ts";
+import type { Situation } from "./due-notices.ts";
 import { guardSource } from "./guard-source.ts";
+import { LastingProblems } from "./lasting-problems.ts";
 import type { Notice } from "./notice.ts";
 import {
   approvalNotices,
   autostartNotices,
-  ClusterNotices,
   finishedNotices,
   finishedPatchNotices,
-  LASTS_MS,
   pausedNotices,
+  powerCutNotices,
   TOLD_WITHIN_MS,
-  upsNotices,
 } from "./notices.ts";
+import { muteNotices, type Problems } from "./problem-notices.ts";
 import { Receiver } from "./receiver.ts";
 
-/** As often as agents at rest report. */
-const CLUSTERS_EVERY_MS = 30_000;
-/** A new leader has to check every node first. Until then, a problem that is missing may only not have been seen yet. */
-const SETTLED_AFTER_MS = 2 * LASTS_MS;
+/** Soon enough for a power cut. The status of 5,000 nodes then takes a hundredth of a core. */
+const STATUS_EVERY_MS = 5_000;
+/** A new leader has to check every node first. Until then, a problem that is missing may only not have been seen, or not have lasted. */
+const SETTLED_AFTER_MS = 2 * Math.max(...Object.values(PROBLEMS).map(({ afterMs }) => afterMs));
+
+type FromStatus = Pick<Situation, "notices" | "mutes">;
 
 interface NotifierDependencies {
   readonly orchestrator: OrchestratorApi;
+  /** The problems of the whole fleet, as the status has them. */
+  readonly readProblems: () => Problems;
   readonly config: NotificationsConfig;
   /** Where people open the web console, without a slash at its end. */
   readonly console: string;
@@ -45,13 +50,14 @@ export class Notifier {
   readonly #dependencies: NotifierDependencies;
   readonly #receivers: readonly Receiver[];
   readonly #sources: readonly (() => readonly Notice[])[];
-  readonly #clusters = new ClusterNotices();
+  readonly #readStatus: () => FromStatus;
+  readonly #problems = new LastingProblems();
   /** By cluster: as it was when its ended runs were last read. */
   readonly #results = new Map<string, RunResults>();
   #finished: readonly Notice[] = [];
   /** The ids of recent patches. */
   #patches: ReadonlySet<string> = new Set();
-  #lasting: readonly Notice[] = [];
+  #fromStatus: FromStatus = { notices: [], mutes: new Map() };
   #beganAt: number | null = null;
   #lookedAt = Number.NEGATIVE_INFINITY;
 
@@ -63,13 +69,13 @@ export class Notifier {
       ([name, receiver]) => new Receiver(name, receiver, { orchestrator, clock, log, linkOf, signal }),
     );
     this.#sources = [
-      () => upsNotices(orchestrator.ups.describe(), clock.wall()),
+      () => powerCutNotices(orchestrator.ups.describe(), clock.wall()),
       () => pausedNotices(orchestrator),
       () => approvalNotices(orchestrator, clock.wall()),
       () => autostartNotices(orchestrator, clock.wall()),
       () => this.#ended(clock.wall()),
-      () => this.#lastingMatters(clock.now(), clock.wall()),
     ].map((read) => guardSource<readonly Notice[]>(read, [], log));
+    this.#readStatus = guardSource(() => this.#followProblems(), this.#fromStatus, log);
   }
 
   /** Sends what is new. Resolves when receivers have answered; another turn may begin before. */
@@ -78,9 +84,17 @@ export class Notifier {
     if (!orchestrator.leading().leads || this.#receivers.length === 0) return;
     const now = clock.now();
     this.#beganAt ??= now;
-    const current = this.#sources.flatMap((read) => read());
-    const settled = now - this.#beganAt >= SETTLED_AFTER_MS;
-    await Promise.all(this.#receivers.map((receiver) => receiver.tell(current, settled)));
+    if (now - this.#lookedAt >= STATUS_EVERY_MS) {
+      this.#lookedAt = now;
+      this.#fromStatus = this.#readStatus();
+    }
+    const situation: Situation = {
+      notices: [...this.#sources.flatMap((read) => read()), ...this.#fromStatus.notices],
+      mutes: this.#fromStatus.mutes,
+      isSettled: now - this.#beganAt >= SETTLED_AFTER_MS,
+      wallMs: clock.wall(),
+    };
+    await Promise.all(this.#receivers.map((receiver) => receiver.tell(situation)));
   }
 
   /** Reads the runs of a cluster only after one has ended. */
@@ -113,10 +127,9 @@ export class Notifier {
     return this.#finished;
   }
 
-  #lastingMatters(now: number, wallMs: number): readonly Notice[] {
-    if (now - this.#lookedAt < CLUSTERS_EVERY_MS) return this.#lasting;
-    this.#lookedAt = now;
-    this.#lasting = this.#clusters.update(attentionNow(this.#dependencies.orchestrator, wallMs), now, wallMs);
-    return this.#lasting;
+  #followProblems(): FromStatus {
+    const { readProblems, clock } = this.#dependencies;
+    const status = readProblems();
+    return { notices: this.#problems.update(status, clock.now()), mutes: muteNotices(status) };
   }
 }

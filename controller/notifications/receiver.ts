@@ -4,15 +4,13 @@ import type { ReceiverConfig } from "../../shared/config/notifications.ts";
 import type { Logger } from "../../shared/log.ts";
 import { callOutside, RefusedError } from "../agents/call-outside.ts";
 import { Deliveries, type NoticeJournal } from "./deliveries.ts";
-import { type Notice, overNotice } from "./notice.ts";
+import { listChanges, listFresh, type Situation } from "./due-notices.ts";
+import type { Notice } from "./notice.ts";
 import { requestFor } from "./request-for.ts";
 
 /** A service that is overloaded recovers in seconds, or in an hour: each attempt waits twice as long as the one before, up to the last. */
 const FIRST_PAUSE_MS = 5_000;
 const LONGEST_PAUSE_MS = 300_000;
-
-/** Right after a takeover nothing is observed yet, so these only seem to be over. */
-const FROM_OBSERVATIONS: readonly string[] = ["needs-person", "autostart"];
 
 export interface ReceiverDependencies {
   readonly orchestrator: NoticeJournal;
@@ -46,31 +44,25 @@ export class Receiver {
     this.#deliveries = new Deliveries(name, dependencies.orchestrator, dependencies.log);
   }
 
-  /**
-   * `current`: all that holds now. `settled`: what is missing in it is over, also where the cluster itself needed somebody. Sends at
-   * most one new notice and repeats one that has failed, because chats limit their rate. Resolves when both are answered and recorded.
-   */
-  async tell(current: readonly Notice[], settled: boolean): Promise<void> {
+  /** Sends at most one new notice and repeats one that has failed, because chats limit their rate. Resolves when both are answered and recorded. */
+  async tell(situation: Situation): Promise<void> {
     const now = this.#dependencies.clock.now();
-    const due = now < this.#blockedUntil ? [] : this.#listDue(current, settled);
-    const first = due.find(({ id }) => !this.#attempts.has(id));
-    const repeated = due.find(({ id }) => now >= (this.#attempts.get(id)?.nextAt ?? Number.POSITIVE_INFINITY));
-    await Promise.all([this.#deliveries.retryWrites(), first && this.#send(first), repeated && this.#send(repeated)]);
-  }
-
-  #listDue(current: readonly Notice[], settled: boolean): Notice[] {
     const open = this.#deliveries.listOpen();
-    const ids = new Set(current.map(({ id }) => id));
-    const over = open
-      .filter(
-        ({ id, event }) => event !== "finished" && !ids.has(id) && (settled || !FROM_OBSERVATIONS.includes(event)),
-      )
-      .map((delivery) => overNotice(delivery, this.#dependencies.clock.wall()));
-    const known = new Set(open.map(({ id }) => id));
-    const fresh = current.filter((notice) => !known.has(notice.id) && this.#wants(notice));
-    const due = new Set([...over, ...fresh].map(({ id }) => id));
-    for (const id of this.#attempts.keys()) if (!due.has(id)) this.#attempts.delete(id);
-    return sortByUrgency([...over, ...fresh]).filter(({ id }) => !this.#sending.has(id));
+    const { closing, amended } = listChanges(situation, open);
+    const due = [...closing, ...listFresh(situation, open).filter((notice) => this.#wants(notice))];
+    const ids = new Set(due.map(({ id }) => id));
+    for (const id of this.#attempts.keys()) if (!ids.has(id)) this.#attempts.delete(id);
+    const ready = now < this.#blockedUntil ? [] : sortByUrgency(due).filter(({ id }) => !this.#sending.has(id));
+    const first = ready.find(({ id }) => !this.#attempts.has(id));
+    const repeated = ready.find(({ id }) => now >= (this.#attempts.get(id)?.nextAt ?? Number.POSITIVE_INFINITY));
+    await Promise.all([
+      this.#deliveries.retryWrites(),
+      ...amended.flatMap(([before, after]) =>
+        this.#sending.has(before.id) ? [] : this.#deliveries.replace(before, after),
+      ),
+      first && this.#send(first),
+      repeated && this.#send(repeated),
+    ]);
   }
 
   #wants({ event, cluster, severity }: Notice): boolean {

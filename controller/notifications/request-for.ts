@@ -46,8 +46,8 @@ function jsonBody({ page: _, atMs, ...notice }: Notice, link: string): object {
 /** Slack refuses a longer text of one block. */
 const BLOCK_CHARACTERS = 3000;
 
-function slackBody({ title, text, command, over }: Notice, link: string): object {
-  const parts = [`${over ? "✅ " : ""}${title}`, text, command];
+function slackBody({ title, text, command, over, muted }: Notice, link: string): object {
+  const parts = [`${over && !muted ? "✅ " : ""}${title}`, text, command];
   const sections = parts
     .flatMap(splitEscaped)
     .map((part) => ({ type: "section", text: { type: "plain_text", emoji: false, text: part } }));
@@ -83,8 +83,8 @@ const escapeMarkdown = (text: string): string =>
     .replaceAll(/@|:(?=[a-z+-])/gi, "$&\u200b");
 
 /** For a workflow of Microsoft Teams that begins "when a webhook request is received": a message with an adaptive card. */
-function teamsBody({ title, text, command, severity, over }: Notice, link: string): object {
-  const color = over ? "Good" : severity === "info" ? "Default" : "Attention";
+function teamsBody({ title, text, command, severity, over, muted }: Notice, link: string): object {
+  const color = over && !muted ? "Good" : severity === "info" ? "Default" : "Attention";
   const card = {
     $schema: "http://adaptivecards.io/schemas/adaptive-card.json",
     type: "AdaptiveCard",

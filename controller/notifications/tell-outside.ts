@@ -5,8 +5,10 @@ import { systemClock } from "../../shared/clock.ts";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
 import type { Logger } from "../../shared/log.ts";
 import { RefusedError } from "../agents/call-outside.ts";
+import { statusView } from "../api/messages/status-message.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { Notifier } from "./notifier.ts";
+import type { Problems } from "./problem-notices.ts";
 import { RunSilences } from "./silences/silence-runs.ts";
 
 /** Nobody notices a second, and each turn costs as much as some observations. */
@@ -43,7 +45,8 @@ export function tellOutside(
     }
   };
   if (Object.keys(notifications.receivers).length > 0) {
-    const notifier = new Notifier({ ...shared, config: notifications, console: consoleUrl }, signal);
+    const readProblems = (): Problems => statusView(orchestrator, "", systemClock.wall(), { summary: true });
+    const notifier = new Notifier({ ...shared, readProblems, config: notifications, console: consoleUrl }, signal);
     // A slow receiver must not hold up the others.
     void repeatTurn("notify", async () => {
       await Promise.race([notifier.turn(), systemClock.sleep(0)]);

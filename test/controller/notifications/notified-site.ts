@@ -4,8 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect } from "vitest";
+import { statusView } from "../../../controller/api/messages/status-message.ts";
 import { checkLogName } from "../../../controller/journal/journal-entry.ts";
 import { Notifier } from "../../../controller/notifications/notifier.ts";
+import type { Problems } from "../../../controller/notifications/problem-notices.ts";
 import type { OrchestratorApi } from "../../../controller/orchestrator/orchestrator-api.ts";
 import { applyNotified, type Notified } from "../../../controller/store/notified.ts";
 import { notifiedLog } from "../../../controller/store/projection.ts";
@@ -35,6 +37,8 @@ function createJournal(): Journal {
 class NotifiedSite {
   webhooks!: Webhooks;
   orchestrator!: FakeOffice;
+  /** If set, these stand in for the problems of the status. */
+  problems: Problems | null = null;
   passedMs = 0;
   log = "";
   #folder = "";
@@ -50,6 +54,7 @@ class NotifiedSite {
     this.orchestrator.observations = fleetOf(upWorld());
     this.orchestrator.records = [record(runOf(planned("stop"), []))];
     this.emptyJournal();
+    this.problems = null;
     this.passedMs = 0;
     this.log = "";
     this.#stopping = new AbortController();
@@ -80,6 +85,7 @@ class NotifiedSite {
     };
     const dependencies = {
       orchestrator: this.orchestrator,
+      readProblems: () => this.problems ?? statusView(this.orchestrator, "", WALL + this.passedMs, { summary: true }),
       config: notificationsSchema.parse({ receivers }),
       console: "https://muster.example.com:7411",
       clock: { now: () => this.passedMs, wall: () => WALL + this.passedMs, sleep: async () => {} },

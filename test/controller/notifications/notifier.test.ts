@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NO_OPTIONS } from "../../../controller/advice/fleet-state.ts";
 import type { Approval, ApprovalLife } from "../../../controller/approvals/approval.ts";
-import { LASTS_MS } from "../../../controller/notifications/notices.ts";
+import { PROBLEMS } from "../../../controller/health/problems.ts";
 import { readPauseRule } from "../../../controller/run/model/pause-reasons.ts";
 import type { RunEventBody } from "../../../controller/run/model/run-events.ts";
 import { clusterOf, stoppedWorld, upWorld } from "../../support/atscale-sight.ts";
@@ -195,21 +195,22 @@ test("a redirect is not followed: the secret goes only where the configuration s
 });
 
 test("a cluster that fell is told once that has lasted, and over once it has been up as long", async () => {
+  const { afterMs } = PROBLEMS["cluster-stopped"];
   site.orchestrator.records = [];
   site.orchestrator.observations = fleetOf(stoppedWorld());
   const notifier = leader({ program: receivers().program });
   await arrivals(notifier, 0);
-  site.passedMs = LASTS_MS - 1;
+  site.passedMs = afterMs - 1;
   await arrivals(notifier, 0);
-  site.passedMs = LASTS_MS + 30_000;
+  site.passedMs = afterMs + 5_000;
   const matter = { id: "bi-prod/cluster-stopped", event: "needs-person", severity: "critical", over: false };
   expect(await arrivals(notifier, 1)).toMatchObject([matter]);
   site.orchestrator.observations = fleetOf(upWorld());
   // With nodes of its own: what is known of the others belongs to the observations before.
   site.orchestrator.known = site.orchestrator.known.map((known) => ({ ...known, cluster: clusterOf() }));
-  site.passedMs += 30_000;
+  site.passedMs += 5 * MINUTE_MS;
   await arrivals(notifier, 1);
-  site.passedMs += LASTS_MS;
+  site.passedMs += afterMs;
   expect((await arrivals(notifier, 2))[1]).toMatchObject({ ...matter, severity: "info", over: true });
 });
 

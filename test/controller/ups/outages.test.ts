@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { statusView } from "../../../controller/api/messages/status-message.ts";
 import { judgeFacts } from "../../../controller/doctor/judge-facts.ts";
 import { metricsText } from "../../../controller/metrics/metrics-text.ts";
-import { upsNotices } from "../../../controller/notifications/notices.ts";
+import { LastingProblems } from "../../../controller/notifications/lasting-problems.ts";
 import { NODES, openSite } from "./site.ts";
 
 test("stops when the runtime falls to the measured duration plus the reserve, and starts after the recharge and a reboot", async () => {
@@ -22,7 +22,9 @@ test("stops when the runtime falls to the measured duration plus the reserve, an
   upsd.runtimeSeconds = neededSeconds + 1;
   await hold("OB", 70);
   expect(ran).toEqual([]);
-  expect(upsNotices(ups(), 0)).toMatchObject([{ severity: "critical", title: "UPS: power cut" }]);
+  expect(new LastingProblems().update(statusView(office(), "", 0), 0)).toMatchObject([
+    { severity: "critical", title: "UPS: power cut" },
+  ]);
   Object.assign(upsd, { runtimeSeconds: neededSeconds - 1, charge: 79 });
   await reach("OB", "stopped");
   expect([ran[0], running(), upsd.logins]).toEqual(["stop app-d", [], 1]);
