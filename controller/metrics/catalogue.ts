@@ -42,6 +42,21 @@ export const METRICS = {
     labels: ["cluster", "state"],
     help: "Nodes by what was last seen of them: up, stopped, moving, partial or unknown.",
   },
+  muster_cluster_serving: {
+    type: "gauge",
+    labels: ["cluster"],
+    help: "1 if the cluster serves its clients, 0 if it does not, also on purpose. Absent if unknown.",
+  },
+  muster_cluster_spare_nodes: {
+    type: "gauge",
+    labels: ["cluster"],
+    help: "How many more nodes the cluster can lose, whichever they are. Absent if unknown, or if it does not serve.",
+  },
+  muster_cluster_leader: {
+    type: "gauge",
+    labels: ["cluster", "node"],
+    help: "1 for the node that leads the cluster. Absent if none is seen to.",
+  },
   muster_restart_nodes: {
     type: "gauge",
     labels: ["cluster", "needed"],
@@ -70,7 +85,12 @@ export const METRICS = {
   muster_needs_person: {
     type: "gauge",
     labels: ["cluster", "reason"],
-    help: "Matters that need a person, as `muster status` lists them.",
+    help: "Problems that are not muted, by their code. Those of Muster itself and of the UPS have no cluster.",
+  },
+  muster_muted_problems: {
+    type: "gauge",
+    labels: ["cluster", "reason"],
+    help: "Problems that somebody has muted, by their code.",
   },
   muster_waiting_since_timestamp_seconds: {
     type: "gauge",

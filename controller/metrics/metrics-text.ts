@@ -15,6 +15,7 @@ import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
 import type { RunResult } from "../store/run-results.ts";
 import { type AllSamples, exposition, type Histogram, type Sample } from "./exposition.ts";
+import { healthSamples } from "./health-samples.ts";
 
 const STATES: Readonly<Record<PlannedNode["isNow"], true>> = {
   up: true,
@@ -31,6 +32,7 @@ type ValidUntil = ReadonlyMap<string, number>;
 export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUntil, wallMs: number): string {
   const hosts = hostsOf(orchestrator);
   const redundancy = orchestrator.redundancy();
+  const status = statusView(orchestrator, "", wallMs);
   return exposition({
     muster_build_info: [{ labels: { version: BUILD }, value: 1 }],
     muster_leader: [flag(orchestrator.leading().leads)],
@@ -42,7 +44,8 @@ export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUnti
     muster_journal_verified_copies: redundancy ? [{ labels: {}, value: redundancy.verifiedCopies }] : [],
     muster_survives_host_loss: redundancy ? [flag(redundancy.survivesHostLoss)] : [],
     muster_agents: agents(orchestrator, hosts),
-    ...clusterSamples(statusView(orchestrator, "", wallMs)),
+    ...clusterSamples(status),
+    ...healthSamples(status),
     muster_cluster_label: orchestrator
       .clusters()
       .flatMap(({ cluster: { name, labels = {} } }) =>
@@ -99,12 +102,11 @@ type ClusterSamples = Pick<
   | "muster_version_nodes"
   | "muster_oldest_observation_age_seconds"
   | "muster_autostart_state"
-  | "muster_needs_person"
   | "muster_debts"
 >;
 
 /** What `muster status` knows of the clusters, as metrics. Pure. */
-function clusterSamples({ clusters = [], attention = [] }: StatusInput): ClusterSamples {
+function clusterSamples({ clusters = [] }: StatusInput): ClusterSamples {
   return {
     muster_cluster_nodes: clusters.flatMap(nodes),
     muster_restart_nodes: clusters.flatMap(({ name = "", nodes = [] }) =>
@@ -125,7 +127,6 @@ function clusterSamples({ clusters = [], attention = [] }: StatusInput): Cluster
     muster_autostart_state: clusters.flatMap(({ name = "", autostart }) =>
       autostart ? [{ labels: { cluster: name, state: autostart.state ?? "" }, value: 1 }] : [],
     ),
-    muster_needs_person: counted(attention.map(({ cluster = "", reason = "" }) => ({ cluster, reason }))),
     muster_debts: clusters.map(({ name = "", debts = [] }) => ({ labels: { cluster: name }, value: debts.length })),
   };
 }
@@ -136,13 +137,6 @@ function nodes({ name = "", nodes: all = [] }: ClusterStatusInput): Sample<"must
     labels: { cluster: name, state },
     value: all.filter((node) => node.state === state).length,
   }));
-}
-
-function counted(
-  matters: readonly { readonly cluster: string; readonly reason: string }[],
-): Sample<"muster_needs_person">[] {
-  const groups = Map.groupBy(matters, ({ cluster, reason }) => `${cluster} ${reason}`);
-  return [...groups.values()].flatMap(([labels, ...others]) => (labels ? [{ labels, value: 1 + others.length }] : []));
 }
 
 // Open runs, and what is remembered of those that have ended, as metrics. Pure.

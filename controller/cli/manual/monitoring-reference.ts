@@ -1,4 +1,5 @@
 /** Writes the reference of alerts and metrics from their catalogues. Pure. */
+import { PROBLEMS } from "../../health/problems.ts";
 import { METRICS } from "../../metrics/catalogue.ts";
 import { ALERTS } from "../../metrics/monitoring/alerts.ts";
 import { formatCode, formatSection, formatTable, joinParagraphs } from "./markdown.ts";
@@ -6,9 +7,12 @@ import { formatCode, formatSection, formatTable, joinParagraphs } from "./markdo
 export function writeMonitoringReference(): string {
   const alerts = ALERTS.map((rule) => [
     formatCode(rule.alert),
+    rule.reason ? formatCode(rule.reason) : "",
     rule.severity,
     rule.for,
-    `${rule.summary}. ${rule.description}`.replaceAll(/\{\{ \$(?:labels\.)?(\w+)[^}]*\}\}/g, "{$1}"),
+    rule.reason
+      ? PROBLEMS[rule.reason].title
+      : `${rule.summary}. ${rule.description}`.replaceAll(/\{\{ (?:or )?\$(?:labels\.)?(\w+)[^}]*\}\}/g, "{$1}"),
   ]);
   const metrics = Object.entries(METRICS).map(([name, { type, labels, help }]) => [
     formatCode(name),
@@ -20,8 +24,8 @@ export function writeMonitoringReference(): string {
     "# Monitoring: reference",
     formatSection(
       "Alerts",
-      "`muster docs monitoring/alerts.yaml` prints these rules for Prometheus.",
-      formatTable(["alert", "severity", "fires after", "says"], alerts),
+      "`muster docs monitoring/alerts.yaml` prints these rules for Prometheus. `muster docs reference/rules` explains each reason.",
+      formatTable(["alert", "reason", "severity", "fires after", "says"], alerts),
     ),
     formatSection(
       "Metrics",

@@ -3,53 +3,73 @@
  * fleet report the same clusters, so every rule takes one value of them.
  */
 import { stringify } from "yaml";
+import { formatDuration } from "../../../shared/duration-text.ts";
+import { PROBLEM_CODES, PROBLEMS, type ProblemCode, type Severity } from "../../health/problems.ts";
 
-interface Alert {
-  readonly alert: `Muster${string}`;
+type AlertName = `Muster${string}`;
+
+export interface Alert {
+  readonly alert: AlertName;
+  /** The code of the problem that it reports. */
+  readonly reason?: ProblemCode;
   readonly expr: string;
   /** For so long, before anybody is told: shorter disturbances end by themselves. */
   readonly for: string;
-  /** critical: a database is down or a procedure stands still. warning: look today. */
-  readonly severity: "critical" | "warning";
+  readonly severity: Severity;
   readonly summary: string;
   readonly description: string;
   readonly command: string;
 }
 
-const needsPerson = (reasons: string) => `max by (cluster, reason) (muster_needs_person{${reasons}}) > 0`;
-/** These have rules of their own. */
-const NAMED = "run-paused|order-paused|cluster-stopped|autostart-blocked|agent-silent|debt|ups-.*";
-const CLUSTER = "{{ $labels.cluster }}";
+/** Prometheus' default of a minute would come on top of every delay. */
+const EVALUATED_EVERY = "15s";
 
-export const ALERTS: readonly Alert[] = [
-  {
-    alert: "MusterRunNeedsPerson",
-    expr: needsPerson('reason=~"run-paused|order-paused"'),
-    for: "1m",
-    severity: "critical",
-    summary: `A procedure on ${CLUSTER} has paused and waits for a person`,
-    description: "The run waits for an operator's decision. The command says why it paused and what the choices are.",
-    command: `muster why ${CLUSTER}`,
-  },
-  {
-    alert: "MusterClusterStopped",
-    expr: needsPerson('reason="cluster-stopped"'),
-    for: "2m",
-    severity: "critical",
-    summary: `${CLUSTER} is down, and Muster did not stop it`,
-    description: "Every node was seen stopped. The command shows how it would be started; it changes nothing.",
-    command: `muster plan start ${CLUSTER}`,
-  },
-  {
-    alert: "MusterAutostartBlocked",
-    expr: needsPerson('reason="autostart-blocked"'),
-    for: "2m",
-    severity: "critical",
-    summary: `Muster cannot start ${CLUSTER} after a reboot`,
-    description:
-      "A rule refuses the start, a host is silent, a long try has failed, or the tries are used up. The command says which, and what the choices are.",
-    command: `muster why ${CLUSTER}`,
-  },
+/** Routes and silences depend on these, so a released name never changes. */
+const NAMES: Partial<Record<ProblemCode, AlertName>> = {
+  "two-leaders": "MusterTwoLeaders",
+  "not-serving": "MusterClusterNotServing",
+  "cluster-stopped": "MusterClusterStopped",
+  "cluster-unreachable": "MusterClusterUnreachable",
+  "run-paused": "MusterRunNeedsPerson",
+  "order-paused": "MusterRunNeedsPerson",
+  "autostart-blocked": "MusterAutostartBlocked",
+  "agent-silent": "MusterAgentSilent",
+  debt: "MusterDebtUnpaid",
+  "ups-on-battery": "MusterPowerCut",
+  "ups-not-stopped": "MusterPowerCut",
+  "ups-not-started": "MusterPowerCut",
+  "ups-unreachable": "MusterUpsUnusable",
+  "ups-hindered": "MusterUpsUnusable",
+  "ups-degraded": "MusterUpsUnusable",
+  "ups-start-blocked": "MusterUpsUnusable",
+  "ups-battery-short": "MusterBatteryTooSmall",
+};
+const OTHER_PROBLEM: AlertName = "MusterNeedsAttention";
+
+const EXPLAINED_BY_WHY: readonly ProblemCode[] = ["run-paused", "order-paused", "autostart-blocked"];
+const CLUSTER = "{{ $labels.cluster }}";
+/** The problems of Muster itself have no cluster. */
+const OWNER = '{{ or $labels.cluster "Muster" }}';
+
+const needsPerson = (reasons: string): string => `max by (cluster, reason) (muster_needs_person{${reasons}}) > 0`;
+
+function buildProblemAlert(reason: ProblemCode): Alert {
+  const { severity, afterMs, title, meaning } = PROBLEMS[reason];
+  const isOfUps = reason.startsWith("ups-");
+  return {
+    alert: NAMES[reason] ?? OTHER_PROBLEM,
+    reason,
+    expr: needsPerson(`reason="${reason}"`),
+    for: afterMs === 0 ? "0s" : formatDuration(afterMs),
+    severity,
+    summary: `${isOfUps ? "UPS" : OWNER}: ${title}`,
+    description: meaning,
+    command: isOfUps ? "muster ups" : `muster ${EXPLAINED_BY_WHY.includes(reason) ? "why" : "status"} ${CLUSTER}`,
+  };
+}
+
+/** What the table of problems cannot have, such as the absence of the controllers that would report it. */
+const OTHER_ALERTS: readonly Alert[] = [
   {
     alert: "MusterNoLeader",
     expr: "max(muster_leader) < 1 or absent(muster_leader)",
@@ -70,59 +90,12 @@ export const ALERTS: readonly Alert[] = [
     command: "systemctl status muster-nats",
   },
   {
-    alert: "MusterAgentSilent",
-    expr: needsPerson('reason="agent-silent"'),
-    for: "10m",
-    severity: "warning",
-    summary: `Agents of ${CLUSTER} are silent`,
-    description:
-      "Nothing is known about the database on their hosts. A procedure that needs them would not begin. The command names the hosts.",
-    command: "muster hosts",
-  },
-  {
-    alert: "MusterDebtUnpaid",
-    expr: needsPerson('reason="debt"'),
-    for: "15m",
-    severity: "warning",
-    summary: `Something on ${CLUSTER} was switched off and not restored`,
-    description: "A run ended before it could restore it, and no open run will. A start of the cluster does.",
-    command: `muster plan start ${CLUSTER}`,
-  },
-  {
-    alert: "MusterNeedsAttention",
-    expr: needsPerson(`reason!~"${NAMED}"`),
-    for: "15m",
-    severity: "warning",
-    summary: `${CLUSTER} needs a person: {{ $labels.reason }}`,
-    description: "The command says what is the matter, and what to type next.",
-    command: `muster status ${CLUSTER}`,
-  },
-  {
-    alert: "MusterPowerCut",
-    expr: needsPerson('reason=~"ups-on-battery|ups-not-stopped|ups-not-started"'),
-    for: "15s",
-    severity: "critical",
-    summary: "A power cut affects the site: {{ $labels.reason }}",
-    description: "The command says what is stopped, and what Muster does next.",
-    command: "muster ups",
-  },
-  {
-    alert: "MusterUpsUnusable",
-    expr: needsPerson('reason=~"ups-unreachable|ups-hindered|ups-degraded|ups-start-blocked"'),
-    for: "2m",
-    severity: "warning",
-    summary: "Muster may miss a power cut: {{ $labels.reason }}",
-    description:
-      "A controller cannot read the UPS, log in to upsd, or act, or the UPS reports a fault. The command gives the reason.",
-    command: "muster ups",
-  },
-  {
     alert: "MusterBatteryTooSmall",
-    expr: "max(muster_ups_fits) < 1",
+    expr: `max(muster_ups_fits) < 1 unless on () {__name__=~"muster_needs_person|muster_muted_problems", reason="ups-battery-short"}`,
     for: "1h",
     severity: "warning",
     summary: "The site is not known to fit its battery",
-    description: "The stop and its reserve take longer than the battery lasts, or one of the two is unknown.",
+    description: "The battery's runtime or the duration of the stop is unknown.",
     command: "muster ups",
   },
   {
@@ -135,14 +108,25 @@ export const ALERTS: readonly Alert[] = [
       "After that its daemon is not let in, and no procedure can use that host. Renew it at your authority; the daemon reads the new file by itself. On that host:",
     command: "openssl x509 -noout -enddate -in /etc/muster/tls/host.pem",
   },
+  {
+    alert: OTHER_PROBLEM,
+    expr: needsPerson(`reason!~"${PROBLEM_CODES.join("|")}"`),
+    for: "15m",
+    severity: "warning",
+    summary: `${OWNER}: {{ $labels.reason }}`,
+    description: "These rules lack this problem of a newer Muster. Renew them: muster docs monitoring/alerts.yaml",
+    command: `muster status ${CLUSTER}`,
+  },
 ];
 
+export const ALERTS: readonly Alert[] = [...PROBLEM_CODES.map(buildProblemAlert), ...OTHER_ALERTS];
+
 export function alertRules(): string {
-  const rules = ALERTS.map(({ severity, summary, description, command, ...rule }) => ({
+  const rules = ALERTS.map(({ severity, reason, summary, description, command, ...rule }) => ({
     ...rule,
-    labels: { severity },
+    labels: { severity, reason },
     annotations: { summary, description, command },
   }));
   const head = "# Generated from controller/metrics/monitoring/alerts.ts. Explained in docs/monitoring/README.md.\n";
-  return head + stringify({ groups: [{ name: "muster", rules }] }, { lineWidth: 0 });
+  return head + stringify({ groups: [{ name: "muster", interval: EVALUATED_EVERY, rules }] }, { lineWidth: 0 });
 }

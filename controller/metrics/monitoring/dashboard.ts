@@ -1,4 +1,5 @@
 /** The dashboard for Grafana, from which docs/monitoring/dashboard.json is generated. */
+import { PROBLEM_CODES, PROBLEMS, type Severity } from "../../health/problems.ts";
 
 interface Query {
   readonly expr: string;
@@ -14,30 +15,84 @@ interface Panel {
   readonly width: number;
   readonly queries: readonly Query[];
   readonly stacked?: true;
-  /** Red from 1 on. */
-  readonly alarming?: true;
+  /** Its colours below 1 and from 1 on. Default: green. */
+  readonly colors?: readonly [string, string];
+  /** The words for 0 and 1. */
+  readonly words?: readonly [string, string];
 }
 
 const HEIGHT = 8;
 const OF = 'cluster=~"$cluster"';
 
+const BY_PROBLEM = "{{cluster}}: {{reason}}";
+
+function countProblems(severity: Severity): Query {
+  const codes = PROBLEM_CODES.filter((code) => PROBLEMS[code].severity === severity).join("|");
+  return { expr: `max by (cluster, reason) (muster_needs_person{${OF},reason=~"${codes}"})`, legend: BY_PROBLEM };
+}
+
 const PANELS: readonly Panel[] = [
   {
     type: "stat",
-    title: "Needs a person",
-    description: "What `muster status` lists under this title. Empty is good.",
+    title: "Critical problems",
+    description: "`muster status` says what each costs, and what to do. Empty is good.",
     unit: "none",
-    width: 12,
-    alarming: true,
-    queries: [{ expr: `max by (cluster, reason) (muster_needs_person{${OF}})`, legend: "{{cluster}}: {{reason}}" }],
+    width: 8,
+    colors: ["green", "red"],
+    queries: [countProblems("critical")],
+  },
+  {
+    type: "stat",
+    title: "Warnings",
+    description: "These can wait for the morning. Empty is good.",
+    unit: "none",
+    width: 8,
+    colors: ["green", "orange"],
+    queries: [countProblems("warning")],
+  },
+  {
+    type: "stat",
+    title: "Muted problems",
+    description: "`muster status` says who has muted each, why, and until when.",
+    unit: "none",
+    width: 8,
+    colors: ["green", "gray"],
+    queries: [{ expr: `max by (cluster, reason) (muster_muted_problems{${OF}})`, legend: BY_PROBLEM }],
+  },
+  {
+    type: "stat",
+    title: "Serving",
+    description: "A cluster is missing here while that is unknown.",
+    unit: "none",
+    width: 8,
+    colors: ["red", "green"],
+    words: ["no", "yes"],
+    queries: [{ expr: `min by (cluster) (muster_cluster_serving{${OF}})`, legend: "{{cluster}}" }],
+  },
+  {
+    type: "stat",
+    title: "Spare nodes",
+    description: "How many more nodes a cluster can lose, whichever they are.",
+    unit: "none",
+    width: 8,
+    colors: ["blue", "green"],
+    queries: [{ expr: `min by (cluster) (muster_cluster_spare_nodes{${OF}})`, legend: "{{cluster}}" }],
+  },
+  {
+    type: "table",
+    title: "Leaders",
+    description: "`muster events` lists their changes.",
+    unit: "none",
+    width: 8,
+    queries: [{ expr: `max by (cluster, node) (muster_cluster_leader{${OF}})`, legend: "" }],
   },
   {
     type: "stat",
     title: "A paused run waits since",
     description: "`muster why CLUSTER` says what for.",
     unit: "s",
-    width: 6,
-    alarming: true,
+    width: 12,
+    colors: ["green", "red"],
     queries: [
       { expr: `time() - min by (cluster) (muster_waiting_since_timestamp_seconds{${OF}})`, legend: "{{cluster}}" },
     ],
@@ -47,7 +102,7 @@ const PANELS: readonly Panel[] = [
     title: "Controllers that lead",
     description: "One, always.",
     unit: "none",
-    width: 6,
+    width: 12,
     queries: [{ expr: "sum(muster_leader)", legend: "leading" }],
   },
   {
@@ -149,6 +204,8 @@ const clusterVariable = {
   refresh: 2,
   sort: 1,
   includeAll: true,
+  // This also matches the problems of Muster itself, which have no cluster.
+  allValue: ".*",
   multi: true,
   current: { text: "All", value: "$__all" },
 };
@@ -169,8 +226,10 @@ function placed(panels: readonly Panel[]): [Panel, Place][] {
   });
 }
 
-function panelOf({ type, title, description, unit, width, queries, stacked, alarming }: Panel, id: number, at: Place) {
-  const steps = [{ color: "green", value: null }, ...(alarming ? [{ color: "red", value: 1 }] : [])];
+function panelOf(panel: Panel, id: number, at: Place): object {
+  const { type, title, description, unit, width, queries, stacked, colors = ["green"], words } = panel;
+  const steps = colors.map((color, i) => ({ color, value: i === 0 ? null : i }));
+  const mappings = words ? [{ type: "value", options: { 0: { text: words[0] }, 1: { text: words[1] } } }] : [];
   const custom = stacked ? { fillOpacity: 30, stacking: { mode: "normal", group: "A" } } : {};
   return {
     id,
@@ -179,14 +238,19 @@ function panelOf({ type, title, description, unit, width, queries, stacked, alar
     description,
     datasource: SOURCE,
     gridPos: { ...at, w: width, h: HEIGHT },
-    fieldConfig: { defaults: { unit, min: 0, thresholds: { mode: "absolute", steps }, custom }, overrides: [] },
+    fieldConfig: {
+      defaults: { unit, min: 0, thresholds: { mode: "absolute", steps }, mappings, custom },
+      overrides: [],
+    },
     options: type === "stat" ? { textMode: "value_and_name", colorMode: "background", graphMode: "none" } : {},
     targets: queries.map(({ expr, legend }, i) => ({
       refId: String.fromCharCode(65 + i),
       datasource: SOURCE,
       expr,
       legendFormat: legend,
-      ...(type === "table" ? { format: "table", instant: true } : {}),
+      ...(type === "table" ? { format: "table" } : {}),
+      // Over a range of time, a problem that has ended would keep its last value.
+      ...(type === "timeseries" ? {} : { instant: true }),
     })),
   };
 }

@@ -1,6 +1,7 @@
 import { execa } from "execa";
 import { expect, test } from "vitest";
 import { METRICS } from "../../../controller/metrics/catalogue.ts";
+import { healthSamples } from "../../../controller/metrics/health-samples.ts";
 import { metricsText } from "../../../controller/metrics/metrics-text.ts";
 import { stoppedWorld, upWorld } from "../../support/atscale-sight.ts";
 import { findTool } from "../../support/monitoring-tools.ts";
@@ -40,6 +41,28 @@ test("a cluster at rest: every node is up, nothing is owed, and nobody is needed
   });
   expect(metrics['muster_oldest_observation_age_seconds{cluster="bi-prod"}']).toBeCloseTo(1.8, 2);
   expect(Object.keys(metrics).filter((name) => /needs_person|run_active|waiting/.test(name))).toEqual([]);
+});
+
+test("a cluster's health: whether it serves, what it can lose and who leads, and nothing of what is unknown", () => {
+  const pick = (orchestrator: FakeOffice): object =>
+    Object.fromEntries(
+      Object.entries(read(orchestrator)).filter(([name]) => /_cluster_(serving|spare|leader)/.test(name)),
+    );
+  expect(pick(officeOf())).toEqual({
+    'muster_cluster_serving{cluster="bi-prod"}': 1,
+    'muster_cluster_spare_nodes{cluster="bi-prod"}': 1,
+    'muster_cluster_leader{cluster="bi-prod",node="bi-02"}': 1,
+  });
+  expect(pick(officeOf(stoppedWorld()))).toEqual({ 'muster_cluster_serving{cluster="bi-prod"}': 0 });
+  expect(pick(officeOf({}))).toEqual({});
+});
+
+test("a muted problem is counted apart from those that alerts read", () => {
+  const problem = { cluster: "bi-prod", reason: "unhealthy" };
+  expect(healthSamples({ attention: [], muted: [problem, problem] })).toMatchObject({
+    muster_needs_person: [],
+    muster_muted_problems: [{ labels: problem, value: 2 }],
+  });
 });
 
 test("nodes are counted by their version and their need for a restart, also where that is unknown", () => {

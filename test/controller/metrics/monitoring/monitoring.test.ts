@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { cutSection } from "../../../../controller/cli/commands/find-page.ts";
 import { readManualPage } from "../../../../controller/cli/manual/read-manual.ts";
+import { PROBLEM_CODES, PROBLEMS } from "../../../../controller/health/problems.ts";
 import { METRICS } from "../../../../controller/metrics/catalogue.ts";
 import { findTool } from "../../../support/monitoring-tools.ts";
 
@@ -68,6 +69,28 @@ describe.skipIf(promtool === null)("Prometheus", () => {
     'muster_certificate_expiry_timestamp_seconds{host="db-1",instance="a"}': `${100 * 86_400}x200`,
   };
   const matter = (reason: string) => `muster_needs_person{cluster="bi",reason="${reason}",instance="a"}`;
+  const muted = (reason: string): string => `muster_muted_problems{reason="${reason}",instance="a"}`;
+
+  test("finds no fault in the rules", async () => {
+    expect(await judged("check", parse(readFileSync(RULES, "utf8")))).toEqual(good);
+  });
+
+  test("fires for each problem with the severity and after the delay that the table of problems gives it", async () => {
+    const expectAt = (seconds: number): object => ({
+      expr: 'count by (reason, severity) (ALERTS{alertstate="firing",reason!=""})',
+      eval_time: `${seconds}s`,
+      exp_samples: PROBLEM_CODES.filter((code) => PROBLEMS[code].afterMs <= seconds * 1000).map((code) => ({
+        labels: `{reason="${code}",severity="${PROBLEMS[code].severity}"}`,
+        value: 1,
+      })),
+    });
+    const given = {
+      interval: "15s",
+      input_series: PROBLEM_CODES.map((code) => ({ series: matter(code), values: "1x100" })),
+      promql_expr_test: [0, 45, 60, 105, 120, 1200].map(expectAt),
+    };
+    expect(await judged("test", { rule_files: [RULES], evaluation_interval: "15s", tests: [given] })).toEqual(good);
+  });
 
   test.each<[string, Readonly<Record<string, string>>, readonly string[]]>([
     ["nothing while all is well", {}, []],
@@ -76,9 +99,19 @@ describe.skipIf(promtool === null)("Prometheus", () => {
     ["silent agents", { [matter("agent-silent")]: "1x200" }, ["MusterAgentSilent"]],
     ["a debt", { [matter("debt")]: "1x200" }, ["MusterDebtUnpaid"]],
     ["any other matter", { [matter("binding-disputed")]: "1x200" }, ["MusterNeedsAttention"]],
+    ["two leaders", { [matter("two-leaders")]: "1x200" }, ["MusterTwoLeaders"]],
+    ["an outage", { [matter("not-serving")]: "1x200" }, ["MusterClusterNotServing"]],
+    ["a lost site", { [matter("cluster-unreachable")]: "1x200" }, ["MusterClusterUnreachable"]],
+    ["a problem of a newer version", { [matter("not-yet-known")]: "1x200" }, ["MusterNeedsAttention"]],
+    ["nothing that is muted", { muster_ups_fits: "0x200", [muted("ups-battery-short")]: "1x200" }, []],
     ["a power cut", { [matter("ups-on-battery")]: "1x200" }, ["MusterPowerCut"]],
     ["a silent UPS", { [matter("ups-unreachable")]: "1x200" }, ["MusterUpsUnusable"]],
-    ["a small battery", { muster_ups_fits: "0x200" }, ["MusterBatteryTooSmall"]],
+    [
+      "a small battery",
+      { muster_ups_fits: "0x200", [matter("ups-battery-short")]: "1x200" },
+      ["MusterBatteryTooSmall"],
+    ],
+    ["a battery of unknown size", { muster_ups_fits: "0x200" }, ["MusterBatteryTooSmall"]],
     ["no leader", { 'muster_leader{instance="a"}': "0x200" }, ["MusterNoLeader"]],
     ["a controller without NATS", { 'muster_nats_connected{instance="b"}': "0x200" }, ["MusterNatsAway"]],
     [
@@ -102,16 +135,29 @@ describe.skipIf(promtool === null)("Prometheus", () => {
     const alert = {
       exp_labels: { severity: "critical", cluster: "bi", reason: "run-paused" },
       exp_annotations: {
-        summary: "A procedure on bi has paused and waits for a person",
-        description:
-          "The run waits for an operator's decision. The command says why it paused and what the choices are.",
+        summary: "bi: a run is paused",
+        description: "A run waits for a person.",
         command: "muster why bi",
+      },
+    };
+    const ofMuster = {
+      exp_labels: { severity: "critical", reason: "journal-gap" },
+      exp_annotations: {
+        summary: "Muster: the journal is incomplete",
+        description: "Events are missing in the journal.",
+        command: "muster status ",
       },
     };
     const given = {
       interval: "1m",
-      input_series: [{ series: matter("run-paused"), values: "1x20" }],
-      alert_rule_test: [{ eval_time: "5m", alertname: "MusterRunNeedsPerson", exp_alerts: [alert] }],
+      input_series: [matter("run-paused"), 'muster_needs_person{reason="journal-gap"}'].map((series) => ({
+        series,
+        values: "1x20",
+      })),
+      alert_rule_test: [
+        { eval_time: "5m", alertname: "MusterRunNeedsPerson", exp_alerts: [alert] },
+        { eval_time: "5m", alertname: "MusterNeedsAttention", exp_alerts: [ofMuster] },
+      ],
     };
     expect(await judged("test", { rule_files: [RULES], evaluation_interval: "1m", tests: [given] })).toEqual(good);
   });
