@@ -1,6 +1,7 @@
 /** Finds nodes that take writes apart from each other, by what each says of itself. Plans, runs and the status all ask here. Pure. */
 
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import type { Evaluated } from "../../../shared/definition/conditions/expression.ts";
 import { withOptions } from "../../../shared/definition/with-options.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { resolveBinding } from "../../observations/bindings.ts";
@@ -25,15 +26,47 @@ export interface Writer {
 export function listRivalWriters(snapshot: ClusterSnapshot): Writer[] {
   const { cluster, definition, readObservation } = snapshot;
   if (!definition.writers) return [];
-  const { on, group: source } = definition.writers;
-  const writers = select(cluster, on, {}).flatMap((node): Writer[] => {
+  const { on, group: source, lists = "[]" } = definition.writers;
+  const listers = select(cluster, on, {}).flatMap((node): Lister[] => {
     const group = readValue({ snapshot, scope: {} }, node, source);
     if (!group.known || group.value === "") return [];
-    const probes = probesReadBy(definition, node, [source]);
+    const listed = definition.writers?.lists === undefined ? NONE : readValue({ snapshot, scope: {} }, node, lists);
+    if (!listed.known || !Array.isArray(listed.value)) return [];
+    const probes = probesReadBy(definition, node, [source, lists]);
     const ages = probes.map((probe) => readObservation(node.name, probe)).map((one) => (one.seen && one.ageMs) || 0);
-    return [{ node, group: String(group.value), probes, ageMs: Math.max(0, ...ages) }];
+    const writer = { node, group: String(group.value), probes, ageMs: Math.max(0, ...ages) };
+    return [{ writer, names: new Set([writer.group, ...listed.value.map(String)]) }];
   });
-  return new Set(writers.map(({ group }) => group)).size > 1 ? writers : [];
+  const sides = divideIntoSides(listers);
+  if (sides.length < 2) return [];
+  return listers.map((lister) => {
+    const [first = lister] = sides.find((side) => side.includes(lister)) ?? [];
+    return { ...lister.writer, group: first.writer.group };
+  });
+}
+
+/** A writer, and the groups that it counts as its own. */
+interface Lister {
+  readonly writer: Writer;
+  readonly names: ReadonlySet<string>;
+}
+
+const NONE: Evaluated = { known: true, value: [] };
+
+/**
+ * No side holds two nodes whose lists lack each other, so an old list that names both does not hide them. The shortest lists come first,
+ * and a node prefers a side that lists it too.
+ */
+function divideIntoSides(listers: readonly Lister[]): Lister[][] {
+  const sides: Lister[][] = [];
+  for (const lister of listers.toSorted((a, b) => a.names.size - b.names.size)) {
+    const isListedBy = ({ names }: Lister): boolean => names.has(lister.writer.group);
+    const open = sides.filter((side) => side.every((one) => isListedBy(one) || lister.names.has(one.writer.group)));
+    const side = open.find((members) => members.some(isListedBy)) ?? open[0];
+    if (side) side.push(lister);
+    else sides.push([lister]);
+  }
+  return sides;
 }
 
 /** Whether two groups were still observed after a hand-over's normal moment. `forMs`: since they were first seen together. */

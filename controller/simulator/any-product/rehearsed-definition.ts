@@ -9,6 +9,7 @@ import { listDeclaredUnits } from "../../../shared/definition/boot-setup.ts";
 import { freeNames } from "../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../shared/definition/conditions/probe-variable.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+import type { HealthDefinition } from "../../../shared/definition/schema/health-schema.ts";
 import type { IdentityPartDefinition } from "../../../shared/definition/schema/identity-schema.ts";
 import type {
   ActionDefinition,
@@ -45,7 +46,13 @@ export function rehearsedDefinition(definition: DefinitionFile): object {
     conditions: each(definition.conditions, conditionCopy),
     bindings: each(definition.bindings, bindingCopy),
     identity: definition.identity && each(definition.identity, identityCopy),
-    writers: writers && { ...writers, group: 'simulated.takesWrites ? node.name : ""', overlap: time(writers.overlap) },
+    writers: writers && {
+      ...writers,
+      group: 'simulated.takesWrites ? node.name : ""',
+      lists: undefined,
+      overlap: time(writers.overlap),
+    },
+    health: definition.health && healthCopy(definition, definition.health),
     requirements: each(definition.requirements, (requirement) => ({ ...requirement, waits: time(requirement.waits) })),
     tolerances: each(definition.tolerances ?? {}, (one) => ({
       ...one,
@@ -103,6 +110,22 @@ function bindingCopy({ title, among, others, disagreesFor, furthest }: BindingDe
           whileRunning: furthest.whileRunning,
         }
       : undefined,
+  };
+}
+
+/** A rehearsal has no checks, and cannot tell what is normal on a node. */
+function healthCopy({ rules, requirements }: DefinitionFile, health: HealthDefinition): object {
+  const keepCopied = (names: readonly string[]): string[] =>
+    names.filter((name) => Object.hasOwn(rules, name) || Object.hasOwn(requirements, name));
+  const problems = Object.entries(health.problems)
+    .map(([name, problem]) => [name, { ...problem, from: keepCopied(problem.from), unless: undefined }] as const)
+    .filter(([, { from }]) => from.length > 0);
+  return {
+    serves: health.serves,
+    leads: health.leads === "false" ? health.leads : undefined,
+    costs: health.costs,
+    problems: Object.fromEntries(problems),
+    ignores: each(health.ignores, keepCopied),
   };
 }
 

@@ -31,6 +31,11 @@ export const writersSchema = z.strictObject({
   on: selectorSchema.default("all"),
   /** Text, from the node's own answer: empty if it takes no writes, and otherwise the same for all nodes that replicate each other's. */
   group: expression,
+  /**
+   * A list of texts, where no one name stands for a group: `group` is then the node's own name, and these are the members that it lists.
+   * Two nodes are rivals only if neither lists the other, since one list may be out of date.
+   */
+  lists: expression.optional(),
   /** How long two groups may take writes during a hand-over. */
   overlap: durationSchema.prefault("5s"),
   /** What a person does on a node that must give way, so that its writes are kept. `{option}` is an option's value. */

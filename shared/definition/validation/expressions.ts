@@ -125,7 +125,7 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
   yield* all(["tellsTasks"], d.tellsTasks ?? {});
   for (const [part, one] of Object.entries(d.identity ?? {}))
     yield* all(["identity", part], { is: one?.is, next: one?.next });
-  yield* one(["writers", "group"], d.writers?.group);
+  yield* all(["writers"], { group: d.writers?.group, lists: d.writers?.lists });
   yield* ofDiscovery(d);
   yield* listLayoutExpressions(d);
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {
