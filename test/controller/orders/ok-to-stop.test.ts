@@ -141,7 +141,7 @@ test("an etcd learner may go, and never stands in for a voter", () => {
   const healthy = { status: 200, json: { health: "true" } };
   const text = [..."abcd"].map((id) => `${id}, started, ${id}, peer, client, ${id === "d"}`).join("\n");
   const values = [..."abcd"].map((id) => ({
-    ...{ ...UP, health: healthy, alarms: healthy, members: { text } },
+    ...{ ...UP, health: healthy, alarms: healthy, members: { text }, links: { text: "a\nb\nc\nd" } },
     raft: { status: 200, json: { "raft.status": { id, lead: "a", term: 2, progress: {} } } },
   }));
   const declared = {

@@ -1,0 +1,78 @@
+/** Judges what real servers have answered: a capture in test/fixtures/ that includes its cluster file. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "yaml";
+import { listRuleProblems } from "../../controller/health/rule-problems.ts";
+import type { Capture } from "../../controller/plan/capture-file.ts";
+import { captureReader } from "../../controller/plan/capture-reader.ts";
+import { plan } from "../../controller/plan/create-plan.ts";
+import { findStopRefusals } from "../../controller/plan/hosts-down/stop-refusals.ts";
+import { type ClusterSnapshot, nodeStateNow } from "../../controller/plan/node-states.ts";
+import { noFacts, type Plan, type Refusal } from "../../controller/plan/plan-types.ts";
+import { readCluster } from "../../shared/cluster/load-cluster.ts";
+import type { Verb } from "../../shared/verbs.ts";
+import { loadBundled } from "../simulation/products/model.ts";
+
+const formatRefusal = ({ rule, message }: Refusal): string => `${rule}: ${message}`;
+
+export class Recorded {
+  readonly #product: string;
+  readonly #capture: Capture;
+  readonly #unknown = new Set<string>();
+
+  constructor(product: string, name: string) {
+    this.#product = product;
+    this.#capture = parse(readFileSync(join(import.meta.dirname, "../fixtures", product, `${name}.yaml`), "utf8"));
+  }
+
+  /** Replaces a text in one output, which must contain it. */
+  edit(node: string, probe: string, from: string | RegExp, to: string): this {
+    const output = this.#capture.nodes[node]?.[probe];
+    const edited = output?.stdout.replace(from, to);
+    if (!output || edited === undefined || edited === output.stdout)
+      throw new Error(`${probe} of ${node} lacks ${from}`);
+    output.stdout = edited;
+    return this;
+  }
+
+  /** The probe was asked, and has failed. */
+  fail(node: string, probe: string): this {
+    this.#unknown.add(`${node} ${probe}`);
+    return this;
+  }
+
+  get snapshot(): ClusterSnapshot {
+    const definition = loadBundled(this.#product);
+    const { cluster } = readCluster("c.yaml", this.#capture.clusterFile ?? "", new Map([[this.#product, definition]]));
+    const read = captureReader(this.#capture, definition);
+    const readObservation: typeof read = (node, probe) =>
+      this.#unknown.has(`${node} ${probe}`) ? { seen: false, why: "unknown", reason: "no answer" } : read(node, probe);
+    return { cluster, definition, readObservation, baseline: {} };
+  }
+
+  plan(verb: Verb, overrides: readonly string[] = []): Plan {
+    const options = { overrides, without: [], leader: null };
+    return plan({ ...this.snapshot, verb, probing: "capture", facts: noFacts, options });
+  }
+
+  listRefusals = (verb: Verb): string[] => this.plan(verb).refused.map(formatRefusal);
+
+  listStopRefusals(verb: "ok-to-stop" | "drain", ...hosts: readonly string[]): string[] {
+    const request = { ...this.snapshot, verb, probing: "capture", facts: noFacts } as const;
+    return findStopRefusals(request, new Set(hosts), new Set()).refused.map(formatRefusal);
+  }
+
+  /** What the status says of the nodes that are up. */
+  listProblems(): string[] {
+    const { snapshot } = this;
+    const up = snapshot.cluster.nodes.filter((node) => nodeStateNow(snapshot, node).isNow === "up");
+    const problems = listRuleProblems(snapshot, noFacts, new Set(up.map(({ name }) => name)));
+    return problems.map(({ code, name = code, message }) => `${name}: ${message}`);
+  }
+
+  /** The argument of a roll's action. */
+  readGiven(action: string, name: string, overrides: readonly string[] = []): string | undefined {
+    const { given = {} } = this.plan("roll", overrides).phases.find((phase) => phase.action === action) ?? {};
+    return Object.values(given)[0]?.[0]?.values[name];
+  }
+}
