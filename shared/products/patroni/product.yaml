@@ -292,21 +292,32 @@ values:
       tagsAllow: "!has(m.tags) || (has(m.tags.nofailover) ? m.tags.nofailover == false : !has(m.tags.failover_priority) || double(m.tags.failover_priority) > 0.0)"
       priority: "has(m.tags) && has(m.tags.failover_priority) ? double(m.tags.failover_priority) : 1.0"
     is: '@members.filter(m, @hasRole && @runs && @tagsAllow).map(m, {"name": m.name, "priority": @priority})'
-  # Those of them that stream from this leader.
+  # Patroni lists the lag of what a replica has received. A promotion must first replay all of that, and nothing is written meanwhile.
+  # These copies of this leader say that their replay is held up, or are late without a recovery_min_apply_delay, which a promotion ends.
+  unreplayed:
+    let:
+      itself: peers.filter(p, has(p.row) && p.row.name == copy.name && has(p.postgres)).map(p, p.postgres)
+      isHeld: '@itself.exists(own, has(own.replayHeldBy) && own.replayHeldBy != "")'
+      isLate: has(copy.replaysLate) && copy.replaysLate && !@itself.exists(own, has(own.delayed) && own.delayed)
+    is: postgres.copies.filter(copy, @isHeld || @isLate).map(copy, copy.name)
+  # The replicas that may lead and stream from this leader.
   successors:
     let:
-      # Patroni lists no lag for a delayed replica, whose promotion must first replay all that it has held back.
       priority: "has(c.replaysLate) && c.replaysLate ? -1.0 : @mayLead.filter(m, m.name == c.name)[0].priority"
     is: >-
       @mayLead.size() == 0 ? unknown("no copy may lead") : postgres.copies.filter(c, @mayLead.exists(m, m.name == c.name))
       .map(c, {"name": c.name, "behind": c.behind, "priority": @priority})
-  # The highest failover_priority, then the least lag.
+  stayingSuccessors: "@successors.map(c, c.name).filter(name, size(node.down) < 2 || @staying.exists(m, m.name == name))"
+  stuckSuccessors: "@stayingSuccessors.filter(name, name in @unreplayed)"
+  # Of those that replay, the highest failover_priority, then the least lag. Only an override of successor-replays leads to another.
   candidate:
     let:
+      able: "[@successors.filter(one, !(one.name in @unreplayed)), @successors].filter(some, size(some) > 0)"
       preferred: >-
         @successors.size() == 0 ? unknown("no copy that may lead streams from the leader") :
-        @successors.filter(c, @successors.all(other, c.priority >= other.priority))
-    is: "@preferred.filter(c, @preferred.all(other, c.behind <= other.behind))[0].name"
+        @able.map(some, some.filter(c, some.all(other, c.priority >= other.priority)))[0]
+    is: "[@preferred].map(best, best.filter(c, best.all(other, c.behind <= other.behind)))[0][0].name"
+  replayHeldBy: 'has(postgres.replayHeldBy) ? postgres.replayHeldBy : ""'
   withoutWatchdog: >-
     peers.filter(p, has(p.row) && has(p.patroni) && p.patroni.json != null && has(p.patroni.json.watchdog_failed) &&
     @mayLead.exists(m, m.name == p.row.name)).map(p, p.node.name)
@@ -546,6 +557,14 @@ conditions:
     says: takes writes
     all: [{ that: '!postgres.recovery || row.role == "standby_leader"', else: '"it does not lead"' }]
 
+  serving:
+    says: takes writes, and confirms them
+    all:
+      - unit-active
+      - { that: '!postgres.recovery || row.role == "standby_leader"', else: '"it does not lead"' }
+      - that: postgres.recovery || !has(postgres.commitsWait) || !postgres.commitsWait
+        else: '"its commits wait for a synchronous replica"'
+
   follows:
     says: streaming from the new leader
     state: following another leader
@@ -692,7 +711,7 @@ tolerances:
         - "@leads"
         - all:
             - "!@paused && (@synchronous || !@synchronousMode) && @mayLead.exists(m, m.name == row.name)"
-            - postgres.receiving && !postgres.delayed && !has(patroni.json.watchdog_failed)
+            - postgres.receiving && !postgres.delayed && @replayHeldBy == "" && !has(patroni.json.watchdog_failed)
     spare:
       let:
         confirmers: size(@mayBeSynchronous) + size(@members.filter(m, m.role in ["sync_standby", "quorum_standby"]))
@@ -713,6 +732,42 @@ rules:
     says: '"would go down together with every replica that can take over"'
     passesWhen: a replica that may lead stays up; in synchronous mode, a synchronous one
     overridable: false
+  # Muster chooses the candidate of a switchover. After a plain stop, Patroni may elect any replica that has received everything.
+  successor-replays:
+    verbs: [roll]
+    on: { is: leader }
+    passes: size(@stuckSuccessors) == 0 || node.verb != "ok-to-stop" && size(@stuckSuccessors) < size(@stayingSuccessors)
+    unknown: pass # the requirement successor refuses a leader without a replica that streams
+    falls: { value: size(@stuckSuccessors), to: "0" }
+    says: >-
+      "may be followed by " + @stuckSuccessors.join(" or ") + ", whose replay of the WAL is held up: nothing would be written until it has caught up"
+    passesWhen: >-
+      that replica replays again. End the queries there that are in its way, or run SELECT pg_wal_replay_resume() if its replay was paused
+    byHand: on the replica that takes over, replayHeldBy is empty
+    recheckBefore: hand-over
+    source: "PostgreSQL, Hot Standby: Handling Query Conflicts"
+  # PostgreSQL itself ends a query that is in the way after max_standby_streaming_delay, by default 30 s.
+  replays:
+    verbs: [status]
+    passes:
+      let:
+        isLate: peers.exists(p, has(p.postgres) && p.postgres.copies.exists(c, c.name == row.name && has(c.replaysLate) && c.replaysLate))
+      cases:
+        - {
+            when: '@replayHeldBy == "query"',
+            then: postgres.standbyDelayMs >= 0.0 && postgres.standbyDelayMs <= 60000.0,
+          }
+        - { when: '@replayHeldBy == "pause"', then: "false" }
+      otherwise: "!postgres.recovery || postgres.delayed || !@isLate"
+    says:
+      cases:
+        - {
+            when: '@replayHeldBy == "query"',
+            then: '"cannot replay the WAL that it receives: a query there is in the way"',
+          }
+        - { when: '@replayHeldBy == "pause"', then: '"does not replay the WAL that it receives: its replay is paused"' }
+      otherwise: '"replays the WAL that it receives over 30 s late"'
+    passesWhen: it replays what it receives
   commits-wait:
     verbs: [ok-to-stop, drain]
     on: { is: leader }
@@ -851,6 +906,54 @@ checks:
         slots: '@lostSlots.map(s, s.name + " (" + s.kind + (s.active ? ", in use" : "") + ")").join(", ")'
       is: '"has replication slots that the next leader will lack: " + @slots + ". Their consumers would miss changes. To keep them, list them under slots with patronictl edit-config"'
     passesWhen: they are listed under slots in Patroni's dynamic configuration
+
+health:
+  serves: [{ of: { roles: [member] }, show: serving, enough: 1, else: no member confirms writes }]
+  costs:
+    member: There is one copy less to take over. If it was the leader, nothing is written until Patroni has promoted a replica.
+  problems:
+    no-replay:
+      from: [replays]
+      # A replica that may never lead is often kept for long reports.
+      unless: '@replayHeldBy == "query" && has(row.tags) && has(row.tags.nofailover) && row.tags.nofailover == true'
+      cost: Its readers get old data, and WAL piles up on its disk. If it is promoted, nothing is written until it has replayed all of that.
+      remedy: >-
+        On that replica, let the oldest queries of pg_stat_activity finish, or end them with pg_terminate_backend().
+        If its replay is paused, read its log for the reason before pg_wal_replay_resume(). Otherwise check its disk and load.
+    no-successor:
+      from: [successor]
+      says: no replica can take over
+      # The site's tags, or a member that is down, leave no replica that could be chosen.
+      unless: size(@mayLead) == 0 || @synchronousMode && !@synchronous && (size(@mayBeSynchronous) == 0 || row.role == "standby_leader")
+      cost: If the leader fails, no replica is ready to take over, and nothing is written until the leader is back.
+      remedy: Compare patronictl list with pg_stat_replication on the leader, and read the log of Patroni on the replica that is missing there.
+    maintenance-mode:
+      from: [paused]
+      cost: Patroni does not fail over, and does not restart a PostgreSQL that has crashed. Muster refuses to stop or roll the cluster.
+      remedy: "Ask whoever paused it whether that work is done. Then, as {user} on a member, run: {patronictl} -c {config} resume {scope}"
+    no-watchdog:
+      from: [watchdog-usable, successor-watchdog]
+      cost: Patroni does not let a member lead that cannot use its required watchdog, so a failover or restart may end without a leader.
+      remedy: On that member, load the watchdog's kernel module, and let Patroni's user write to watchdog.device.
+    archive-fails:
+      from: [archiver-ends, archive-current]
+      unless: archiver.state == "behind"
+      cost: Backups cannot be restored to the present, and WAL piles up until the disk is full. A shutdown may hang.
+      remedy: Read the error of archive_command in PostgreSQL's log, and make the archive reachable again. Never delete files from pg_wal.
+    consumer-stalled:
+      from: [consumers-confirm]
+      cost: Its slot keeps WAL on the disk, and a shutdown or switchover would wait for it.
+      remedy: Repair or stop that consumer. Keep its slot, which holds its position.
+    other-scope:
+      from: [other-scope]
+      cost: The database is not affected, but Muster cannot switch over, so it refuses a roll and a drain of the leader.
+      remedy: Set the option scope in the cluster file to that of Patroni's configuration, and apply the file.
+  ignores:
+    # The rule replays reports a replay that PostgreSQL will not free by itself.
+    work: [successor-replays, streams-confirm]
+    setup: [synchronous-strict]
+    step: [successor-stays, commits-wait]
+    nodes: [member-floor, others-up, others-serve, replica-lag, data-missing, volume-missing]
 
 identity:
   # Patroni tells its name from 3.0.4 on.

@@ -14,6 +14,11 @@ select json_build_object(
   'delayed', coalesce(current_setting('recovery_min_apply_delay', true), '0') <> '0',
   'holdsBack', case when current_setting('recovery_min_apply_delay', true) = '0' then false
     else exists(select from pg_stat_activity where wait_event = 'RecoveryApplyDelay') end,
+  -- Why a replica does not replay the WAL that it receives. A query is in the way for as long as max_standby_streaming_delay allows.
+  'replayHeldBy', case when not pg_is_in_recovery() then '' when pg_is_wal_replay_paused() then 'pause'
+    when exists(select from pg_stat_activity where backend_type = 'startup' and
+      (wait_event_type in ('Lock', 'BufferPin') or wait_event like 'RecoveryConflict%')) then 'query' else '' end,
+  'standbyDelayMs', (select setting::int from pg_settings where name = 'max_standby_streaming_delay'),
   -- The limits that no replica may have lower than its primary: their name in pg_controldata, Patroni's minimum and its default.
   -- For Citus, Patroni computes one itself.
   'limits', (select json_agg(json_build_object('name', name, 'now', setting::int, 'control', control, 'minimum', minimum,

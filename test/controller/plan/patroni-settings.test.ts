@@ -1,8 +1,10 @@
 /** Patroni's definition on clusters other than three plain members. The values follow Patroni's REST API; test/lab/patroni runs real ones. */
 import { describe, expect, test } from "vitest";
 import { plan } from "../../../controller/plan/create-plan.ts";
-import { evaluateState, readNow } from "../../../controller/plan/node-states.ts";
+import { evaluateState } from "../../../controller/plan/node-states.ts";
+import { readValue } from "../../../controller/plan/phases/given-values.ts";
 import { noFacts } from "../../../controller/plan/plan-types.ts";
+import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import { readVerb } from "../../../shared/verbs.ts";
@@ -45,7 +47,10 @@ function observe(rows: readonly Row[], probes: object = {}) {
     plan: (verb: string) =>
       plan({ ...snapshot, verb: readVerb(verb), probing: "capture", facts: noFacts, options: options() }),
     judge: (condition: string) => cluster.nodes.map((node) => evaluateState(snapshot, node, condition).verdict),
-    read: (expression = "") => readNow(snapshot, "pg-1", expression),
+    read: (expression = "") => {
+      const result = readValue({ snapshot, scope: {} }, nodeNamed(cluster, "pg-1"), expression);
+      return result.known ? result.value : null;
+    },
   };
 }
 

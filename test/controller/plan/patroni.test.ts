@@ -27,6 +27,7 @@ describe("the lead is handed over", () => {
     evaluate(patroni.actions["hand-over"]?.given.candidate ?? "", {
       cluster: { json: { members } },
       postgres: { recovery: false, receiving: false, copies },
+      peers: [],
     });
   const members = [member(1, "leader"), member(2), member(3)];
 
