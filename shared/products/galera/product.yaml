@@ -258,7 +258,19 @@ values:
     otherwise: paths.founds
 
   # Outside the primary component the table still answers, with the members of the last one.
-  listed: '@component == "Primary" ? wsrep.members : unknown("it is not in the primary component")'
+  # A member under a backup's lock applies no change of the members, and keeps its list and size. Only its weight follows the component.
+  listed:
+    let:
+      isOutdated: '@state == "Donor/Desynced" && @status.exists(r, r.variable_name == "wsrep_cluster_weight" && r.value != @size)'
+    cases:
+      - { when: '@component != "Primary"', then: unknown("it is not in the primary component") }
+      - { when: "@isOutdated", then: 'unknown("it is desynced, and its list of members may be out of date")' }
+    otherwise: wsrep.members
+  # Galera cuts a name off after 31 characters. If none matches, the first stands for the component.
+  listedName:
+    let:
+      isOwn: '@variables.exists(r, r.variable_name == "wsrep_node_name" && (r.value == m.name || size(m.name) >= 31 && r.value.startsWith(m.name)))'
+    is: (wsrep.members.filter(m, @isOwn) + wsrep.members)[0].name
   # An arbitrator has no client address. Neither has a server that listens only on loopback, so a declared node is never one.
   arbitrators:
     let:
@@ -424,11 +436,17 @@ rules:
     says: '"has all of the quorum''s weight: once it stops, the others have no primary component and refuse queries"'
     passesWhen: another member has a pc.weight above 0
     source: "galeracluster.com: Weighted Quorum"
+  # The lists of one component may differ, since they are read at different moments, but they always have a member in common.
   two-clusters:
     verbs: [stop, restart, roll]
-    agree: '@listed.map(m, m.name).join(", ")'
+    about: every
+    passes:
+      let:
+        isPrimary: >-
+          has(p.wsrep) && has(p.wsrep.members) && p.wsrep.status.exists(r, r.variable_name == "wsrep_cluster_status" && r.value == "Primary")
+      is: '@component != "Primary" || peers.filter(p, @isPrimary).all(p, p.wsrep.members.exists(m, wsrep.members.exists(own, own.name == m.name)))'
     unknown: pass # a member that is down, or has no primary component, does not tell
-    says: '"is in a cluster of " + wsrep.members.map(m, m.name).join(", ")'
+    says: '"is in a cluster of " + wsrep.members.map(m, m.name).join(", ") + ", and other members form a second one"'
     passesWhen: all members list the same ones; of two clusters that both take writes, one loses its rows
   # Its copy cannot be read meanwhile, so nobody knows who is the newest.
   starts-itself:
@@ -523,6 +541,27 @@ checks:
       is: '"runs work that its stop would interrupt: " + (@open + @changing).join(", ")'
     passesWhen: that work has ended
 
+health:
+  serves: [{ of: { roles: [member] }, show: up, enough: 1, else: no member accepts queries in a primary component }]
+  leads: "false"
+  costs:
+    member: Its clients must use another member. The others take writes while more than half of their last component stays connected.
+  problems:
+    split:
+      from: [two-clusters]
+      cost: Each part takes writes that the other never gets.
+      remedy: Send all clients to one part. Stop the members of the other with systemctl stop {unit}, and copy their data folders before they start again.
+    founds-at-start:
+      from: [no-bootstrap-at-start]
+      cost: After a restart or a reboot it does not rejoin. It fails, or starts a second cluster that takes writes apart from the first.
+      remedy: List all members in its wsrep_cluster_address, and remove --wsrep-new-cluster from its option files and its unit. It needs no restart.
+  ignores:
+    # A member that is up and not Synced is a donor, or is desynced for a backup.
+    work: [others-up]
+    setup: [only-weight]
+    step: [nobody-serves, weight-stays, left-out-runs]
+    nodes: [others-serve, starts-itself, outside-unit, may-have-diverged, data-missing, volume-missing]
+
 identity:
   name: { is: '@variables.filter(r, r.variable_name == "wsrep_node_name")[0].value', next: paths.nodeName }
   cluster:
@@ -539,7 +578,8 @@ identity:
 
 # All members of one primary component take writes.
 writers:
-  group: '@standalone ? "only " + node.name : @serves ? @members[0].name : ""'
+  group: '@standalone ? "only " + node.name : @serves ? @listedName : ""'
+  lists: "@standalone ? [] : wsrep.members.map(m, m.name)"
   overlap: 10s
   remedy: run systemctl stop {unit}, and copy its data folder. Rows that only it has never reach the others, so it needs a full state transfer before it joins again
 
