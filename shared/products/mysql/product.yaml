@@ -254,14 +254,20 @@ values:
     cases: [{ when: size(@able) == 0, then: unknown("no other member that may be primary is ONLINE") }]
     otherwise: "@able.filter(m, @able.all(other, m.backlog <= other.backlog))[0].id"
   # The highest group_replication_member_weight comes before the queue, as in MySQL's own election. Only a member itself tells its weight.
+  # A locked member comes last.
   preferredSuccessor:
     let:
       answers: peers.filter(p, has(p.sql) && has(p.sql.own) && "weight" in p.sql.own[0]).map(p, p.sql.own[0])
       weighed: '@answers.filter(a, @oldest.exists(m, m.id == a.id && m.state == "ONLINE"))'
-      heaviest: "@weighed.filter(w, @weighed.all(rival, w.weight >= rival.weight)).map(w, w.id)"
+      ranked: '@weighed.map(w, {"id": dyn(w.id), "rank": dyn("locks" in w && w.locks > 0 ? -1.0 : double(w.weight))})'
+      heaviest: "[@ranked].map(some, some.filter(w, some.all(rival, w.rank >= rival.rank)).map(w, w.id))[0]"
       preferred: sql.members.filter(one, one.id in @heaviest)
     cases: [{ when: size(@weighed) == 0, then: "@successor" }]
     otherwise: "@preferred.filter(best, @preferred.all(next, best.backlog <= next.backlog))[0].id"
+  stayingSuccessors: >-
+    peers.filter(p, !(p.node.name in node.down) && has(p.sql) && has(p.sql.own) && @oldest.exists(m, m.id == p.sql.own[0].id && m.state == "ONLINE"))
+  # A new primary takes writes only once it has applied its queue, however short that is.
+  lockedSuccessors: '@stayingSuccessors.filter(p, "locks" in p.sql.own[0] && p.sql.own[0].locks > 0).map(p, p.node.name)'
   alone: '"runs without Group Replication: a single server or plain source-replica replication is not supported"'
   unsupported:
     cases:
@@ -538,6 +544,19 @@ rules:
     says: '"was left out when the group was bootstrapped: it may hold other writes under the same GTIDs, which MySQL does not notice"'
     passesWhen: you have backed up its data and given it a new copy, and then override this rule
     checkedWhen: its state in the group can be read
+  # Muster chooses the successor of a hand-over. After a plain stop, MySQL elects one whether or not it is locked.
+  successor-applies:
+    verbs: [roll]
+    on: { is: primary }
+    passes: >-
+      !@handsOver || size(@lockedSuccessors) == 0 || node.verb != "ok-to-stop" && size(@lockedSuccessors) < size(@stayingSuccessors)
+    unknown: pass # the rule unreadable refuses a primary that does not answer
+    falls: { value: size(@lockedSuccessors), to: "0" }
+    says: >-
+      "may be followed by " + @lockedSuccessors.join(" or ") + ", on which a lock keeps writes from being applied: nothing would be written until it is released"
+    passesWhen: the session there that holds the lock, such as a backup, has ended
+    byHand: on the member that takes over, locks is 0
+    recheckBefore: hand-over
   data-missing: { recheckBefore: start }
   volume-missing: { recheckBefore: start }
 
@@ -628,6 +647,56 @@ checks:
         what: '(w.changes == 1 ? "a schema change" : "a transaction") + " of " + inWords(double(w.seconds))'
       is: '"runs work that its stop would interrupt: " + work.running.map(w, @what + " (connection " + string(int(w.id)) + ")").join(", ")'
     passesWhen: that work has ended
+
+health:
+  serves: [{ of: { roles: [member] }, show: up, enough: 1, else: no member is ONLINE in a group with a majority }]
+  costs:
+    member: The group takes writes while a majority of its members is ONLINE. If it was the primary, the others elect a new one.
+  problems:
+    second-group:
+      from: [two-groups]
+      cost: Both groups take writes and give them the same GTIDs, so MySQL cannot merge them.
+      remedy: >-
+        Send all clients to one group. On the members of the other, run SET GLOBAL super_read_only = ON and take a backup.
+        Do not let them join before you have compared the data.
+    behind:
+      from: [others-up]
+      says: a member is behind
+      # A backup holds a lock. At 25,000 transactions, flow control by default begins to slow down the whole group.
+      unless: '"locks" in @own && @own.locks > 0 && @me.backlog < 25000'
+      cost: Its readers get old data. If it is elected, nothing is written until it has applied its queue, and a long queue slows down the whole group.
+      remedy: On that member, look in SHOW PROCESSLIST for a lock or a large transaction that holds up the applier, and check its disk and load.
+    bootstrap-flag:
+      from: [bootstrap-flag, no-bootstrap-at-start]
+      cost: At its next join it starts a second group, which takes writes apart from the first.
+      remedy: On that member, run SET PERSIST group_replication_bootstrap_group = OFF, and remove the setting from my.cnf and the unit.
+    writable-at-boot:
+      from: [writable-at-boot]
+      cost: After a restart, clients can write to it before it has joined, and the group never gets those writes. Muster refuses to restart it.
+      remedy: On that member, run SET PERSIST_ONLY super_read_only = ON. That does not change the running server.
+    undeclared-seeds:
+      from: [undeclared-seeds]
+      cost: After an outage Muster cannot tell whether a member that it does not know has newer writes, so it refuses to start the group.
+      remedy: Add the missing member to the cluster file. If it is gone for good, remove it from group_replication_group_seeds on every member.
+    unreadable:
+      from: [unreadable]
+      cost: The database is not affected, but Muster refuses to stop, restart or roll it.
+      remedy: Grant SELECT on performance_schema.* to {sqlUser}.
+  ignores:
+    work: [successor-applies]
+    setup: [can-hand-over]
+    step: [no-group, left-out-runs]
+    nodes:
+      [
+        member-floor,
+        others-serve,
+        unsupported,
+        outside-unit,
+        ahead-of-group,
+        missed-bootstrap,
+        data-missing,
+        volume-missing,
+      ]
 
 identity:
   name: { next: loads.member }
