@@ -209,11 +209,9 @@ probes:
     verbs: [checks]
     endpoint: member
     ask: { level: '{"getParameter": 1, "featureCompatibilityVersion": 1}' }
-  # Apart from `work`, because it needs no privilege. The filter matches no operation.
+  # Apart from `work`, because it needs no privilege. The filter matches no operation. Periodic, since it explains a secondary's lag.
   lock:
     on: [member, non-voting]
-    beats: false
-    verbs: [checks]
     endpoint: member
     ask: { state: '{"currentOp": 1, "$ownOps": true, "type": "none"}' }
   work:
@@ -280,6 +278,20 @@ values:
         @answering.filter(p, "member" in p.node.roles && !(p.node.name in node.down) && !("secondaryDelaySecs" in p.server.hello[0]) &&
         (p.server.hello[0].secondary || p.server.hello[0].isWritablePrimary))
     is: "!@delayed && int(@status.writeMajorityCount) > size(@acknowledging)"
+  stayingVoters: '@answering.filter(p, !("non-voting" in p.node.roles) && !(p.node.name in node.down))'
+  quorum: size(declared.filter(n, !("non-voting" in n.roles))) / 2 + 1
+  # For each voter that stays and may stand for election: the voters that stay, and whose heartbeats it misses.
+  missedVoters:
+    let:
+      candidates: '@stayingVoters.filter(p, "member" in p.node.roles && !("passive" in p.server.hello[0]))'
+      isMissed: a.set.status[0].members.exists(m, m.name == b.server.hello[0].me && m.health == 0.0)
+    is: '@candidates.map(a, @stayingVoters.filter(b, @isMissed).map(b, a.node.name + " cannot reach " + b.node.name))'
+  # A member that has just started may not have been noticed by the others yet, but it reaches them.
+  unlinked:
+    let:
+      isMissed: "@members.exists(m, m.name == p.server.hello[0].me && m.health == 0.0)"
+      isHeardThere: has(p.set) && has(p.set.status) && p.set.status[0].members.exists(m, m.name == @hello.me && m.health == 1.0)
+    is: '@answering.filter(p, "primary" in p.server.hello[0] && @isMissed && !@isHeardThere).map(p, p.node.name)'
   # A member that does not answer belongs to the set of the others.
   setNames: '(unit.active == "active" && @inSet ? [@hello.setName] : @answering.map(p, p.server.hello[0].setName))'
   logins: "has(rejoin.logins.unread) ? unknown(rejoin.logins.unread) : rejoin.logins"
@@ -357,6 +369,10 @@ conditions:
       - *serves
       - { that: '"member" in node.roles && @myConfig.priority > 0.0', else: '"its priority is 0"' }
       - { on: [member], that: "@caughtUp", else: "@behind" }
+
+  leads:
+    says: the primary
+    all: [*unit-up, { that: "@hello.isWritablePrimary", else: '"it is " + @state' }]
 
   follows:
     state: a secondary
@@ -510,6 +526,25 @@ rules:
       the members with data run: start them with --without for the empty ones or, if they are no majority, with systemctl start {unit}
     recheck: true
   volume-missing: { recheckBefore: start }
+  # A secondary is up while it sees the primary, whether or not it reaches the member whose vote it would need.
+  quorum-linked:
+    verbs: [roll]
+    on: { roles: [member, arbiter] }
+    passes: >-
+      size(@stayingVoters) < @quorum || size(@missedVoters) == 0 || @missedVoters.exists(missed, size(@stayingVoters) - size(missed) >= @quorum)
+    unknown: pass # others-in-step refuses a member whose status cannot be read
+    # A member that has just started answers the next heartbeat, so a run waits for that.
+    falls: { value: "size(@missedVoters.filter(missed, size(missed) > 0))", to: "0" }
+    says: '"is needed for a majority: " + @missedVoters.filter(missed, size(missed) > 0).map(missed, missed.join(", ")).join(", ")'
+    passesWhen: those members reach each other
+    byHand: in rs.status() of another member that may be primary, a majority of the voters has health 1 without this one
+    recheckBefore: stop
+  members-linked:
+    verbs: [status]
+    on: { roles: [member, non-voting] }
+    passes: size(@unlinked) == 0
+    says: '"gets no heartbeat from " + @unlinked.join(" or ")'
+    passesWhen: they reach each other
 
 checks:
   can-start: {}
@@ -573,6 +608,36 @@ checks:
     passes: unit.active != "active" || @work.all(kind, kind == "backup")
     says: '"runs work that its stop would interrupt: " + @work.filter(kind, kind != "backup").join(", ")'
     passesWhen: that work has ended
+
+health:
+  serves: [{ of: { roles: [member] }, show: leads, enough: 1, else: no member is the primary }]
+  costs:
+    member: The set has a primary while a majority of its voters is up. Writes with w majority wait if too few of them hold data.
+    non-voting: It does not vote, so elections are not affected. Its copy falls behind, and its own readers fail.
+    arbiter: No copy is missing, but a vote is. If another voter fails, the set may have no primary.
+  problems:
+    second-set:
+      from: [other-set]
+      cost: These members do not replicate each other's writes, although the cluster file has them in one set.
+      remedy: Find the set that the applications use. Stop the members of the other, and move their data folders aside. Delete nothing.
+    broken-link:
+      from: [members-linked, quorum-linked]
+      cost: These members cannot vote for each other. If the primary fails, the set may not be able to elect another, and then nothing is written.
+      remedy: Repair the network, the firewall or DNS between them. rs.status() shows the error as lastHeartbeatMessage. Stop no other member until then.
+    behind:
+      from: [others-up]
+      says: a member is behind
+      unless: "@locked"
+      cost: Its readers get old data, and writes with w majority may wait. If it falls behind by more than the oplog, it needs a new copy.
+      remedy: Check its sync source with rs.status(), and its disk and load. db.currentOp() there shows an operation that holds up replication.
+    outside-unit:
+      from: [outside-unit]
+      cost: Muster cannot tell whether that process uses the member's data, so it refuses to stop, start or roll the set.
+      remedy: If that mongod serves another set, name its service in the option otherUnits. Otherwise ask whoever started it to shut it down.
+  ignores:
+    setup: [successor, sharded, majority-writes, no-catch-up]
+    step: [all-running, roles-differ, newest-left-out]
+    nodes: [majority-up, member-floor, standalone, no-such-unit, data-missing, empty-votes, volume-missing]
 
 identity:
   # A member finds itself in rs.conf() by its host and port.
