@@ -333,6 +333,17 @@ values:
       goingDown: declared.filter(d, d.name == node.name || d.name in node.down)
       staying: q.online.filter(m, !@goingDown.exists(node, m.matches(@ownName)))
     is: "@listing.value.filter(q, q.replicated && q.members.exists(m, m.matches(@ownName)) && 2 * size(@staying) <= size(q.members))"
+  # The pairs of other nodes that stay and count a majority, and of which neither lists the other as running.
+  brokenLinks:
+    let:
+      staying: peers.filter(p, !(p.node.name in node.down) && has(p.cluster) && 2 * size(p.cluster.running_nodes) > size(p.cluster.members))
+      areApart: >-
+        ![[a, b], [b, a]].exists(pair, [pair[1].node].exists(node, pair[0].cluster.running_nodes.exists(n, n.matches(@ownName))))
+    is: >-
+      @staying.map(a, @staying.filter(b, a.node.name < b.node.name && @areApart).map(b, a.node.name + " and " + b.node.name).join(", "))
+      .filter(pairs, pairs != "")
+  offlineReplicas: >-
+    queues.value.filter(q, q.replicated && q.members.exists(m, m.matches(@ownName)) && !q.online.exists(m, m.matches(@ownName)))
 
 baseline:
   stores: "@ownFolders[0].stores"
@@ -445,6 +456,19 @@ rules:
       "holds queues that would lose their majority, such as " + @criticalQueues.map(q, q.name + " in " + q.vhost +
       " (" + string(size(q.online)) + " of " + string(size(q.members)) + " replicas online)")[0]
     passesWhen: their other replicas are online, or they have more (rabbitmq-queues grow, rabbitmq-streams add_replica)
+  # Each of two such nodes still counts a majority, with the node that reaches both.
+  members-linked:
+    verbs: [roll]
+    passes: size(@brokenLinks) == 0
+    says: '"reaches other nodes that do not reach each other: " + @brokenLinks.join(", ")'
+    passesWhen: those nodes reach each other's port {clusterPort}
+    byHand: on each other node, rabbitmqctl cluster_status lists all nodes that stay as running
+    source: "rabbitmq.com/docs/partitions"
+  replicas-online:
+    verbs: [status]
+    passes: size(@offlineReplicas) == 0
+    says: '"runs, but its replicas of some queues do not, such as that of " + @offlineReplicas[0].name + " in " + @offlineReplicas[0].vhost'
+    passesWhen: those replicas run
   outside-unit:
     passes: "!@stray"
     says: "@strayText"
@@ -578,6 +602,27 @@ checks:
     passes: '!@checked.exists(l, l.startsWith("missing "))'
     says: '"would start without plugins that are enabled, but not installed: " + validator.lines.filter(l, l.startsWith("missing ")).map(l, l.substring(8)).join(", ")'
     passesWhen: they are installed, or no longer in enabled_plugins
+
+health:
+  serves: [{ of: { roles: [member] }, show: up, enough: 1, else: no node accepts messages }]
+  costs:
+    member: Its clients must reconnect to another node, and its classic queues are unavailable. Quorum queues work while a majority of their replicas runs.
+  problems:
+    broken-link:
+      from: [members-linked]
+      cost: Queues and metadata keep their majority only through the node that reaches both. If it stops, they are unavailable.
+      remedy: Repair the network or the firewall between those nodes (ports {clusterPort} and 4369). Stop no other node until then.
+    replica-offline:
+      from: [replicas-online]
+      cost: Those queues have one copy less. If another of their nodes stops, they may lose their majority, and then take and deliver no messages.
+      remedy: >-
+        Read that node's log for the cause, such as a full disk. rabbitmq-queues quorum_status shows the replicas of a queue.
+        Stop no other node, and delete no replica, until a majority is safe.
+  ignores:
+    setup: [disc-node-last]
+    # queue-majority also fails for a queue with fewer than three replicas. The rule replicas-online reports those that do not run.
+    step: [queue-majority, start-majority, awaited]
+    nodes: [member-floor, others-up, others-serve, outside-unit, data-missing, old-data, own-cluster, volume-missing]
 
 identity:
   name: { next: "@nextNames[0]", rule: keeps-identity }

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { captureReader } from "../../../controller/plan/capture-reader.ts";
 import { plan } from "../../../controller/plan/create-plan.ts";
+import type { ClusterSnapshot } from "../../../controller/plan/node-states.ts";
 import { type Facts, noFacts, type Plan } from "../../../controller/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
@@ -46,18 +47,27 @@ interface Settings {
   readonly baseline?: Facts["baseline"];
 }
 
-export function makePlan(verb: string, nodes: Record<string, Outputs>, settings: Settings = {}): Plan {
-  const { without = [], options = {}, members = {}, baseline = {} } = settings;
+export function readSnapshot(nodes: Record<string, Outputs>, settings: Settings = {}): ClusterSnapshot {
+  const { options = {}, members = {}, baseline = {} } = settings;
   const declared = Object.keys(nodes).map((name) => [name, { roles: ["member"], member: members[name] }]);
   const file = JSON.stringify({ cluster: "mq", product: "rabbitmq", options, nodes: Object.fromEntries(declared) });
-  return plan({
-    cluster: readCluster("mq.yaml", file, new Map([["rabbitmq", definition]])).cluster,
+  const { cluster } = readCluster("mq.yaml", file, new Map([["rabbitmq", definition]]));
+  return {
+    cluster,
     definition,
-    verb: readVerb(verb),
+    baseline,
     readObservation: captureReader({ cluster: "mq", taken: 0, nodes }, definition),
+  };
+}
+
+export function makePlan(verb: string, nodes: Record<string, Outputs>, settings: Settings = {}): Plan {
+  const { baseline, ...snapshot } = readSnapshot(nodes, settings);
+  return plan({
+    ...snapshot,
+    verb: readVerb(verb),
     probing: "capture",
     facts: { ...noFacts, baseline },
-    options: { overrides: [], without, leader: null },
+    options: { overrides: [], without: settings.without ?? [], leader: null },
   });
 }
 
