@@ -962,6 +962,76 @@ checks:
     says: '"is writing or sending a snapshot, as for a backup or a full sync"'
     passesWhen: that snapshot is complete
 
+health:
+  serves: [{ of: { roles: [server] }, show: leads, enough: 1, else: no server is master }]
+  costs:
+    server: There is one copy less to take over. If it was the master, nothing is written until the Sentinels have promoted a replica.
+    sentinel: A failover needs the quorum and a majority of all Sentinels.
+  problems:
+    saves-fail:
+      from: [saves-fail]
+      cost: Its newest data are only in memory, and by default a master refuses writes meanwhile.
+      remedy: >-
+        Do not restart it. Read its log for the cause, and make room in its data folder or correct the permissions.
+        Then run BGSAVE, and with appendonly also BGREWRITEAOF.
+    no-failover:
+      from: [others-up, member-floor]
+      says: Sentinel cannot fail over
+      cost: If the master fails, this Sentinel cannot promote a replica, and clients may be left without a master.
+      remedy: Start the other Sentinels, or repair the network to them; SENTINEL CKQUORUM {masterName} confirms it. For TILT mode, check the host's clock and load.
+    sentinels-disagree:
+      from: [sentinel-differs]
+      cost: Clients may be sent to a server that is not the master, and the Sentinels may turn the master into a replica, which replaces its data.
+      remedy: Wait for a failover to end. If it lasts, copy the master's data folder, and compare SENTINEL MASTER {masterName} on all Sentinels.
+    stale-sentinels:
+      from: [listed-twice, sentinel-quorum]
+      # Too few Sentinels are a matter of the setup, or of nodes that are down.
+      unless: size(@listedTwice) == 0 && sentinel.known <= double(size(declared.filter(n, "sentinel" in n.roles)))
+      cost: The Sentinels count members that do not exist. A failover may lack its majority, or promote a server and then demote it again.
+      remedy: Declare every Sentinel that exists. While all nodes are up, run SENTINEL RESET {masterName} on one Sentinel at a time, 30 s apart.
+    data-not-kept:
+      from: [data-would-be-lost]
+      # A cache may be meant to keep nothing.
+      unless: '!server.appendOnly && !@settings.savesAtStop || disk.filesystem in ["tmpfs", "ramfs"]'
+      cost: After a restart the master would not load what it has in memory now, and its replicas would copy that loss.
+      remedy: Do not restart it. Run CONFIG REWRITE, so that {config} has the running settings. If a snapshot takes too long, raise the unit's TimeoutStopSec.
+    wrong-role-at-start:
+      from: [config-differs, included-replicaof, config-read-only]
+      cost: After a restart this server may come back in the wrong role, as a second master or as the replica of another server.
+      remedy: Let {user} write {config} and its folder, remove any replicaof line from included files, and run CONFIG REWRITE on that server.
+    cannot-follow:
+      from: [can-follow, follows-with-tls]
+      cost: After a restart or a failover this server would not replicate, so the master would have one copy less.
+      remedy: Set masterauth, or tls-replication yes, on that server with CONFIG SET, and then run CONFIG REWRITE.
+    users-differ:
+      from: [same-users]
+      cost: If this server is promoted, those users cannot log in.
+      remedy: Create them there with ACL SETUSER, and save them with ACL SAVE or CONFIG REWRITE.
+    wrong-member:
+      from: [wrong-member]
+      cost: The database is not affected, but Muster would refuse to start it after an outage.
+      remedy: In the cluster file, set this node's member to the address that Sentinel lists for it, and apply the file.
+    outside-unit:
+      from: [outside-unit]
+      cost: Muster cannot tell whether that process uses this node's data, so it refuses to stop, start or roll the cluster.
+      remedy: If it belongs to another cluster, name its service in the option otherUnits. Otherwise ask whoever started it to end it with SHUTDOWN SAVE.
+  ignores:
+    work: [rewriting]
+    setup:
+      [
+        successor,
+        redis-cluster,
+        ports-differ,
+        chained-replica,
+        shared-sentinel,
+        snapshot-only,
+        writable-replica,
+        no-local-sentinel,
+        min-replicas,
+      ]
+    step: [not-last-master, copy-damaged, log-behind, logs-uncompared, later-write, snapshot-ignored]
+    nodes: [others-serve, replicas-run, empty-master, data-missing, volume-missing]
+
 identity:
   name: { on: { roles: [server] }, next: configured.announced }
   cluster: { on: { roles: [sentinel] }, next: 'noted.master == "" ? "none" : option.masterName' }
