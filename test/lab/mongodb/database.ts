@@ -20,7 +20,7 @@ export function mongodb(variant: Variant): Database {
     says: "a MongoDB replica set, and a client that writes with w:1 all the time",
     nodes: NODES,
     packages: ["python3-pymongo"],
-    conda: [`mongodb=${server}`],
+    conda: [`mongodb=${server}`, "mongo-tools"],
     servers: ["5.0", "6.0", "7.0", "8.0", "8.3"],
     unit,
     writer: fileURLToPath(new URL("writer.py", import.meta.url)),

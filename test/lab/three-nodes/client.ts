@@ -25,3 +25,9 @@ export const readFailures = (hosts: Hosts): Promise<string[]> => readLines(hosts
 
 export const readWriteTimes = async (hosts: Hosts): Promise<number[]> =>
   (await readLines(hosts, ACKNOWLEDGED)).map((line) => Number.parseFloat(line) * 1000);
+
+/** The node that has acknowledged the client's last write. */
+export async function readWrittenHost(hosts: Hosts): Promise<string | undefined> {
+  const [, , address] = (await hosts.run(CLIENT, ["tail", "-n1", ACKNOWLEDGED])).split(" ");
+  return hosts.nodes.find((node) => hosts.address(node) === address);
+}
