@@ -59,7 +59,7 @@ export const listHealthProbes = memoizeLast((definition: Definition): ReadonlySe
   const names = rules.flatMap(({ from }) => from);
   const checks = listDefinedChecks(definition);
   const sources = [
-    ...rules.map(({ unless }) => unless),
+    ...rules.flatMap(({ unless, subjects }) => [unless, subjects]),
     ...names.flatMap((name) => {
       const rule = definition.rules[name];
       return [rule?.passes, rule?.agree, rule?.says, checks[name]?.passes, checks[name]?.says];

@@ -62,6 +62,8 @@ interface Failure {
   readonly known: boolean;
   /** Empty if it is about the whole cluster. */
   readonly nodes: readonly string[];
+  /** The first node on which it fails, also if that only tells about the others. */
+  readonly seenOn?: string | undefined;
   readonly message: string;
   readonly passesWhen: string;
 }
@@ -91,7 +93,7 @@ export function listRuleProblems(snapshot: ClusterSnapshot, facts: Facts, up: Re
   }));
   const problems = results.flatMap(({ rule, failures }) => {
     const known = failures.filter((failure) => failure.known);
-    return known[0] ? describeProblem(snapshot, rule, known[0], known) : [];
+    return known[0] ? describeProblem(input, rule, known[0], known) : [];
   });
   const unknown = results.flatMap(({ rule, failures }) =>
     failures.flatMap((one) => (one.known ? [] : { rule, ...one })),
@@ -120,19 +122,16 @@ function awaitsResults({ cluster, definition, readObservation }: ClusterSnapshot
   );
 }
 
-function describeProblem(
-  snapshot: ClusterSnapshot,
-  rule: HealthRule,
-  first: Failure,
-  all: readonly Failure[],
-): Problem {
+function describeProblem(input: RuleInput, rule: HealthRule, first: Failure, all: readonly Failure[]): Problem {
+  const { snapshot } = input;
   const { code, name, says, cost, remedy = `This ends when ${first.passesWhen}` } = rule;
-  const [node] = first.nodes.map((one) => nodeNamed(snapshot.cluster, one));
-  const options = node ? readNodeOptions(snapshot, node) : snapshot.cluster.options;
+  const { seenOn } = first;
+  const options = seenOn ? readNodeOptions(snapshot, nodeNamed(snapshot.cluster, seenOn)) : snapshot.cluster.options;
+  const own = seenOn && rule.subjects ? evaluateOn(input, seenOn, rule.subjects) : undefined;
   return {
     code,
     name,
-    subjects: [...new Set(all.flatMap(({ nodes }) => nodes))],
+    subjects: [...new Set(Array.isArray(own) ? own.map(String) : all.flatMap(({ nodes }) => nodes))],
     message: says ? `${says}: ${first.message}` : first.message,
     cost,
     remedy: withOptions(remedy, options),
@@ -166,6 +165,7 @@ function findFailure(input: RuleInput, problem: HealthRule, name: string): Failu
   return {
     known: known.length > 0,
     nodes: shown.flatMap(({ node }) => node ?? []),
+    seenOn: shown[0].node ?? undefined,
     message: joinMessages(shown.map(({ refusal }) => refusal.message)),
     passesWhen: shown[0].refusal.passesWhen,
   };
@@ -214,6 +214,7 @@ function findUnmetRequirement(
   return {
     known: true,
     nodes: isOfCluster ? [] : against,
+    seenOn: against[0],
     passesWhen,
     message: problem.says ? message : `a roll needs ${says}, but ${message}`,
   };
@@ -243,16 +244,19 @@ function chooseHardestTurn(
   return rolled.find((node) => evaluateNode(node).verdict.holds === "yes") ?? rolled[0] ?? null;
 }
 
-function isNormal({ request, snapshot, boundNodes }: RuleInput, { unless }: HealthRule, name: string): boolean {
-  if (unless === undefined) return false;
+const isNormal = (input: RuleInput, { unless }: HealthRule, node: string): boolean =>
+  unless !== undefined && evaluateOn(input, node, unless) === true;
+
+/** In the scope of a rule, and with the shared probes that a condition could read. Undefined if the result is unknown. */
+function evaluateOn({ request, snapshot, boundNodes }: RuleInput, name: string, source: string): unknown {
   const shared = Object.keys(request.definition.probes).flatMap((probe) => {
     const owner = findProbedNode(snapshot, name, probe);
     const reading = owner === name ? null : snapshot.readObservation(owner, probe);
     return reading?.seen ? [[variableOf(probe), reading.value]] : [];
   });
-  const own = ruleScope(request, snapshot, nodeNamed(request.cluster, name), boundNodes, [unless]);
-  const result = evaluate(unless, Object.assign(own, Object.fromEntries(shared)));
-  return result.known && result.value === true;
+  const own = ruleScope(request, snapshot, nodeNamed(request.cluster, name), boundNodes, [source]);
+  const result = evaluate(source, Object.assign(own, Object.fromEntries(shared)));
+  return result.known ? result.value : undefined;
 }
 
 const joinMessages = (messages: readonly string[]): string =>

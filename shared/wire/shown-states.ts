@@ -1,16 +1,15 @@
 /** The words with which screens show states that the API gives in two fields. */
 
+import type { Health } from "./generated/muster/controller/v1/Health.ts";
+import type { Shutdown } from "./generated/muster/controller/v1/Shutdown.ts";
+
 export const nameNodeState = ({ state, failed }: { readonly state: string; readonly failed: boolean }): string =>
   failed ? "failed" : state;
 
 interface ShownCluster {
   readonly state: string;
   readonly up: number;
-  readonly health?: {
-    readonly serving: string;
-    readonly stopped: object | null;
-    readonly hostsOff: readonly object[];
-  } | null;
+  readonly health?: Health | null;
 }
 
 /** `state` is unknown as soon as one node is. This word also says what the other nodes show. */
@@ -22,13 +21,34 @@ export function nameClusterState({ state, up, health }: ShownCluster): string {
 }
 
 /** "serves, and can lose 1 more node". Empty for a cluster that is down on purpose. */
-export function describeServing(health: { serving: string; spareNodes: number; stopped: object | null }): string {
+export function describeServing(health: Health): string {
   const { serving, spareNodes, stopped } = health;
   if (stopped) return "";
   if (serving !== "yes") return serving === "no" ? "does not serve" : "unknown whether it serves";
   if (spareNodes <= 0) return spareNodes < 0 ? "serves" : "serves, and has no node to spare";
   return `serves, and can lose any ${spareNodes === 1 ? "one node" : `${spareNodes} nodes`}`;
 }
+
+/** One line for the stop of a cluster, and one for the hosts that each job has switched off. */
+export function describeShutdowns(
+  { stopped, hostsOff }: Pick<Health, "stopped" | "hostsOff">,
+  formatTime: (wallMs: number) => string,
+): string[] {
+  const describe = ({ who, job, sinceMs }: Shutdown): string =>
+    `${who && `by ${who} `}at ${formatTime(sinceMs)}${job && ` (${job})`}`;
+  const switched = [...Map.groupBy(hostsOff, ({ job }) => job).values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const hosts =
+      others.length < HOSTS_NAMED
+        ? [first, ...others].map(({ host }) => host).join(", ")
+        : `${others.length + 1} hosts`;
+    return `Switched off ${describe(first)}: ${hosts}`;
+  });
+  const isSameJob = hostsOff.some(({ job }) => job === stopped?.job);
+  return stopped && !isSameJob ? [`Stopped ${describe(stopped)}`, ...switched] : switched;
+}
+
+const HOSTS_NAMED = 6;
 
 /** Of a run or an order. */
 export const nameResult = ({

@@ -22,7 +22,7 @@ export function addNodes(program: MusterCommand): void {
       "up, stopped, moving, partial, unknown, failed, or down for all but up; separated by commas",
     )
     .option("--product <product>", "only of this product")
-    .option("--role <role>", "only with this role")
+    .option("--role <role>", "only with this role, or leader for those that lead now")
     .option("--host <host>", "only on this host")
     .option("--server-version <version>", "whose last known version begins so, such as 8.5")
     .option("--needs-restart", "only those that were seen to need a restart")

@@ -1,9 +1,8 @@
 /** The part of the status that comes from the model of health: problems, mutes, and what is down on purpose. */
 
-import { listNames } from "../../../shared/document/nearest.ts";
 import type { Attention } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
-import type { Shutdown } from "../../../shared/wire/generated/muster/controller/v1/Shutdown.ts";
+import { describeShutdowns } from "../../../shared/wire/shown-states.ts";
 import { explainNextStep } from "./next-lines.ts";
 import { paint, type TextStyle } from "./text/style.ts";
 import { dateAndTime } from "./text/times.ts";
@@ -59,16 +58,6 @@ export function renderMuted(problems: readonly Attention[], style: TextStyle): s
 /** What is down on purpose, and what Muster cannot check. An older controller sends no health. */
 export function healthNoteLines({ name, health }: ClusterStatus, style: TextStyle): string[] {
   if (!health) return [];
-  const { stopped, hostsOff, unchecked } = health;
-  const switched = [...Map.groupBy(hostsOff, ({ job }) => job).values()].flatMap((same) =>
-    same
-      .slice(0, 1)
-      .map((first) => `${listNames(same.map(({ host }) => host))} switched off ${describeShutdown(first)}`),
-  );
-  const isSameJob = hostsOff.some(({ job }) => job === stopped?.job);
-  const notes = [...(stopped && !isSameJob ? [`stopped ${describeShutdown(stopped)}`] : []), ...switched, ...unchecked];
-  return notes.flatMap((note) => wrapUnder(`${name}: `, note, style.width));
+  const notes = [...describeShutdowns(health, dateAndTime), ...health.unchecked];
+  return notes.flatMap((note) => wrapUnder(`${name}  `, note, style.width));
 }
-
-const describeShutdown = ({ who, job, sinceMs }: Shutdown): string =>
-  `${who && `by ${who} `}at ${dateAndTime(sinceMs)}${job && ` (${job})`}`;

@@ -18,7 +18,7 @@ export function renderNodes(nodes: readonly NodeRow[], style: TextStyle): string
     cells: [
       row.cluster,
       row.node,
-      row.roles.join("+"),
+      `${row.roles.join("+")}${row.leads ? " leader" : ""}`,
       `${nameNodeState(row)}${row.pending ? " (pending)" : ""}`,
       `${row.sinceExact ? "" : "before "}${dateAndTime(row.sinceMs)}`,
       row.version || "-",

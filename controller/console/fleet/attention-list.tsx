@@ -5,7 +5,8 @@ import type { Attention, Status } from "../messages.ts";
 import { linkNextStep, NextStepText } from "../parts/next-steps.tsx";
 import { ErrorQuote, omitQuote } from "../parts/output.tsx";
 import { Command } from "../parts/page-parts.tsx";
-import { nameSome } from "../parts/sentence.ts";
+import { dateAndTime, nameSome } from "../parts/sentence.ts";
+import { State } from "../parts/state.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 
 /** A paused order is reported for each of its clusters, and is one matter. */
@@ -17,7 +18,7 @@ const groupRepeats = (attention: readonly Attention[]): Attention[][] => [
 export const groupAttention = (attention: readonly Attention[]): Attention[][] =>
   [
     ...Map.groupBy(groupRepeats(attention), (same, index) =>
-      same[0]?.next ? `${same.map(({ cluster }) => cluster)} ${same[0].command}` : index,
+      same[0]?.next ? `${same.map(({ cluster }) => cluster)} ${same[0].command} ${same[0].next.says}` : index,
     ).values(),
   ].map((groups) => groups.flat());
 
@@ -32,18 +33,23 @@ export function AttentionList({ attention, status }: AttentionListProps) {
     <ul class="attention" aria-label="Needs a person">
       {[...groupAttention(attention).entries()].map(([index, [first, ...others]]) => {
         if (!first) return null;
-        const { cluster, reason, command, next } = first;
+        const { cluster, reason, command, next, severity, sinceMs } = first;
         const [label, href] = (next && linkNextStep(next)) ?? findPage(first, status) ?? [];
         const clusters = [...new Set([first, ...others].map((one) => one.cluster))];
-        const messages = [...new Set([first, ...others].map((one) => one.message))];
+        const costs = new Map([first, ...others].map(({ message, cost }) => [message, cost]));
         const subject = reason.startsWith("ups-") ? "UPS" : nameSome(clusters, "clusters") || "Muster";
         const error = reason === "run-paused" ? status.clusters.find(({ name }) => name === cluster)?.runError : null;
         return (
-          <li key={`${index} ${cluster} ${reason}`}>
+          <li key={`${index} ${cluster} ${reason}`} class={severity}>
+            <p class="severity">
+              <State is={severity} />
+              {sinceMs > 0 && <span class="dim"> first seen {dateAndTime(sinceMs)}</span>}
+            </p>
             {error && <ErrorQuote error={error} />}
-            {messages.map((message) => (
+            {[...costs].map(([message, cost]) => (
               <p key={message}>
                 <strong class="subject">{subject}</strong> {omitQuote(message, error)}
+                {cost !== "" && <span class="cost">{cost}</span>}
               </p>
             ))}
             {next && <NextStepText step={next} />}
@@ -57,6 +63,24 @@ export function AttentionList({ attention, status }: AttentionListProps) {
           </li>
         );
       })}
+    </ul>
+  );
+}
+
+export function MutedList({ muted }: { readonly muted: readonly Attention[] }) {
+  if (muted.length === 0) return null;
+  return (
+    <ul class="attention" aria-label="Muted problems">
+      {muted.map(({ cluster, reason, name, message, mute }) => (
+        <li key={`${cluster} ${reason} ${name} ${message}`} class="muted">
+          <p>
+            <strong class="subject">{cluster || "Muster"}</strong> {message}
+            <span class="cost">
+              Muted by {mute?.who} until {dateAndTime(mute?.untilMs ?? 0)}: {mute?.reason}
+            </span>
+          </p>
+        </li>
+      ))}
     </ul>
   );
 }
@@ -80,6 +104,7 @@ function findPage({ cluster, reason, command }: Attention, status: Status): [lab
         ? ["Choose what to do", to("runs", known.run)]
         : ["Plan the start", linkPlan("start", [cluster])];
     case "host-drained":
+    case "cluster-unreachable":
     case "agent-silent":
     case "agent-hindered":
     case "agent-unreachable":

@@ -5,8 +5,8 @@ import { omitState } from "../../../shared/text.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
-import { AttentionList } from "../fleet/attention-list.tsx";
-import { ClusterState } from "../fleet/cluster-state.tsx";
+import { AttentionList, MutedList } from "../fleet/attention-list.tsx";
+import { ClusterState, HealthNotes } from "../fleet/cluster-state.tsx";
 import { ClusterTasks } from "../fleet/cluster-tasks.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { NodeTable } from "../fleet/node-table.tsx";
@@ -45,6 +45,8 @@ export function ClusterPage({ name }: { readonly name: string }) {
         · <a href={to("clusters", name, "file")}>Cluster file</a>
       </p>
       <AttentionList attention={attention} status={status} />
+      <MutedList muted={status.muted.filter((one) => one.cluster === name)} />
+      <HealthNotes cluster={cluster} />
       {cluster.run !== "" && !attention.some(({ reason }) => reason === "run-paused") && <OpenRun cluster={cluster} />}
       <ClusterPicture status={status} />
       {cluster.run === "" && <Verbs cluster={name} verbs={[...verbs, "patch"]} />}

@@ -3,8 +3,8 @@
 import { useState } from "preact/hooks";
 import { about, inOneUnit } from "../../../shared/duration-text.ts";
 import { to } from "../app/router.ts";
-import { AttentionList, groupAttention } from "../fleet/attention-list.tsx";
-import { ClusterState } from "../fleet/cluster-state.tsx";
+import { AttentionList, groupAttention, MutedList } from "../fleet/attention-list.tsx";
+import { ClusterState, HealthNotes } from "../fleet/cluster-state.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { findAutostart } from "../fleet/node-table.tsx";
 import { useStatus } from "../live/status.ts";
@@ -27,6 +27,7 @@ export function Overview() {
       </Title>
       {degraded !== "" && <p class="note bad">{degraded}</p>}
       <AttentionList attention={attention} status={status} />
+      <MutedList muted={status.muted} />
       {ups?.fitSentence && ups.alarms.length === 0 && (
         <p class={`note ${ups.fits === "yes" && ups.armed ? "good" : "warn"}`}>
           <a href="/power">UPS</a>: {ups.sentence} {ups.fitSentence}
@@ -102,13 +103,15 @@ const COLUMNS: readonly Column<ClusterStatus>[] = [
   { heading: "Checked", class: "end", cell: ({ seenAgeMs }) => <Ago ms={seenAgeMs} /> },
 ];
 
-/** Its open run, and what autostart does or waits for. */
+/** What is down on purpose, its open run, and what autostart does or waits for. */
 function describeWork(cluster: ClusterStatus) {
-  const { run, autostart } = cluster;
+  const { run, autostart, health } = cluster;
   const isComingBack = autostart?.state === "starting" || autostart?.state === "waiting";
-  if (run === "" && !isComingBack) return null;
+  const hasNotes = health && (health.stopped || health.hostsOff.length + health.unchecked.length > 0);
+  if (run === "" && !isComingBack && !hasNotes) return null;
   return (
     <>
+      <HealthNotes cluster={cluster} />
       {isComingBack && (
         <p class="autostart busy">
           <span class="state">Autostart</span> {autostart.sentence}

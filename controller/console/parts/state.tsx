@@ -8,6 +8,10 @@ const TONES: Readonly<Record<string, readonly [Tone, string]>> = {
   already: ["good", "✔"],
   reached: ["good", "✔"],
   present: ["good", "●"],
+  serving: ["warn", "◐"],
+  down: ["bad", "✖"],
+  critical: ["bad", "✖"],
+  warning: ["warn", "▲"],
   stopped: ["calm", "○"],
   on: ["good", "●"],
   off: ["calm", "○"],
@@ -81,10 +85,11 @@ export const toneOf = (state: string): Tone => TONES[state]?.[0] ?? "unknown";
 export const signOf = (state: string): string => TONES[state]?.[1] ?? "?";
 const wordOf = (state: string): string => WORDS[state] ?? state;
 
-export function State({ is }: { readonly is: string }) {
+/** `as`: another state whose colour and sign it gets. */
+export function State({ is, as }: { readonly is: string; readonly as?: string | undefined }) {
   return (
-    <span class={`state ${toneOf(is)}`}>
-      <span aria-hidden="true">{signOf(is)}</span> {wordOf(is)}
+    <span class={`state ${toneOf(as || is)}`}>
+      <span aria-hidden="true">{signOf(as || is)}</span> {wordOf(is)}
     </span>
   );
 }

@@ -1,4 +1,4 @@
-/** What a restart or roll has achieved, for its summary: the versions that changed, and what still needs a restart. Pure. */
+/** What a run has achieved, for its summary: the versions that changed or differ, and what still needs a restart. Pure. */
 
 import { findProbedNode } from "../../../shared/definition/coordinator.ts";
 import { hasEnded } from "../../observations/observation-reader.ts";
@@ -8,6 +8,7 @@ import {
   listRunningProbes,
   type PendingRestart,
 } from "../../plan/pending-restart.ts";
+import { probesReadBy } from "../../plan/required-probes.ts";
 import { listLimitProbes } from "../../plan/server-limits.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
@@ -29,13 +30,16 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
   const { definition } = input;
   const { versions, limits } = plan;
   const isByTask = findToolNode(run) !== undefined;
-  if (!versions && !limits && !isByTask) return [];
+  // A product that is upgraded between a stop and a start may have been left half upgraded.
+  const checksStart = plan.verb === "start" && definition.running?.upgradedBy !== undefined;
+  if (!versions && !limits && !isByTask && !checksStart) return [];
   const readObservation = currentObservations(run, input);
   const snapshot = { cluster, definition, readObservation, baseline: plan.baseline };
   const nodes = listReturnedNodes(run);
   const effects = nodes.flatMap((node): Effect[] => {
     const ofLimits = limits?.[node.name] ? listLimitProbes(definition, node) : [];
-    const probes = [...new Set([...(versions ? listRunningProbes(definition, node) : []), ...ofLimits])];
+    const ofVersion = checksStart ? probesReadBy(definition, node, [definition.running?.version ?? '""']) : [];
+    const probes = [...new Set([...(versions ? listRunningProbes(definition, node) : ofVersion), ...ofLimits])];
     const isRead = probes.every((probe) =>
       hasEnded(readObservation(findProbedNode(snapshot, node.name, probe), probe)),
     );
@@ -43,7 +47,8 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
   });
   if (isByTask) effects.push(...readServers(run, input).awaited);
   const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
-  const sentence = versions ? "Checking what still needs a restart." : "Checking the resource limits of the servers.";
+  const ofServers = limits ? "Checking the resource limits of the servers." : "Checking the versions of the servers.";
+  const sentence = versions ? "Checking what still needs a restart." : ofServers;
   if (effects.length > 0 && input.now - timers.sinceMs < scaledDeadline(OUTCOME_WITHIN_MS, input.speed))
     return { sentence, timers, effects };
   const found = nodes.map((node) => ({
@@ -54,7 +59,9 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
   if (!Array.isArray(ofTool)) return ofTool;
   const names = nodes.map(({ name }) => name);
   const unfit = isByTask ? checkAfterTool(run, { ...input, timers }, names) : null;
-  if (unfit || !versions) return unfit ?? ofTool;
+  if (unfit) return unfit;
+  const mixed = versions || checksStart ? describeMixedVersions(found) : [];
+  if (!versions) return [...mixed, ...ofTool];
   const changes = found.flatMap(({ name, version }) =>
     version && versions[name] && version !== versions[name] ? [[name, `${versions[name]} to ${version}`] as const] : [],
   );
@@ -66,5 +73,15 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
   ];
   // Without a check of the settings, that could not be promised.
   const settled = definition.running?.settings === undefined ? [] : ["No restart is pending"];
-  return [...describeGroups("Version changed", changes), ...ofTool, ...(pending.length > 0 ? pending : settled)];
+  return [
+    ...describeGroups("Version changed", changes),
+    ...mixed,
+    ...ofTool,
+    ...(pending.length > 0 ? pending : settled),
+  ];
+}
+
+function describeMixedVersions(nodes: readonly { readonly name: string; readonly version: string }[]): string[] {
+  const known = nodes.flatMap(({ name, version }) => (version ? [[name, version] as const] : []));
+  return new Set(known.map(([, version]) => version)).size > 1 ? describeGroups("MIXED VERSIONS", known) : [];
 }

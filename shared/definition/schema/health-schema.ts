@@ -16,6 +16,8 @@ const problemSchema = z.strictObject({
   says: z.string().min(1).optional(),
   /** CEL, as in a rule, on the node that fails: true if that is normal there, as during a backup or a drain. */
   unless: expression.optional(),
+  /** CEL on the same node, yielding texts: what it is about. A mute ends at a new one. Left out: the nodes that fail. */
+  subjects: expression.optional(),
   /** What it means for the database and its users, in whole sentences. */
   cost: z.string().min(1),
   /** What a person does about it, in whole sentences. `{option}` is an option's value. */

@@ -154,8 +154,8 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
 
 function* listHealthExpressions({ health }: DefinitionFile): Generator<Written> {
   yield* all(["health"], { leads: health?.leads, repair: health?.repair });
-  for (const [name, { unless }] of Object.entries(health?.problems ?? {}))
-    yield* one(["health", "problems", name, "unless"], unless);
+  for (const [name, { unless, subjects }] of Object.entries(health?.problems ?? {}))
+    yield* all(["health", "problems", name], { unless, subjects });
 }
 
 function* listLayoutExpressions({ layout, probes }: DefinitionFile): Generator<Written> {

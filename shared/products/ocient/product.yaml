@@ -928,6 +928,7 @@ health:
       # The segments of a drained Foundation node are missing until it returns, and a rebuild is the repair at work.
       unless: >-
         declared.exists(n, "foundation" in n.roles && n.name in node.down) || segments.rows.all(r, r.status in ["INTACT", "REBUILDING"])
+      subjects: segments.rows.filter(r, r.status != "INTACT").map(r, string(int(r.n)) + " " + r.status)
       cost: Their data has less parity left, or is unavailable. Muster refuses a roll.
       remedy: >-
         Bring back every Foundation node that is down. If all run, find the segments in sys.segment_groups, check their drives,

@@ -1373,6 +1373,7 @@ health:
     copies-missing:
       from: [copies-online, last-copy, redundancy-needed]
       unless: '@copies < 2.0 || declared.exists(n, "leaf" in n.roles && n.name in node.down)'
+      subjects: '@leavesNotOnline + cluster.databases.filter(d, d.summary.lowerAscii() != "healthy").map(d, d.database_name)'
       cost: Some partitions have only one copy left. If that leaf fails, their database goes offline.
       remedy: >-
         On the master, SHOW LEAVES names the leaf that is not online. Check its memsql.log and its network; attach a detached one
@@ -1380,6 +1381,7 @@ health:
     aggregator-offline:
       from: [aggregators-online]
       unless: size(node.down) > 0
+      subjects: "@aggregatorsNotOnline"
       cost: That aggregator may not serve its clients. Muster refuses a stop.
       remedy: Bring it back if it is down. If it runs, check its memsql.log, and its network to the master.
     orphans:
