@@ -28,6 +28,10 @@ interface Entry {
 
 const catalogue = {
   "bad-input": { status: status.INVALID_ARGUMENT, remedy: "Fix the input, and try again." },
+  "no-such-problem": {
+    status: status.NOT_FOUND,
+    remedy: "`muster status --json` has the code of each problem as `reason`, and the muted ones under `muted`.",
+  },
   "not-found": {
     status: status.NOT_FOUND,
     remedy: "Check the name: `muster clusters`, `muster hosts`, `muster products`, `muster runs`.",

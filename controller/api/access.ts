@@ -63,6 +63,8 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   Skip: "operator",
   HostDead: "operator",
   AcceptChange: "operator",
+  MuteProblems: "operator",
+  LiftMutes: "operator",
   StartOrder: "operator",
   AskOrder: "operator",
   ListApprovals: "viewer",

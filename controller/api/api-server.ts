@@ -34,6 +34,7 @@ import { fleetAdmission, rightsOfCaller } from "./access.ts";
 import { fleetHandlers } from "./fleet-service.ts";
 import { type ConsoleLink, consoleCalls, memberCalls } from "./handlers/member-handler.ts";
 import { createReplicationCalls } from "./handlers/replication-handler.ts";
+import { keepMutes } from "./health/mute-keeper.ts";
 import { type LocalCalls, localCalls } from "./local-calls.ts";
 import { getNodeTable } from "./nodes/node-table.ts";
 
@@ -140,6 +141,7 @@ export async function openApi(options: ApiOptions): Promise<Api> {
     begin: (orchestrator) => {
       begun = orchestrator;
       void getNodeTable(orchestrator).keepCurrent(systemClock, log, signal);
+      void keepMutes(orchestrator, clock, log, signal);
       admitToFleet = fleetAdmission(orchestrator, rules);
       handlers = { ...fleetHandlers(orchestrator, log, signal, clock), ...handlers };
       updates.push(...all.map(({ health }) => keepHealth(orchestrator, health, clock, signal)));

@@ -17,6 +17,7 @@ import { followUpCalls } from "./handlers/follow-up-handler.ts";
 import { inventoryCalls } from "./handlers/inventory-handler.ts";
 import { logCalls } from "./handlers/log-handler.ts";
 import type { consoleCalls, memberCalls } from "./handlers/member-handler.ts";
+import { muteCalls } from "./handlers/mute-handler.ts";
 import { nodeCalls } from "./handlers/node-handler.ts";
 import { orderCalls } from "./handlers/order-handler.ts";
 import { planCalls } from "./handlers/plan-handler.ts";
@@ -48,6 +49,7 @@ export function fleetHandlers(
     ...statusCalls(context),
     ...nodeCalls(context),
     ...eventCalls(context),
+    ...muteCalls(context),
     ...planCalls(context),
     ...runCalls(context),
     ...logCalls(context),

@@ -24,6 +24,7 @@ import { addHosts } from "./commands/hosts.ts";
 import { addLog } from "./commands/log.ts";
 import { addLogin } from "./commands/login.ts";
 import { addController, addMembers } from "./commands/members.ts";
+import { addMute } from "./commands/mute.ts";
 import { addNodes, addWait } from "./commands/nodes.ts";
 import { addOkToStop } from "./commands/ok-to-stop.ts";
 import { addParse } from "./commands/parse.ts";
@@ -55,7 +56,7 @@ const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] 
   ["Daily work:", [addStatus, addPlan, ...changes, addExplain, addResume, addAbort, addLog, addDocs]],
   [
     "More about the state:",
-    [addEvents, addNodes, addHosts, addRuns, addTaskList, addWait, addWindows, addUps, addDoctor],
+    [addEvents, addMute, addNodes, addHosts, addRuns, addTaskList, addWait, addWindows, addUps, addDoctor],
   ],
   ["Follow and control a job:", [addWatch, addConsole, addTrace, addPause, addRetry, addSkip]],
   ["Practise, and single nodes or hosts:", [addRehearse, addOkToStop, addQuiesce, addHost]],

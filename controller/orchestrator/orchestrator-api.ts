@@ -11,6 +11,7 @@ import type { Approval, GivenApproval, WantedChange } from "../approvals/approva
 import type { AutostartDecision } from "../autostart/decide-autostart.ts";
 import type { WantedRecord } from "../autostart/wanted-record.ts";
 import type { DiscoveredSite } from "../discovery/discovered-site.ts";
+import type { Mute, MuteEvent } from "../health/mutes.ts";
 import type { DurationCounts } from "../journal/append-times.ts";
 import type { StoredEvent } from "../journal/journal-entry.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
@@ -229,6 +230,10 @@ export interface OrchestratorApi {
   notified(cluster: string): readonly Notified[];
   /** Writes to the journal that a receiver was told this, or that it is over. Throws not-leader. */
   recordNotified(cluster: string, told: Omit<Notified, "atMs"> & { readonly over: boolean }): Promise<void>;
+  /** By cluster, or `_fleet`. Some may have expired. */
+  mutes(): ReadonlyMap<string, readonly Mute[]>;
+  /** Throws not-leader. */
+  recordMute(cluster: string, event: MuteEvent): Promise<void>;
   /** How long this controller took to write to the journal. */
   appendTimes(): DurationCounts;
   /**

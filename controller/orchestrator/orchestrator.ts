@@ -24,7 +24,7 @@ import type { KnownCluster, Unusable } from "../store/cluster-registry.ts";
 import type { EventStore, Since } from "../store/event-store.ts";
 import { FLEET_LOG, type FleetEvent, type Restore } from "../store/fleet-events.ts";
 import type { NotifiedEvent } from "../store/notified.ts";
-import { notifiedLog, readWanted } from "../store/projection.ts";
+import { mutesLog, notifiedLog, readWanted } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { isArmed, UPS_LOG, type UpsEvent } from "../ups/ups-state.ts";
 import { prepareOverruling } from "./execution/overrule-gate.ts";
@@ -265,6 +265,12 @@ export class Orchestrator implements OrchestratorApi {
     const atMs = this.#dependencies.clock.wall();
     const event: NotifiedEvent = { type: "notified", ignorable: true, atMs, ...told };
     await this.#parts.store.write(notifiedLog(cluster), event);
+  };
+  mutes: OrchestratorApi["mutes"] = () => this.#parts.store.state.mutes;
+  recordMute: OrchestratorApi["recordMute"] = async (cluster, event) => {
+    this.#parts.leadership.mustLead();
+    await this.#parts.store.write(mutesLog(cluster), event);
+    this.#parts.announce();
   };
   appendTimes: OrchestratorApi["appendTimes"] = () => this.#dependencies.journal.appendTimes;
   run = (name: string): Promise<RunRecord> => this.#parts.runs.get(name);

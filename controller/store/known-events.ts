@@ -4,6 +4,7 @@
  */
 import type { ApprovalEvent } from "../approvals/approval.ts";
 import type { BootEvent } from "../autostart/wanted-record.ts";
+import type { MuteEvent } from "../health/mutes.ts";
 import type { OrderEvent } from "../orders/order-events.ts";
 import type { FactEvent } from "../run/model/facts.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
@@ -14,6 +15,7 @@ import type { NotifiedEvent } from "./notified.ts";
 const KNOWN: Readonly<
   Record<
     | (RunEvent | OrderEvent | FactEvent | NotifiedEvent | ApprovalEvent | FleetEvent | UpsEvent | BootEvent)["type"]
+    | MuteEvent["type"]
     | "applied"
     | "cluster-removed",
     true
@@ -84,6 +86,8 @@ const KNOWN: Readonly<
   administered: true,
   restored: true,
   notified: true,
+  "problems-muted": true,
+  "mutes-ended": true,
   "approval-asked": true,
   "approval-declined": true,
   "approval-outdated": true,

@@ -17,6 +17,7 @@ import { applyBootEvent, learnFromBoots } from "../autostart/boot-record.ts";
 import { learnWantedFromOrder, learnWantedFromRun, learnWantedFromUps } from "../autostart/learn-wanted.ts";
 import type { BootEvent, WantedRecord, WantedRecords } from "../autostart/wanted-record.ts";
 import { forgetRunning, NO_WANTED_RECORD } from "../autostart/wanted-record.ts";
+import { applyMuteEvent, type Mute, type MuteEvent } from "../health/mutes.ts";
 import { numberOf } from "../journal/chain.ts";
 import type { ListedMember } from "../observations/layout/read-layout.ts";
 import { isOrderId, ORDER, type OrderEvent } from "../orders/order-events.ts";
@@ -82,6 +83,8 @@ export interface StoredState extends HostChanges {
   readonly wanted: WantedRecords;
   /** By cluster: who was notified of what. */
   readonly notified: Map<string, readonly Notified[]>;
+  /** By cluster, or `_fleet`. Some may have expired. */
+  readonly mutes: Map<string, readonly Mute[]>;
   /** By cluster: its newest file, who applied it, and the number of versions. */
   readonly files: Map<
     string,
@@ -115,6 +118,7 @@ export const emptyState = (): StoredState => ({
   commands: new Map(),
   wanted: new Map(),
   notified: new Map(),
+  mutes: new Map(),
   files: new Map(),
   removed: new Map(),
   follows: new Map(),
@@ -131,6 +135,7 @@ export const readWanted = ({ wanted }: StoredState, cluster: string): WantedReco
 
 export const factsLog = (cluster: string) => `${cluster}.facts`;
 export const inventoryLog = (cluster: string) => `${cluster}.inventory`;
+export const mutesLog = (cluster: string): string => `${cluster}.mutes`;
 export const notifiedLog = (cluster: string) => `${cluster}.notified`;
 
 /** The number of events in a log. Infinite for a run or order that ended so long ago that nothing can follow. */
@@ -174,6 +179,8 @@ export function applyEvent(
     else if (kind === "approvals") applyApprovalEvent(state.approvals, event as ApprovalEvent);
     else if (kind === "facts") applyFactEvent(state, cluster, event as FactEvent);
     else if (kind === "inventory") applyFileEvent(state, cluster, event as InventoryEvent);
+    else if (kind === "mutes")
+      state.mutes.set(cluster, applyMuteEvent(state.mutes.get(cluster) ?? [], event as MuteEvent));
     else if (kind === "notified")
       state.notified.set(cluster, applyNotified(state.notified.get(cluster) ?? [], event as NotifiedEvent));
     else applyRunEvent(state, log, event as RunEvent, evolved ?? null, edit);
@@ -295,6 +302,7 @@ function applyFileEvent(state: StoredState, cluster: string, event: InventoryEve
     return;
   }
   state.files.delete(cluster);
+  state.mutes.delete(cluster);
   state.removed.set(cluster, version);
   doubtCluster(state, cluster, event.atMs);
 }

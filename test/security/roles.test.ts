@@ -64,6 +64,14 @@ const CALLS: Readonly<Record<FleetMethod, readonly Row[]>> = {
   GetUndo: [[MEMBERS, RUN]],
   GetResume: [[MEMBERS, RUN]],
   AcceptChange: [[OPERATORS, { cluster }]],
+  MuteProblems: [
+    [OPERATORS, { cluster }],
+    [FLEET_OPERATORS, { cluster: "_fleet" }],
+  ],
+  LiftMutes: [
+    [OPERATORS, { cluster }],
+    [FLEET_OPERATORS, { cluster: "_fleet" }],
+  ],
   GetStatus: [[MEMBERS, { cluster }]],
   WatchStatus: [[MEMBERS, { cluster }]],
   Diagnose: [[MEMBERS, { cluster }]],
@@ -174,6 +182,8 @@ const HTTP: Readonly<Record<string, Row>> = {
   "GET /v1/tasks": [MEMBERS],
   "GET /v1/runs/{run}/undo": [MEMBERS],
   "GET /v1/runs/{run}/resume": [MEMBERS],
+  "POST /v1/clusters/{cluster}/mutes": [OPERATORS, { forMs: 1000, reason: "known" }],
+  "DELETE /v1/clusters/{cluster}/mutes": [OPERATORS],
   "POST /v1/clusters/{cluster}/accepted-changes": [OPERATORS, { job: "bi-prod.1", reason: "seen" }],
   "GET /v1/hosts": [MEMBERS],
   "GET /v1/ok-to-stop": [MEMBERS],

@@ -1,19 +1,24 @@
 /** The problems of the fleet as messages: the worst first, each with its next step, and with when it was first seen. */
 
+import { FLEET } from "../../../shared/config/notifications.ts";
 import type { Attention, AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { HealthInput } from "../../../shared/wire/generated/muster/controller/v1/Health.ts";
 import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 import { type ClusterHealth, compareHealth } from "../../health/cluster-health.ts";
 import { listFleetProblems } from "../../health/fleet-problems.ts";
+import { findMute } from "../../health/mutes.ts";
 import { type Problem, toAttention } from "../../health/problem.ts";
 import type { ProblemCode } from "../../health/problems.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { listStrayHolds } from "../../plan/unfinished/needed-holds.ts";
+import { findProblemStart } from "../events/attached-history.ts";
 import type { CurrentCluster } from "../messages/cluster-state.ts";
 import { findAdvice } from "../messages/next-steps.ts";
 
 /** These problems get a start if one passes, also where a job has a next step of its own. */
 const MENDED_BY_START: readonly ProblemCode[] = ["node-differs", "debt"];
+
+export type ProblemMessage = Omit<Attention, "next"> & Pick<AttentionInput, "next">;
 
 export interface EvaluatedCluster {
   readonly current: CurrentCluster;
@@ -21,19 +26,19 @@ export interface EvaluatedCluster {
 }
 
 /** The problems of Muster itself, of the UPS, and of clusters without a usable file. */
-export function listOwnAttention(orchestrator: OrchestratorApi, wallMs: number): AttentionInput[] {
+export function listOwnAttention(orchestrator: OrchestratorApi, wallMs: number): ProblemMessage[] {
   const fleet = new Map(orchestrator.clusters().map((known) => [known.cluster.name, known]));
   const problems = listFleetProblems({
     unusable: orchestrator.listUnusable(),
     missing: orchestrator.listMissingClusters(),
     strayHolds: listStrayHolds(orchestrator.observations, fleet),
   });
-  const all: Attention[] = [
+  const all = [
     ...(orchestrator.redundancy()?.alarms ?? []),
     ...orchestrator.ups.describe().alarms,
     ...problems.map((problem) => toAttention(problem, problem.cluster)),
   ];
-  return addFirstSeen(orchestrator, "", all, wallMs);
+  return addMutes(orchestrator, addFirstSeen(orchestrator, "", all, wallMs), wallMs);
 }
 
 /** The clusters in the worst state first. */
@@ -41,19 +46,19 @@ export function listClusterAttention(
   orchestrator: OrchestratorApi,
   clusters: readonly EvaluatedCluster[],
   wallMs: number,
-): AttentionInput[] {
+): ProblemMessage[] {
   return clusters
     .toSorted((a, b) => compareHealth(a.health, b.health))
     .flatMap(({ current, health: { problems } }) => {
       const { name } = current.known.cluster;
       const steps = problems.some(({ command }) => !command) ? findAdvice(orchestrator, current, wallMs) : [];
       const attention = problems.map((problem) => addNextStep(problem, name, steps));
-      return addFirstSeen(orchestrator, name, attention, wallMs);
+      return addMutes(orchestrator, addFirstSeen(orchestrator, name, attention, wallMs), wallMs);
     });
 }
 
 /** A problem without a command of its own gets the advice for its cluster. Its own remedy counts where Muster has nothing to offer. */
-function addNextStep(problem: Problem, cluster: string, steps: readonly NextStepInput[]): AttentionInput {
+function addNextStep(problem: Problem, cluster: string, steps: readonly NextStepInput[]): ProblemMessage {
   if (problem.command) return toAttention(problem, cluster);
   const start = steps.find(({ verb, options, needs }) => verb === "start" && !options?.resumes && !needs);
   const next = MENDED_BY_START.includes(problem.code) ? (start ?? steps[0]) : steps[0];
@@ -68,16 +73,17 @@ const firstSeen = new WeakMap<OrchestratorApi, Map<string, ReadonlyMap<string, n
 function addFirstSeen(
   orchestrator: OrchestratorApi,
   owner: string,
-  problems: readonly AttentionInput[],
+  problems: readonly ProblemMessage[],
   wallMs: number,
-): AttentionInput[] {
+): ProblemMessage[] {
   const owners = firstSeen.get(orchestrator) ?? new Map<string, ReadonlyMap<string, number>>();
   firstSeen.set(orchestrator, owners);
   const before = owners.get(owner);
   const after = new Map<string, number>();
   const dated = problems.map((problem) => {
     const key = `${problem.cluster}/${problem.reason}/${problem.name}`;
-    const sinceMs = Math.round(Math.min(before?.get(key) ?? wallMs, wallMs));
+    const starts = [before?.get(key), findProblemStart(orchestrator, problem), wallMs];
+    const sinceMs = Math.round(Math.min(...starts.filter((start) => start !== undefined)));
     after.set(key, sinceMs);
     return { ...problem, sinceMs };
   });
@@ -86,8 +92,20 @@ function addFirstSeen(
   return dated;
 }
 
+function addMutes(orchestrator: OrchestratorApi, problems: ProblemMessage[], wallMs: number): ProblemMessage[] {
+  const all = orchestrator.mutes();
+  if (all.size === 0) return problems;
+  return problems.map((problem) => {
+    const ofCluster = problems.filter(({ cluster }) => cluster === problem.cluster);
+    const mute = findMute(all.get(problem.cluster || FLEET) ?? [], problem, ofCluster, wallMs);
+    return mute
+      ? { ...problem, mute: { who: mute.who, reason: mute.why, atMs: mute.atMs, untilMs: mute.untilMs } }
+      : problem;
+  });
+}
+
 /** Keeps the order within each severity. */
-export const sortBySeverity = (problems: readonly AttentionInput[]): AttentionInput[] =>
+export const sortBySeverity = (problems: readonly ProblemMessage[]): ProblemMessage[] =>
   problems.toSorted((a, b) => Number(b.severity === "critical") - Number(a.severity === "critical"));
 
 /** `severity`: of its worst problem that is not muted. */

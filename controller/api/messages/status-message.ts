@@ -1,10 +1,17 @@
 /** The status: one cluster or all, what needs a person, and what hinders this controller. */
 
+import { FLEET } from "../../../shared/config/notifications.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { natsAway, selectClusters } from "../context.ts";
-import { listClusterAttention, listOwnAttention, sortBySeverity, toHealthMessage } from "../health/problem-messages.ts";
+import {
+  listClusterAttention,
+  listOwnAttention,
+  type ProblemMessage,
+  sortBySeverity,
+  toHealthMessage,
+} from "../health/problem-messages.ts";
 import { createHealthReader } from "../health/read-health.ts";
 import { clusterView } from "./cluster-message.ts";
 import { currentCluster, lastSeenMs } from "./cluster-state.ts";
@@ -32,10 +39,11 @@ export function statusView(
     if (about === "") return cluster === "" || reason !== "definition-invalid";
     return (cluster === "" || about === cluster) && (selector === "" || reason === "definition-invalid");
   };
-  const attention = sortBySeverity([
+  const problems = sortBySeverity([
     ...listOwnAttention(orchestrator, wallMs).filter(isShown),
     ...listClusterAttention(orchestrator, evaluated, wallMs),
   ]);
+  const attention = problems.filter(({ mute }) => !mute);
   const severities = new Map(attention.toReversed().map((one) => [one.cluster, one.severity]));
   return {
     ...(redundancy && { redundancy }),
@@ -45,6 +53,7 @@ export function statusView(
       health: toHealthMessage(health, severities.get(current.known.cluster.name) ?? ""),
     })),
     attention,
+    muted: problems.filter(({ mute }) => mute),
     drained: [...drained.values()]
       .filter(({ clusters }) => selector === "" || known.some((one) => one.cluster.name in clusters))
       .map(drainedHostView),
@@ -60,6 +69,20 @@ export function statusView(
 export function attentionNow(orchestrator: OrchestratorApi, wallMs: number): AttentionInput[] {
   const { attention = [] } = statusView(orchestrator, "", wallMs, { summary: true });
   return attention.filter(({ reason = "" }) => !reason.startsWith("ups-"));
+}
+
+/** All problems of one cluster, muted ones too. `_fleet`: those of the controllers and the UPS. */
+export function listProblemsOf(orchestrator: OrchestratorApi, cluster: string, wallMs: number): ProblemMessage[] {
+  const readHealth = createHealthReader(orchestrator, wallMs);
+  const evaluated = orchestrator
+    .clusters()
+    .filter((known) => known.cluster.name === cluster)
+    .map((known) => currentCluster(orchestrator, known))
+    .map((current) => ({ current, health: readHealth(current) }));
+  return sortBySeverity([
+    ...listOwnAttention(orchestrator, wallMs).filter((problem) => (problem.cluster || FLEET) === cluster),
+    ...listClusterAttention(orchestrator, evaluated, wallMs),
+  ]);
 }
 
 function standby(orchestrator: OrchestratorApi): string {

@@ -129,6 +129,20 @@ export const CHANGE_ROUTES: readonly Route[] = [
       reason: words.min(1).describe("What you have checked, for the journal."),
     }),
   }),
+  callRoute("POST", "/v1/clusters/{cluster}/mutes", {
+    says: "Silences known problems for a stated time, or until they grow. The cluster _fleet has those of the controllers and the UPS.",
+    rpc: "MuteProblems",
+    body: z.strictObject({
+      problem: name.default("").describe("Its `reason` or `name`. Default: all present warnings of the cluster."),
+      forMs: z.int().positive().describe("How long, in milliseconds. At most 90 days."),
+      reason: words.min(1).describe("Why, for the status and the history."),
+    }),
+  }),
+  callRoute("DELETE", "/v1/clusters/{cluster}/mutes", {
+    says: "Lifts mutes.",
+    rpc: "LiftMutes",
+    query: z.strictObject({ problem: name.default("").describe("Its `reason` or `name`. Default: all."), reason }),
+  }),
   callRoute("POST", "/v1/hosts/{host}/dead", {
     says: "Declares a host dead: open runs continue without it.",
     rpc: "HostDead",

@@ -3,6 +3,7 @@
  */
 
 import { NO_WANTED_RECORD } from "../../../controller/autostart/wanted-record.ts";
+import { applyMuteEvent, type Mute } from "../../../controller/health/mutes.ts";
 import { Durations } from "../../../controller/journal/append-times.ts";
 import type { StoredEvent } from "../../../controller/journal/journal-entry.ts";
 import {
@@ -304,6 +305,11 @@ export class FakeOffice implements OrchestratorApi {
       .slice(0, most);
   endedRuns: RunResults = {};
   results = () => this.endedRuns;
+  readonly #mutes = new Map<string, readonly Mute[]>();
+  mutes = () => this.#mutes;
+  recordMute: OrchestratorApi["recordMute"] = async (cluster, event) => {
+    this.#mutes.set(cluster, applyMuteEvent(this.#mutes.get(cluster) ?? [], event));
+  };
   told: readonly Notified[] = [];
   listNotifiedClusters = () => ["bi-prod"];
   notified = () => this.told;
