@@ -18,6 +18,7 @@ import { subscribe } from "./agents/subscriptions.ts";
 import type { Api } from "./api/api-server.ts";
 import { HistoryRecorder } from "./api/events/history-recorder.ts";
 import { unreachableAdvice } from "./api/messages/hosts-message.ts";
+import { listProblemsOf } from "./api/messages/status-message.ts";
 import { chooseEpochSkip, clearPendingRestore, readPendingRestore } from "./backup/restore-backup.ts";
 import { Doctor } from "./doctor/doctor.ts";
 import type { HttpServer } from "./http/http-server.ts";
@@ -73,7 +74,7 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
       stopping.signal,
     );
     await listenToAgents(controller);
-    doctor.begin(controller);
+    doctor.begin(controller, (cluster) => listProblemsOf(controller.orchestrator, cluster, systemClock.wall()));
     const recorder = new HistoryRecorder(controller.orchestrator, controller.history, systemClock);
     void recorder.keepCurrent(stopping.signal);
     if (peers) keepRedundancy(controller, peers);

@@ -1,6 +1,7 @@
 /** Rules that keep the code easy to find one's way in. Each failure lists the files to change. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { PROBLEM_CODES } from "../controller/health/problems.ts";
 import { EVENT_RULES } from "../controller/run/model/event-rules.ts";
 import { PATCHING_KEYS } from "../shared/config/patching.ts";
 import { PROCEDURES } from "../shared/definition/procedures.ts";
@@ -197,6 +198,18 @@ test("only the decoder tells the kind of a planned phase from its other fields",
     (file) => /^controller\/(?!cli\/|console\/)/.test(file) && file !== "controller/plan/journalled-plan.ts",
   );
   expect(others.filter((file) => guesses.some((pattern) => pattern.test(read(file))))).toEqual([]);
+});
+
+test("only the model of health decides that something is a problem, and how severe it is", () => {
+  const outside = sources.filter((file) => !isGenerated(file) && !file.startsWith("controller/health/"));
+  const buildsProblems = (file: string) =>
+    /\b(toAttention|Attention(Input)?|ProblemMessage)\b|health\/problem\.ts/.test(read(file));
+  const setsCode = /\b(reason|code|severity): ["`][^ "`]+["`]/;
+  // The findings of doctor and the notices about jobs have codes and severities of their own.
+  const judged = outside.filter((file) => !/^controller\/(doctor\/|notifications\/notices\.ts)/.test(file));
+  expect(judged.filter((file) => buildsProblems(file) && setsCode.test(read(file)))).toEqual([]);
+  const raisesKnown = new RegExp(`\\breason: "(${PROBLEM_CODES.join("|")})"`);
+  expect(outside.filter((file) => raisesKnown.test(read(file)))).toEqual([]);
 });
 
 test("the interlock knows no verb, option or plan", () => {

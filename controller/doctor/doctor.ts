@@ -3,6 +3,7 @@ import { systemClock } from "../../shared/clock.ts";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
 import { NotLeaderError } from "../../shared/errors.ts";
 import { BUILD } from "../../shared/version.ts";
+import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { DiagnoseRequest } from "../../shared/wire/generated/muster/controller/v1/DiagnoseRequest.ts";
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
@@ -11,19 +12,24 @@ import { type FleetAccess, inspectFleet } from "./inspect-fleet.ts";
 import { inspectInstallation } from "./inspect-installation.ts";
 import { judgeFacts } from "./judge-facts.ts";
 
+/** The problems in the status of a cluster, muted ones too. An empty `cluster` means all. */
+type ListProblems = (cluster: string) => readonly AttentionInput[];
+
 export class Doctor {
   readRedundancy: (() => Redundancy) | undefined;
   readonly #config: ControllerConfig;
   /** By cluster: callers at the same time share one round of probes. */
   readonly #running = new Map<string, Promise<Diagnosis>>();
   #access: FleetAccess | null = null;
+  #listProblems: ListProblems = () => [];
 
   constructor(config: ControllerConfig) {
     this.#config = config;
   }
 
   /** From now on hosts and nodes are checked too. */
-  begin(access: FleetAccess): void {
+  begin(access: FleetAccess, listProblems: ListProblems): void {
+    this.#listProblems = listProblems;
     this.#access = access;
   }
 
@@ -49,6 +55,7 @@ export class Doctor {
     const state = !orchestrator ? "starting" : orchestrator.leading().leads ? "leading" : "not-leading";
     return judgeFacts({
       ...{ ...installation, fleet, atMs: systemClock.wall(), version: BUILD },
+      problems: fleet ? this.#listProblems(cluster) : [],
       redundancy: this.readRedundancy?.(),
       ups: orchestrator?.ups.describe(),
       invalidFiles: installation.invalidFiles.concat(

@@ -3,6 +3,7 @@
 import type { BootSetup } from "../../shared/definition/boot-setup.ts";
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import { describeError } from "../../shared/text.ts";
+import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
@@ -30,6 +31,8 @@ export interface Facts extends InstallationFacts {
   readonly fleet: FleetFacts | null;
   readonly redundancy?: Redundancy | undefined;
   readonly ups?: Ups | undefined;
+  /** Those of the status, muted ones too. */
+  readonly problems?: readonly AttentionInput[];
 }
 
 export interface ControllerFact {

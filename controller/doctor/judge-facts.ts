@@ -22,6 +22,7 @@ import type {
   NodeFact,
 } from "./facts.ts";
 import { type FindingCode, findWorstVerdict, groupResults, type Result } from "./findings.ts";
+import { judgeProblems } from "./judge-problems.ts";
 
 const MIB = 1024 ** 2;
 /** Below this share of free space a disk is low, unless that is still plenty, and full if it is next to nothing. */
@@ -41,6 +42,7 @@ export function judgeFacts(facts: Facts): Diagnosis {
     ...judgeInstallation(facts, atMs),
     ...(facts.ups ? judgeUps(facts.ups) : []),
     ...judgeObserving(facts),
+    ...judgeProblems(facts.problems ?? []),
     ...(fleet ? judgeFleet(fleet, facts) : [{ code: "fleet-unchecked", subject: "fleet" } as const]),
   ]);
   return {

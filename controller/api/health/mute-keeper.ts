@@ -1,6 +1,6 @@
 /** Ends the mutes whose problem has grown or passed. The status stops obeying a grown one at once; this keeps it from returning. */
 
-import type { Clock } from "../../../shared/clock.ts";
+import { type Clock, trySleep } from "../../../shared/clock.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { hasGrown, isSameProblem, type Mute } from "../../health/mutes.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
@@ -23,7 +23,7 @@ export async function keepMutes(
     if (!lastSeen.has(mute) || problems.some((one) => isSameProblem(one, mute))) lastSeen.set(mute, clock.now());
     return clock.now() - (lastSeen.get(mute) ?? 0) >= PASSED_AFTER_MS ? "the problem has passed" : null;
   };
-  while (!signal.aborted) {
+  while (await trySleep(clock, TURN_MS, signal)) {
     try {
       for (const [cluster, all] of orchestrator.leading().leads ? [...orchestrator.mutes()] : []) {
         const mutes = all.filter(({ untilMs }) => untilMs > clock.wall());
@@ -39,6 +39,5 @@ export async function keepMutes(
     } catch (err) {
       if (!signal.aborted) log.warn({ err }, "cannot end a mute; trying again");
     }
-    await clock.sleep(TURN_MS, signal).catch(() => undefined);
   }
 }

@@ -71,16 +71,17 @@ export function attentionNow(orchestrator: OrchestratorApi, wallMs: number): Att
   return attention.filter(({ reason = "" }) => !reason.startsWith("ups-"));
 }
 
-/** All problems of one cluster, muted ones too. `_fleet`: those of the controllers and the UPS. */
+/** All problems of one cluster, muted ones too. `_fleet` has those of the controllers and the UPS, and an empty `cluster` means all. */
 export function listProblemsOf(orchestrator: OrchestratorApi, cluster: string, wallMs: number): ProblemMessage[] {
+  const isWanted = (name: string): boolean => cluster === "" || name === cluster;
   const readHealth = createHealthReader(orchestrator, wallMs);
   const evaluated = orchestrator
     .clusters()
-    .filter((known) => known.cluster.name === cluster)
+    .filter((known) => isWanted(known.cluster.name))
     .map((known) => currentCluster(orchestrator, known))
     .map((current) => ({ current, health: readHealth(current) }));
   return sortBySeverity([
-    ...listOwnAttention(orchestrator, wallMs).filter((problem) => (problem.cluster || FLEET) === cluster),
+    ...listOwnAttention(orchestrator, wallMs).filter((problem) => isWanted(problem.cluster || FLEET)),
     ...listClusterAttention(orchestrator, evaluated, wallMs),
   ]);
 }

@@ -16,6 +16,8 @@ import type {
 import { expandFields, expandWords, placeholders, resolveTemplate } from "../../../shared/definition/template.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { IDLE_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
+import { listHealthProbes } from "../../health/health-rules.ts";
+import { SLOW_PROBES_EVERY_MS } from "../../health/rule-problems.ts";
 import { quoted } from "../../plan/runbook/typed-command.ts";
 import { formatBlock, formatCode, joinParagraphs, joinSentences, listCode } from "./markdown.ts";
 import type { TracedCommands } from "./traced-commands.ts";
@@ -63,7 +65,7 @@ export function describeProbe(
   const [sentence, lines] = byKind(WORK, probe, fill);
   const schedule = definition.proxy
     ? "the proxy's host on request"
-    : `${nameNodes({ roles: probe.on })} ${describeSchedule(probe)}`;
+    : `${nameNodes({ roles: probe.on })} ${describeSchedule(probe, listHealthProbes(definition).has(name))}`;
   const shown = lines.filter(Boolean);
   return joinParagraphs(
     `### Probe ${formatCode(name)}`,
@@ -127,7 +129,8 @@ function nameNodes(selector: SelectorDefinition): string {
   return `${roles ? `the ${roles.map(formatCode).join(" and ")} nodes` : "all nodes"}${isNot ? ` except the ${isNot}` : ""}`;
 }
 
-function describeSchedule(probe: ProbeDefinition): string {
+/** `isForHealth`: a rule about the cluster's health reads it. */
+function describeSchedule(probe: ProbeDefinition, isForHealth: boolean): string {
   if ("run" in probe && probe.intrusive) return `only before a start, because it ${probe.intrusive}`;
   if (probe.beats !== false) return `every ${formatDuration(IDLE_HEARTBEAT_MS)}`;
   const occasions: Readonly<Record<string, string>> = {
@@ -135,7 +138,8 @@ function describeSchedule(probe: ProbeDefinition): string {
     [FOR_DISCOVERY]: "`muster discover`",
   };
   const named = probe.verbs?.map((verb) => occasions[verb] ?? formatCode(verb)).join(", ");
-  return `on request${named ? ` (${named})` : ""}`;
+  const slowly = isForHealth ? `every ${formatDuration(SLOW_PROBES_EVERY_MS)}, and ` : "";
+  return `${slowly}on request${named ? ` (${named})` : ""}`;
 }
 
 const nameUser = (user: string | undefined, fill: Fill): string =>

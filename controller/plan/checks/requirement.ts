@@ -66,7 +66,9 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
   const unknown = shown.find((one) => one.shows === "unknown" && one.says !== "");
   const cause = holds === "yes" ? undefined : (against ?? unknown);
   const isOwn = requirement.self === "only" && cause?.node === question.self;
-  const detail = cause ? `${isOwn ? "" : `${cause.node}: `}${cause.says}` : "";
+  // A node that tells about the whole cluster is not the one at fault.
+  const link = requirement.enough === "told" && cause === against ? " reports" : ":";
+  const detail = cause ? `${isOwn ? "" : `${cause.node}${link} `}${cause.says}` : "";
   // Where one node decides, its own words say more than the count.
   const omitsCount = requirement.self === "only" || (shown.length === 1 && cause !== undefined);
   const evidence = [omitsCount ? "" : counted, detail].filter((part) => part !== "").join("; ");

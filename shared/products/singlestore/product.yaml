@@ -1454,7 +1454,7 @@ notes:
           cases:
             - { when: "size(cluster.databases) == 0", then: '"no database"' }
             - { when: "@down > 0", then: '"partitions OFFLINE"' }
-            - { when: "size(@healthy) == size(cluster.databases)", then: '"all copies online"' }
+            - { when: "size(@healthy) == size(cluster.databases) && @allLeavesOnline", then: '"all copies online"' }
             - { when: 'cluster.databases.exists(d, d.summary.lowerAscii() == "degraded")', then: '"copies MISSING"' }
           otherwise: '"copies ?"'
       is: '!@running ? [] : ["leaves " + string(size(@leavesOnline)) + "/" + string(size(cluster.leaves)), @word]'
