@@ -12,7 +12,7 @@ const TITLES: Readonly<Record<string, string>> = {
   leader: "New leader",
   version: "New version",
   reboot: "Reboot",
-  controller: "Controller started to lead",
+  controller: "Controller",
 };
 
 const COLUMNS: readonly Column<HistoryEvent>[] = [

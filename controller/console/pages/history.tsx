@@ -1,4 +1,6 @@
 /** The History page: all that has happened, or only the jobs, with the filters that find one. */
+import { useEffect } from "preact/hooks";
+import { go } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
 import { useStatus } from "../live/status.ts";
@@ -24,7 +26,12 @@ const OF_TIME: readonly Filter[] = [
 
 export function HistoryPage() {
   const status = useStatus();
-  const showsJobs = encodeFilters([SHOW, ...OF_JOBS]) !== "";
+  const showsJobs = readFilter(SHOW.key) !== "";
+  // A link with a state or a user asks for jobs.
+  useEffect(() => {
+    if (readFilter(SHOW.key) === "" && encodeFilters(OF_JOBS) !== "")
+      go(`/history${location.search}&show=jobs`, "replace");
+  }, []);
   const cluster = {
     key: "cluster",
     label: "Cluster",
@@ -61,15 +68,11 @@ function Events({ filters, query, page }: ListProps) {
       {value?.degraded && <p role="status">{value.degraded}</p>}
       {value?.events.length === 0 && <p>{query ? "No event matches." : "No events yet."}</p>}
       {value && value.events.length > 0 && <EventTable events={value.events} />}
-      {value?.nextCursor && (
-        <a class="more" href={`/history?${query}&cursor=${value.nextCursor}`}>
-          Older events
-        </a>
-      )}
-      <a class="more" href={`/history?show=jobs&${encodeFilters(filters.filter((one) => one !== SEVERITY))}`}>
+      {value?.nextCursor && <More href={`/history?${query}&cursor=${value.nextCursor}`}>Older events</More>}
+      <More href={`/history?show=jobs&${encodeFilters(filters.filter((one) => one !== SEVERITY))}`}>
         Find a job by its state or user
-      </a>
-      <ApprovalsLink />
+      </More>
+      <More href="/approvals">Approvals by a second person</More>
       <PageFoot command={`muster events${typeFilters(filters)}`} path={path} />
     </>
   );
@@ -83,19 +86,18 @@ function Jobs({ filters, query, page }: ListProps) {
       {problem && <ProblemNote problem={problem} />}
       {!value && !problem && <Loading what="the runs" />}
       {value && (query && value.runs.length === 0 ? <p>No run matches.</p> : <RunList runs={value.runs} />)}
-      {value?.nextCursor && (
-        <a class="more" href={`/history?show=jobs&${query}&cursor=${value.nextCursor}`}>
-          Older runs
-        </a>
-      )}
-      <ApprovalsLink />
+      {value?.nextCursor && <More href={`/history?show=jobs&${query}&cursor=${value.nextCursor}`}>Older runs</More>}
+      <More href="/approvals">Approvals by a second person</More>
       <PageFoot command={`muster runs${typeFilters(filters)} --orders`} path={path} />
     </>
   );
 }
 
-const ApprovalsLink = () => (
-  <a class="more" href="/approvals">
-    Approvals by a second person
-  </a>
+/** A link on a line of its own. */
+const More = ({ href, children }: Readonly<Record<"href" | "children", string>>) => (
+  <div>
+    <a class="more" href={href}>
+      {children}
+    </a>
+  </div>
 );
