@@ -83,7 +83,7 @@ export class HistoryRecorder {
     const [wallMs, now] = [this.#clock.wall(), orchestrator.now()];
     const { agents, listeningSince, speed } = orchestrator.observations;
     const status = statusView(orchestrator, "", wallMs, { summary: true });
-    const leaders = new Map(status.clusters?.map(({ name, health }) => [name, health?.leader]));
+    const shown = new Map(status.clusters?.map((one) => [one.name, one]));
     const clusters = new Map<string, ViewedCluster>();
     for (const { known, entries } of getNodeTable(orchestrator).readAll()) {
       const nodes = entries.map(({ node: { name, host }, state }) => ({
@@ -91,7 +91,14 @@ export class HistoryRecorder {
         isSilent: agentPresence(orchestrator.observations, host, now).is !== "present",
         version: state.isNow === "up" ? state.restart.version : "",
       }));
-      clusters.set(known.cluster.name, { leader: leaders.get(known.cluster.name) ?? "", nodes });
+      const { health, run, order, orderSentence } = shown.get(known.cluster.name) ?? {};
+      const isInJob = Boolean(run || (order && !orderSentence));
+      clusters.set(known.cluster.name, {
+        leader: health?.leader ?? "",
+        serving: health?.serving ?? "unknown",
+        isInJob,
+        nodes,
+      });
     }
     return {
       wallMs,

@@ -16,7 +16,7 @@ import {
   toLine,
 } from "./event.ts";
 import type { FleetView } from "./fleet-view.ts";
-import { PROBES_HEARD_MS } from "./problem-rows.ts";
+import { AGENTS_HEARD_MS } from "./problem-rows.ts";
 
 /** A mark with its new value. Null removes it. */
 export type MarkChange = readonly [key: string, value: string | null];
@@ -57,7 +57,7 @@ export class ChangeRows {
     for (const { id, changedMs } of this.#recent.values())
       if (!isWithin(FOLD_MS, changedMs, wallMs)) this.#recent.delete(id);
     const marks: MarkChange[] = [];
-    const unused = new Set(view.watchedMs >= PROBES_HEARD_MS ? this.#marks.keys() : []);
+    const unused = new Set(view.watchedMs >= AGENTS_HEARD_MS ? this.#marks.keys() : []);
     /** Returns the earlier value if there was another one. An empty value is unknown, and changes nothing. */
     const replace = (key: string, value: string): string | undefined => {
       unused.delete(key);

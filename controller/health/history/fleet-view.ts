@@ -23,6 +23,10 @@ export type ViewedProblem = Readonly<
 export interface ViewedCluster {
   /** Empty if none is seen. */
   readonly leader: string;
+  /** yes, no or unknown. */
+  readonly serving: string;
+  /** A job is working on it. */
+  readonly isInJob: boolean;
   readonly nodes: readonly ViewedNode[];
 }
 

@@ -16,12 +16,12 @@ import {
   toLine,
   toProblemKey,
 } from "./event.ts";
-import type { FleetView, ViewedProblem } from "./fleet-view.ts";
+import type { FleetView, ViewedNode, ViewedProblem } from "./fleet-view.ts";
 
 /** After three idle heartbeats, a new leader has heard every agent that lives. */
 export const AGENTS_HEARD_MS = 100_000;
-/** By then every probe has reported too, including those with a slow beat. */
-export const PROBES_HEARD_MS = 10 * 60_000;
+/** Within this time after a takeover or a job, the slow probes of health have been asked again, also in a large fleet. */
+export const RECHECKED_MS = 3 * 60_000;
 
 /** The journal alone tells whether these exist. */
 const OF_JOURNAL: ReadonlySet<string> = new Set<ProblemCode>(["run-paused", "order-paused", "approval-waiting"]);
@@ -39,14 +39,21 @@ const OF_DATABASE: ReadonlySet<string> = new Set<ProblemCode>([
   "member-undeclared",
   "layout-differs",
 ]);
+/** The rules of a product are checked only while the cluster serves and no job works on it. */
+const OF_RULES: ReadonlySet<string> = new Set<ProblemCode>(["unhealthy", "would-not-start", "health-unknown"]);
 const HEALTH_UNKNOWN: ProblemCode = "health-unknown";
+const LOGIN_REFUSED: ProblemCode = "login-refused";
+const NOT_SERVING: ProblemCode = "not-serving";
+
+/** An age in a message would be wrong by the time that somebody reads it. */
+const AGE = / \(last heard [^()]{1,40} ago\)/g;
 
 interface Row {
   event: HistoryEvent;
-  /** Whether this controller has seen the problem since it began to watch. */
+  /** Whether this controller has seen the problem since it began to watch, and since its rule was last unchecked. */
   isConfirmed: boolean;
   /** When an unconfirmed problem was first missing although its subjects were visible. */
-  missingSinceMs: number | null;
+  missingSince: Pick<FleetView, "wallMs" | "watchedMs"> | null;
 }
 
 export class ProblemRows {
@@ -60,14 +67,15 @@ export class ProblemRows {
     for (const [key, events] of Map.groupBy(stored, (event) => event.key))
       this.#rows.set(
         key,
-        events.map((event) => ({ event, isConfirmed: false, missingSinceMs: null })),
+        events.map((event) => ({ event, isConfirmed: false, missingSince: null })),
       );
   }
 
   /** Returns the rows that are new or have changed. */
   update(view: FleetView): HistoryEvent[] {
     const before = new Set(this.#listRows().map(({ event }) => event));
-    if (view.watchedMs < this.#watchedMs) for (const row of this.#listRows()) row.isConfirmed = false;
+    if (view.watchedMs < this.#watchedMs)
+      for (const row of this.#listRows()) [row.isConfirmed, row.missingSince] = [false, null];
     this.#watchedMs = view.watchedMs;
     const present = Map.groupBy(view.problems, ({ cluster, reason, name }) => toProblemKey(cluster, reason, name));
     for (const key of new Set([...this.#rows.keys(), ...present.keys()])) {
@@ -75,7 +83,7 @@ export class ProblemRows {
         ({ event }) => event.isOpen || isWithin(FOLD_MS, event.changedMs, view.wallMs),
       );
       const problems = present.get(key) ?? [];
-      const subjects = new Set(problems.flatMap((problem) => problem.subjects));
+      const subjects = new Set(problems.flatMap((problem) => problem.subjects.map(toLine)));
       const [problem] = problems;
       if (problem && isTrusted(problem, view)) this.#begin(key, rows, { ...problem, subjects: [...subjects] }, view);
       for (const row of rows) if (row.event.isOpen) follow(row, problem ? subjects : null, view);
@@ -120,7 +128,7 @@ export class ProblemRows {
         clusters: problem.cluster === "" ? [] : [problem.cluster],
         text: describe(problem, subjects.length < problem.subjects.length ? subjects : []),
       });
-      rows.push({ event, isConfirmed: true, missingSinceMs: null });
+      rows.push({ event, isConfirmed: true, missingSince: null });
     }
   }
 }
@@ -130,7 +138,7 @@ const listAffected = ({ subjects, recovered }: HistoryEvent): readonly string[] 
 
 /** `only`: the subjects of the row, if the message is about others too. */
 const describe = ({ message }: ViewedProblem, only: readonly string[]): string =>
-  toLine(only.length > 0 ? `New for ${listed(only)}: ${message}` : message);
+  toLine(only.length > 0 ? `About ${listed(only)}: ${message}` : message).replaceAll(AGE, "");
 
 function canTake({ isOpen, subjects, beganMs }: HistoryEvent, more: number, wallMs: number): boolean {
   const isGrowing = subjects.length === 0 || isWithin(TOGETHER_MS, beganMs, wallMs);
@@ -155,42 +163,53 @@ function isTrusted({ cluster, reason }: ViewedProblem, view: FleetView): boolean
 /** Notes which subjects of an open row have recovered, and ends it with the last. `present`: null if the problem is not in the view. */
 function follow(row: Row, present: ReadonlySet<string> | null, view: FleetView): void {
   const { event } = row;
-  const [cluster = ""] = event.clusters;
+  const { wallMs, watchedMs } = view;
   const end = (state: string, atMs: number): void => {
     row.event = changeEvent(event, atMs, { isOpen: false, state, recovered: [] });
+    row.missingSince = null;
   };
-  if (!present && view.isRemoved(cluster)) {
-    end("removed", view.wallMs);
-    return;
-  }
   const affected = listAffected(event);
-  const isWhole = present !== null && (present.size === 0 || affected.length === 0);
-  const missing = isWhole ? [] : affected.filter((subject) => !present?.has(subject));
-  const isPresent = isWhole || missing.length < affected.length;
-  if (isPresent) [row.isConfirmed, row.missingSinceMs] = [true, null];
-  if (isPresent && missing.length === 0) return;
-
-  const isOfJournal = OF_JOURNAL.has(event.code);
-  const nodes = (!isOfJournal && view.clusters.get(cluster)?.nodes) || [];
-  const unknown = nodes.filter((node) => (OF_DATABASE.has(event.code) ? node.isUnknown : node.isSilent));
-  const hidden = new Set(unknown.flatMap(({ name, host }) => [name, host]));
-  const recovered = missing.filter((subject) => !hidden.has(subject));
-  if ((nodes.length > 0 && unknown.length === nodes.length) || isUnchecked(event, view)) {
-    row.missingSinceMs = null;
-  } else if (isPresent || recovered.length < missing.length) {
-    row.missingSinceMs = null;
-    if (recovered.length > 0 && view.watchedMs >= AGENTS_HEARD_MS)
+  const missing = present?.size === 0 ? [] : affected.filter((subject) => !present?.has(subject));
+  const isPresent = present !== null && (affected.length === 0 || missing.length < affected.length);
+  const recovered = missing.length > 0 ? listVisible(event, missing, view) : [];
+  if (isPresent) {
+    [row.isConfirmed, row.missingSince] = [true, null];
+    if (recovered.length > 0 && watchedMs >= AGENTS_HEARD_MS)
       row.event = { ...event, recovered: [...event.recovered, ...recovered] };
+  } else if (!present && view.isRemoved(event.clusters[0] ?? "")) {
+    end("removed", wallMs);
+  } else if (recovered.length < missing.length || isUnchecked(event, view)) {
+    row.missingSince = null;
+    row.isConfirmed &&= !OF_RULES.has(event.code);
   } else {
-    row.missingSinceMs ??= view.wallMs;
-    if (!(row.isConfirmed || isOfJournal || view.watchedMs >= PROBES_HEARD_MS)) return;
-    end("ended", row.missingSinceMs);
-    row.missingSinceMs = null;
+    const since = row.missingSince ?? { wallMs, watchedMs };
+    row.missingSince = since;
+    if (row.isConfirmed || OF_JOURNAL.has(event.code) || watchedMs - since.watchedMs >= RECHECKED_MS)
+      end("ended", since.wallMs);
   }
 }
 
-/** Whether the rule behind a problem cannot be checked now. */
-const isUnchecked = ({ code, name, clusters }: HistoryEvent, { problems }: FleetView): boolean =>
-  code !== HEALTH_UNKNOWN &&
-  name !== "" &&
-  problems.some((one) => one.reason === HEALTH_UNKNOWN && one.name === name && one.cluster === clusters[0]);
+const hides = ({ code }: HistoryEvent, { isUnknown, isSilent }: ViewedNode): boolean =>
+  !OF_JOURNAL.has(code) && (OF_DATABASE.has(code) ? isUnknown : isSilent);
+
+/** The subjects on which the problem would be seen if they still had it. */
+function listVisible(event: HistoryEvent, subjects: readonly string[], { clusters }: FleetView): string[] {
+  const nodes = clusters.get(event.clusters[0] ?? "")?.nodes ?? [];
+  const hidden = new Set(nodes.flatMap((node) => (hides(event, node) ? [node.name, node.host] : [])));
+  return subjects.filter((subject) => !hidden.has(subject));
+}
+
+/** Whether the status would leave the problem out even if it still existed. */
+function isUnchecked(event: HistoryEvent, { clusters, problems }: FleetView): boolean {
+  const [name = ""] = event.clusters;
+  const cluster = clusters.get(name);
+  if (!cluster) return false;
+  const { nodes, serving, isInJob } = cluster;
+  if (nodes.every((node) => hides(event, node))) return true;
+  const mayBeDown = serving === "unknown" && nodes.some(({ isUnknown }) => isUnknown);
+  if (event.code === NOT_SERVING) return mayBeDown;
+  if (!OF_RULES.has(event.code)) return false;
+  const isCause = ({ cluster: about, reason, subjects }: ViewedProblem): boolean =>
+    about === name && (reason === LOGIN_REFUSED || (reason === HEALTH_UNKNOWN && subjects.includes(event.name)));
+  return isInJob || serving === "no" || mayBeDown || problems.some(isCause);
+}

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { FOLD_MS, type HistoryEvent, TOGETHER_MS } from "../../../../controller/health/history/event.ts";
 import { EventTracker } from "../../../../controller/health/history/event-tracker.ts";
 import type { FleetView, ViewedJob, ViewedProblem } from "../../../../controller/health/history/fleet-view.ts";
-import { AGENTS_HEARD_MS, PROBES_HEARD_MS } from "../../../../controller/health/history/problem-rows.ts";
+import { AGENTS_HEARD_MS, RECHECKED_MS } from "../../../../controller/health/history/problem-rows.ts";
 
 const MINUTE = 60_000;
 const WEEK = 7 * 86_400_000;
@@ -12,6 +12,8 @@ interface Seen extends Partial<Pick<FleetView, "problems" | "jobs" | "isRemoved"
   readonly silent?: readonly string[];
   readonly unknown?: readonly string[];
   readonly leader?: string;
+  readonly serving?: string;
+  readonly isInJob?: boolean;
   readonly versions?: Readonly<Record<string, string>>;
   readonly boots?: Readonly<Record<string, string>>;
 }
@@ -19,7 +21,7 @@ interface Seen extends Partial<Pick<FleetView, "problems" | "jobs" | "isRemoved"
 /** One cluster, db, whose nodes are named as their hosts. The first leader has watched it for long. */
 function openSite(nodes: readonly string[] = ["a", "b", "c"]) {
   const [rows, marks] = [new Map<string, HistoryEvent>(), new Map<string, string>()];
-  let [wallMs, watchedMs, leaders] = [START_MS, PROBES_HEARD_MS, 0];
+  let [wallMs, watchedMs, leaders] = [START_MS, RECHECKED_MS, 0];
   const createTracker = () =>
     new EventTracker({ recent: [...rows.values()], marks, readEvent: (id) => rows.get(id) }, `w${++leaders}`);
   let tracker = createTracker();
@@ -37,7 +39,16 @@ function openSite(nodes: readonly string[] = ["a", "b", "c"]) {
       watchedMs = 0;
     },
     see: (seen: Seen = {}, afterMs = 2_000) => {
-      const { silent = [], unknown = [], leader = "", versions = {}, boots = {}, ...rest } = seen;
+      const {
+        silent = [],
+        unknown = [],
+        leader = "",
+        serving = "yes",
+        isInJob = false,
+        versions = {},
+        boots = {},
+        ...rest
+      } = seen;
       [wallMs, watchedMs] = [wallMs + afterMs, watchedMs + afterMs];
       const viewed = nodes.map((name) => ({
         ...{ name, host: name, version: versions[name] ?? "" },
@@ -46,7 +57,7 @@ function openSite(nodes: readonly string[] = ["a", "b", "c"]) {
       }));
       const changes = tracker.update({
         ...{ wallMs, watchedMs, problems: [], jobs: [], isRemoved: () => false, ...rest },
-        clusters: new Map([["db", { leader, nodes: viewed }]]),
+        clusters: new Map([["db", { leader, serving, isInJob, nodes: viewed }]]),
         boots: new Map(Object.entries(boots)),
       });
       for (const event of changes.events) rows.set(event.id, event);
@@ -94,7 +105,7 @@ describe("problems", () => {
     site.see(dead("a"), 5 * MINUTE);
     expect(site.list()).toMatchObject([
       { subjects: ["a"], state: "open", changedMs: START_MS + 2_000 },
-      { subjects: ["b"], state: "ended", text: "New for b: agent-silent of a,b" },
+      { subjects: ["b"], state: "ended", text: "About b: agent-silent of a,b" },
     ]);
   });
 
@@ -113,6 +124,19 @@ describe("problems", () => {
     expect(site.list()).toMatchObject([{ state: "open" }, { state: "open" }]);
     site.see({ unknown: ["a"] });
     expect(site.list()).toMatchObject([{ state: "open" }, { state: "ended" }]);
+  });
+
+  test.each<[string, Seen]>([
+    ["a job", { isInJob: true }],
+    ["an outage", { serving: "no" }],
+    ["a silent master", { serving: "unknown", silent: ["a"] }],
+    ["a failing probe", { problems: [problem("health-unknown", ["copies"])] }],
+  ])("a broken rule is not over while %s keeps it from being checked, nor right after", (_, unchecked) => {
+    const site = openSite();
+    const unwell = { problems: [problem("unhealthy", [], { name: "copies" })] };
+    for (const seen of [unwell, unchecked, unchecked]) site.see(seen, RECHECKED_MS);
+    for (const seen of [{}, unwell]) site.see(seen);
+    expect(site.list()[0]).toMatchObject({ state: "open", count: 1 });
   });
 
   test("a silent agent is back once it reports, although its node is still unknown", () => {
@@ -145,7 +169,7 @@ describe("problems", () => {
     site.takeOver();
     site.see(dead("c"));
     const missedMs = site.now();
-    site.see(dead("c"), PROBES_HEARD_MS);
+    site.see(dead("c"), RECHECKED_MS);
     expect(site.list()).toMatchObject([
       { code: "node-differs", state: "ended", changedMs: missedMs },
       { code: "agent-silent", state: "open" },
