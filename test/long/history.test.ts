@@ -17,7 +17,7 @@ test("a problem that began under one controller ends under the next, in the same
   };
   const first = await findLeader([]);
   const standbys = [0, 1, 2].filter((at) => at !== first);
-  await scene.fault("bi-05:dead-host");
+  await scene.stage.agents.get("bi-05")?.kill();
   for (const at of standbys) await eventually("a standby lists it", async () => (await listSilences(at)).length > 0);
   const [began] = await listSilences(first);
 
@@ -29,10 +29,11 @@ test("a problem that began under one controller ends under the next, in the same
   );
   expect(await listSilences(next)).toEqual([began]);
 
-  await scene.fault("bi-05:dead-host", false);
+  await scene.stage.restartAgent("bi-05");
   for (const at of standbys) {
     await eventually("it has ended", async () => (await listSilences(at)).every(({ state }) => state === "ended"));
     expect(await listSilences(at)).toMatchObject([{ id: began?.id, beganMs: began?.beganMs }]);
-    expect((await list(at)).filter(({ kind }) => kind === "reboot")).toMatchObject([{ text: "bi-05 rebooted" }]);
+    // A restart of the agent is no reboot.
+    expect((await list(at)).filter(({ kind }) => kind === "reboot")).toEqual([]);
   }
 });
