@@ -5,7 +5,7 @@ import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlit
 import type { HistoryChanges } from "../health/history/change-rows.ts";
 import { EVENT_SEVERITIES, type EventSeverity, eventSchema, type HistoryEvent } from "../health/history/event.ts";
 
-/** About 200,000 events. */
+/** About 250,000 events. */
 const MAX_FILE_BYTES = 128 * 2 ** 20;
 /** With less free space than this, the file stops growing: the journal is on the same disk. */
 const DISK_RESERVE_BYTES = 256 * 2 ** 20;
@@ -20,11 +20,12 @@ const WHOLE_FLEET = "*";
 
 /**
  * An event has an entry for each of its clusters and for the whole fleet, at its beginning and at its last change. A page then costs one
- * seek for each scope and severity, however many events are stored. Commits do not wait for the disk, and a power cut loses only the last.
+ * seek for each scope and severity, however many events are stored.
+ * Nothing is synced: a slow disk would block the event loop, and with it the lease. What a power cut takes is read from NATS again.
  */
 const SCHEMA = `
+  PRAGMA synchronous = OFF;
   PRAGMA journal_mode = WAL;
-  PRAGMA synchronous = NORMAL;
   PRAGMA journal_size_limit = ${4 * 2 ** 20};
   CREATE TABLE IF NOT EXISTS events (
     id TEXT NOT NULL UNIQUE, is_open INTEGER NOT NULL, changed_ms INTEGER NOT NULL, json TEXT NOT NULL);
@@ -114,7 +115,7 @@ export class EventIndex {
   /** What `apply` was last given. Undefined in a new file. */
   readProgress(): unknown {
     const [row] = this.#run("SELECT json FROM progress");
-    return row && JSON.parse(String(row.json));
+    return row && this.#decode(row.json, (value) => value);
   }
 
   /** Stores the changes, and in the same transaction how far the stream has been read. */
@@ -169,7 +170,17 @@ export class EventIndex {
 
   #select(condition: string, ...values: SQLInputValue[]): HistoryEvent[] {
     const rows = this.#run(`SELECT json FROM events WHERE ${condition}`, ...values);
-    return rows.map(({ json }) => eventSchema.parse(JSON.parse(String(json))));
+    return rows.map(({ json }) => this.#decode(json, (value) => eventSchema.parse(value)));
+  }
+
+  /** SQLite does not notice damage inside a value. */
+  #decode<Value>(json: unknown, parse: (value: unknown) => Value): Value {
+    try {
+      return parse(JSON.parse(String(json)));
+    } catch (error) {
+      this.#discard();
+      throw error;
+    }
   }
 
   #transact(work: () => void): void {

@@ -1,6 +1,7 @@
 import { mkdtempDisposableSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createEvent, EVENT_SEVERITIES, type HistoryEvent } from "../../../controller/health/history/event.ts";
@@ -86,5 +87,14 @@ test("a damaged file fails once, and is then replaced by an empty one", () => {
   using scene = openIndex();
   writeFileSync(scene.file, "rubbish ".repeat(1_000));
   expect(() => scene.index.list(ALL)).toThrow("not a database");
+  expect(scene.index.readProgress()).toBeUndefined();
+});
+
+test("so is a file with a garbled event", () => {
+  using scene = openIndex();
+  scene.add([at(1)]);
+  using database = new DatabaseSync(scene.file);
+  database.exec("UPDATE events SET json = substr(json, 1, 20)");
+  expect(() => scene.index.list(ALL)).toThrow("JSON");
   expect(scene.index.readProgress()).toBeUndefined();
 });

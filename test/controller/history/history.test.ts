@@ -1,11 +1,12 @@
 /** The history on real NATS servers. */
-import { connect } from "nats";
+import { connect, type NatsConnection, NatsError, type StreamConfig } from "nats";
 import { expect, test, vi } from "vitest";
 import { createEvent, type HistoryEvent, toProblemKey } from "../../../controller/health/history/event.ts";
 import { EventIndex } from "../../../controller/history/event-index.ts";
 import { History } from "../../../controller/history/history.ts";
-import { HISTORY_STREAM, MAX_AGE_MS } from "../../../controller/history/history-batch.ts";
+import { HISTORY_STREAM, historyStream, MAX_AGE_MS } from "../../../controller/history/history-batch.ts";
 import type { Bus } from "../../../shared/bus/bus.ts";
+import { ensureStream } from "../../../shared/bus/nats-write.ts";
 import { type Clock, systemClock } from "../../../shared/clock.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { HISTORY_SUBJECT } from "../../../shared/subjects.ts";
@@ -87,6 +88,15 @@ test("the stream gives up its space when the store fills", async () => {
   }
   await connection.close();
   expect(limits).toEqual([32, 1, 32]);
+});
+
+test("a store that cannot reserve the stream's limit gets no stream without one", async () => {
+  const api_error = { code: 500, err_code: 10047, description: "insufficient storage resources available" };
+  const add = async ({ max_bytes }: StreamConfig): Promise<void> => {
+    if (max_bytes > 0) throw Object.assign(new NatsError("refused", "500"), { api_error });
+  };
+  const connection = { jetstreamManager: async () => ({ streams: { add } }) } as unknown as NatsConnection;
+  await expect(ensureStream(connection, historyStream(1, false))).rejects.toThrow("no storage left");
 });
 
 test("late batches of a deposed leader, and rubbish, are skipped", async () => {
