@@ -56,12 +56,8 @@ const fleet = async (): Promise<Handlers> => {
   const config = controllerConfigSchema.parse({ state: tmpdir(), rehearsal: {} });
   const doctor = new Doctor({ ...config, nats: { servers: [], replicas: 1 } });
   const agents = { describe: unknown, hostFacts: unknown };
-  doctor.begin({
-    orchestrator: Object.assign(office, { probe: unknown }),
-    agents,
-    presence: { collect: async () => {} },
-    certificates: undefined,
-  });
+  const orchestrator = Object.assign(office, { probe: unknown });
+  doctor.begin({ orchestrator, agents, presence: { collect: async () => {} }, certificates: undefined }, () => []);
   const handlers = {
     Diagnose: answerUnary(doctor.diagnose.bind(doctor), () => {}),
     ...fleetHandlers(office, log, stopping),

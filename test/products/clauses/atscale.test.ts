@@ -70,6 +70,15 @@ await testCases("atscale", atscaleScene(), {
     ["q1", { balancer: { state: "in" } }, "yes"],
     ["q1", { balancer: { state: "out" } }, "no: out of the load balancer"],
   ],
+  "conditions.answers": [
+    ["q1", {}, "yes"],
+    ["q1", { ping: { status: 503, body: "" } }, "no"],
+  ],
+  "conditions.takes-writes": [
+    ["e1", {}, "yes"],
+    ["e2", {}, "no"],
+    ["e1", { ports: STOPPED.ports }, "no"],
+  ],
 
   "rules.one-role": [
     ["c1", { declared: { c1: { roles: ["coordinator", "engine"] } } }, "yes"],
@@ -100,6 +109,10 @@ await testCases("atscale", atscaleScene(), {
   "rules.paused": [
     ["e1", {}, "yes"],
     ["e1", { postgres: { paused: true } }, "no: e1 cannot be stopped: Patroni is in maintenance mode"],
+  ],
+  "rules.in-maintenance": [
+    ["e1", {}, "yes"],
+    ["e1", { postgres: { paused: true } }, "no: e1 reports that Patroni is in maintenance mode"],
   ],
   "rules.paused-start": [
     ["e2", STOPPED, "yes"],

@@ -240,6 +240,19 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["m1", leaves("offline"), "no: m1 reports as not online: leaf 127.9.9.3:3306 offline"],
     ["m1", { ...leaves("offline"), node: { without: ["l1"] } }, "yes"],
   ],
+  "conditions.databases-online": [
+    ["m1", summary("degraded"), "yes"],
+    ["m1", summary("offline"), "no"],
+  ],
+  "rules.copies-online": [
+    ["m1", {}, "yes"],
+    ["m1", leaves("offline"), "no: m1 reports leaf 127.9.9.3:3306 offline"],
+    ["m1", summary("degraded"), "no: m1 reports database"],
+  ],
+  "rules.aggregators-online": [
+    ["m1", {}, "yes"],
+    ["m1", { cluster: { aggregators: { state: "offline" } } }, "no: m1 reports aggregator"],
+  ],
   "rules.orphans": [["m1", ORPHAN, "no: m1 has orphan partitions: sales_0 on 127.9.9.3:3306"]],
   "rules.redundancy-needed": [
     ["m1", { needs: { restore: [{ each: "sales" }] } }, "no: m1 would restore redundancy on sales"],
