@@ -1,4 +1,4 @@
-/** A real Alertmanager on this machine, which notifies nobody. */
+/** A real Alertmanager on this machine, which notifies nobody but a webhook of the test. */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,11 +16,18 @@ export interface Alertmanager extends AsyncDisposable {
 interface AlertmanagerOptions {
   /** Its basic login: the bcrypt hash of each user's password. */
   readonly users?: Readonly<Record<string, string>>;
+  /** It gets every alert, with Alertmanager's default delays. */
+  readonly webhook?: string;
 }
 
-export async function startAlertmanager(program: string, { users }: AlertmanagerOptions = {}): Promise<Alertmanager> {
+export async function startAlertmanager(
+  program: string,
+  { users, webhook }: AlertmanagerOptions = {},
+): Promise<Alertmanager> {
   const folder = mkdtempSync(join(tmpdir(), "muster-alertmanager-"));
-  writeFileSync(join(folder, "config.yaml"), "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n");
+  const receivers = [{ name: "test", webhook_configs: webhook ? [{ url: webhook }] : [] }];
+  const route = { receiver: "test", group_by: ["alertname"] };
+  writeFileSync(join(folder, "config.yaml"), JSON.stringify({ route, receivers }));
   writeFileSync(join(folder, "web.yaml"), JSON.stringify({ basic_auth_users: users }));
   const running = execa(
     existsSync(TEMPLATES) ? program : withTemplatesIn(folder, program),

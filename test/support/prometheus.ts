@@ -7,13 +7,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 
-export async function startPrometheus(program: string, readMetrics: () => string) {
-  const exporter = createServer((_, response) => response.setHeader("content-type", "text/plain").end(readMetrics()));
+/** `settings`: more keys of its configuration. */
+export async function startPrometheus(
+  program: string,
+  readMetrics: () => string | Promise<string>,
+  { scrapeEvery = "1s", settings = {} } = {},
+) {
+  const exporter = createServer(async (_, response) =>
+    response.setHeader("content-type", "text/plain").end(await readMetrics()),
+  );
   await once(exporter.listen(0, "127.0.0.1"), "listening");
   const folder = mkdtempSync(join(tmpdir(), "muster-prometheus-"));
   const target = `127.0.0.1:${(exporter.address() as AddressInfo).port}`;
-  const config = `scrape_configs: [{ job_name: shop, scrape_interval: 1s, static_configs: [{ targets: ["${target}"] }] }]`;
-  writeFileSync(join(folder, "config.yaml"), config);
+  const job = { job_name: "shop", scrape_interval: scrapeEvery, static_configs: [{ targets: [target] }] };
+  writeFileSync(join(folder, "config.yaml"), JSON.stringify({ scrape_configs: [job], ...settings }));
   const flags = ["--config.file=config.yaml", "--storage.tsdb.path=data", "--web.listen-address=127.0.0.1:0"];
   const running = execa(program, flags, { cwd: folder, reject: false });
   const url = await new Promise<string>((resolve, reject) => {

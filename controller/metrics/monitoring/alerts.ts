@@ -22,7 +22,7 @@ export interface Alert {
 }
 
 /** Prometheus' default of a minute would come on top of every delay. */
-const EVALUATED_EVERY = "15s";
+const EVALUATED_EVERY = "5s";
 
 /** Routes and silences depend on these, so a released name never changes. */
 const NAMES: Partial<Record<ProblemCode, AlertName>> = {

@@ -69,13 +69,13 @@ test("nodes are counted by their version and their need for a restart, also wher
   const world = upWorld();
   const processes = { processes: [{ pid: 7, name: "java", shown: "/opt/atscale/versions/2024.1.0/jre/bin/java" }] };
   world["bi-04"] = { ...world["bi-04"], processes, replaced: { programs: ["/usr/lib/libc.so.6"] } };
-  world["bi-05"] = { ...world["bi-05"], replaced: undefined };
+  world["bi-05"] = { ...stoppedWorld()["bi-05"] };
   expect(read(officeOf(JSON.parse(JSON.stringify(world))))).toMatchObject({
     'muster_restart_nodes{cluster="bi-prod",needed="yes"}': 1,
-    'muster_restart_nodes{cluster="bi-prod",needed="no"}': 3,
-    'muster_restart_nodes{cluster="bi-prod",needed="unknown"}': 1,
+    'muster_restart_nodes{cluster="bi-prod",needed="no"}': 1,
+    'muster_restart_nodes{cluster="bi-prod",needed="unknown"}': 3,
     'muster_version_nodes{cluster="bi-prod",version="2024.1.0"}': 1,
-    'muster_version_nodes{cluster="bi-prod",version="unknown"}': 4,
+    'muster_version_nodes{cluster="bi-prod",version="unknown"}': 3,
   });
 });
 
