@@ -9,7 +9,7 @@ export const HOLD_FOLDER = "/etc/systemd/system.control";
 export const HOLD_PREFIX = "zz-held-by-muster-";
 
 /** The id has the form of a node's command, because agents file holds under such ids. `run` has stopped the node. */
-export const nameBootHold = (run: string, node: string, cause: "reboot" | "power-off"): string =>
+export const nameBootHold = (run: string, node: string, cause: "reboot" | "power-off" | "two-leaders"): string =>
   `${run}/boot/${node}/${cause}/1`;
 
 /** Every other hold belongs to a task. */

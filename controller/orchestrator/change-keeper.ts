@@ -16,11 +16,12 @@ import type { ObservationStore } from "../observations/observation-store.ts";
 import { mayCloseOrder } from "../orders/occupancy.ts";
 import { listOpenCommands } from "../orders/order.ts";
 import { ORDER } from "../orders/order-events.ts";
+import { TWO_LEADERS } from "../plan/checks/two-leaders.ts";
 import type { Facts } from "../plan/plan-types.ts";
 import { listAttempts, type RunningCommand } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import { isBootHoldNeeded, isHoldNeeded, listStrayHolds } from "../plan/unfinished/needed-holds.ts";
-import { type ClosedChange, isAttended, isUnfinishedChange, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { type ClosedChange, isAcceptable, isAttended, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import type { FactEvent } from "../run/model/facts.ts";
 import type { Run } from "../run/model/run.ts";
 import { listMissingHolds } from "../run/tasks/shared-holds.ts";
@@ -28,6 +29,7 @@ import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import { factsLog } from "../store/projection.ts";
 import type { OrderRegistry } from "./orders/order-registry.ts";
+import { RivalKeeper } from "./rival-keeper.ts";
 import { findOpenRun } from "./run-registry.ts";
 
 interface ChangeKeeperDependencies {
@@ -44,6 +46,7 @@ interface ChangeKeeperDependencies {
 }
 
 export class ChangeKeeper {
+  readonly #rivals: RivalKeeper;
   readonly #dependencies: ChangeKeeperDependencies;
   /** The commands whose agents are being asked. */
   readonly #asking = new Set<string>();
@@ -52,6 +55,7 @@ export class ChangeKeeper {
 
   constructor(dependencies: ChangeKeeperDependencies) {
     this.#dependencies = dependencies;
+    this.#rivals = new RivalKeeper(dependencies);
   }
 
   /**
@@ -104,9 +108,10 @@ export class ChangeKeeper {
     if (isOfRun || mayCloseOrder(store.state.orders.open.values(), job, host)) await agents.closeRun(host, job);
   }
 
-  /** Asks for the holds that running runs wait for. Returns at once. */
+  /** Asks for the holds that running runs wait for, and for those of rival leaders. Returns at once. */
   placeHolds(): void {
     const { store, clusters, observations, agents, log } = this.#dependencies;
+    this.#rivals.placeHolds();
     for (const run of store.state.runs.values()) {
       const definition = clusters.known.get(run.cluster.name)?.definition;
       if (run.life.is !== "running" || !definition) continue;
@@ -145,6 +150,7 @@ export class ChangeKeeper {
     const known = clusters.known.get(cluster);
     // A journal that lacks the cluster cannot know what the hold protects.
     if (!known && !store.state.removed.has(cluster)) return true;
+    if (readNodeCommand(id).action === TWO_LEADERS) return this.#rivals.isHoldNeeded(id, host);
     if (!isBootHold(id)) return isHoldNeeded(facts(cluster), id);
     if (!known) return false;
     // In a manual run a person starts the node, so no command of Muster lifts the hold.
@@ -167,12 +173,17 @@ export class ChangeKeeper {
   /** Closes what a job has left unfinished, and returns that. Throws not-found, wrong-run-state. */
   async accept(name: string, job: string, who: string, reason: string): Promise<ClosedChange[]> {
     const { clusters, facts, clock } = this.#dependencies;
+    if (job === TWO_LEADERS) {
+      const closed = await this.#rivals.accept(name, who, reason);
+      await this.liftHolds();
+      return [closed];
+    }
     const lifted = await this.#liftStrayHolds(name, job, who, reason);
     if (lifted.length > 0) return lifted;
     const known = { cluster: clusters.get(name).cluster, facts: facts(name) };
     if (isAttended(known, job))
       throw new MusterError("wrong-run-state", `${job} is still being worked on; finish or abort that first`);
-    const changes = listUnfinished(known).filter(isUnfinishedChange);
+    const changes = listUnfinished(known).filter(isAcceptable);
     const own = changes.filter((one) => one.job === job);
     if (own.length === 0) {
       const others = listNames([...new Set(changes.map((one) => one.job))]) || "none";

@@ -95,7 +95,7 @@ function planProcedure(request: PlanRequest): Plan {
   const ofLayout = judgeLayout(request, snapshot, nodes, allPhases);
   const baseline = baselines(snapshot, nodes, request.facts);
   const ofStart = judgeStartEvidence(request, { ...snapshot, baseline }, nodes, allPhases, bound.boundNodes);
-  const unfinished = judgeUnfinished(request, nodes, allPhases);
+  const unfinished = judgeUnfinished(request, nodes, allPhases, bound.bindings);
   const fit = judgeJobFit(request, snapshot, allPhases);
   const unchecked = judgeUncheckedPhases(snapshot, request, bound.boundNodes);
   const ofRules = parts.length > 0 ? refusals(request, snapshot, nodes, allPhases, bound.boundNodes) : [];

@@ -26,6 +26,7 @@ import type {
   RunningCommand,
   TaskChanges,
 } from "./unfinished/changes.ts";
+import type { Rivalry } from "./unfinished/rivalry.ts";
 import type { LostTask } from "./unfinished/update-changes.ts";
 import type { VersionChange } from "./unfinished/version-changes.ts";
 
@@ -77,7 +78,7 @@ export interface BindingFact {
   readonly copies?: readonly Copy[];
 }
 
-/** Ask `listUnfinished` about its trials, drains, patches, commands and open jobs. */
+/** Ask `listUnfinished` about its trials, drains, patches, commands, open jobs and rivalry. */
 export interface Facts {
   readonly bindings: Readonly<Record<string, BindingFact>>;
   /** The bindings of which a copy could be read before the last stop. That counts if the stop was interrupted before its record. */
@@ -93,6 +94,7 @@ export interface Facts {
   readonly changes?: TaskChanges;
   readonly versionChanges?: readonly VersionChange[];
   readonly changedNodes?: ChangedNodes;
+  readonly rivalry?: Rivalry;
   /** These three are stored apart from the facts. */
   readonly patches?: readonly PatchChange[];
   readonly commands?: readonly RunningCommand[];

@@ -12,8 +12,8 @@ import { findLastAttempts, type NodeChange } from "../../plan/unfinished/changes
 import { describeAttempt, describeUnfinished } from "../../plan/unfinished/describe-unfinished.ts";
 import {
   type ClusterFacts,
+  isAcceptable,
   isAttended,
-  isUnfinishedChange,
   listUnfinished,
   type Unfinished,
 } from "../../plan/unfinished/unfinished.ts";
@@ -44,7 +44,7 @@ async function listTasks(orchestrator: OrchestratorApi, name: string): Promise<T
     tasks: records.flatMap((known) => describeTasks(known, offers)),
     unfinished: records.flatMap((known) =>
       listUnfinished(known)
-        .filter((one) => isUnfinishedChange(one) && !isAttended(known, one.job))
+        .filter((one) => isAcceptable(one) && !isAttended(known, one.job))
         .map((one) => describeChange(known.cluster.name, one)),
     ),
     unanswered: hosts.filter((host) => !offers.has(host)),

@@ -1,5 +1,6 @@
 /** The tasks of clusters, and the changes that are unfinished. */
 
+import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { groupTaskResults, listTaskTraits } from "../../../shared/tasks.ts";
 import type { AcceptedChanges } from "../../../shared/wire/generated/muster/controller/v1/AcceptedChanges.ts";
@@ -17,7 +18,11 @@ export function renderTasks(message: TaskList, style: TextStyle): string {
     ...(unanswered.length > 0
       ? [`No list from ${listNames(unanswered)}: the agent is silent, or must be upgraded.`]
       : []),
-    ...unfinished.map(({ cluster, message: text }) => `${cluster}: ${text}.`),
+    ...unfinished.map(({ cluster, job, kind, message: text }) => {
+      const closing = formatSteering({ do: "accept-change", target: cluster, job });
+      const how = ` Muster starts no rival until it is rebuilt. Save its writes and give it a new copy, then: ${closing}`;
+      return `${cluster}: ${text}.${kind === "two-leaders" ? how : ""}`;
+    }),
   ];
   const blocks = [...tasks.map((task) => renderTask(task, style)), notes.flatMap((note) => wrap(note, style.width))];
   return blocks.flatMap((lines) => lines.join("\n") || []).join("\n\n");

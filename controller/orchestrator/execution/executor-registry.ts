@@ -8,6 +8,7 @@ import { withFeatureFlags } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
+import type { Facts } from "../../plan/plan-types.ts";
 import { getServedCluster, listProxyTargets } from "../../plan/proxies/proxy-target.ts";
 import { containErrors } from "../../run/decide/contain-errors.ts";
 import { decide } from "../../run/decide/decide-run.ts";
@@ -53,7 +54,7 @@ export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
     await Promise.allSettled([...this.#executing]);
   }
 
-  startExecutor(run: Run): void {
+  startExecutor(run: Run, readFacts: () => Facts | undefined): void {
     const { definitions, held, log, signal, onEvent, onLost, ...rest } = this.#dependencies;
     const definition = held.find(run.cluster.product, run.digest) ?? definitions.get(run.cluster.product);
     if (!definition) {
@@ -64,6 +65,7 @@ export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
     const executor: RunExecutor = new RunExecutor(run, withFeatureFlags(definition, run.cluster.options), {
       ...rest,
       log,
+      readFacts,
       decider: containErrors(rest.decider ?? decide, (err) => log.error({ run: run.id, err }, "cannot decide a run")),
       proxies: listProxyTargets(run.cluster, ({ name, product }) => {
         const digest = run.plan.proxies?.find((one) => one.name === name)?.digest;

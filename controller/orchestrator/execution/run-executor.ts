@@ -63,6 +63,7 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
   readonly decider?: typeof decide | undefined;
   /** Those that the plan uses. */
   readonly proxies?: readonly ProxyTarget[];
+  readonly readFacts?: () => DecisionInput["facts"];
   readonly askSite?: AskSite | undefined;
   /** Called after each event and each new sentence. */
   readonly onChange: (event: RunEvent | null) => void;
@@ -202,6 +203,7 @@ export class RunExecutor {
     const { observations, clock, speed } = this.#dependencies;
     const { definition } = this;
     const outside = {
+      facts: this.#dependencies.readFacts?.(),
       proxies: this.#proxies.targets,
       siteAnswers: this.#siteChecks.answers,
       hostPower: this.#hostPower.answer,

@@ -174,7 +174,8 @@ export class RunStarter {
     const current = store.state.runs.get(run.id);
     // During the write, other code may have requested probes with a higher token. Only observations requested from now
     // on count.
-    if (current) executors.startExecutor({ ...current, floor: lease.nextToken() });
+    if (current)
+      executors.startExecutor({ ...current, floor: lease.nextToken() }, () => store.state.facts.get(run.cluster.name));
   }
 
   /** Writes the first event of a run and begins to execute it. Returns its id. */
@@ -216,7 +217,7 @@ export class RunStarter {
       log.warn({ run: id, who, reason }, "starts without the approval that the cluster needs");
     const run = store.state.runs.get(id);
     if (!run) throw new MusterError("internal", `run ${id} is in the journal but not in memory`);
-    executors.startExecutor(run);
+    executors.startExecutor(run, () => store.state.facts.get(run.cluster.name));
     return id;
   }
 

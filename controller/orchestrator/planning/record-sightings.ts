@@ -1,4 +1,4 @@
-/** Writes to the journal what must still be known once a cluster is down: members that its file lacks, versions that have changed, and nodes that served or rejoined by themselves. */
+/** Writes to the journal what must still be known once a cluster is down: two leaders, members that its file lacks, versions that have changed, and nodes that served or rejoined by themselves. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { bootsLog, readRunNumber } from "../../autostart/boot-record.ts";
@@ -13,10 +13,12 @@ import { findHostDrain, listUnfinished } from "../../plan/unfinished/unfinished.
 import { arrangeCluster, isNeededAtStart } from "../../plan/walk/members.ts";
 import { factsLog, readWanted } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
+import { recordRivalry } from "./record-rivalry.ts";
 
 export async function recordSightings(dependencies: BindingRecorderDependencies): Promise<void> {
   const { store, clusters, runs, observations, clock } = dependencies;
-  for (const { cluster, definition } of clusters.known.values()) {
+  for (const known of clusters.known.values()) {
+    const { cluster, definition } = known;
     const open = runs.openOf(cluster.name);
     // Observations from before the end of the last run say nothing about now.
     const floor = open ? 0 : (runs.last(cluster.name)?.floor ?? 0);
@@ -26,6 +28,7 @@ export async function recordSightings(dependencies: BindingRecorderDependencies)
     });
     const { baseline } = open?.plan ?? store.state.facts.get(cluster.name) ?? noFacts;
     const snapshot = { cluster, definition, readObservation, baseline };
+    await recordRivalry(dependencies, known, snapshot);
     // No run changes the addresses of a host, and its first roll call after a boot carries no token.
     const readAny = latestObservations(observations, cluster.name, clock.now());
     await recordUndeclared(dependencies, {

@@ -11,6 +11,7 @@ import { type Copies, copiesOf, describeCopies, furthest } from "../../observati
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest } from "../plan-types.ts";
+import { listRivalsLeftOut, omitCopies } from "../unfinished/judge-rivalry.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import {
   advisedOf,
@@ -58,11 +59,14 @@ export function copiesToGoBy(
     if (!parts.includes("start")) return null;
     if (parts[0] !== "start" && listPossiblyBound(request, snapshot, name).length > 0) return null;
   }
-  const leftOut = listComparable(cluster, definition, request.verb, options);
+  const rivals = listRivalsLeftOut(request, options.without);
+  const leftOut = listComparable(cluster, definition, request.verb, options).filter(
+    (node) => !rivals.includes(node.name),
+  );
   const stopped = leftOut.filter((node) => isStopped(snapshot, node)).map((node) => node.name);
   const copies = copiesOf(cluster, definition, name, request.readObservation, options.without, stopped);
   const fact = facts.bindings[name];
-  const recorded = fact?.copies ?? [];
+  const recorded = fact?.copies?.filter(({ node }) => !rivals.includes(node)) ?? [];
   const identity = recorded.find(({ node }) => node === fact?.node)?.of ?? fact?.identity ?? null;
   const wasReadable = facts.readableBindings?.includes(name) ?? false;
   if (!copies) return null;
@@ -70,7 +74,7 @@ export function copiesToGoBy(
   const undeclared = recorded.filter(
     ({ node }) => node !== fact?.node && !findNode(cluster, node) && !cluster.retired?.includes(node),
   );
-  const compared = addUndeclaredCopies(rankWithRecord(copies, recorded), undeclared);
+  const compared = addUndeclaredCopies(rankWithRecord(omitCopies(copies, rivals), recorded), undeclared);
   return { name, copies: compared, recorded, identity, wasReadable };
 }
 

@@ -28,7 +28,15 @@ export function describeUnfinished(one: Unfinished): string {
       return describeTrial(one.node, one.trial);
     case "debt":
       return `${one.debt.node}: ${one.debt.what} (run ${one.job})`;
+    case "two-leaders":
+      return describeSides(one);
   }
+}
+
+function describeSides({ rivals, kept }: Unfinished<"two-leaders">): string {
+  const names = rivals.map((side) => listNames(side)).join(" and ");
+  if (kept.length === 0) return `${names} have taken writes apart from each other, and no side was seen to go on alone`;
+  return `${names} ${rivals.flat().length === 1 ? "has" : "have"} taken writes apart from the side that ${listNames(kept)} continued`;
 }
 
 /** "the task backup of db.7" */

@@ -7,7 +7,7 @@ import { capitalize } from "../../../shared/text.ts";
 import { takesDown } from "../checks/stop-checks.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
 import { isStartAction } from "../phases/turns.ts";
-import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import type { PlannedBinding, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { isChange } from "../rollout/trials.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import type { WantedTask } from "../tasks/task-types.ts";
@@ -15,7 +15,8 @@ import { findRequestedJob, findWantedTool, isTaskNode, listWantedTasks } from ".
 import { getsTaskFirst } from "./changed-nodes.ts";
 import { isUnresolved, listAttempts } from "./changes.ts";
 import { describeUnfinished } from "./describe-unfinished.ts";
-import { findHostDrain, isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "./unfinished.ts";
+import { judgeRivalry } from "./judge-rivalry.ts";
+import { findHostDrain, isAcceptable, isAttended, listUnfinished, type Unfinished } from "./unfinished.ts";
 
 export const TASK_UNFINISHED = "task-unfinished";
 export const HOST_BUSY = "host-busy";
@@ -24,6 +25,7 @@ export function judgeUnfinished(
   request: PlanRequest,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
+  bindings: Readonly<Record<string, PlannedBinding>>,
 ): { readonly refused: Refusal[]; readonly warnings: string[] } {
   const { options } = request;
   const started = listStartedNodes(request, nodes, phases);
@@ -42,6 +44,7 @@ export function judgeUnfinished(
     if (one.kind === "half-changed") return refuseHalfChanged(request, one, own);
     return one.kind === "half-patched" ? refuseHalfPatched(request, one, own) : [];
   });
+  refused.push(...judgeRivalry(request, started, bindings));
   const tool = findWantedTool(request);
   if (tool) refused.push(...refuseToolBesideLeftOut(request, tool));
   const others = listUnfinished(request).filter(
@@ -50,7 +53,7 @@ export function judgeUnfinished(
   const mentioned =
     refused.length > 0
       ? []
-      : others.filter((one) => one.kind === "command" || one.kind === "failed-check" || isUnfinishedChange(one));
+      : others.filter((one) => one.kind === "command" || one.kind === "failed-check" || isAcceptable(one));
   return { refused, warnings: mentioned.map((one) => `${capitalize(describeUnfinished(one))}.`) };
 }
 

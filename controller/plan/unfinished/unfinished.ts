@@ -18,6 +18,7 @@ import {
   type TaskChange,
   type TaskChanges,
 } from "./changes.ts";
+import { nameSides, type Rivalry, type Sides } from "./rivalry.ts";
 
 interface Details {
   /** A run or order that has the cluster. */
@@ -35,6 +36,8 @@ interface Details {
   drain: { readonly drain: DrainedHost };
   trial: { readonly node: string; readonly trial: Trial };
   debt: { readonly debt: Debt };
+  /** Nodes have taken writes apart from each other. It concerns the rivals. */
+  "two-leaders": Sides<string> & Pick<Rivalry, "atMs">;
 }
 export type UnfinishedKind = keyof Details;
 
@@ -73,6 +76,7 @@ const EFFECTS: Readonly<Record<UnfinishedKind, Effects>> = {
   drain:          { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
   trial:          { holdsStart: false, holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
   debt:           { holdsStart: false, holdsChange: false, forbidsPowerOff: false, raisesAlarm: true },
+  "two-leaders":  { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
 };
 
 export interface ClusterFacts {
@@ -104,6 +108,9 @@ export const findHostDrain = (known: ClusterFacts, host: string): DrainedHost | 
 export const listHostDrains = (known: ClusterFacts): DrainedHost[] =>
   listUnfinished(known, { kind: "drain" }).map(({ drain }) => drain);
 
+export const findRivalry = (known: ClusterFacts): Unfinished<"two-leaders"> | undefined =>
+  known.facts.rivalry && listUnfinished(known, { kind: "two-leaders" })[0];
+
 export const listTrials = (known: ClusterFacts): Trials =>
   Object.fromEntries(listUnfinished(known, { kind: "trial" }).map(({ node, trial }) => [node, trial]));
 
@@ -115,6 +122,9 @@ export const isUnfinishedChange = (
   one: Unfinished,
 ): one is Unfinished<"half-changed" | "half-patched" | "incomplete"> =>
   one.kind === "half-changed" || one.kind === "half-patched" || one.kind === "incomplete";
+
+/** Whether a person can close it as it is. */
+export const isAcceptable = (one: Unfinished): boolean => isUnfinishedChange(one) || one.kind === "two-leaders";
 
 /** Whether an open run or order is still doing or undoing this job. */
 export const isAttended = (known: ClusterFacts, job: string): boolean =>
@@ -129,10 +139,10 @@ export const omitOpenWork = (facts: Facts, id: string): Facts => ({
 const nameNodesOn = (cluster: Cluster, host: string): string[] => listNodesOn(cluster, host).map(({ name }) => name);
 
 const indexUnfinished = memoizeLast((facts: Facts, cluster: Cluster) => {
-  // What concerns only nodes that have left the cluster file holds nothing. A debt is still owed.
+  // What concerns only nodes that have left the cluster file holds nothing. A debt is still owed, and a rival still has its writes.
   const all = collectUnfinished(facts, cluster)
     .map((one) => ({ ...one, nodes: one.nodes.filter((node) => findNode(cluster, node)) }))
-    .filter(({ kind, nodes }) => nodes.length > 0 || kind === "debt");
+    .filter(({ kind, nodes }) => nodes.length > 0 || kind === "debt" || kind === "two-leaders");
   const byNode = new Map<string, Unfinished[]>();
   for (const one of all) for (const node of one.nodes) byNode.set(node, [...(byNode.get(node) ?? []), one]);
   return { all, byNode };
@@ -167,7 +177,14 @@ function collectUnfinished(facts: Facts, cluster: Cluster): Unfinished[] {
       ([node, trial]): Unfinished => ({ kind: "trial", job: trial.run, nodes: [node], node, trial }),
     ),
     ...debts.map((debt): Unfinished => ({ kind: "debt", job: debt.run, nodes: [debt.node], debt })),
+    ...(facts.rivalry ? [judgeRivals(facts.rivalry, cluster)] : []),
   ];
+}
+
+/** No job has begun it, so a person closes it by the name of its kind. */
+function judgeRivals(rivalry: Rivalry, cluster: Cluster): Unfinished {
+  const sides = nameSides(cluster, rivalry);
+  return { kind: "two-leaders", job: "two-leaders", nodes: sides.rivals.flat(), atMs: rivalry.atMs, ...sides };
 }
 
 const listUnresolvedAttempts = memoizeLast((change: TaskChange): NodeChange[] =>

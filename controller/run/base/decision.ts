@@ -1,7 +1,9 @@
 /** The input and the result of `decide`. */
+
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { Facts } from "../../plan/plan-types.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import type { RunEventBody } from "../model/run-events.ts";
 import type { Timers } from "./timers.ts";
@@ -15,6 +17,8 @@ export interface DecisionInput {
   readonly speed: number;
   /** Since when conditions hold and waits last. Not in the journal: starts from zero after a crash. */
   readonly timers: Timers;
+  /** What the journal remembers of the cluster now. It may have learnt of two leaders since the plan. */
+  readonly facts?: Facts | undefined;
   /** Those that the plan uses. */
   readonly proxies?: readonly ProxyTarget[];
   /** The last answer of each of the site's checks. */

@@ -159,6 +159,7 @@ function allRepeated(before: string, now: string): boolean {
 
 export type PreconditionName =
   | "turn"
+  | "rivals"
   | "trials"
   | "starting"
   | "site"

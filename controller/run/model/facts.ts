@@ -10,6 +10,7 @@ import { findTask } from "../../plan/phase-kinds.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
 import type { Release } from "../../plan/rollout/rollout-types.ts";
 import type { TaskChanges } from "../../plan/unfinished/changes.ts";
+import type { RecordedNode, Sides } from "../../plan/unfinished/rivalry.ts";
 import { acceptJob, addLostTask, endAttempt, type LostTask } from "../../plan/unfinished/update-changes.ts";
 import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/version-changes.ts";
 import { evolveChanges, judgeEnding, nameJob } from "./evolve-changes.ts";
@@ -102,6 +103,20 @@ export type FactEvent =
       readonly what: string;
       readonly action: string;
     }
+  /** `rivals-seen`: two groups take writes. `rivals-changed`: one does. Once no rival is left, the record ends. */
+  | ({
+      readonly type: "rivals-seen" | "rivals-changed";
+      readonly atMs: number;
+      readonly ignorable: true;
+    } & Sides<RecordedNode>)
+  /** A person closes the record of two leaders. */
+  | {
+      readonly type: "rivals-accepted";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly who: string;
+      readonly reason: string;
+    }
   /** A candidate has been up since the stop that confirmed the binding. */
   | { readonly type: "fact-doubted"; readonly atMs: number; readonly binding: string; readonly node: string };
 
@@ -125,6 +140,15 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
       return updateChanges(facts, (changes) => acceptJob(changes, event.job, event.who));
     case "lost-tasks-found":
       return updateChanges(facts, (changes) => event.tasks.reduce(addLostTask, changes));
+    case "rivals-seen":
+    case "rivals-changed": {
+      const { type, atMs, rivals, kept } = event;
+      // A person may have closed the record while this change was being written.
+      if (rivals.length === 0 || (type === "rivals-changed" && !facts.rivalry)) return omitRivalry(facts);
+      return { ...facts, rivalry: { atMs: facts.rivalry?.atMs ?? atMs, rivals, kept } };
+    }
+    case "rivals-accepted":
+      return omitRivalry(facts);
     case "holds-lifted":
     case "changes-announced":
     case "attended-run-announced":
@@ -143,6 +167,8 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
     }
   }
 }
+
+const omitRivalry = ({ rivalry: _, ...facts }: Facts): Facts => facts;
 
 export function updateChanges(facts: Facts, update: (changes: TaskChanges) => TaskChanges): Facts {
   const changes = update(facts.changes ?? []);

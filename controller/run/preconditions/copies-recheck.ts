@@ -2,6 +2,7 @@
  * Reads the copies of the data during a run: a stop records them once the last node is down, and a start checks them again right before
  * the first node's command. A disk may have been replaced, or another copy used, since the plan. Pure.
  */
+
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { betterThan, type Copies, type Copy, copiesOf, furthest, probesOfCopies } from "../../observations/furthest.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
@@ -13,6 +14,7 @@ import { listPendingProbes, refusePending } from "../../plan/intrusive-probes.ts
 import { goalOf } from "../../plan/node-states.ts";
 import { isAuxiliary } from "../../plan/phase-kinds.ts";
 import type { Refusal } from "../../plan/plan-types.ts";
+import { listRivalsLeftOut, omitCopies } from "../../plan/unfinished/judge-rivalry.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
@@ -202,7 +204,10 @@ export function readCopies(run: Run, input: DecisionInput, binding: string, part
   const read: ObservationReader = (node, probe) =>
     isAsked(input, probe, part) ? current(node, probe) : { seen: false, why: "not-asked", reason: "not run in a stop" };
   const stopped = run.plan.bindings[binding]?.spared?.filter((node) => isStopped(run, input, node));
-  return copiesOf(run.cluster, input.definition, binding, read, [...run.plan.without, ...skippedIn(run)], stopped);
+  const { cluster, plan } = run;
+  const copies = copiesOf(cluster, input.definition, binding, read, [...plan.without, ...skippedIn(run)], stopped);
+  if (!copies || !input.facts || isReadAfterStart(input, binding)) return copies;
+  return omitCopies(copies, listRivalsLeftOut({ cluster, facts: input.facts }, plan.without));
 }
 
 export function requestCopies(

@@ -17,6 +17,7 @@ import { checkCopiesBeforeCommand, findFirstBinding } from "./copies-recheck.ts"
 import { checkLayout, comparesLayout } from "./layout-precondition.ts";
 import { checkOrder } from "./order-precondition.ts";
 import { checkRequirements } from "./requirements-precondition.ts";
+import { checkRivals, mayStartNodes } from "./rivals-precondition.ts";
 import { checkRoles, renewListings, stopsByRole } from "./roles-precondition.ts";
 import { checkRules } from "./rules-precondition.ts";
 import { awaitOwnStart } from "./starting-precondition.ts";
@@ -39,6 +40,7 @@ const always = (): boolean => true;
 
 const PRECONDITIONS: readonly Precondition[] = [
   { name: "turn", appliesTo: precedesStopInRoll, check: checkTurn, precedesStep: true, isProbedEarly: true },
+  { name: "rivals", appliesTo: mayStartNodes, check: checkRivals },
   { name: "trials", appliesTo: precedesChange, check: checkTrials },
   {
     name: "starting",

@@ -30,6 +30,9 @@ test("the form of the state is the one that belongs to the version of snapshots"
   const wants = { ...ask, kind: "run", clusters: ["bi"], options: { overrides: [], without: [], leader: null } };
   const asked = { type: "approval-asked", id: "p", atMs: 1, untilMs: 2, wants };
   applyEvent(state, "bi.approvals", 1, asked, silentLogger());
+  const sides = ["e1", "e2"].map((name) => [{ name, host: name, port: 5432, roles: ["engine"] }]);
+  const rivals = { type: "rivals-seen", atMs: 1, rivals: sides.slice(1), kept: sides[0] };
+  applyEvent(state, "bi.facts", 1, rivals, silentLogger());
   for (const [i, event] of eventsOf(1).entries()) applyEvent(state, "bi.1", i + 1, event, silentLogger());
   const forms = new Set<string>();
   collect(JSON.parse(JSON.stringify(encodeState(state))), "state", forms);
