@@ -7,12 +7,12 @@ import { LEADERLESS } from "../autostart/leaderless-stop.ts";
 import { readIntent } from "../autostart/wanted-record.ts";
 import { candidates, resolveBinding } from "../observations/bindings.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
-import { isDebtOf } from "../plan/debt.ts";
 import type { BindingFact, PlannedNode, PlanOptions } from "../plan/plan-types.ts";
 import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
-import { findHostDrain, listUnfinished, type Unfinished } from "../plan/unfinished/unfinished.ts";
+import { findHostDrain, findRivalry, listUnfinished, type Unfinished } from "../plan/unfinished/unfinished.ts";
 import { judgeStartWithout } from "../plan/walk/start-without.ts";
 import { type ClusterNow, type FleetState, NO_OPTIONS, readState } from "./fleet-state.ts";
+import { explainNeed, isNeededForDebts, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
 
 /** Somebody who has not let Muster act alone is never given a command that does. Nodes that were left out stay so. */
 export const keepRestrictions = ({ without, manual, step }: PlanOptions): PlanOptions => ({
@@ -28,16 +28,6 @@ export const isBack = (now: ClusterNow, node: string): boolean =>
 export const isWantedDown = ({ wanted }: ClusterNow, node: string): boolean =>
   readIntent(wanted, node).wanted === "down";
 
-/** Whether something is owed to another node that only a command through one of these can restore. */
-function isNeededForDebts(now: ClusterNow, held: readonly string[], leftOut: readonly string[]): boolean {
-  const included = now.cluster.nodes.filter(({ name }) => !held.includes(name) && !leftOut.includes(name));
-  const owed = included.flatMap(({ name }) => listUnfinished(now, { kind: "debt", node: name }));
-  return Object.values(now.definition.actions).some(
-    ({ via, owes }) =>
-      via && owed.some(({ debt }) => isDebtOf(debt, owes?.what)) && !included.some(({ roles }) => roles.includes(via)),
-  );
-}
-
 /** Whether this start or restart leaves out a stopped node that the interlock asks for. A task on a stopped node goes first. */
 export function lacksNeededNode(now: ClusterNow, { verb, options: { without, whileDown } }: OrderScope): boolean {
   if (verb !== "restart" && (verb !== "start" || whileDown)) return false;
@@ -45,13 +35,18 @@ export function lacksNeededNode(now: ClusterNow, { verb, options: { without, whi
   return judgeStartWithout(now, stopped).some(({ risk }) => risk.losesData);
 }
 
-/** First of every node, then without those that a drain or an unfinished change holds. Empty if a start would do nothing. */
+/**
+ * First of every node, then without those that a drain or an unfinished change holds, and then also without those that no start brings
+ * back. Empty if a start would do nothing.
+ */
 export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): OrderScope[] {
   if (!now.definition.procedures.start) return [];
   const leftOut = options.without.filter((node) => readState(now, node) !== "up");
   // A start repeats the half done tasks of its own job, but never a patch.
   const isHolding = ({ kind, job }: Unfinished): boolean =>
-    kind === "drain" || kind === "half-patched" || (kind !== "mixed-outage" && job !== options.resumes);
+    kind === "drain" ||
+    kind === "half-patched" ||
+    (kind !== "mixed-outage" && kind !== "two-leaders" && job !== options.resumes);
   const held = listUnfinished(now, { effect: "holdsStart" })
     .filter(isHolding)
     .flatMap(({ nodes }) => nodes)
@@ -62,8 +57,9 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
     held.length > 0 &&
     !lacksManager &&
     judgeStartWithout(now, held).length === 0 &&
-    !isNeededForDebts(now, held, leftOut);
-  const choices = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
+    !isNeededForDebts(now, [...held, ...leftOut]);
+  const spared = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
+  const choices = [...spared, ...listWithoutUnstartable(now, spared)];
   // Beside nodes that are seen, one that is unknown for a moment is no reason for a start.
   const seen = now.nodes.filter(({ isNow }) => isNow !== "unknown");
   const missing = (seen.length > 0 ? seen : now.nodes).flatMap(({ node }) => (isBack(now, node) ? [] : node));
@@ -83,6 +79,20 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
     clusters: [now.cluster.name],
     options: { ...options, ...(isForProxies(without) && { manual: false, step: true }), without },
   }));
+}
+
+/** Adds the rivals and the silent nodes to each choice, and then those that run but are not up, where the others do not need them. */
+function listWithoutUnstartable(now: ClusterNow, choices: readonly (readonly string[])[]): string[][] {
+  const rivals = (findRivalry(now)?.nodes ?? []).filter((node) => readState(now, node) !== "up");
+  const absent = [...rivals, ...listSilent(now).map(({ node }) => node)];
+  const ailing = isRunningOn(now) ? listAiling(now).map(({ node }) => node) : [];
+  return (ailing.length > 0 ? [absent, [...absent, ...ailing]] : [absent]).flatMap((nodes) =>
+    choices.flatMap((without) => {
+      const added = nodes.filter((node) => !without.includes(node));
+      const all = [...new Set([...without, ...added])];
+      return added.length > 0 && explainNeed(now, all) === undefined ? [all] : [];
+    }),
+  );
 }
 
 /**

@@ -7,8 +7,15 @@ import { isResting } from "../orders/occupancy.ts";
 import { listRuns } from "../orders/order.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
-import { isUnfinishedChange, listHostDrains, listTrials, listUnfinished } from "../plan/unfinished/unfinished.ts";
-import { lacksNeededNode } from "./bring-back.ts";
+import {
+  findRivalry,
+  isUnfinishedChange,
+  listHostDrains,
+  listTrials,
+  listUnfinished,
+} from "../plan/unfinished/unfinished.ts";
+import { lacksNeededNode, listMissing } from "./bring-back.ts";
+import { offerRebuild, offerRepair, offerSilentHosts } from "./by-hand.ts";
 import {
   type ClusterNow,
   type FleetState,
@@ -22,6 +29,7 @@ import {
   type Work,
 } from "./fleet-state.ts";
 import { choosePassing, explainRefusal, offerPreview } from "./judge-offers.ts";
+import { listSilent } from "./leave-out.ts";
 import { offerNeeded } from "./needs-ways.ts";
 import type { Judge, NextStep, Offer } from "./next-step.ts";
 import { findLastWork, listResumeStages } from "./resume-job.ts";
@@ -35,7 +43,7 @@ import { mendsAlarm, offerNewTrial, offerResume, offerReturn, offerStart, offerS
 export function listNextSteps(
   fleet: FleetState,
   now: ClusterNow,
-  judge: Judge | null,
+  planner: Judge | null,
   asked: readonly string[] = [now.cluster.name],
 ): NextStep[] {
   const waiting = findWait(fleet, now);
@@ -43,7 +51,8 @@ export function listNextSteps(
   const jobs = listJobs(fleet, now);
   const start = offerStart(fleet, now, listWork(fleet, now)[0]);
   const offers = listOffers(fleet, now, jobs, start);
-  if (!judge) return offers.flatMap(offerPreview).slice(0, 1);
+  if (!planner) return offerUnjudged(now, offers);
+  const judge: Judge = (request) => planner({ ...request, isAdvice: true });
   const first =
     choosePassing([...offers, ...offerNeeded(fleet, now, offers, judge)], judge) ??
     offerWayOut(fleet, now, offers, judge, asked);
@@ -109,6 +118,16 @@ function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[],
   return outage && isEmpty ? [offerStart(fleet, now, listWork(fleet, now)[0], true)] : offers;
 }
 
+/** Of the requests for a large cluster, the first that the nodes' states alone do not rule out. */
+function offerUnjudged(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
+  const unstartable = [...listSilent(now).map(({ node }) => node), ...(findRivalry(now)?.nodes ?? [])];
+  const isPossible = ({ verb, options }: OrderScope): boolean =>
+    verb !== "start" || Boolean(options.powerOn) || unstartable.every((node) => options.without.includes(node));
+  const [preview] = offers.flatMap((offer) => offerPreview({ ...offer, requests: offer.requests.filter(isPossible) }));
+  const step = preview ?? offerRebuild(now) ?? (listMissing(now).length > 0 ? offerSilentHosts(now) : undefined);
+  return step ? [step] : [];
+}
+
 /** No offer passes. Another cluster may have to move first; otherwise a person removes the obstacle, or closes the change by hand. */
 function offerWayOut(
   fleet: FleetState,
@@ -117,10 +136,10 @@ function offerWayOut(
   judge: Judge,
   asked: readonly string[],
 ): NextStep | undefined {
-  const [refused] = offers.flatMap((offer) => explainRefusal(offer, judge) ?? []);
-  const { request } = refused ?? {};
+  const [refused] = offers.flatMap((offer) => offerRepair(now, offer, judge) ?? []);
+  const request = refused?.request ?? offers.flatMap(({ requests }) => requests)[0];
   const ofOther = request && findStepOfBlocker(fleet, request, judge, asked);
-  return ofOther ?? offerAcceptance(now, request ? judge(request) : []) ?? refused;
+  return ofOther ?? offerAcceptance(now, request ? judge(request) : []) ?? refused ?? offerRebuild(now);
 }
 
 /** Work that is open in another cluster of the request, or in one that it needs, comes first. */

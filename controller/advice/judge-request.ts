@@ -1,6 +1,6 @@
 /** What the planner's rules say of a request, on the observations at hand. What only a new probe could show refuses nothing. Pure. */
 
-import { isLarge } from "../../shared/cluster/cluster.ts";
+import { isLarge, nodeNamed } from "../../shared/cluster/cluster.ts";
 import type { Verb } from "../../shared/verbs.ts";
 import { copiesOf } from "../observations/furthest.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
@@ -20,18 +20,20 @@ import {
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import { plan } from "../plan/create-plan.ts";
 import { canDrain, refuseUnacceptedOutage } from "../plan/drain/roll-halves.ts";
-import { clusterState } from "../plan/node-states.ts";
-import type { PlanOptions, Refusal } from "../plan/plan-types.ts";
+import { clusterState, evaluateState, goalOf, isSeenFalse } from "../plan/node-states.ts";
+import { issuesCommands } from "../plan/phase-kinds.ts";
+import type { Plan, PlanOptions, Refusal } from "../plan/plan-types.ts";
 import { refuseTrialsInOutage } from "../plan/rollout/trials.ts";
 import { resolvePlanOptions, withRunOptions } from "../plan/run-options.ts";
 import { refuseCanary } from "../plan/tasks/add-tasks.ts";
 import { narrowToUndo } from "../plan/tasks/wanted-tasks.ts";
 import { applyWindowRule, WINDOW_RULE } from "../windows/window-rule.ts";
 import { type ClusterNow, type FleetState, findJob, readState } from "./fleet-state.ts";
-import type { Judge } from "./next-step.ts";
+import { isRunningOn, listAiling } from "./leave-out.ts";
+import { type Judge, type JudgedRequest, ONLY_WAITS } from "./next-step.ts";
 
 /** Throws MusterError if the request does not fit the fleet. */
-export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: number): ReturnType<Judge> {
+export function judgeRequest(fleet: FleetState, request: JudgedRequest, wallMs: number): ReturnType<Judge> {
   const scope = isHostOrder(request.verb) ? resolveScope(request, fleet.clusters) : request;
   const resumed = scope.options.inWindow
     ? fleet.orders.find((one) => findJob(one) === scope.options.resumes)
@@ -46,12 +48,15 @@ export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: num
     const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, listHandledClusters(scope)), options.overrides);
     const outageHosts = verb === "roll" ? listOutageHosts(scope, fleet.clusters) : [];
     const late = refuseTrialsInOutage({ ...now, verb, options }, outageHosts);
-    return [...judgeOutage(scope, now), ...judgeRun(now, verb, options, wallMs), ...late, ...ofNeeds.refused].map(
-      (one) => ({
-        ...one,
-        cluster: name,
-      }),
-    );
+    return [
+      ...judgeOutage(scope, now),
+      ...judgeRun(now, verb, options, wallMs, request.isAdvice),
+      ...late,
+      ...ofNeeds.refused,
+    ].map((one) => ({
+      ...one,
+      cluster: name,
+    }));
   });
 }
 
@@ -83,7 +88,13 @@ function selectRun(scope: OrderScope, { cluster, definition }: ClusterNow): { ve
   return { verb: verb === "patch" ? ofPatch : verb, options: selectRunOptions(scope, cluster, nodes) };
 }
 
-function judgeRun(now: ClusterNow, verb: Verb, typed: PlanOptions, wallMs: number): readonly Refusal[] {
+function judgeRun(
+  now: ClusterNow,
+  verb: Verb,
+  typed: PlanOptions,
+  wallMs: number,
+  isAdvice = false,
+): readonly Refusal[] {
   const { definition, facts } = now;
   const cluster = withRunOptions(now.cluster, definition, typed.set);
   const request = { cluster, definition, verb, facts, options: resolvePlanOptions(cluster, definition, typed) };
@@ -93,7 +104,36 @@ function judgeRun(now: ClusterNow, verb: Verb, typed: PlanOptions, wallMs: numbe
   const undecided = listRulesOfUnaskedCopies(now, readObservation);
   const { refused } = applyWindowRule(made, cluster, options, null, wallMs);
   const ofTool = options.byTask && made.rollout?.canary ? [refuseCanary(`task ${options.byTask}`)] : [];
-  return [...ofTool, ...refused.filter(({ rule }) => !undecided.includes(rule))];
+  const ofWait = isAdvice && verb === "start" ? refuseWaitingStart(now, made) : [];
+  return [...ofTool, ...refused.filter(({ rule }) => !undecided.includes(rule)), ...ofWait];
+}
+
+/**
+ * A start does nothing for a node that already runs, unless it has a command for a part of that node, or for a node that it needs. In a
+ * cluster that is coming up, such a node may only be slow.
+ */
+function refuseWaitingStart(now: ClusterNow, { phases, without }: Plan): Refusal[] {
+  const first = phases.findIndex((phase) => issuesCommands(phase) && phase.nodes.length > 0);
+  const { baseline } = now.facts;
+  const up = goalOf(now.definition, "start");
+  const gates = phases.filter((phase, index) => index < first || (phase.kind === "action" && phase.until === up));
+  const isAwaited = (name: string): boolean =>
+    gates.some(
+      ({ nodes, until }) =>
+        nodes.includes(name) && isSeenFalse(evaluateState({ ...now, baseline }, nodeNamed(now.cluster, name), until)),
+    );
+  const needsStopped = now.nodes.some(({ node, isNow }) => isNow === "stopped" && !without.includes(node));
+  const isAhead = (name: string): boolean =>
+    phases.findIndex(({ kind, nodes }) => kind !== "roll-call" && nodes.includes(name)) <= first;
+  return listAiling(now)
+    .filter(({ node }) => !without.includes(node))
+    .filter(({ node }) => first < 0 || (isRunningOn(now) && isAwaited(node) && (!needsStopped || isAhead(node))))
+    .map(({ node, evidence }) => ({
+      rule: ONLY_WAITS,
+      message: `it would only wait for ${node}, which runs but is not up (${evidence})`,
+      passesWhen: `${node} is repaired`,
+      override: null,
+    }));
 }
 
 /** Only a plan asks a stopped node for its copy of the data. Until then it is open whether that can be read. */

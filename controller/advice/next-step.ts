@@ -22,8 +22,16 @@ export interface NextStep {
   readonly request?: OrderScope;
 }
 
+export interface JudgedRequest extends OrderScope {
+  /** It is to be advised, so it must also do something. */
+  readonly isAdvice?: true;
+}
+
+/** Stands among the refusals of a start that the planner accepts, and that would wait for a node which no command of it helps. */
+export const ONLY_WAITS = "only-waits";
+
 /** The refusals that a request would meet now. `cluster`: the one whose plan has the refusal. */
-export type Judge = (request: OrderScope) => readonly (Refusal & { readonly cluster?: string })[];
+export type Judge = (request: JudgedRequest) => readonly (Refusal & { readonly cluster?: string })[];
 
 export interface Offer {
   /** Best first. */

@@ -250,15 +250,14 @@ function findWait(
   if (silent.length > 0 && !isServing(view, wanted)) {
     const waitsFor = `${nameHosts(silent)}: a silent host may have the newest data`;
     if (view.stuckForMs < PATIENCE_MS) return { waitsFor, isStuck: true };
-    const choices = "Bring the host back, and the start follows. If it is lost for good, plan a start without it";
-    const command = formatPlanCommand(
+    const plan = formatPlanCommand(
       cluster,
       silent.map(({ node }) => node),
     );
     return {
       state: "blocked",
-      sentence: `Muster cannot start ${names} without ${waitsFor}. ${choices}`,
-      command,
+      sentence: `Muster cannot start ${names} without ${waitsFor}. Bring the host back, and the start follows. If it is lost for good, see ${plan}`,
+      command: "muster hosts",
       isStuck: true,
     };
   }

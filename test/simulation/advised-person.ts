@@ -74,6 +74,14 @@ export function readAdvice(screen: string): string | undefined {
   );
 }
 
+/** Where the work is done by hand, the words name what follows: the plan that was refused, or the start of a side if no node runs. */
+function readCommandInWords(screen: string): string | undefined {
+  if (!/^(nodes|hosts)/.test(readAdvice(screen) ?? "")) return undefined;
+  const text = screen.replaceAll(/\s+/g, " ");
+  const ofSide = / STOPPED /.test(text) ? /start yours: [^(]+\(muster ([^)]+)\)/.exec(text) : null;
+  return (ofSide ?? /Then see the plan \(muster ([^)]+)\)/.exec(text))?.[1];
+}
+
 /** The alarms that are about a job. Only their advice may take a node down, or change one. */
 const OF_JOB = /paused|^change-|^trial-|^approval-|^cluster-stopped$|^ups-/;
 const TAKES_DOWN = /^(stop|kill|quiesce|leave|forbid-restart|detach|reboot)/;
@@ -110,7 +118,7 @@ class Person {
   /** Returns the next screen. Null once the status is green. */
   async answer(screen: string): Promise<string | null> {
     const desk = this.#desk;
-    const advice = readAdvice(screen);
+    const advice = readCommandInWords(screen) ?? readAdvice(screen);
     if (advice === undefined) {
       await desk.settle();
       const status = await desk.read("status --check");

@@ -40,6 +40,7 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "not-stopped": "A node is not seen stopped on a host that is to be patched, rebooted or powered off.",
   "nothing-to-undo": "The run has left no task that can be undone.",
   "observe-only": "An agent has `observeOnly`, and runs no command.",
+  "only-waits": "Muster does not advise a start that would only wait for a node which runs but is not up.",
   "option-mismatch": "An option in the cluster file differs from what the product reports.",
   "out-of-order": "A node runs, starts or stops at a point where the vendor's order does not allow it.",
   "patch-unfinished": "A node would be started on a host whose patch has not succeeded.",
