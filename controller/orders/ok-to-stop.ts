@@ -1,8 +1,11 @@
 /** Decides whether some hosts can go down together, across every cluster on them. Pure. */
+
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../shared/cluster/names.ts";
 import { listNames, nearest } from "../../shared/document/nearest.ts";
 import { InputError } from "../../shared/errors.ts";
+import { TWO_LEADERS } from "../plan/checks/two-leaders.ts";
+import { listDrainRefusals } from "../plan/hosts-down/drain-refusals.ts";
 import { findStopRefusals, type StopRequest } from "../plan/hosts-down/stop-refusals.ts";
 import type { Refusal } from "../plan/plan-types.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
@@ -74,7 +77,14 @@ export function decideOkToStop({
           passesWhen: "that command has ended",
         });
     const found = findStopRefusals({ ...observed, verb: "ok-to-stop" }, going, drained);
-    for (const { rule, message, passesWhen } of found.refused) reasons.push({ cluster, rule, message, passesWhen });
+    const isSaid = ({ rule }: Refusal): boolean =>
+      [...found.refused, ...reasons.filter((one) => one.cluster === cluster)].some((one) => one.rule === rule);
+    // Where the hosts cannot be spared anyway, the drain would mostly repeat that in other words.
+    const ofDrain = listDrainRefusals(observed, going).filter(
+      (one) => !isSaid(one) && (found.refused.length === 0 || one.rule === TWO_LEADERS),
+    );
+    for (const { rule, message, passesWhen } of [...ofDrain, ...found.refused])
+      reasons.push({ cluster, rule, message, passesWhen });
     for (const note of found.notes) notes.push(`${cluster}: ${note}`);
     if (found.refused.length > 0) atRisk.add(cluster);
   }

@@ -54,6 +54,12 @@ export class AnyHosts extends ModelHosts<World> {
     this.leadMovedMs = this.clock.nowMs;
   }
 
+  /** It takes writes beside the leader until its server ends. */
+  splitOff(node: string): void {
+    this.disturb(node);
+    Object.assign(this.world.hosts[node] ?? {}, { wasStartedRenamed: true });
+  }
+
   override killed(node: string): void {
     this.#fallen[this.isRunning(node) ? "add" : "delete"](node);
     if (this.isRunning(node) && this.leads(node)) this.#noteElection(Object.values(this.world.bound));
