@@ -78,7 +78,7 @@ export function readAdvice(screen: string): string | undefined {
 function readCommandInWords(screen: string): string | undefined {
   if (!/^(nodes|hosts)/.test(readAdvice(screen) ?? "")) return undefined;
   const text = screen.replaceAll(/\s+/g, " ");
-  const ofSide = / STOPPED /.test(text) ? /start yours: [^(]+\(muster ([^)]+)\)/.exec(text) : null;
+  const ofSide = / stopped 0\//.test(text) ? /start yours: [^(]+\(muster ([^)]+)\)/.exec(text) : null;
   return (ofSide ?? /Then see the plan \(muster ([^)]+)\)/.exec(text))?.[1];
 }
 

@@ -57,6 +57,7 @@ const HABITATS: Readonly<Record<string, Habitat>> = {
   "advise-the-last-job": ["ocient", "neglect"],
   "owe-no-lat": ["ocient", "neglect"],
   "start-a-renamed-node": ["etcd", "tasks"],
+  "forget-a-stopped-rival": ["patroni", "product-faults"],
   "resume-with-another-command": ["etcd", "tasks", "neglect"],
   "advise-a-return-that-cannot-finish": ["ocient", "patches", "power-losses"],
 };
@@ -71,6 +72,7 @@ const SHOWS: Readonly<Record<string, RegExp>> = {
   "advise-the-last-job": /harmful advice: /,
   "owe-no-lat": /forgotten: |debt: /,
   "start-a-renamed-node": /unchecked: /,
+  "forget-a-stopped-rival": /rival: /,
   "resume-with-another-command": /different commands/,
   "roll-a-stopped-cluster": /harm /,
   "advise-a-return-that-cannot-finish": /futile advice: muster host return/,

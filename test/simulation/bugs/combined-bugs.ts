@@ -29,6 +29,17 @@ const waiving = (rules: RegExp): Flaws =>
     },
   }));
 
+/** Two leaders count only while both take writes. */
+function forgetStoppedRivals(office: Orchestrator): Orchestrator {
+  office.onChange(() => {
+    for (const { cluster } of office.clusters()) {
+      const { rivalry } = office.facts(cluster.name);
+      if (rivalry?.kept.length) Object.assign(rivalry, { rivals: [] });
+    }
+  });
+  return office;
+}
+
 /** An interrupted task that had the whole cluster leaves no record. */
 function forgetUpgrades(office: Orchestrator): Orchestrator {
   office.onChange(() => {
@@ -110,6 +121,7 @@ export const combinedBugs: Readonly<Record<string, Flaws>> = {
   "advise-the-last-job": { ...sound, screen: adviseLastJob },
   "owe-no-lat": { ...sound, definition: forgetLat },
   "start-a-renamed-node": { ...sound, definition: (definition) => ({ ...definition, identity: {} }) },
+  "forget-a-stopped-rival": inController(() => ({ office: forgetStoppedRivals })),
   "resume-with-another-command": { ...sound, agent: { ...sound.agent, hidesTasks: true } },
   "undo-under-a-later-change": waiving(/newer-change/),
   "roll-a-stopped-cluster": { ...waiving(/cluster-down|out-of-order/), definition: rollWithoutQuorum },

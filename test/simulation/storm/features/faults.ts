@@ -4,8 +4,10 @@ import { CALM, clear, drawWeather, ROUGH } from "../../blows.ts";
 import type { Dice } from "../../kernel/dice.ts";
 import { OcientHosts } from "../../products/ocient.ts";
 import { armRecoveryFaults } from "../../recovery-faults.ts";
+import { playTwoLeaders } from "../episodes/two-leaders.ts";
 import { damageVolumes } from "../episodes/volumes.ts";
 import { type Action, type ActiveFeature, type Feature, withoutSetup } from "../feature.ts";
+import { RivalJudge } from "../judges/rivals.ts";
 import type { StormSite } from "../storm-site.ts";
 
 /** Longer than an agent is frozen, plus its next heartbeat. */
@@ -89,7 +91,17 @@ const WEATHER = { chance: 0.4, disturbs: true, isWeather: true } as const;
 
 export const productFaults: Feature = {
   ...WEATHER,
-  setUp: withoutSetup((site, noteActive) => listBlows(site, noteActive, /product fails|node dies/)),
+  // Only the generic model can have two leaders.
+  hasEpisode: ({ definition }) => Boolean(definition.writers && definition.probes.simulated),
+  setUp: withoutSetup((site, noteActive) => {
+    const judge = new RivalJudge(site);
+    return {
+      ...listBlows(site, noteActive, /product fails|node dies/),
+      episode: (dice) => playTwoLeaders(site, dice, judge, blackOut),
+      beforeTyping: (line) => judge.noteTyped(line),
+      judgeEnd: () => judge.judgeEnd(),
+    };
+  }),
 };
 
 export const networkFaults: Feature = {
