@@ -1,21 +1,51 @@
-/** The problems of a cluster that has more than one leader, or whose nodes disagree about who leads. Pure. */
+/** The problems of a cluster that has or had more than one leader, or whose nodes disagree about who leads. Pure. */
 
 import { describeRivals, hasOutlastedHandOver, listRivalWriters } from "../plan/checks/two-leaders.ts";
-import type { ClusterView } from "./cluster-view.ts";
+import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
+import { adviseOnRivalry } from "../plan/unfinished/judge-rivalry.ts";
+import { findRivalry } from "../plan/unfinished/unfinished.ts";
+import { type ClusterView, listSome } from "./cluster-view.ts";
 import type { Problem } from "./problem.ts";
 
 export function listLeaderProblems(view: ClusterView): Problem[] {
-  const rivals = findTwoLeaders(view);
-  return rivals.length > 0 ? rivals : listDisputes(view);
+  const live = findTwoLeaders(view);
+  return live.length > 0 ? live : [...findRecordedRivals(view), ...listDisputes(view)];
 }
 
+/** Once they are on record, two leaders are no hand-over, however briefly this controller has seen them. */
 function findTwoLeaders({ snapshot, cluster, facts, rivalsForMs }: ClusterView): Problem[] {
   const writers = rivalsForMs === null ? [] : listRivalWriters(snapshot);
-  if (!hasOutlastedHandOver(snapshot, writers, rivalsForMs ?? 0)) return [];
+  const isUndecided = writers.length > 0 && facts.rivalry?.kept.length === 0;
+  if (!isUndecided && !hasOutlastedHandOver(snapshot, writers, rivalsForMs ?? 0)) return [];
   const [remembered] = Object.values(facts.bindings);
-  const { message } = describeRivals(snapshot, writers, remembered?.node);
-  const subjects = writers.map(({ node }) => node.name);
-  return [{ code: "two-leaders", subjects, message, command: `muster status ${cluster.name}` }];
+  return [
+    {
+      code: "two-leaders",
+      subjects: writers.map(({ node }) => node.name),
+      message: describeRivals(snapshot, writers, remembered?.node).message,
+      cost: "Each side takes writes that the other lacks, and Muster cannot merge them.",
+      remedy: "Stop one side by hand now, and check that with this command. Muster then keeps that side from starting",
+      command: `muster nodes ${cluster.name}`,
+    },
+  ];
+}
+
+function findRecordedRivals(view: ClusterView): Problem[] {
+  const one = findRivalry(view);
+  if (!one) return [];
+  const subjects = one.rivals.flat();
+  const names = listSome(subjects);
+  const dropped = subjects.filter((node) => !one.nodes.includes(node));
+  const ofFile = dropped.length > 0 ? `. The cluster file no longer has ${listSome(dropped)}` : "";
+  return [
+    {
+      code: "two-leaders",
+      subjects,
+      message: `${describeUnfinished(one)}, so Muster does not start ${names}${ofFile}`,
+      cost: `A start of ${names} can give two leaders again, or discard writes that no other node has.`,
+      ...adviseOnRivalry(view.cluster.name, one),
+    },
+  ];
 }
 
 function listDisputes({ bindings }: ClusterView): Problem[] {

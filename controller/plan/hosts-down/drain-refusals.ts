@@ -1,7 +1,7 @@
 /** What would refuse the drain of some hosts for the state of the cluster, so that `muster ok-to-stop` says no to them too. Pure. */
 
-import { listChecks } from "../checks/stop-checks.ts";
 import { isLarge } from "../../../shared/cluster/cluster.ts";
+import { listChecks } from "../checks/stop-checks.ts";
 import { refuseTwoLeaders } from "../checks/two-leaders.ts";
 import { plan } from "../create-plan.ts";
 import type { PlanRequest, Refusal } from "../plan-types.ts";
@@ -23,6 +23,10 @@ export function listDrainRefusals(known: Omit<StopRequest, "verb">, hosts: Reado
   // One plan of such a cluster would hold up every other call.
   if (isLarge(cluster)) return refuseTwoLeaders(request, { ...known, baseline: facts.baseline });
   // The checks are about the next start, and `findStopRefusals` judges the definition's rules for hosts that go down together.
-  const ignored = [...OF_MUSTERS_OWN_WORK, ...listChecks(request).map(({ name }) => name), ...Object.keys(definition.rules)];
+  const ignored = [
+    ...OF_MUSTERS_OWN_WORK,
+    ...listChecks(request).map(({ name }) => name),
+    ...Object.keys(definition.rules),
+  ];
   return plan(request).refused.filter(({ rule }) => !ignored.includes(rule));
 }

@@ -130,6 +130,23 @@ describe("Patroni", () => {
     expect(decide(observed, hosts).notes.join().includes("a is the leader")).toBe(hosts.includes("a"));
   });
 
+  test("no member may go while the leader has another database than Muster remembers", () => {
+    const bindings = Object.entries(patroni.bindings).map(([name, one]) => [name, { ...one, identity: '"new"' }]);
+    const rows = NAMES.slice(0, 3).map((name) => ({ name }));
+    const observed = observe({ ...patroni, bindings: Object.fromEntries(bindings) }, observePatroni(rows));
+    const leader = {
+      binding: "leader",
+      node: "a",
+      identity: "old",
+      detail: "",
+      atMs: 0,
+      standing: "seen",
+      run: null,
+    } as const;
+    expect(listRules(observed, "b")).toEqual([]);
+    expect(listRules({ ...observed, facts: { ...noFacts, bindings: { leader } } }, "b")).toEqual(["leader-identity"]);
+  });
+
   test("no member may go while none leads", () => {
     const rows = NAMES.slice(0, 3).map((name) => ({ name, role: "replica", state: "running", lag: 0 }));
     expect(listRules(observe(patroni, observePatroni(rows)), "b")).toContain("no-leader");

@@ -1,6 +1,7 @@
 /** Two leaders stay on record. In the model, a server that starts under another node's name takes writes beside the leader. */
 
 import { expect, test } from "vitest";
+import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import type { AnyHosts } from "../../simulation/products/any-product.ts";
 import { openSite, type SiteSetup } from "./site.ts";
 
@@ -50,6 +51,21 @@ test("a stopped rival stays on record and held, and no plan starts it without an
     );
   expect(await site.exits(3, "plan start db")).toMatch(/discard the writes that only c has/);
   await site.exits(0, "plan start db --override two-leaders:c");
+});
+
+test("the alarm has a next step while both take writes, and stays once the rival is stopped", async () => {
+  const site = await openSplitSite();
+  await site.pass(NOTICED_MS);
+  const live = { reason: "two-leaders", subjects: ["a", "c"], command: "muster nodes db", next: { needs: "repair" } };
+  expect((await site.readAlarms())[0]).toMatchObject(live);
+  await site.stopByHand("c");
+  const alarms = await site.readAlarms();
+  expect(alarms[0]).toMatchObject({ reason: "two-leaders", subjects: ["c"], cost: expect.stringContaining("discard") });
+  expect([...new Set(alarms.map(({ command }) => command))]).toEqual([
+    'muster tasks db --accept two-leaders --reason "..."',
+  ]);
+  await site.carryOut("stop db");
+  expect((await site.muster("status --check")).exit).not.toBe(0);
 });
 
 test("a named person closes the record with a reason, but not while both take writes", async () => {
@@ -112,6 +128,23 @@ test("after a blackout autostart brings back all but the rival", async () => {
   await site.cutPower(["c"]);
   expect(site.listRunning()).toEqual(["a", "b"]);
   await site.cutPower();
+  expect([site.listRunning(), await site.readRecord()]).toEqual([["a", "b"], C_IS_RIVAL]);
+});
+
+test("after a power cut the UPS brings back all but the rival", async () => {
+  let upsd: SimUpsd | undefined;
+  const site = await openSiteWithStoppedRival({
+    prepare: (stage) => {
+      upsd = new SimUpsd(stage.controllers, { onlineFor: "5s", onBatteryFor: "20s" });
+    },
+  });
+  await site.exits(0, "ups arm --reason test");
+  Object.assign(upsd ?? {}, { status: "OB", runtimeSeconds: 900 });
+  await site.pass(600_000);
+  expect(site.listRunning()).toEqual([]);
+  await site.cutPower(undefined, 30_000);
+  Object.assign(upsd ?? {}, { status: "OL", runtimeSeconds: 3600 });
+  await site.pass(300_000);
   expect([site.listRunning(), await site.readRecord()]).toEqual([["a", "b"], C_IS_RIVAL]);
 });
 

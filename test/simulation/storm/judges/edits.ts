@@ -40,7 +40,7 @@ export class EditJudge {
   }
 
   repairByHand(screen: string): string | undefined {
-    if (this.#renamed.size === 0 || !/another\s+name|TWO\s+LEADERS/.test(screen)) return undefined;
+    if (this.#renamed.size === 0 || !/another\s+name|writes\s+apart/.test(screen)) return undefined;
     for (const node of this.#renamed.keys()) this.repair(node);
     return "by hand: a node gets its own name again";
   }
