@@ -270,7 +270,7 @@ test("the status advises a wait while a node of an aborted run is still stopping
   expect(readAdvice((await site.muster("status")).out)).toBe("nodes db");
   await site.exits(0, "nodes db");
   await site.pass(40_000);
-  expect(readAdvice((await site.muster("status")).out)).toContain("start db");
+  expect((await site.muster("status")).out).toMatch(/The start is refused for now: f1 has a stop in progress/);
 });
 
 test("a roll starts no aggregator while the leaves of an aborted stop are still ending", async () => {
