@@ -48,6 +48,7 @@ const ASKS_TO_WAIT = /^(watch|runs|tasks \S+$|doctor|hosts|products|ups$|nodes)/
 /** No command makes a battery larger. */
 const SMALL_BATTERY = /\n +The battery does not cover.*(\n +(muster ups|\().*)*/;
 const PAUSED = 5;
+const REFUSAL = /REFUSED by .*/;
 const AWAITS_GO_AHEAD = /^ {2}1 go ahead +muster resume /m;
 const PLANS = /^(start|stop|restart|roll|patch|resume|host (drain|return))/;
 
@@ -78,8 +79,11 @@ export function readAdvice(screen: string): string | undefined {
 function readCommandInWords(screen: string): string | undefined {
   if (!/^(nodes|hosts)/.test(readAdvice(screen) ?? "")) return undefined;
   const text = screen.replaceAll(/\s+/g, " ");
-  const ofSide = / stopped 0\//.test(text) ? /start yours: [^(]+\(muster ([^)]+)\)/.exec(text) : null;
-  return (ofSide ?? /Then see the plan \(muster ([^)]+)\)/.exec(text))?.[1];
+  const ofSide = / stopped 0\/|^START /.test(text) ? /start of yours: [^(]+\(muster ([^)]+)\)/.exec(text) : null;
+  if (!ofSide) return /Then see the plan \(muster ([^)]+)\)/.exec(text)?.[1];
+  // In the model, every follower has the writes of both sides.
+  const follower = /(\S+) would start first, and it is unknown which leader/.exec(REFUSAL.exec(text)?.[0] ?? "")?.[1];
+  return follower ? `${ofSide[1]} --override two-leaders:${follower}` : ofSide[1];
 }
 
 /** The alarms that are about a job. Only their advice may take a node down, or change one. */

@@ -1,6 +1,6 @@
 /** What the record of two leaders means for a plan: who must not start, and whose copy a start does without. Pure. */
 
-import { formatSteering, formatVerb } from "../../../shared/advice/format-request.ts";
+import { formatPreview, formatSteering } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { Copies } from "../../observations/furthest.ts";
 import { TWO_LEADERS } from "../checks/two-leaders.ts";
@@ -26,11 +26,11 @@ export function adviseOnRivalry(
   const starts = rivals.map((side) => {
     const without = rivals.flatMap((other) => (other === side ? [] : other));
     const overrides = side.map((node) => `${TWO_LEADERS}:${node}`);
-    return `${listNames(side)} (${formatVerb("start", cluster, { without, overrides })})`;
+    return `${listNames(side)} (${formatPreview({ verb: "start", clusters: [cluster], options: { without, overrides } })})`;
   });
   return {
     command: `muster nodes ${cluster}`,
-    remedy: `Save the data of ${names}, and choose the side to keep. Muster must see the other side stopped. If the cluster is down, start yours: ${starts.join(" or ")}. If a side is gone for good, close the problem (${formatClosing(cluster)})`,
+    remedy: `Save the data of ${names}, and choose the side to keep. Muster must see the other side stopped. If the cluster is down, plan the start of yours: ${starts.join(" or ")}. If a side is gone for good, close the problem (${formatClosing(cluster)})`,
   };
 }
 
@@ -69,7 +69,7 @@ export function judgeRivalry(
       ({ node }): Refusal => ({
         rule: TWO_LEADERS,
         message: `${node} would start first, and it is unknown which leader it has followed: ${describeUnfinished(one)}`,
-        passesWhen: `a node of the side that you keep starts first: --leader ${wanted[0] ?? "NODE"}`,
+        passesWhen: `you have checked that it followed the side that you keep, and override this. If it followed the other, leave it out too, and add --leader ${wanted[0] ?? "NODE"}`,
         override: `${TWO_LEADERS}:${node}`,
         risk: `can discard the writes of ${listNames(wanted.length > 0 ? wanted : rivals)}`,
       }),
