@@ -204,9 +204,9 @@ test("only the model of health decides that something is a problem, and how seve
   const outside = sources.filter((file) => !isGenerated(file) && !file.startsWith("controller/health/"));
   const buildsProblems = (file: string) =>
     /\b(toAttention|Attention(Input)?|ProblemMessage)\b|health\/problem\.ts/.test(read(file));
-  const setsCode = /\b(reason|code|severity): ["`][^ "`]+["`]/;
-  // The findings of doctor and the notices about jobs have codes and severities of their own.
-  const judged = outside.filter((file) => !/^controller\/(doctor\/|notifications\/notices\.ts)/.test(file));
+  const setsCode = /\b(reason|code): ["`][^ "`]+["`]|\bseverity: "(critical|warning)"/;
+  // The findings of doctor have codes of their own.
+  const judged = outside.filter((file) => !file.startsWith("controller/doctor/"));
   expect(judged.filter((file) => buildsProblems(file) && setsCode.test(read(file)))).toEqual([]);
   const raisesKnown = new RegExp(`\\breason: "(${PROBLEM_CODES.join("|")})"`);
   expect(outside.filter((file) => raisesKnown.test(read(file)))).toEqual([]);

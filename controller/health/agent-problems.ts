@@ -9,6 +9,7 @@ import type { AgentPresence } from "../observations/agent-presence.ts";
 import { holdsDefinition } from "../observations/held-by-host.ts";
 import { versionGaps } from "../observations/version-gap.ts";
 import { listHostDrains } from "../plan/unfinished/unfinished.ts";
+import type { Serving } from "./availability.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
 import { describeLoss, isLeftDown } from "./node-problems.ts";
 import type { Problem } from "./problem.ts";
@@ -29,6 +30,7 @@ const CANNOT_ACT = "Muster cannot stop or start the nodes there.";
 /** `outdated`: why the cluster does not use the newest definition, in sentences. */
 export function listAgentProblems(
   view: ClusterView,
+  serving: Serving,
   situation: AgentSituation,
   outdated: readonly string[],
 ): Problem[] {
@@ -57,7 +59,8 @@ export function listAgentProblems(
     const subjects = same.map(({ host }) => host);
     problems.push({ code, subjects, message: listSome(texts, "; "), cost: CANNOT_ACT, command: "muster doctor" });
   }
-  if (!situation.natsIsAway) problems.push(...listSilent(view, omitHosts(hosts, unreached)), ...listHindered(hosts));
+  if (!situation.natsIsAway)
+    problems.push(...listSilent(view, serving, omitHosts(hosts, unreached)), ...listHindered(hosts));
   for (const message of outdated) problems.push({ code: "definition-differs", message, command: "muster products" });
   if (outdated.length === 0) problems.push(...listOtherDefinitions(view, hosts));
   for (const message of versionGaps(observations, hosts.keys(), VERSION))
@@ -80,7 +83,7 @@ function omitHosts(hosts: Hosts, omitted: readonly string[]): Hosts {
 }
 
 /** A silent agent says nothing about the database on its host. */
-function listSilent(view: ClusterView, hosts: Hosts): Problem[] {
+function listSilent(view: ClusterView, serving: Serving, hosts: Hosts): Problem[] {
   const gone = new Map<string, string>();
   for (const [host, presence] of hosts) {
     if (presence.is === "never-seen") gone.set(host, "never reported");
@@ -103,12 +106,26 @@ function listSilent(view: ClusterView, hosts: Hosts): Problem[] {
   const loss = isAll ? "" : describeLoss(view, wanted);
   const cost = loss === "" ? CANNOT_ACT : `${CANNOT_ACT} If they are down: ${loss}`;
   const silent: Problem = { code: "agent-silent", subjects, message, cost, ...steps };
-  if (!isAll || wanted.length === 0) return [silent];
-  const lost = "no host of the cluster reports, and Muster has not switched them off";
+  const lost = isAll
+    ? "no host of the cluster reports, and Muster has not switched them off"
+    : describeTooFewSeen(view, serving, gone);
+  if (lost === null || wanted.length === 0) return [silent];
   return [
-    { code: "cluster-unreachable", message: lost, cost: "Muster cannot tell whether it serves.", ...steps },
+    { code: "cluster-unreachable", subjects, message: lost, cost: "Muster cannot tell whether it serves.", ...steps },
     silent,
   ];
+}
+
+/** Null if the nodes that report are enough to serve, or if a job or another problem explains why they are not. */
+function describeTooFewSeen(
+  { open, nodes }: ClusterView,
+  serving: Serving,
+  silent: ReadonlyMap<string, string>,
+): string | null {
+  if (open || serving.is !== "unknown" || !serving.wouldLack) return null;
+  const others = nodes.filter(({ host }) => !silent.has(host));
+  if (others.every(({ isNow }) => isNow === "stopped")) return null;
+  return `it serves only if silent hosts still run (${listSome([...silent.keys()])}). Without them, ${serving.wouldLack}`;
 }
 
 const describeLastHeartbeat = ({ sighting, ageMs }: AgentPresence & { is: "silent" }, speed: number): string =>

@@ -13,7 +13,9 @@ import type { ClusterView, CurrentNode } from "./cluster-view.ts";
 import { listDrainedNodes, listQuorums, listStoppingNodes, listTolerances } from "./quorums.ts";
 
 export type Serving =
-  | { readonly is: "yes" | "unknown" }
+  | { readonly is: "yes" }
+  /** `wouldLack`: what it lacks if the nodes in an unknown state are down. */
+  | { readonly is: "unknown"; readonly wouldLack: string | undefined }
   /** `because`: what it lacks. */
   | { readonly is: "no"; readonly because: string };
 
@@ -23,17 +25,27 @@ export function evaluateServing(view: ClusterView): Serving {
   if (needs.every(({ show }) => show === goalOf(definition, "start")) && nodes.every(({ isNow }) => isNow === "up"))
     return { is: "yes" };
   const byName = new Map(nodes.map((node) => [node.node, node]));
-  const evaluate = (name: string, condition: string): ConditionOnNode =>
-    evaluateNode(view, byName.get(name), condition);
-  const question = { cluster, definition, self: null, without: [], relaxed: false, boundNodes: {}, evaluate };
-  const results = needs.flatMap((need) => {
-    const { holds, members } = evaluateRequirement(question, toRequirement(need));
-    // A cluster need not have every role.
-    return members === 0 ? [] : { holds, because: need.else };
-  });
+  const evaluateNeeds = (
+    lost: (node: CurrentNode | undefined) => boolean,
+  ): { need: ServingDefinition; holds: string }[] => {
+    const evaluate = (name: string, condition: string): ConditionOnNode =>
+      lost(byName.get(name)) ? assume("no") : evaluateNode(view, byName.get(name), condition);
+    const question = { cluster, definition, self: null, without: [], relaxed: false, boundNodes: {}, evaluate };
+    return needs.flatMap((need) => {
+      const { holds, members } = evaluateRequirement(question, toRequirement(need));
+      // A cluster need not have every role.
+      return members === 0 ? [] : { need, holds };
+    });
+  };
+  const results = evaluateNeeds(() => false);
   const unmet = results.find(({ holds }) => holds === "no");
-  if (unmet) return { is: "no", because: unmet.because };
-  return { is: results.length > 0 && results.every(({ holds }) => holds === "yes") ? "yes" : "unknown" };
+  if (unmet) return { is: "no", because: unmet.need.else };
+  if (results.length > 0 && results.every(({ holds }) => holds === "yes")) return { is: "yes" };
+  // A cluster may serve without the node that only tells about it.
+  const lacking = evaluateNeeds((node) => node?.isNow === "unknown").find(
+    ({ need, holds }) => holds === "no" && need.enough !== "told",
+  );
+  return { is: "unknown", wouldLack: lacking?.need.else };
 }
 
 function evaluateNode(view: ClusterView, node: CurrentNode | undefined, condition: string): ConditionOnNode {

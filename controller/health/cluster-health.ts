@@ -90,7 +90,7 @@ export function evaluateHealth(
   const problems: Problem[] = [
     ...listLeaderProblems(view),
     ...listJobProblems(view, records.approvals),
-    ...listAgentProblems(view, fleet, records.outdatedDefinition),
+    ...listAgentProblems(view, serving, fleet, records.outdatedDefinition),
     ...(isComingBack ? [] : listNodeProblems(view, serving, fleet.ups)),
     ...(isComingBack || stopped || (hostsOff.size > 0 && serving.is === "no") ? [] : findDebts(view)),
     ...findMixedVersions(view),

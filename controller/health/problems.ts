@@ -46,8 +46,9 @@ export const PROBLEMS = {
   "cluster-unreachable": {
     severity: "critical",
     afterMs: ONE_MINUTE,
-    title: "every host is silent",
-    meaning: "Every agent of the cluster is silent, and Muster has not switched their hosts off.",
+    title: "too many hosts are silent",
+    meaning:
+      "So many agents are silent that the other nodes could not serve, and Muster has not switched their hosts off.",
   },
   "ups-on-battery": {
     severity: "critical",

@@ -73,6 +73,16 @@ describe("one problem hides no other", () => {
     expect(clusters[0]?.health?.severity).toBe("critical");
   });
 
+  test("silent hosts are critical once the others could not serve", async () => {
+    const site = await openHealthSite({ product: "singlestore" });
+    await site.loseHost("m1");
+    expect((await site.readStatus()).clusters[0]?.health?.severity).toBe("warning");
+    await site.loseHost("c1");
+    const [worst] = (await site.readStatus()).attention;
+    expect(worst).toMatchObject({ reason: "cluster-unreachable", severity: "critical" });
+    expect(worst?.message).toContain("Without them, no aggregator accepts connections");
+  });
+
   test("a dead host says what it costs, and leads to the guide", async () => {
     const site = await openHealthSite({ product: "singlestore" });
     await site.loseHost("m1");
