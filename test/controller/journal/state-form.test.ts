@@ -27,6 +27,9 @@ test("the form of the state is the one that belongs to the version of snapshots"
     event: "finished",
   };
   applyEvent(state, "bi.notified", 1, { ...told, over: false }, silentLogger());
+  const problems = [{ reason: "agent-silent", name: "", subjects: ["e1"] }];
+  const muted = { type: "problems-muted", ignorable: true, atMs: 1, untilMs: 2, who: "ann", why: "", problems };
+  applyEvent(state, "bi.mutes", 1, muted, silentLogger());
   const wants = { ...ask, kind: "run", clusters: ["bi"], options: { overrides: [], without: [], leader: null } };
   const asked = { type: "approval-asked", id: "p", atMs: 1, untilMs: 2, wants };
   applyEvent(state, "bi.approvals", 1, asked, silentLogger());
