@@ -627,7 +627,11 @@ health:
     behind:
       from: [others-up]
       says: a member is behind
-      unless: "@locked"
+      # A locked member also holds up those that copy from it, until they have found another source.
+      unless:
+        let:
+          lockedPeers: peers.filter(p, has(p.lock) && has(p.lock.state) && "fsyncLock" in p.lock.state[0])
+        is: '@locked || @lockedPeers.exists(p, @me.syncSourceHost in ["", p.server.hello[0].me])'
       cost: Its readers get old data, and writes with w majority may wait. If it falls behind by more than the oplog, it needs a new copy.
       remedy: Check its sync source with rs.status(), and its disk and load. db.currentOp() there shows an operation that holds up replication.
     outside-unit:

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { shortCommand } from "../../../controller/cli/output/plan/phase-table.ts";
+import { listRuleProblems } from "../../../controller/health/rule-problems.ts";
 import { ROLL_CALL_PROBE } from "../../../controller/observations/node-evaluation.ts";
 import type { ObservationReader } from "../../../controller/observations/observation-reader.ts";
 import { plan } from "../../../controller/plan/create-plan.ts";
@@ -26,6 +27,9 @@ interface Member {
   readonly leads?: boolean;
   readonly down?: boolean;
   readonly lag?: number;
+  /** The member whose heartbeats it misses. */
+  readonly misses?: number;
+  readonly copiesFrom?: number;
   readonly hello?: object;
   readonly config?: object;
   readonly settings?: object;
@@ -63,7 +67,8 @@ function buildProbes(members: readonly Member[], own: number): Record<string, un
   set.concern[0].defaultWriteConcern.w = w;
   set.status[0].members = members.map((member, n) => ({
     ...set.status[0].members[1],
-    ...{ name: hosts[n], self: n === own || undefined, health: member.down ? 0 : 1 },
+    ...{ name: hosts[n], self: n === own || undefined, health: member.down || members[own]?.misses === n ? 0 : 1 },
+    syncSourceHost: hosts[member.copiesFrom ?? 0],
     stateStr: member.leads ? "PRIMARY" : "SECONDARY",
     optime: { ts: { $timestamp: { t: 10_000 - (member.lag ?? 0) } } },
   }));
@@ -111,6 +116,8 @@ test.each<[string, string, Member[], string]>([
   ["stop", "a minority", [{}, STOPPED, STOPPED], ""],
   ["roll", "a member down", [PRIMARY, {}, STOPPED], ""],
   ["roll", "a member behind", [PRIMARY, {}, { lag: 11 }], "others-in-step"],
+  ["roll", "a broken link", [PRIMARY, { misses: 2 }, { misses: 1 }], "quorum-linked"],
+  ["roll", "a broken link among five", [PRIMARY, { misses: 2 }, { misses: 1 }, {}, {}], ""],
   ["roll", "an arbiter", [{ ...PRIMARY, w: 1 }, { w: 1 }, ARBITER], ""],
   ["roll", "an arbiter and majority writes", [PRIMARY, {}, ARBITER], "majority-writes"],
   ["roll", "a delayed voter", [PRIMARY, {}, DELAYED], "majority-writes"],
@@ -259,4 +266,18 @@ test("mongod's own error is quoted, and never its configuration", () => {
   const logged = '{"s":"I","msg":"a"}\n{"s":"F","msg":"b","attr":{"error":{"errmsg":"Unknown --setParameter"}}}';
   expect(listErrors(`${logged}\npassword: private`, "")).toEqual(["Unknown --setParameter"]);
   expect(listErrors("", "Unrecognized option: a\ntry 'mongod --help'\n")).toEqual(["Unrecognized option: a"]);
+});
+
+const LOCKED: Member = { lag: 60, probes: { lock: { state: [{ fsyncLock: true }] } } };
+
+test.each<[string, Member[], string[]]>([
+  ["a broken link", [PRIMARY, { misses: 2 }, { misses: 1 }], ["broken-link"]],
+  ["a member that has just started", [PRIMARY, { misses: 2 }, {}], []],
+  ["a member behind", [PRIMARY, {}, { lag: 11 }], ["behind"]],
+  ["a delayed member", [PRIMARY, {}, DELAYED], []],
+  ["a locked member, and one that copies from it", [PRIMARY, LOCKED, { lag: 30, copiesFrom: 1 }], []],
+  ["a locked member, and one that is behind by itself", [PRIMARY, LOCKED, { lag: 30 }], ["behind"]],
+])("the problems of a set with %s", (_, members, names) => {
+  const problems = listRuleProblems(observe(members), noFacts, new Set(members.map((_, n) => `n${n}`)));
+  expect(problems.map(({ code, name = code }) => name)).toEqual(names);
 });
