@@ -48,7 +48,8 @@ function findRecordedRivals(view: ClusterView): Problem[] {
   ];
 }
 
-function listDisputes({ bindings }: ClusterView): Problem[] {
+function listDisputes({ bindings, open }: ClusterView): Problem[] {
+  if (open?.run.life.is === "running") return []; // Nodes disagree during a hand-over, and the run pauses if that lasts.
   return Object.entries(bindings).flatMap(([name, bound]): Problem[] => {
     if (bound.is !== "disagreed") return [];
     const message = `the ${name} is disputed: ${bound.reason}`;

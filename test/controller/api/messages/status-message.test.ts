@@ -180,6 +180,14 @@ describe("bindings", () => {
       /the leader is disputed: bi-02 says .* bi-03 says/,
     );
   });
+
+  test("a disagreement during a run is left to that run", () => {
+    const world = upWorld();
+    world["bi-03"] = upNode("engine", listing(replica("bi-02"), leader("bi-03")));
+    const orchestrator = officeOf(world);
+    orchestrator.records = [record(runOf(planned("stop"), []))];
+    expect(statusOf(orchestrator)).toMatchObject({ cluster: { bindings: [{ standing: "disagreed" }] }, attention: [] });
+  });
 });
 
 describe("needs a person", () => {
