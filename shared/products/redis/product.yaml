@@ -985,8 +985,9 @@ health:
       remedy: Wait for a failover to end. If it lasts, copy the master's data folder, and compare SENTINEL MASTER {masterName} on all Sentinels.
     stale-sentinels:
       from: [listed-twice, sentinel-quorum]
+      says: a Sentinel lists members that do not exist
       # Too few Sentinels are a matter of the setup, or of nodes that are down.
-      unless: size(@listedTwice) == 0 && sentinel.known <= double(size(declared.filter(n, "sentinel" in n.roles)))
+      unless: size(@listedTwice) == 0 && @sentinels.all(s, s.known <= double(size(declared.filter(n, "sentinel" in n.roles))))
       cost: The Sentinels count members that do not exist. A failover may lack its majority, or promote a server and then demote it again.
       remedy: Declare every Sentinel that exists. While all nodes are up, run SENTINEL RESET {masterName} on one Sentinel at a time, 30 s apart.
     data-not-kept:
