@@ -1,5 +1,6 @@
 /** `muster mute`: silences a known problem for a stated time, or lifts a mute. */
 
+import { readDuration } from "../../../shared/duration-text.ts";
 import { type CliContext, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { UsageError } from "../context/exit-codes.ts";
@@ -35,10 +36,9 @@ async function mute(
   problem: string | undefined,
   flags: MuteFlags,
 ): Promise<number> {
-  const [{ renderMuted, renderProblems }, { sanitizeMessage }, { readDuration }] = await Promise.all([
+  const [{ renderMuted, renderProblems }, { sanitizeMessage }] = await Promise.all([
     import("../output/render-health.ts"),
     import("../output/text/sanitize-message.ts"),
-    import("../../../shared/duration-text.ts"),
   ]);
   const request = { cluster, problem: problem ?? "", who: currentUser(context.terminal.env), reason: flags.reason };
   if (flags.lift) {
