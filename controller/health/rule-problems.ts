@@ -21,7 +21,7 @@ import { listDefinedChecks } from "../plan/checks/identity.ts";
 import { assume, evaluateRequirement, membersOf, neverHolds } from "../plan/checks/requirement.ts";
 import { ruleScope } from "../plan/checks/rule-scope.ts";
 import { toRule } from "../plan/checks/stop-checks.ts";
-import { type ClusterSnapshot, evaluateState, isSeenFalse } from "../plan/node-states.ts";
+import { type ClusterSnapshot, evaluateState, isSeenFalse, nodeStateNow } from "../plan/node-states.ts";
 import { bindingOf, select } from "../plan/phases/select.ts";
 import type { Facts } from "../plan/plan-types.ts";
 import { probesOf } from "../plan/required-probes.ts";
@@ -29,6 +29,7 @@ import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { listSome } from "./cluster-view.ts";
 import { type HealthRule, listHealthProbes, listHealthRules, listRequired, listRollPhases } from "./health-rules.ts";
 import type { Problem } from "./problem.ts";
+import { listDrainedNodes } from "./quorums.ts";
 
 /** The interval of the probes that agents do not run by themselves. */
 export const SLOW_PROBES_EVERY_MS = 5 * 60_000;
@@ -247,14 +248,19 @@ function chooseHardestTurn(
 const isNormal = (input: RuleInput, { unless }: HealthRule, node: string): boolean =>
   unless !== undefined && evaluateOn(input, node, unless) === true;
 
-/** In the scope of a rule, and with the shared probes that a condition could read. Undefined if the result is unknown. */
+/**
+ * In the scope of a rule, and with the shared probes that a condition could read. `node.down` also has the nodes that are seen not to be up.
+ * Undefined if the result is unknown.
+ */
 function evaluateOn({ request, snapshot, boundNodes }: RuleInput, name: string, source: string): unknown {
   const shared = Object.keys(request.definition.probes).flatMap((probe) => {
     const owner = findProbedNode(snapshot, name, probe);
     const reading = owner === name ? null : snapshot.readObservation(owner, probe);
     return reading?.seen ? [[variableOf(probe), reading.value]] : [];
   });
-  const own = ruleScope(request, snapshot, nodeNamed(request.cluster, name), boundNodes, [source]);
+  const seenDown = request.cluster.nodes.filter((node) => !["up", "unknown"].includes(nodeStateNow(snapshot, node).isNow));
+  const down = [...new Set([...listDrainedNodes(snapshot, request.facts), ...seenDown.map((node) => node.name)])];
+  const own = ruleScope(request, { ...snapshot, down }, nodeNamed(request.cluster, name), boundNodes, [source]);
   const result = evaluate(source, Object.assign(own, Object.fromEntries(shared)));
   return result.known ? result.value : undefined;
 }

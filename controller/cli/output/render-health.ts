@@ -11,12 +11,11 @@ import { wrapInTone, wrapUnder } from "./text/wrap.ts";
 const INDENT = "    ";
 
 export function renderProblems(problems: readonly Attention[], style: TextStyle): string[] {
-  // Several problems of a cluster may share their next step, which follows the last of them.
-  const isRepeated = ({ cluster, command, next }: Attention, index: number): boolean =>
-    Boolean(next) &&
-    problems
-      .slice(index + 1)
-      .some((one) => one.cluster === cluster && one.command === command && one.next?.says === next?.says);
+  // Neighbouring problems of a cluster may share their next step, which follows the last of them.
+  const isRepeated = ({ cluster, command, next }: Attention, index: number): boolean => {
+    const after = problems[index + 1];
+    return Boolean(next) && after?.cluster === cluster && after.command === command && after.next?.says === next?.says;
+  };
   const blocks = problems.flatMap((problem, index) => [
     ...describeProblem(problem, style),
     ...(isRepeated(problem, index) ? [] : describeNextStep(problem, style)),

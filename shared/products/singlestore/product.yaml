@@ -1369,10 +1369,12 @@ health:
     "Muster cannot repair a node that runs. Read memsql.log on " + node.host + ", and SHOW CLUSTER STATUS on the master. " +
     "Do not restart a leaf that may hold the last copy of a partition"
   problems:
-    # A drain detaches a leaf, and its return attaches and rebalances it.
+    # A leaf that is stopped or drained has a problem of its own, and its start attaches it.
     copies-missing:
       from: [copies-online, last-copy, redundancy-needed]
-      unless: '@copies < 2.0 || declared.exists(n, "leaf" in n.roles && n.name in node.down)'
+      unless:
+        let: { down: 'size(declared.filter(n, "leaf" in n.roles && n.name in node.down))' }
+        is: "@copies < 2.0 || @down > 0 && size(@leavesNotOnline) <= @down"
       subjects: '@leavesNotOnline + cluster.databases.filter(d, d.summary.lowerAscii() != "healthy").map(d, d.database_name)'
       cost: Some partitions have only one copy left. If that leaf fails, their database goes offline.
       remedy: >-
@@ -1380,7 +1382,7 @@ health:
         with ATTACH LEAF. Once all are online, run RESTORE REDUNDANCY on each degraded database.
     aggregator-offline:
       from: [aggregators-online]
-      unless: size(node.down) > 0
+      unless: size(@aggregatorsNotOnline) <= size(declared.filter(n, !("leaf" in n.roles) && n.name in node.down))
       subjects: "@aggregatorsNotOnline"
       cost: That aggregator may not serve its clients. Muster refuses a stop.
       remedy: Bring it back if it is down. If it runs, check its memsql.log, and its network to the master.

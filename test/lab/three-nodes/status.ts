@@ -7,7 +7,7 @@ import { muster } from "./shared-cluster.ts";
 /** An idle agent probes every 30 s. */
 const SEEN_WITHIN_MS = 2 * 60_000;
 
-export interface Problem {
+interface Problem {
   readonly cluster: string;
   readonly reason: string;
   readonly name: string;

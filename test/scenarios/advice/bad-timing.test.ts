@@ -220,7 +220,7 @@ test("a failed tool that cannot run again beside a fallen leaf is to be finished
   await site.cutPower(["l1"]);
   expect(await site.exits(3, "resume db --dry-run")).toContain("not-online");
   expect(await site.exits(3, "plan start db")).toContain("task-unfinished");
-  expect(await site.exits(1, "status --check")).toMatch(/--accept db\.1.*by\s+hand\s+first/s);
+  expect(await site.exits(1, "status --check")).toMatch(/by\s+hand\s+first.*--accept db\.1/s);
 });
 
 test("a tool's restart does not wait for pipelines that an earlier run has stopped, and a start resumes them", async () => {
