@@ -39,6 +39,9 @@ export function evaluateServing(view: ClusterView): Serving {
   };
   const results = evaluateNeeds(() => false);
   const unmet = results.find(({ holds }) => holds === "no");
+  // Each node may name another one as the leader, and one of them may still lead.
+  const isDisputed = Object.values(view.bindings).some(({ is }) => is === "disagreed");
+  if (unmet && isDisputed) return { is: "unknown", wouldLack: undefined };
   if (unmet) return { is: "no", because: unmet.need.else };
   if (results.length > 0 && results.every(({ holds }) => holds === "yes")) return { is: "yes" };
   // A cluster may serve without the node that only tells about it.

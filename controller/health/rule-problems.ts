@@ -258,7 +258,9 @@ function evaluateOn({ request, snapshot, boundNodes }: RuleInput, name: string, 
     const reading = owner === name ? null : snapshot.readObservation(owner, probe);
     return reading?.seen ? [[variableOf(probe), reading.value]] : [];
   });
-  const seenDown = request.cluster.nodes.filter((node) => !["up", "unknown"].includes(nodeStateNow(snapshot, node).isNow));
+  const seenDown = request.cluster.nodes.filter(
+    (node) => !["up", "unknown"].includes(nodeStateNow(snapshot, node).isNow),
+  );
   const down = [...new Set([...listDrainedNodes(snapshot, request.facts), ...seenDown.map((node) => node.name)])];
   const own = ruleScope(request, { ...snapshot, down }, nodeNamed(request.cluster, name), boundNodes, [source]);
   const result = evaluate(source, Object.assign(own, Object.fromEntries(shared)));

@@ -189,7 +189,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     const system = ["Debian GNU/Linux 12 6.1.0-27-amd64", expect.stringMatching(/^41 d ago 20/)];
     const dated = (text: string) => expect.stringMatching(new RegExp(`^${text} \\d+ h ago$`));
     expect(await readFacts("db-1")).toEqual([
-      ...["bi-1 ● up coordinator", ...system, dated("none"), dated("not needed"), ""],
+      ...["bi-1 ● up coordinator", ...system, dated("none"), dated("not needed"), "? unknown"],
     ]);
     expect((await readFacts("db-2")).slice(3)).toEqual([
       ...[dated("▲ pending"), dated("▲ needed"), "▲ needed bi-1: replaced: libssl.so.3"],

@@ -47,6 +47,13 @@ describe("a cluster whose nodes all run is not green if something is broken", ()
     expect(await site.listProblems()).toEqual(["unhealthy:segments-whole"]);
   });
 
+  test("a service that keeps restarting is a problem once the time for a start is over", async () => {
+    const site = await openHealthSite({ product: "atscale" });
+    site.setFault("q1:flapping-service");
+    await site.pass(11 * 60_000);
+    expect(await site.listProblems()).toEqual(["node-differs"]);
+  });
+
   test("a problem that only a slow probe sees ends within two minutes of its repair", async () => {
     const site = await openHealthSite({ product: "singlestore" });
     await site.suffer("l1:orphans");

@@ -1,0 +1,4 @@
+/** @module-tag long */
+import { testFaults } from "../fault-table.ts";
+
+testFaults("atscale");
