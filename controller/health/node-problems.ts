@@ -42,9 +42,11 @@ export function listNodeProblems(view: ClusterView, serving: Serving, ups: UpsSi
   if (cause === null) return ofNodes;
   if (state === "stopped")
     return [{ code: "cluster-stopped", message: `every node is stopped, and ${cause}`, cost: NO_SERVICE }];
-  if (isAllStopped) return [describeSeenStopped(view, serving, cause), ...ofNodes];
+  // What the loss of a single node costs is untrue of a cluster that is down.
+  const ofDownNodes = ofNodes.map((problem) => ({ ...problem, cost: "" }));
+  if (isAllStopped) return [describeSeenStopped(view, serving, cause), ...ofDownNodes];
   const message = `it does not serve: ${serving.is === "no" ? serving.because : cause}`;
-  return [{ code: "not-serving", message, cost: NO_SERVICE, ...findRepair(view, odd) }, ...ofNodes];
+  return [{ code: "not-serving", message, cost: NO_SERVICE, ...findRepair(view, odd) }, ...ofDownNodes];
 }
 
 function describeSeenStopped({ nodes }: ClusterView, serving: Serving, cause: string): Problem {

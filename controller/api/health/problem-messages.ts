@@ -16,7 +16,7 @@ import type { CurrentCluster } from "../messages/cluster-state.ts";
 import { findAdvice } from "../messages/next-steps.ts";
 
 /** These problems get a start if one passes, also where a job has a next step of its own. */
-const MENDED_BY_START: readonly ProblemCode[] = ["node-differs", "debt"];
+const MENDED_BY_START: readonly ProblemCode[] = ["not-serving", "node-differs", "debt"];
 
 export type ProblemMessage = Omit<Attention, "next"> & Pick<AttentionInput, "next">;
 
