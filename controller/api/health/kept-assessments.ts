@@ -7,6 +7,7 @@ import { readHealthObservations } from "../../health/rule-problems.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { type ReadingOn, readAgain, recordReadings } from "../../observations/unchanged-node.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
 
 /** In a large fleet some value changes every second. While no node changes its state, a cluster is assessed only as often as agents report. */
@@ -16,6 +17,8 @@ interface KeptAssessment {
   readonly assessment: Assessment;
   /** What it was made from besides the observations, compared by identity. */
   readonly inputs: readonly unknown[];
+  /** It changes only with the inputs, and finding it takes long in a large fleet. */
+  readonly lastRun: RunOutline | undefined;
   readonly readings: readonly ReadingOn[];
   readonly ruleReadings: readonly ReadingOn[];
   checkedAt: number;
@@ -32,7 +35,8 @@ export function readAssessment(orchestrator: OrchestratorApi, view: ClusterView)
   const isSame = known?.inputs.length === inputs.length && known.inputs.every((input, i) => input === inputs[i]);
   if (isSame && table.isLarge && view.now - known.checkedAt < LARGE_FLEET_EVERY_MS) return known.assessment;
   const { readObservation } = view.snapshot;
-  const readForRules = readHealthObservations(view.observations, view, view, view.listRuns()[0]);
+  const lastRun = isSame ? known.lastRun : view.listRuns()[0];
+  const readForRules = readHealthObservations(view.observations, view, view, lastRun);
   if (isSame && readAgain(known.readings, readObservation) && readAgain(known.ruleReadings, readForRules)) {
     known.checkedAt = view.now;
     return known.assessment;
@@ -41,7 +45,14 @@ export function readAssessment(orchestrator: OrchestratorApi, view: ClusterView)
   const { value, readings } = recordReadings(readObservation, (read) =>
     recordReadings(readForRules, (ofRules) => assessCluster({ ...view, snapshot: reading(read) }, reading(ofRules))),
   );
-  kept.set(owner, { assessment: value.value, inputs, readings, ruleReadings: value.readings, checkedAt: view.now });
+  kept.set(owner, {
+    assessment: value.value,
+    inputs,
+    lastRun,
+    readings,
+    ruleReadings: value.readings,
+    checkedAt: view.now,
+  });
   return value.value;
 }
 

@@ -23,6 +23,8 @@ import { createEntry, type NodeEntry, updateEntry } from "./node-entry.ts";
 
 /** Between two passes over all nodes. */
 const REST_MS = 1_000;
+/** In a large fleet, a cluster in which no node has changed is searched for starts, rivals and its leader only this often. */
+const CALM_CLUSTER_EVERY_MS = 5_000;
 
 interface ClusterEntries {
   readonly known: KnownCluster;
@@ -33,6 +35,8 @@ interface ClusterEntries {
   /** Since when two nodes have been seen to take writes apart from each other. */
   rivalsSince?: number | undefined;
   leader: string | null;
+  /** The states of its nodes when those three were last found. */
+  summarized?: { readonly states: readonly NodeEntry["state"][]; readonly at: number };
 }
 
 const tables = new WeakMap<OrchestratorApi, NodeTable>();
@@ -62,6 +66,13 @@ const mergeBaselines = memoizeLast(
 export const compareText = (a: string, b: string): number => Number(a > b) - Number(a < b);
 
 const createId = (): string => randomBytes(6).toString("hex");
+
+const isCalm = ({ entries, starting, rivalsSince, summarized }: ClusterEntries, now: number): boolean =>
+  summarized !== undefined &&
+  now - summarized.at < CALM_CLUSTER_EVERY_MS &&
+  starting.size === 0 &&
+  rivalsSince === undefined &&
+  entries.every(({ state }, index) => state === summarized.states[index]);
 
 class NodeTable {
   /** Revisions can be compared only under one id. It changes with the cluster files. */
@@ -149,7 +160,9 @@ class NodeTable {
         if (updateEntry(entry, moment.snapshot, observations, moment)) entry.revision = ++this.revision;
       };
     yield () => {
+      if (this.isLarge && isCalm(cluster, moment.now)) return;
       const states = cluster.entries.map(({ state }) => state);
+      cluster.summarized = { states, at: moment.now };
       cluster.starting = findStartingNodes(moment.snapshot, states, observations, moment.now);
       const hasRivals = listRivalWriters(moment.snapshot).length > 0;
       cluster.rivalsSince = hasRivals ? (cluster.rivalsSince ?? moment.now) : undefined;
