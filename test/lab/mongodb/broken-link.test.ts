@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { breakLink } from "../three-nodes/break-link.ts";
 import { expectOnlyProblem, expectRefusal, untilGreen } from "../three-nodes/status.ts";
 import { findPrimary } from "./database.ts";
-import { hosts, judgeEachTest, LIMIT, run } from "./scene.ts";
+import { hosts, judgeEachTest, LIMIT } from "./scene.ts";
 
 judgeEachTest();
 
@@ -12,7 +12,6 @@ test("a broken link between the secondaries is a problem, and the primary may no
   const [first = "", second = ""] = others;
   const repair = await breakLink(hosts, first, second, 27017);
   expect(await expectOnlyProblem(hosts, "docs", "broken-link")).toContain(`${first} gets no heartbeat from ${second}`);
-  await run("capture docs --to /root/broken-link.capture");
   for (const line of [`ok-to-stop ${primary}`, "plan roll docs"])
     expect(await expectRefusal(hosts, line), line).toContain(`${first} cannot reach ${second}`);
   await repair();

@@ -32,7 +32,6 @@ test("a locked secondary gets no hand-over, whatever its weight", { timeout: 15 
   await query(hosts, heavy, "set global group_replication_member_weight = 90");
   onTestFinished(async () => void (await query(hosts, heavy, "set global group_replication_member_weight = 50")));
   const releases = [await lockTables(heavy), await lockTables(light)];
-  await muster(hosts, `capture ${CLUSTER} --to /root/locked.capture`);
   expect(await expectRefusal(hosts, `plan roll ${CLUSTER} --nodes ${primary}`)).toContain("successor-applies");
   await releases[1]?.();
   expect(await expectRefusal(hosts, `ok-to-stop ${primary}`)).toContain(`may be followed by ${heavy},`);
