@@ -8,6 +8,7 @@ import { type ProbeScheduler, ROUTINE } from "../agents/probe-scheduler.ts";
 import { requestInSlices } from "../agents/request-in-slices.ts";
 import { listHealthProbes } from "../health/health-rules.ts";
 import { listRuleProblems, readHealthObservations, SLOW_PROBES_EVERY_MS } from "../health/rule-problems.ts";
+import { resolveBinding } from "../observations/bindings.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../plan/node-states.ts";
 import type { Facts } from "../plan/plan-types.ts";
@@ -39,8 +40,8 @@ interface HealthProbeDependencies {
 interface Round {
   readonly askedAt: number;
   readonly lastRun: string | undefined;
-  /** The nodes that were up. */
-  readonly up: string;
+  /** The nodes that were up, and those that had a binding. A rule may compare a slow probe with them. */
+  readonly layout: string;
   checkedAt: number;
   /** Its results have shown no problem. */
   isClear: boolean;
@@ -77,7 +78,8 @@ export class HealthProbes {
     const readAll = readHealthObservations(observations, known, time, undefined);
     const snapshot: ClusterSnapshot = { cluster, definition, readObservation: readAll, baseline: facts.baseline };
     const up = listIdleNodes(snapshot, facts);
-    if (round?.up === up.join() && now - round.askedAt < SLOW_PROBES_EVERY_MS) {
+    const layout = [...up, ...listBoundNodes(snapshot)].join();
+    if (round?.layout === layout && now - round.askedAt < SLOW_PROBES_EVERY_MS) {
       round.checkedAt = now;
       const sinceRun = { ...snapshot, readObservation: readHealthObservations(observations, known, time, last) };
       round.isClear ||= listRuleProblems(sinceRun, facts, new Set(up)).length === 0;
@@ -88,7 +90,7 @@ export class HealthProbes {
     this.#rounds.set(cluster, {
       digest,
       lastRun: last?.id,
-      up: up.join(),
+      layout,
       askedAt: now,
       checkedAt: now,
       isClear: false,
@@ -120,5 +122,12 @@ function listIdleNodes(snapshot: ClusterSnapshot, facts: Facts): string[] {
     const isBusy =
       findHostDrain(known, node.host) || listUnfinished(known, { kind: "command", host: node.host }).length > 0;
     return !isBusy && nodeStateNow(snapshot, node).isNow === "up" ? node.name : [];
+  });
+}
+
+function listBoundNodes({ cluster, definition, readObservation }: ClusterSnapshot): string[] {
+  return Object.keys(definition.bindings).map((name) => {
+    const bound = resolveBinding(cluster, definition, name, readObservation);
+    return bound.is === "seen" ? bound.node : "";
   });
 }
