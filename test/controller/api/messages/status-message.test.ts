@@ -68,7 +68,7 @@ describe("the state of a cluster", () => {
 
   test("stopped is no alarm where a run has stopped it, and one where nobody did", () => {
     const orchestrator = officeOf(stoppedWorld());
-    const fallen = ["every node is stopped, and no run of Muster stopped them", "muster plan start bi-prod"];
+    const fallen = ["every node is stopped, and no run of Muster stopped them", "muster nodes bi-prod"];
     expect(statusOf(orchestrator)).toMatchObject({ cluster: { state: "stopped", up: 0 }, attention: [fallen] });
     const ended: RunEventBody = { type: "run-ended", how: "done", verdict: "SAFE TO POWER OFF" };
     orchestrator.records = [record(runOf(planned("stop"), [ended]))];
@@ -242,7 +242,7 @@ describe("needs a person", () => {
       services: services(service("engine", "FATAL", "Exited too quickly")),
     };
     expect(statusOf(officeOf(world)).attention).toEqual([
-      ["bi-04 is stopped; bi-05 is only partly up (engine FATAL, Exited too quickly)", "muster start bi-prod"],
+      ["bi-04 is stopped; bi-05 is only partly up (engine FATAL, Exited too quickly)", "muster start bi-prod --without bi-05"],
     ]);
   });
 
