@@ -102,7 +102,11 @@ test("after a blackout it waits for every host, asks a person, and goes on by it
   await site.blackout(["d", "c", "a"]);
   await site.until(() => site.state() === "blocked");
   expect(site.status().attention).toContainEqual(
-    expect.objectContaining({ reason: "autostart-blocked", command: "muster plan start db --without db-b" }),
+    expect.objectContaining({
+      reason: "autostart-blocked",
+      command: "muster hosts",
+      message: expect.stringContaining("muster plan start db --without db-b"),
+    }),
   );
   expect(site.ran).toEqual([]);
   site.host("b").switchOn(5_000);

@@ -242,7 +242,10 @@ describe("needs a person", () => {
       services: services(service("engine", "FATAL", "Exited too quickly")),
     };
     expect(statusOf(officeOf(world)).attention).toEqual([
-      ["bi-04 is stopped; bi-05 is only partly up (engine FATAL, Exited too quickly)", "muster start bi-prod --without bi-05"],
+      [
+        "bi-04 is stopped; bi-05 is only partly up (engine FATAL, Exited too quickly)",
+        "muster start bi-prod --without bi-05",
+      ],
     ]);
   });
 
