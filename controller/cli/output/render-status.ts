@@ -152,10 +152,14 @@ function versionLines(all: readonly NodeStatus[], style: TextStyle): string[] {
     needsRestart === "no"
       ? restartReason || "not needed"
       : `${needsRestart === "yes" ? "NEEDED" : "unknown"} (${restartReason})`;
+  // Some products can never tell about their settings, so an unknown that all nodes share is nothing to act on.
+  const isNotable =
+    nodes.some(({ needsRestart }) => needsRestart === "yes") ||
+    (nodes.some(({ needsRestart }) => needsRestart === "unknown") && new Set(nodes.map(describeNeed)).size > 1);
   const hasVersions = nodes.some(({ version }) => version !== "");
   return [
     ...(hasVersions ? tell("Version", ({ version }) => version || "unknown") : []),
-    ...(style.isWide || nodes.some(({ needsRestart }) => needsRestart !== "no") ? tell("Restart", describeNeed) : []),
+    ...(style.isWide || isNotable ? tell("Restart", describeNeed) : []),
   ];
 }
 
