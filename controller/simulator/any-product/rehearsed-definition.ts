@@ -118,7 +118,10 @@ function healthCopy({ rules, requirements }: DefinitionFile, health: HealthDefin
   const keepCopied = (names: readonly string[]): string[] =>
     names.filter((name) => Object.hasOwn(rules, name) || Object.hasOwn(requirements, name));
   const problems = Object.entries(health.problems)
-    .map(([name, problem]) => [name, { ...problem, from: keepCopied(problem.from), unless: undefined }] as const)
+    .map(
+      ([name, problem]) =>
+        [name, { ...problem, from: keepCopied(problem.from), unless: undefined, subjects: undefined }] as const,
+    )
     .filter(([, { from }]) => from.length > 0);
   return {
     serves: health.serves,

@@ -31,6 +31,7 @@ export function readRows(raw: RawOutput): ParseResult<Rows> {
   if (error !== undefined) return no(`pyocient says: ${shortenText(error, 200)}`);
   if (broken) return no("the rows are cut off");
   if (values.length === 0) {
+    if (around.some((line) => ROWS_BEGIN.test(line))) return no("the rows are cut off");
     const said = [
       ...around.filter((line) => NO_RESULT_SET.test(line)),
       ...listLines(raw.stderr).filter((line) => !/warning/i.test(line)),
@@ -45,6 +46,8 @@ export function readRows(raw: RawOutput): ParseResult<Rows> {
 
 /** Printed on stdout below the rows with options -u and -t. */
 const TRAILER = /^(?:Query UUID:|Execution time:)/;
+/** The beginning of an array of rows, which no warning of the server has. */
+const ROWS_BEGIN = /^\s*\[\s*(?:\{|$)/;
 /** The answer to a statement that returns no result set. */
 const NO_RESULT_SET = /^(?:OK$|Modified )/;
 /** `I/O Error: ...`, `Error: ...`. Text of a row is never on its own line. */

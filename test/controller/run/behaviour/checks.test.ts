@@ -167,11 +167,12 @@ test("hundreds of nodes are checked in groups, and from the first again after a 
   expect(hosts.begun).toEqual([]);
 });
 
-test("no check runs at rest, for a start, or once a restart has stopped a node, even after a takeover", async () => {
+test("checks run every five minutes at rest, and not for a start or once a restart has stopped a node, even after a takeover", async () => {
   const { fleet, hosts } = stage();
   await fleet.plan("start");
-  await fleet.pass(600_000);
   expect(hosts.checksRun).toBe(0);
+  await fleet.pass(600_000);
+  expect(hosts.checksRun).toBe(18);
   await fleet.start("restart");
   await fleet.until(() => hosts.begun.length > 0, "the first stop");
   hosts.flaws.add("typo n3").add("backup n3");

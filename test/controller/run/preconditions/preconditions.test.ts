@@ -11,7 +11,7 @@ test.for([
     "roll",
     [
       "stop: turn trials starting site checks layout rules requirements achieved order leader",
-      "start: checks rules requirements cluster-runs achieved order",
+      "start: rivals checks rules requirements cluster-runs achieved order",
       "hand-over: turn trials starting site checks layout rules requirements achieved order leader",
     ],
   ],
@@ -20,8 +20,8 @@ test.for([
     [
       "take-checkpoint: trials site checks rules requirements achieved order",
       "stop: trials site checks layout roles rules requirements achieved order leader",
-      "start: rules requirements achieved order copies",
-      "start: rules requirements achieved order",
+      "start: rivals rules requirements achieved order copies",
+      "start: rivals rules requirements achieved order",
     ],
   ],
 ] as const)("which preconditions apply to which command of a %s", async ([verb, expected]) => {
