@@ -36,7 +36,9 @@ test("batches and long scalars yield the same data, in every style", () => {
 });
 
 test.each([1, 7])("batches of %i tokens yield the same data between comments", (tokens) => {
-  expectSameInBatches(readFileSync(`${BUNDLED_PRODUCTS}/mysql/product.yaml`, "utf8"), tokens);
+  const definition = readFileSync(`${BUNDLED_PRODUCTS}/etcd/product.yaml`, "utf8");
+  // Aliases are resolved only after composing.
+  expectSameInBatches(definition.replaceAll(/: \*[a-z-]+$/gm, ": alias"), tokens);
   expectSameInBatches("a: [1, # c\n  2, b: 3, ]\n# d\n  # e\nf:\n  - 1\n  # g\n\n  -\nh: {i, j: , }\n", tokens);
 });
 
