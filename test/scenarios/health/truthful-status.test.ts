@@ -50,7 +50,9 @@ describe("a cluster whose nodes all run is not green if something is broken", ()
   test("a service that keeps restarting is a problem once the time for a start is over", async () => {
     const site = await openHealthSite({ product: "atscale" });
     site.setFault("q1:flapping-service");
-    await site.pass(11 * 60_000);
+    await site.pass(37_000);
+    expect(await site.listProblems()).toEqual([]);
+    await site.pass(10 * 60_000 + 1_000);
     expect(await site.listProblems()).toEqual(["node-differs"]);
   });
 
