@@ -4,7 +4,7 @@ import { json, muster } from "./support/run-cli.ts";
 it.each<[words: string, said: RegExp]>([
   ["stpo bi-prod", /did you mean stop/i],
   ["plan strat bi-prod", /did you mean start/i],
-  ["history", /did you mean muster runs/],
+  ["history", /did you mean muster events/],
   ["stop bi-prod --dry-run", /did you mean muster plan /],
   ["stop bi-prod --reson x", /did you mean --reason/],
   ["frobnicate", /see: muster --help/],
