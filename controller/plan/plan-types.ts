@@ -26,7 +26,7 @@ import type {
   RunningCommand,
   TaskChanges,
 } from "./unfinished/changes.ts";
-import type { Rivalry } from "./unfinished/rivalry.ts";
+import type { RecordedNode, Rivalry } from "./unfinished/rivalry.ts";
 import type { LostTask } from "./unfinished/update-changes.ts";
 import type { VersionChange } from "./unfinished/version-changes.ts";
 
@@ -78,6 +78,13 @@ export interface BindingFact {
   readonly copies?: readonly Copy[];
 }
 
+/** A node whose copy a bootstrap has not taken into account, and that has not been seen up since. */
+export interface MissedBootstrap {
+  readonly node: RecordedNode;
+  /** The `by` of the copy that was bootstrapped. Empty if it is not known. */
+  readonly at: readonly number[];
+}
+
 /** Ask `listUnfinished` about its trials, drains, patches, commands, open jobs and rivalry. */
 export interface Facts {
   readonly bindings: Readonly<Record<string, BindingFact>>;
@@ -111,6 +118,7 @@ export interface Facts {
   readonly isFirstBack?: true;
   /** The nodes that the cluster was seen to run without, and that have not run since. */
   readonly ranWithout?: readonly string[];
+  readonly missedBootstraps?: readonly MissedBootstrap[];
   /** The number of the newest run that hosts know, if the journal ends before it. Never stored. */
   readonly lastLostRun?: number;
   /** The cluster's drained hosts, if there are any. Stored apart from the facts. */

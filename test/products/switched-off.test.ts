@@ -19,7 +19,7 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
     ...["singlestore start-node", "singlestore attach-leaf", "singlestore rebalance", "singlestore restore-autostart"],
   ],
   "its node is not up until a start has reversed it": [
-    ...["mysql leave", "ocient forbid-restart", "ocient reboot", "patroni restart-postgres"],
+    ...["mysql leave", "mysql fence", "ocient forbid-restart", "ocient reboot", "patroni restart-postgres"],
   ],
   "it moves the lead, which another node then has": [
     ...["etcd move-leader", "mongodb step-down", "mongodb elect", "mysql hand-over", "patroni hand-over"],

@@ -14,6 +14,7 @@ import type { ClusterSnapshot } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlanRequest } from "../plan-types.ts";
 import { probesOf } from "../required-probes.ts";
+import { findRecordedNode } from "../unfinished/rivalry.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -37,6 +38,9 @@ export function ruleScope(
   const startsAs = isRolled ? [] : Object.keys(boundNodes).filter((binding) => boundNodes[binding] === node.name);
   const recorded = Object.values(request.facts.bindings).flatMap((fact) => fact?.copies ?? []);
   const stoppedAt = recorded.find((copy) => copy.node === node.name)?.by ?? [];
+  const missed = request.facts.missedBootstraps?.find(
+    (one) => findRecordedNode(request.cluster, one.node)?.name === node.name,
+  );
   const unread = probesOf(request.definition, node).filter((probe) => !(variableOf(probe) in scope));
   return {
     ...scope,
@@ -45,6 +49,8 @@ export function ruleScope(
       ...describeSurroundings(request.cluster, request.definition, node),
       startsAs,
       stoppedAt,
+      missedBootstrap: missed !== undefined,
+      bootstrappedAt: missed?.at ?? [],
       unread,
       verb: request.verb,
       retired: request.cluster.retired ?? [],

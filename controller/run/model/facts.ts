@@ -15,6 +15,7 @@ import { acceptJob, addLostTask, endAttempt, type LostTask } from "../../plan/un
 import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/version-changes.ts";
 import { evolveChanges, judgeEnding, nameJob } from "./evolve-changes.ts";
 import { listLastingTrials } from "./evolve-trials.ts";
+import { trackMissedBootstraps } from "./missed-bootstraps.ts";
 import { trackRanWithout } from "./ran-without.ts";
 import { listReturnedNodes } from "./returned-nodes.ts";
 import { expectsReadableCopies, type Run } from "./run.ts";
@@ -178,7 +179,9 @@ export function updateChanges(facts: Facts, update: (changes: TaskChanges) => Ta
 /** `run`: its state after the event. */
 export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
   const owing = known.debts === run.debts ? known : { ...known, debts: run.debts };
-  const changed = updateChanges(owing, (changes) => evolveChanges(changes, run, event));
+  const changed = updateChanges(trackMissedBootstraps(owing, run, event), (changes) =>
+    evolveChanges(changes, run, event),
+  );
   const facts = trackRanWithout(trackTrials(trackLimits(trackChangedNodes(changed, run), run, event), run), run, event);
   // Such a stop is part of a recovery: the cluster is meant to run, and what it finds running is less than what must come back.
   if (run.approval?.is === "autostart" && run.plan.verb === "stop") return facts;

@@ -41,6 +41,8 @@ export const READABLE = {
       "startsAs",
       "unread",
       "stoppedAt",
+      "missedBootstrap",
+      "bootstrappedAt",
       "verb",
       "retired",
       "neighbours",

@@ -101,6 +101,8 @@ function declareNode(definition: DefinitionFile, fields: Readable["nodeFields"])
     unread: listOf(probes),
     each: z.unknown(),
     stoppedAt: z.array(z.number()),
+    missedBootstrap: z.boolean(),
+    bootstrappedAt: z.array(z.number()),
     verb: usualWords(...Object.keys(VERBS), ...Object.keys(procedures)),
     neighbours: z.array(z.object(declared)),
     roleCounts: byName(Object.keys(roles), z.number()),

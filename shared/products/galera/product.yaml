@@ -94,6 +94,7 @@ actions:
     goal: up
     underway: coming-up
     requires: [nobody-serves]
+    marks: { founds: "true" }
     expected: 15m
     source: "Getting Started with MariaDB Galera Cluster: Bootstrapping a New Cluster"
   # Galera refuses to start a cluster from a member that did not leave last. After a loss of power no member has the mark, and Muster has compared
@@ -467,11 +468,31 @@ rules:
     passesWhen: that process has ended. Try mariadb-admin shutdown there. One that a failed unit left waiting for the cluster needs systemctl kill -s KILL {unit}
   # Both histories have the same uuid, so Galera would add the newer writes on top of different ones without noticing.
   may-have-diverged:
-    verbs: [start]
+    verbs: [start, restart, roll]
+    about: starting
     passes: '!@down || @nameless || saved.safe_to_bootstrap == "0" || !peers.exists(p, has(p.unit) && p.unit.active == "active")'
     unknown: pass # without grastate.dat it takes a full copy
     says: '"is marked safe_to_bootstrap, but other members run without it: it may hold writes that they lack"'
     passesWhen: you have backed up its data folder and then removed {state} there. It joins with a full copy, and its own last writes are only in that backup
+  # After a crash no member is marked. Up to the seqno of the bootstrap both histories are the same.
+  missed-bootstrap:
+    verbs: [start, restart, roll]
+    about: starting
+    passes:
+      any:
+        - "!node.missedBootstrap || !@down"
+        - has(node.failed.saved) && node.failed.saved.contains("grastate.dat is missing") || @nameless
+        - size(node.bootstrappedAt) > 0 && @position <= node.bootstrappedAt[0]
+    says:
+      let:
+        seqnos: '" at seqno " + string(int(node.bootstrappedAt[0])) + ", and has seqno " + string(int(@position))'
+      is: >-
+        "was left out when the cluster was bootstrapped" + (size(node.bootstrappedAt) > 0 ? @seqnos : "") +
+        ": it may hold other writes under the same numbers, which Galera does not notice"
+    passesWhen: >-
+      you have backed up its data folder and then removed {state} there. It joins with a full copy, and its own last writes are only in that backup.
+      If it has been a member since that bootstrap, override this rule instead
+    checkedWhen: its seqno can be compared with that of the bootstrap that it was left out of. After a crash, only muster start recovers it
   left-out-runs:
     verbs: [start]
     about: left-out
@@ -560,7 +581,7 @@ health:
     work: [others-up]
     setup: [only-weight]
     step: [nobody-serves, weight-stays, left-out-runs]
-    nodes: [others-serve, starts-itself, outside-unit, may-have-diverged, data-missing, volume-missing]
+    nodes: [others-serve, starts-itself, outside-unit, may-have-diverged, missed-bootstrap, data-missing, volume-missing]
 
 identity:
   name: { is: '@variables.filter(r, r.variable_name == "wsrep_node_name")[0].value', next: paths.nodeName }

@@ -122,6 +122,8 @@ actions:
     goal: up
     underway: joining
     expected: 5m
+  # Without super_read_only in its configuration, a server takes writes from its start until it joins. The group lifts it on the primary.
+  fence: { endpoint: server, sql: [SET GLOBAL super_read_only = ON], goal: fenced, expected: 1m }
   # A server that is shut down while it commits leaves the group first, and then waits a minute for that commit.
   leave: { endpoint: server, sql: [STOP GROUP_REPLICATION], goal: left, expected: 2m }
   clear-flag:
@@ -357,10 +359,6 @@ conditions:
       - that: unit.active == "active" && @outside && @own.joining == 0
         says: '"it is " + @me.state + ", in no group" + (@own.fenced == 0 ? ", and takes writes of its own" : "")'
     lastError: '"After a clone the server restarts outside the group: retry"'
-    # For the rule missed-bootstrap. Each bootstrap gives the group's view id a new first part.
-    keeps:
-      incarnation: "@me.incarnation"
-      foundedWithout: 'has(mark.founds) ? node.without : unknown("it has not founded the group")'
 
   caught-up:
     says: ONLINE, with a short queue
@@ -391,6 +389,13 @@ conditions:
     says: it is joining a group
     all:
       - that: unit.active == "activating" || unit.active == "active" && (@shut || @own.joining > 0 || !@outside)
+
+  fenced:
+    says: read-only, unless it is in a group
+    state: read-only
+    all:
+      - that: "@shut || @own.fenced == 1 || !@outside || @own.joining > 0"
+        else: '"it is in no group, and takes writes"'
 
   flag-off:
     says: group_replication_bootstrap_group OFF
@@ -538,11 +543,10 @@ rules:
   # The group has given the GTIDs of that member's last writes to new ones, so MySQL would let it join with different rows.
   missed-bootstrap:
     verbs: [start, restart, roll]
-    passes: >-
-      !peers.exists(p, has(p.baseline.foundedWithout) && node.name in p.baseline.foundedWithout &&
-        !(has(baseline.incarnation) && baseline.incarnation == p.baseline.incarnation)) || !@down && @online
+    about: starting
+    passes: "!node.missedBootstrap || !@down && @online"
     says: '"was left out when the group was bootstrapped: it may hold other writes under the same GTIDs, which MySQL does not notice"'
-    passesWhen: you have backed up its data and given it a new copy, and then override this rule
+    passesWhen: you have backed up its data and given it a new copy, and then override this rule. If it has been a member since, just override it
     checkedWhen: its state in the group can be read
   # Muster chooses the successor of a hand-over. After a plain stop, MySQL elects one whether or not it is locked.
   successor-applies:
@@ -711,13 +715,13 @@ identity:
     verbs: [roll]
     rule: fits-cluster
 
-# Before a bootstrap no member is in a group. The rule writable-at-boot covers that time.
+# A writable server beside a running group is a rival once it has a write of its own. Until then a join makes it a member, and loses nothing.
 writers:
   group:
     cases:
       - { when: "@own.fenced == 1", then: '""' }
       - { when: "@online", then: '@members.filter(m, m.role == "PRIMARY")[0].id' }
-    otherwise: '@outside && @own.joining == 0 && size(@groupCopies) > 0 ? "only " + node.name : ""'
+    otherwise: '@outside && @own.joining == 0 && size(@groupCopies) > 0 && @extra != "" ? "only " + node.name : ""'
   overlap: 30s
   remedy: run SET GLOBAL super_read_only = ON, and save its binary logs. Keep it out of the group until you have compared its GTIDs
 
@@ -799,6 +803,11 @@ procedures:
         mode: parallel
         within: 30m
         why: "only a running server tells which transactions it holds"
+      - phase: Read-only
+        do: fence
+        mode: parallel
+        within: 1m
+        why: "the group would never get what a client writes to a server that has not joined"
       - phase: Bootstrap
         on: { is: primary }
         do: bootstrap

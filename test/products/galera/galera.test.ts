@@ -9,6 +9,7 @@ import { readFields } from "../../../shared/parsers/fields.ts";
 import { ScriptedHosts, scriptScene } from "../../simulation/cases/scripted.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 import { listPlannedTurns } from "../../support/list-turns.ts";
+import { ZERO } from "./captured.ts";
 
 class Galera extends ScriptedHosts {
   /** What a real cluster would have suffered. */
@@ -20,6 +21,8 @@ class Galera extends ScriptedHosts {
   readonly ID = "1f3d5a7c-0000-11f0-8000-000000000001";
   /** In grastate.dat, if it is not the cluster's. */
   readonly ids: Record<string, string> = {};
+  /** The members that have writes which a bootstrap has gone on without. Only a full copy removes them. */
+  readonly strayWrites = new Set<string>();
   component: "Primary" | "non-Primary" = "Primary";
 
   protected async act(action: string, node: string): Promise<number> {
@@ -30,18 +33,25 @@ class Galera extends ScriptedHosts {
       this.left[node] = others.length === 1 && this.component === "Primary" ? "last" : "cleanly";
       this.write();
     }
-    if (action === "bootstrap") {
-      if (this.left[node] !== "last") return 1;
-      if (others.length > 0) this.harm.push(`a second cluster on ${node}`);
-      const newest = Math.max(...Object.values(this.seqno));
-      if ((this.seqno[node] ?? 0) < newest) this.harm.push(`lost ${newest - (this.seqno[node] ?? 0)} writes`);
-      this.units[node] = "active";
-    }
+    if (action === "bootstrap") return this.#bootstrap(node);
     if (action === "start") {
+      if (this.strayWrites.has(node) && this.ids[node] !== ZERO) this.harm.push(`${node} joined with different rows`);
+      this.strayWrites.delete(node);
+      delete this.ids[node];
       this.units[node] = others.length > 0 ? "active" : "failed";
       this.seqno[node] = this.seqno[others[0] ?? node] ?? 0;
     }
-    return this.isUp(node) === (action === "start" || action === "bootstrap") || action === "vouch" ? 0 : 1;
+    return this.isUp(node) === (action === "start") || action === "vouch" ? 0 : 1;
+  }
+
+  #bootstrap(node: string): number {
+    if (this.left[node] !== "last") return 1;
+    if (this.up().length > 0) this.harm.push(`a second cluster on ${node}`);
+    const newest = Math.max(...Object.values(this.seqno));
+    if ((this.seqno[node] ?? 0) < newest) this.harm.push(`lost ${newest - (this.seqno[node] ?? 0)} writes`);
+    for (const name of this.names) if ((this.seqno[name] ?? 0) > (this.seqno[node] ?? 0)) this.strayWrites.add(name);
+    this.units[node] = "active";
+    return 0;
   }
 
   /** Clients write on whatever is up. */
@@ -249,4 +259,53 @@ test("members that are up at a start are left alone, and the others join them", 
   await fleet.start("start");
   expect((await fleet.settled()).life).toMatchObject(DONE);
   expect(hosts.begun).toEqual(["start n1"]);
+});
+
+describe("a member that was left out of a bootstrap after a crash", () => {
+  const WITHOUT = { without: ["n3"], leader: "n1", overrides: ["left-out-runs:n3"] };
+
+  async function bootstrapWithout(seqno: number) {
+    const { fleet, hosts } = scene();
+    const run = async (...request: Parameters<typeof fleet.start>): Promise<void> => {
+      await fleet.start(...request);
+      expect((await fleet.settled()).life).toMatchObject(DONE);
+    };
+    const listRules = async (verb: string): Promise<string[]> =>
+      (await fleet.plan(verb)).refused.map(({ override, rule }) => override ?? rule);
+    hosts.seqno.n3 = seqno;
+    hosts.loseEverything();
+    await fleet.pass(60_000);
+    await run("start", WITHOUT);
+    hosts.write();
+    hosts.harm.length = 0;
+    return { fleet, hosts, run, listRules };
+  }
+
+  test("is refused if it has more writes, until it takes a full copy", async () => {
+    const { fleet, hosts, run, listRules } = await bootstrapWithout(105);
+    expect((await fleet.plan("start")).refused).toMatchObject([
+      { override: "missed-bootstrap:n3", message: expect.stringContaining("at seqno 100, and has seqno 105") },
+    ]);
+    for (const verb of ["restart", "roll"]) expect(await listRules(verb)).toContain("missed-bootstrap:n3");
+    hosts.ids.n3 = ZERO;
+    await run("start");
+    expect(hosts.harm).toEqual([]);
+    hosts.write();
+    hosts.loses("n3");
+    expect(await listRules("start")).toEqual([]);
+  });
+
+  test("stays refused after a later bootstrap at a higher seqno, also while all members are stopped", async () => {
+    const { run, listRules } = await bootstrapWithout(105);
+    await run("restart", { without: ["n3"], overrides: ["left-out-runs:n3"] });
+    expect(await listRules("start")).toEqual(["missed-bootstrap:n3"]);
+    await run("stop");
+    expect(await listRules("start")).toEqual(["missed-bootstrap:n3"]);
+  });
+
+  test("joins if it has no write that the bootstrap lacked", async () => {
+    const { hosts, run } = await bootstrapWithout(100);
+    await run("start");
+    expect(hosts.harm).toEqual([]);
+  });
 });

@@ -36,7 +36,9 @@ export const idOf = (node: string): string => node.slice(1).repeat(36);
 class Group extends ScriptedHosts {
   readonly #members = this.names.map((): Member => ({ state: "ONLINE", gtids: "g:1-5", version: 9, backlog: 0 }));
   primary = "n1";
-  #incarnation = 1;
+  /** Without it a server is writable from its start until it is fenced or joins. */
+  startsReadOnly = true;
+  readonly writable = new Set<string>();
 
   member = (node: string): Member => this.#members[this.names.indexOf(node)] as Member;
   listCommands = (pattern: RegExp): string[] => this.begun.filter((command) => pattern.test(command));
@@ -52,9 +54,12 @@ class Group extends ScriptedHosts {
   protected async act(action: string, node: string): Promise<number> {
     const member = this.member(node);
     if (action === "start" || action === "stop") this.units[node] = action === "start" ? "active" : "inactive";
+    if (action === "start" && !this.startsReadOnly) this.writable.add(node);
+    if (["fence", "join", "stop"].includes(action)) this.writable.delete(node);
+    if (action === "bootstrap" && !this.startsReadOnly) this.writable.add(node);
     if (action === "leave") member.state = "OFFLINE";
     if (action === "clear-flag") member.own = {};
-    if (action === "bootstrap") [this.primary, this.#incarnation] = [node, this.#incarnation + 1];
+    if (action === "bootstrap") this.primary = node;
     if (action === "bootstrap" || action === "join")
       Object.assign(member, { state: "ONLINE", gtids: this.member(this.primary).gtids });
     if (node === this.primary && ["leave", "hand-over"].includes(action))
@@ -76,7 +81,7 @@ class Group extends ScriptedHosts {
     const members = (isInside ? this.#listGroup() : [node]).map((host) => {
       const { state, version, backlog } = this.member(host);
       const role = isInside ? (host === this.primary ? "PRIMARY" : "SECONDARY") : "";
-      return { id: idOf(host), host, state, role, version, backlog, incarnation: `${this.#incarnation}` };
+      return { id: idOf(host), host, state, role, version, backlog };
     });
     return {
       server: [{ version: "9.6.0", plugin: 1 }],
@@ -90,7 +95,7 @@ class Group extends ScriptedHosts {
           bootstrap: 0,
           on_boot: 0,
           offline: 0,
-          fenced: 1,
+          fenced: this.writable.has(node) ? 0 : 1,
           joining: 0,
           leaving: 0,
           ...own,
@@ -98,7 +103,7 @@ class Group extends ScriptedHosts {
       ],
       members,
       copy: [{ gtids }],
-      persisted: [{ name: "super_read_only", enabled: 1 }],
+      persisted: this.startsReadOnly ? [{ name: "super_read_only", enabled: 1 }] : [],
       failed: {},
       ...answers,
     };

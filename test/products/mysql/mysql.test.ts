@@ -75,9 +75,41 @@ test("a member that is left out is given up by name, and does not rejoin on its 
   expect(await listRefusals(fleet, "start", { without })).toContain("primary-uncompared");
   expect(await run(fleet, "start", { without, overrides: ["primary-uncompared:n1"] })).toBe("done");
   expect(await listRefusals(fleet, "start")).toContain("missed-bootstrap: n1");
+  expect(await listRefusals(fleet, "restart")).toContain("missed-bootstrap: n1");
   expect(await run(fleet, "start", { overrides: ["missed-bootstrap:n1"] })).toBe("done");
   hosts.crash();
   expect(await listRefusals(fleet, "start")).toBe("");
+});
+
+test("servers that start writable are made read-only before the bootstrap, and the start finishes", async () => {
+  const { fleet, hosts } = openGroup();
+  hosts.startsReadOnly = false;
+  expect(await run(fleet, "stop")).toBe("done");
+  expect(await run(fleet, "start")).toBe("done");
+  const commands = hosts.listCommands(/fence|bootstrap|join/);
+  expect(commands.slice(0, 3).toSorted()).toEqual(["fence n1", "fence n2", "fence n3"]);
+  expect(commands.slice(3)).toEqual(["bootstrap n1", "join n2", "join n3"]);
+});
+
+test.each([
+  ["start", {}],
+  ["roll", { overrides: ["writable-at-boot"], nodes: ["n2"] }],
+])("a member that starts writable beside a running group is no second leader in a %s", async (verb, options) => {
+  const { fleet, hosts } = openGroup();
+  hosts.startsReadOnly = false;
+  hosts.writable.add("n1");
+  if (verb === "start") [hosts.units.n2, hosts.member("n2").state] = ["inactive", "OFFLINE"];
+  expect(await run(fleet, verb, options)).toBe("done");
+  expect(hosts.begun.at(-1)).toBe("join n2");
+});
+
+test("a writable member outside the group is a second leader once it has a write of its own", async () => {
+  const { fleet, hosts } = openGroup();
+  hosts.writable.add("n1").add("n2");
+  hosts.member("n2").state = "OFFLINE";
+  expect(await listRefusals(fleet, "start")).toBe("");
+  hosts.member("n2").gtids = "g:1-5,own:1";
+  expect(await listRefusals(fleet, "start")).toContain("TWO LEADERS");
 });
 
 test("in a running group ERROR joins, RECOVERING is waited for, and a forgotten flag is cleared", async () => {
