@@ -85,7 +85,10 @@ function createRanking({ find = USUAL, except = [], always = [] }: ErrorTexts): 
 const splitLines = (text: string): string[] =>
   joinMessages(withoutSecrets(sanitizeLines(text).join("\n")).split("\n"))
     .filter((line) => !NOISE.test(line))
-    .map((line) => shorten(line.trimEnd()));
+    .map((line) => shorten(line.trimEnd().replace(MANY_FIELDS, "$1 …")));
+
+/** Redis describes a client in some thirty fields, and only then says what is wrong with it. The first two identify it. */
+const MANY_FIELDS = /((?: [\w-]{1,32}=[^\s"]{0,256}){2})(?: [\w-]{1,32}=[^\s"]{0,256}){16,64}(?= [^\s=]{1,32} )/;
 
 /** A time in microseconds, a level and a process, which some servers repeat on each line of one message. */
 const PREFIX = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}\S{0,6} \[\w{1,12}\] <[\d.]{1,32}>/;

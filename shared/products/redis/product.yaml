@@ -222,7 +222,25 @@ probes:
       units: ["{first}", "{last}"]
       files: ["{logs}/*.log"]
       user: "{user}"
-      find: [fatal, "can't", failed, error, "wrong ", "bad ", corrupt, "could not", unable, aborting, "unexpected end"]
+      # Only the master says why it drops a replica, and the errors of the transfer follow from that.
+      find:
+        [
+          fatal,
+          output buffer limits,
+          timedout replica,
+          "can't",
+          failed,
+          error,
+          "wrong ",
+          "bad ",
+          corrupt,
+          "could not",
+          unable,
+          aborting,
+          "unexpected end",
+          timeout receiving,
+          master timeout,
+        ]
       except: [" * ", "# warning", "memory overcommit"] # notices have a star
   # What the next start would load.
   disk:
@@ -399,6 +417,7 @@ values:
       theirs: int(p.server.version.split(".")[0]) * 1000 + int(p.server.version.split(".")[1])
       ours: int(server.version.split(".")[0]) * 1000 + int(server.version.split(".")[1])
     is: '@otherServers.filter(p, has(p.server) && has(p.server.version) && @theirs > @ours).map(p, p.node.name + " (" + p.server.version + ")")'
+  masters: peers.filter(p, has(p.server) && p.server.role == "master")
   stayingServers: "@otherServers.filter(p, !(p.node.name in node.down) && has(p.server))"
   sentinels: "peers.filter(p, has(p.sentinel)).map(p, p.sentinel) + (@hasSentinel && watcher.mainPid > 0 ? [sentinel] : [])"
   listedTwice: "@sentinels.filter(s, has(s.listedTwice) && size(s.listedTwice) > 0).map(s, s.listedTwice)"
@@ -833,8 +852,14 @@ rules:
     verbs: [roll, return]
     on: { roles: [server] }
     passes: '@down ? disk.master != null : server.role == "master" || disk.master == server.master'
-    says: '"would start as " + (disk.master == null ? "a second master" : "a replica of " + disk.master)'
-    passesWhen: replicaof in {config} names the master. CONFIG REWRITE does that on a running server, muster start on a stopped one
+    says:
+      let:
+        lines: '@masters.map(p, "replicaof " + (p.node.member != null ? p.node.member : p.node.host) + " " + string(int(p.option.serverPort)))'
+      is: >-
+        "would start as " + (disk.master == null ? "a second master" : "a replica of " + disk.master) +
+        (@down && size(@masters) == 1 ? ": its file lacks the line " + @lines[0] : "")
+    passesWhen: &names-master >-
+      replicaof in {config} names the present master. Edit that file if the server is stopped, and run CONFIG REWRITE if it runs
   writable-replica:
     verbs: [roll]
     on: { is: leader }
@@ -1041,9 +1066,9 @@ identity:
   replication:
     on: { roles: [server] }
     verbs: [roll]
+    passesWhen: *names-master
     next:
       let:
-        masters: peers.filter(p, has(p.server) && p.server.role == "master")
         isNamed: disk.master in [p.node.member, p.node.host, p.server.address] || disk.master.split(".")[0] == p.node.host
       cases:
         - { when: "!@down", then: '"with the present master"' }

@@ -9,6 +9,7 @@ import type { ObservationReader } from "../../../controller/observations/observa
 import { plan } from "../../../controller/plan/create-plan.ts";
 import { noFacts, type PlanRequest } from "../../../controller/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
+import { countErrors } from "../../../shared/parsers/error-lines.ts";
 import type { Parser } from "../../../shared/parsers/parser.ts";
 import { readDisk } from "../../../shared/products/redis/parsers/disk.ts";
 import { chooseMarks } from "../../../shared/products/redis/parsers/log-tail.ts";
@@ -334,4 +335,27 @@ test("a busy master starts as its stop left it, but not after its log was change
 test("a replica of a replica is named", () => {
   const chain = [{ server: { replicas: [B] } }, { server: { replicas: [ADDRESSES[2]] } }, { server: { master: B } }];
   expect(makePlan("roll", chain).refused.map(({ override }) => override)).toContain("chained-replica:b");
+});
+
+test("a stopped server that would start as a second master is told the line that its file lacks", () => {
+  const refusal = makePlan("roll", [{}, { ...DOWN, disk: { master: null } }]).refused.find(
+    ({ rule }) => rule === "config-differs",
+  );
+  expect(refusal?.message).toBe(`b would start as a second master: its file lacks the line replicaof ${A} 6379`);
+  expect(refusal?.passesWhen).not.toContain("muster start");
+});
+
+test("of the master's errors during a failed full sync, the overflow of its buffer is quoted first", () => {
+  const fields = Array.from({ length: 34 }, (_, i) => `field-${i}=${i * 1000}`).join(" ");
+  const text = [
+    `# Client id=41 addr=10.0.4.12:40112 ${fields} scheduled to be closed ASAP for overcoming of output buffer limits.`,
+    "# Connection with replica 10.0.4.12:6379 lost.",
+    "# Background transfer error",
+  ]
+    .map((line) => `212:M 05 Jan 2027 17:00:01.100 ${line}`)
+    .join("\n");
+  const probe = definition.probes.errors;
+  expect(countErrors([{ text }], probe && "errors" in probe ? probe.errors : {})[0]?.text).toMatch(
+    /addr=10.0.4.12:40112 … scheduled to be closed ASAP for overcoming of output buffer limits/,
+  );
 });
