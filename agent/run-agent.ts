@@ -59,6 +59,7 @@ import { HostServers } from "./servers/host-servers.ts";
 import { BOOTED_BY_SYSTEMD } from "./servers/search-servers.ts";
 import { openHoldFiles } from "./systemd/hold-files.ts";
 import type { UnitManager } from "./systemd/manager.ts";
+import { SkippedUnits } from "./systemd/skipped-units.ts";
 import { runTrialUnit } from "./systemd/trial-unit.ts";
 
 interface Ready {
@@ -157,7 +158,12 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
         files: openHoldFiles(rehearsal.sysroot ? rehearsal.sysroot + HOLD_FOLDER : `${config.state}/holds`),
       }
     : manager && { files: openHoldFiles(HOLD_FOLDER), manager, findBootEntries };
-  const holds = holdable && new UnitHolds({ ...holdable, rules, log, onChange: () => reporting?.announce() });
+  const skipped =
+    rehearsal || config.observeOnly || !manager?.unitCalls
+      ? undefined
+      : new SkippedUnits(manager.unitCalls, systemClock);
+  void skipped?.removeDropIns().catch((err: unknown) => log.warn({ err }, "cannot remove a drop-in of the last agent"));
+  const holds = holdable && new UnitHolds({ ...holdable, skipped, rules, log, onChange: () => reporting?.announce() });
   const commands = await Commands.open({
     ...common,
     holds,
@@ -252,7 +258,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     attempts: { findLastCommand: (node) => findLastIntent(ledger, closed, node), lengths: new Map() },
     following: () => fence.followed ?? { journal: "", epoch: 0 },
     runs: () => commands.listRuns(),
-    listHolds: () => holds?.list() ?? [],
+    holds,
     taskDigests: listTaskDigests(patching),
   });
   log.info({ address: served.address, runner: runner.name, room: ledger.room }, "ready");

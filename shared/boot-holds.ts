@@ -14,10 +14,3 @@ export const nameBootHold = (run: string, node: string, cause: "reboot" | "power
 
 /** Every other hold belongs to a task. */
 export const isBootHold = (id: string): boolean => parseTaskAction(readNodeCommand(id).action) === null;
-
-/** `ids`: the holds that the node's host reports. */
-export const findBootHold = (ids: readonly string[], cluster: string, node: string): string | undefined =>
-  ids.find((id) => {
-    const held = readNodeCommand(id);
-    return held.cluster === cluster && held.node === node && isBootHold(id);
-  });

@@ -52,6 +52,11 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "Remove it from their `needs:` and apply their files, or remove them first.",
   },
+  "units-held": {
+    status: status.FAILED_PRECONDITION,
+    remedy:
+      "Start the cluster first, or choose: --holds keep leaves its units blocked, and --holds lift lets them start.",
+  },
   "ups-not-ready": {
     status: status.FAILED_PRECONDITION,
     remedy: "Correct that, then arm it again. The controller reads controller.yaml when it starts.",

@@ -144,7 +144,9 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       await pass(request.fence);
       atMost(request.ids.length, LIMITS.commandIds, "ids");
       if (commands.patching?.observeOnly) throw new MusterError("observe-only", ONLY_OBSERVES);
+      atMost(request.running.length, LIMITS.commandIds, "nodes");
       await holds?.lift(request.ids);
+      for (const node of request.running) void holds?.activateUnits(decodeNode(node));
       return {};
     }, onError),
   };

@@ -3,7 +3,7 @@
  * with Muster's own start of the node, or when a controller lifts it. The agent never lifts one by its own decision.
  */
 import { HOLD_FOLDER, isBootHold } from "../../shared/boot-holds.ts";
-import { hasOwnBootEntries, isFollowedByStart } from "../../shared/definition/boot-setup.ts";
+import { hasOwnBootEntries, isFollowedByStart, startsOutsideUnits } from "../../shared/definition/boot-setup.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -15,6 +15,7 @@ import type { BootEntries, ProductTraces } from "../boot/boot-entries.ts";
 import type { NodeRef } from "../node-ref.ts";
 import type { HoldFiles } from "../systemd/hold-files.ts";
 import type { UnitManager } from "../systemd/manager.ts";
+import type { SkippedUnits } from "../systemd/skipped-units.ts";
 import { KeyedLock } from "./node-guard.ts";
 import {
   type CommandRequest,
@@ -31,6 +32,8 @@ interface UnitHoldsDependencies {
   readonly manager: Pick<UnitManager, "reload" | "state" | "resolveAlias">;
   readonly rules: HostRules;
   readonly findBootEntries: (traces: ProductTraces) => Promise<BootEntries>;
+  /** Missing where no real systemd runs. */
+  readonly skipped?: Pick<SkippedUnits, "activate"> | undefined;
   readonly log: Logger;
   /** So that the next heartbeat is sent soon. */
   readonly onChange: () => void;
@@ -52,6 +55,10 @@ export class UnitHolds {
   /** The commands for which units are held. */
   list(): string[] {
     return this.#dependencies.files.list();
+  }
+
+  listBroken(): string[] {
+    return this.#dependencies.files.listBroken();
   }
 
   /** What a hold through a boot would hold, or why it would not keep the node down. Never rejects. */
@@ -89,8 +96,10 @@ export class UnitHolds {
   async hold(id: string, node: NodeRef): Promise<void> {
     checkNames({ id, node, action: readNodeCommand(id).action });
     const obstacle = await this.#change(async () => {
+      const wasBroken = this.listBroken().includes(id);
       const why = await this.#hold({ id, node }).catch(describeError);
-      if (why === null) return null;
+      // What is left of a broken hold still protects its units.
+      if (why === null || wasBroken) return why;
       this.#written.delete(id);
       await this.#dependencies.files.remove(id);
       return why;
@@ -103,7 +112,8 @@ export class UnitHolds {
   restore(id: string): Promise<void> {
     const { files } = this.#dependencies;
     return this.#change(async () => {
-      for (const unit of this.#written.get(id) ?? []) await files.write(id, unit);
+      const units = this.#written.get(id);
+      if (units) await files.write(id, units);
       this.#written.delete(id);
     });
   }
@@ -120,6 +130,24 @@ export class UnitHolds {
       // The units can start even without it.
       await manager.reload().catch((err: unknown) => log.warn({ err }, "cannot reload systemd"));
     });
+  }
+
+  /** For a server that runs outside a unit: makes the units active that a boot has skipped. Never rejects. */
+  activateUnits(node: NodeRef): Promise<void> {
+    const { rules, skipped, findBootEntries, log } = this.#dependencies;
+    const warn = (unit?: string) => (err: unknown) =>
+      log.warn({ node: node.node, unit, err }, "cannot make a unit active, so a shutdown will not run its ExecStop");
+    const activate = async (): Promise<void> => {
+      const definition = definitionOf(node, rules);
+      if (!skipped || !startsOutsideUnits(definition)) return;
+      const declared = this.#listUnits(node);
+      const { units } = await findBootEntries({ ...listProductTraces(node, definition, rules), declared });
+      for (const unit of [...declared, ...units].filter((one) => UNIT_NAME.test(one)))
+        if (await skipped.activate(unit).catch(warn(unit)))
+          log.info({ unit }, "made a unit active that a boot had skipped");
+    };
+    // It has a lock of its own, so that it delays no start.
+    return this.#lock.run("activation", activate).catch(warn());
   }
 
   /** A roll keeps its order by itself, so its reboot goes ahead without a hold too. */
@@ -160,7 +188,7 @@ export class UnitHolds {
     // systemd 239 reads the drop-ins of an alias only once it has loaded that name.
     const own = await Promise.all(units.map((unit) => manager.resolveAlias?.(unit).catch(() => unit) ?? unit));
     const names = [...new Set([...units, ...own.filter((unit) => UNIT_NAME.test(unit))])];
-    for (const unit of names) await files.write(id, unit);
+    await files.write(id, names);
     this.#written.set(id, names);
     await manager.reload();
     log.info({ cmd: id, units }, "holding a node's units");

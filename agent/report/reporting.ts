@@ -69,7 +69,7 @@ export interface ReportingOptions {
   /** Journal and epoch that this agent follows now. */
   readonly following?: () => ControllerEpoch;
   readonly runs?: () => AgentBeat["runs"];
-  readonly listHolds?: () => string[];
+  readonly holds?: { list(): string[]; listBroken(): string[] } | null | undefined;
   readonly taskDigests?: Record<string, string>;
   /** Null or left out on a host without systemd. */
   readonly watchUnits?: NodeWatchDependencies["watchUnits"];
@@ -160,6 +160,7 @@ export function createReporting(options: ReportingOptions): Reporting {
   const sayAlive = () => {
     // Not kept while the bus is down: an old heartbeat says nothing.
     if (!bus.connected) return;
+    const holds = options.holds?.list() ?? [];
     const heartbeat = agentHeartbeatCodec.encode({
       host: config.host,
       version: options.version ?? "",
@@ -175,7 +176,8 @@ export function createReporting(options: ReportingOptions): Reporting {
       ]),
       earlier: earlierDefinitions(options),
       runs: options.runs?.() ?? [],
-      holds: options.listHolds?.() ?? [],
+      holds,
+      brokenHolds: holds.length > 0 ? (options.holds?.listBroken() ?? []) : [],
       tasks: { byAction: options.taskDigests ?? {} },
       address: options.address ?? "",
       nodes: nodes.all().map(({ cluster, node }) => `${cluster}/${node}`),

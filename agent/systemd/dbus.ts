@@ -6,6 +6,7 @@ import { describeError, quoteForShell } from "../../shared/text.ts";
 import { BusAway, Connection, DAEMON, DBusError, formatUnitPath, MANAGER, SYSTEMD } from "./connection.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "./manager.ts";
 import { parseVersion } from "./next-start.ts";
+import { connectUnitCalls } from "./skipped-units.ts";
 
 const PROPERTIES = "org.freedesktop.DBus.Properties";
 const UNIT_EXISTS = `${SYSTEMD}.UnitExists`;
@@ -35,6 +36,9 @@ export function systemdManager(connect?: () => MessageBus): UnitManager {
   );
   const manager = (member: string, signature: string, body: unknown[]) =>
     bus.call({ ...MANAGER, member, signature, body });
+  const reload = async (): Promise<void> => {
+    await ofReloads.call({ ...MANAGER, member: "Reload" }, RELOAD_WITHIN_MS);
+  };
   return {
     startTransient: (name, unit) => startTransient(bus, manager, name, unit),
     state: (name) => state(bus, manager, name),
@@ -48,9 +52,8 @@ export function systemdManager(connect?: () => MessageBus): UnitManager {
       jobs.forget(name);
     },
     resetFailed: (name) => manager("ResetFailedUnit", "s", [name]),
-    reload: async () => {
-      await ofReloads.call({ ...MANAGER, member: "Reload" }, RELOAD_WITHIN_MS);
-    },
+    reload,
+    unitCalls: connectUnitCalls(bus, reload),
     resolveAlias: async (name) => {
       const get = { destination: SYSTEMD, path: formatUnitPath(name), interface: PROPERTIES, member: "Get" };
       const reply = await bus.call({ ...get, signature: "ss", body: [`${SYSTEMD}.Unit`, "Id"] });

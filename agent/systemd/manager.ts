@@ -2,6 +2,8 @@
  * The part of systemd that running commands needs. dbus.ts implements it; tests pass their own.
  */
 
+import type { UnitCalls } from "./skipped-units.ts";
+
 export interface UnitManager {
   /** Queues the start of a transient service. The unit exists when this resolves. */
   startTransient(name: string, unit: TransientUnit): Promise<StartReply>;
@@ -19,6 +21,7 @@ export interface UnitManager {
   reload(): Promise<void>;
   /** The unit's own name, if this one is an alias. */
   resolveAlias?(name: string): Promise<string>;
+  readonly unitCalls?: UnitCalls;
   close(): void;
 }
 

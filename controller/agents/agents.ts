@@ -76,7 +76,8 @@ export interface Agents {
   settle(host: string, ids: readonly string[]): Promise<readonly WireCommand[]>;
   closeRun(host: string, run: string): Promise<void>;
   holdUnits(host: string, id: string, node: NodeInput): Promise<void>;
-  liftHolds(host: string, ids: readonly string[]): Promise<void>;
+  /** `running`: those of their nodes that were seen running. */
+  liftHolds(host: string, ids: readonly string[], running: readonly NodeInput[]): Promise<void>;
   /** Closes all channels. */
   end(): void;
 }
@@ -171,8 +172,10 @@ export function connectAgents({
     holdUnits: async (host, id, node) => {
       await call(host, (c, deadline, done) => c.holdUnits({ fence: fence(), id, node }, { deadline }, done));
     },
-    liftHolds: async (host, ids) => {
-      await call(host, (c, deadline, done) => c.liftHolds({ fence: fence(), ids: [...ids] }, { deadline }, done));
+    liftHolds: async (host, ids, running) => {
+      await call(host, (c, deadline, done) =>
+        c.liftHolds({ fence: fence(), ids: [...ids], running: [...running] }, { deadline }, done),
+      );
     },
     end: () => {
       turns.end();

@@ -1,8 +1,7 @@
 /** The problems of clusters that Muster cannot plan, because it lacks a usable file of them. Pure. */
 
-import { formatSteering } from "../../shared/advice/format-request.ts";
-import { readNodeCommand } from "../../shared/node-command.ts";
 import { listSome } from "./cluster-view.ts";
+import { type HoldFault, listHoldProblems } from "./hold-problems.ts";
 import type { Problem } from "./problem.ts";
 
 export interface FleetFacts {
@@ -10,12 +9,11 @@ export interface FleetFacts {
   readonly unusable: readonly { readonly cluster: string; readonly message: string; readonly command: string }[];
   /** Clusters that the journal lacks, each with the hosts whose agents still probe it. */
   readonly missing: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Units that a task holds for a node which no cluster file has on that host. `id`: of the command. */
-  readonly strayHolds: readonly { readonly id: string; readonly host: string }[];
+  readonly holdFaults: readonly HoldFault[];
 }
 
 /** `cluster` is empty for a definition that no cluster uses. */
-export function listFleetProblems({ unusable, missing, strayHolds }: FleetFacts): (Problem & { cluster: string })[] {
+export function listFleetProblems({ unusable, missing, holdFaults }: FleetFacts): (Problem & { cluster: string })[] {
   const problems = unusable.map(({ cluster, message, command }): Problem & { cluster: string } => ({
     code: "definition-invalid",
     cluster,
@@ -27,13 +25,8 @@ export function listFleetProblems({ unusable, missing, strayHolds }: FleetFacts)
     const message = `${seen}. Apply its file again; if it is retired, run muster cluster remove ${cluster}`;
     problems.push({ code: "cluster-missing", cluster, message, command: `muster apply -f ${cluster}.yaml` });
   }
-  for (const { id, host } of strayHolds) {
-    const { cluster, node, run } = readNodeCommand(id);
-    if (unusable.some((one) => one.cluster === cluster)) continue;
-    const held = `the unit of ${node} on ${host} is still held since ${run}, and no cluster file has that node`;
-    const message = `${held}. Its task may be half done, so check that first`;
-    const command = formatSteering({ do: "accept-change", target: cluster, job: run });
-    problems.push({ code: "unit-held", cluster, subjects: [host], message, command });
-  }
-  return problems;
+  // Without its file, every node of a cluster would seem to have left it.
+  const isPlannable = ({ cluster }: HoldFault): boolean =>
+    !missing.has(cluster) && !unusable.some((one) => one.cluster === cluster);
+  return [...problems, ...listHoldProblems(holdFaults.filter(isPlannable))];
 }

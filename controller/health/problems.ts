@@ -153,6 +153,13 @@ export const PROBLEMS = {
     title: "an agent has a problem",
     meaning: "An agent reports a problem of its own, such as a wrong setting.",
   },
+  "hold-missing": {
+    severity: "warning",
+    afterMs: TWO_MINUTES,
+    title: "a unit has lost its hold",
+    meaning:
+      "A host has lost the hold on a unit, and Muster cannot put it back. A boot may start that server out of order.",
+  },
   "host-busy": {
     severity: "warning",
     afterMs: TWO_MINUTES,
@@ -277,7 +284,7 @@ export const PROBLEMS = {
     severity: "warning",
     afterMs: TWO_MINUTES,
     title: "a unit is still held",
-    meaning: "A task still holds the unit of a node that no cluster file has.",
+    meaning: "Muster still holds the unit of a node that no cluster file has.",
   },
   "redundancy-lost": {
     severity: "warning",

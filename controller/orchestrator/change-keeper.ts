@@ -1,15 +1,11 @@
-/** Writes what becomes of a change after its run or order: the late result of a command, a task that the journal has lost, a person's acceptance. Places the holds that no command brings, and lifts those that are left. */
+/** Writes what becomes of a change after its run or order: the late result of a command, a task that the journal has lost, a person's acceptance. */
 
-import { isBootHold } from "../../shared/boot-holds.ts";
 import type { Clock } from "../../shared/clock.ts";
-import { findNode, nodeNamed } from "../../shared/cluster/cluster.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
-import { readNodeCommand } from "../../shared/node-command.ts";
 import type { Agents } from "../agents/agents.ts";
 import { endedOf } from "../agents/command-delivery.ts";
-import { nodeMessage } from "../agents/node-message.ts";
 import { numberOf } from "../journal/chain.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
@@ -20,20 +16,18 @@ import { TWO_LEADERS } from "../plan/checks/two-leaders.ts";
 import type { Facts } from "../plan/plan-types.ts";
 import { listAttempts, type RunningCommand } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
-import { isBootHoldNeeded, isHoldNeeded, listStrayHolds } from "../plan/unfinished/needed-holds.ts";
 import { type ClosedChange, isAcceptable, isAttended, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import type { FactEvent } from "../run/model/facts.ts";
 import type { Run } from "../run/model/run.ts";
-import { listMissingHolds } from "../run/tasks/shared-holds.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import { factsLog } from "../store/projection.ts";
-import type { OrderRegistry } from "./orders/order-registry.ts";
-import { RivalKeeper } from "./rival-keeper.ts";
-import { findOpenRun } from "./run-registry.ts";
+import { acceptRivalry } from "./accept-rivalry.ts";
+import { endHolds, endStrayHolds, endTaskHolds, HOLDS } from "./holds/end-holds.ts";
+import type { HoldKeeper } from "./holds/hold-keeper.ts";
 
 interface ChangeKeeperDependencies {
-  readonly orderRegistry: Pick<OrderRegistry, "readSituation">;
+  readonly holds: HoldKeeper;
   readonly store: EventStore;
   readonly clusters: ClusterRegistry;
   readonly agents: Agents;
@@ -46,7 +40,6 @@ interface ChangeKeeperDependencies {
 }
 
 export class ChangeKeeper {
-  readonly #rivals: RivalKeeper;
   readonly #dependencies: ChangeKeeperDependencies;
   /** The commands whose agents are being asked. */
   readonly #asking = new Set<string>();
@@ -55,7 +48,6 @@ export class ChangeKeeper {
 
   constructor(dependencies: ChangeKeeperDependencies) {
     this.#dependencies = dependencies;
-    this.#rivals = new RivalKeeper(dependencies);
   }
 
   /**
@@ -108,61 +100,6 @@ export class ChangeKeeper {
     if (isOfRun || mayCloseOrder(store.state.orders.open.values(), job, host)) await agents.closeRun(host, job);
   }
 
-  /** Asks for the holds that running runs wait for, and for those of rival leaders. Returns at once. */
-  placeHolds(): void {
-    const { store, clusters, observations, agents, log } = this.#dependencies;
-    this.#rivals.placeHolds();
-    for (const run of store.state.runs.values()) {
-      const definition = clusters.known.get(run.cluster.name)?.definition;
-      if (run.life.is !== "running" || !definition) continue;
-      for (const { id, node, host } of listMissingHolds(run, observations)) {
-        if (this.#asking.has(id)) continue;
-        this.#asking.add(id);
-        agents
-          .holdUnits(host, id, nodeMessage(run.cluster, definition, nodeNamed(run.cluster, node), run.digest))
-          .catch((err: unknown) => log.warn({ host, id, err }, "cannot hold a unit; trying again"))
-          .finally(() => this.#asking.delete(id));
-      }
-    }
-  }
-
-  /** Lifts each hold that these hosts report, and that nothing needs any more. Never rejects. */
-  async liftHolds(hosts: Iterable<string> = this.#dependencies.observations.agents.keys()): Promise<void> {
-    const { observations, agents, clock, log } = this.#dependencies;
-    const lifting = [...hosts].flatMap((host) => {
-      const { holds = [], observeOnly } = observations.agents.get(host)?.heartbeat ?? {};
-      const ids = holds.filter((id) => !this.#asking.has(id) && !this.#isNeeded(id, host));
-      if (ids.length === 0 || observeOnly || agentPresence(observations, host, clock.now()).is !== "present") return [];
-      for (const id of ids) this.#asking.add(id);
-      return agents
-        .liftHolds(host, ids)
-        .catch((err: unknown) => log.warn({ host, ids, err }, "cannot lift the hold on a unit; trying again"))
-        .finally(() => {
-          for (const id of ids) this.#asking.delete(id);
-        });
-    });
-    await Promise.all(lifting);
-  }
-
-  #isNeeded(id: string, host: string): boolean {
-    const { store, clusters, facts, orderRegistry } = this.#dependencies;
-    const { cluster, node } = readNodeCommand(id);
-    const known = clusters.known.get(cluster);
-    // A journal that lacks the cluster cannot know what the hold protects.
-    if (!known && !store.state.removed.has(cluster)) return true;
-    if (readNodeCommand(id).action === TWO_LEADERS) return this.#rivals.isHoldNeeded(id, host);
-    if (!isBootHold(id)) return isHoldNeeded(facts(cluster), id);
-    if (!known) return false;
-    // In a manual run a person starts the node, so no command of Muster lifts the hold.
-    const { mode, verb } = findOpenRun(store.state, cluster)?.plan ?? {};
-    if (mode === "manual" && verb !== "stop" && verb !== "quiesce") return false;
-    const isRemoved = findNode(known.cluster, node)?.host !== host;
-    return isBootHoldNeeded(
-      facts(cluster),
-      isRemoved ? "removed" : orderRegistry.readSituation().observeNode(cluster, node),
-    );
-  }
-
   /** Call it before a new run, at whose end the hosts forget the earlier ones. */
   async recordLostTasks(cluster: string): Promise<void> {
     const { facts, clock } = this.#dependencies;
@@ -174,11 +111,13 @@ export class ChangeKeeper {
   async accept(name: string, job: string, who: string, reason: string): Promise<ClosedChange[]> {
     const { clusters, facts, clock } = this.#dependencies;
     if (job === TWO_LEADERS) {
-      const closed = await this.#rivals.accept(name, who, reason);
-      await this.liftHolds();
+      const closed = await acceptRivalry(this.#dependencies, name, who, reason);
+      await this.#dependencies.holds.review();
+      await this.#dependencies.holds.awaitCalls();
       return [closed];
     }
-    const lifted = await this.#liftStrayHolds(name, job, who, reason);
+    if (job === HOLDS) return await endHolds(this.#dependencies, name, { who, reason });
+    const lifted = await endStrayHolds(this.#dependencies, name, job, { who, reason });
     if (lifted.length > 0) return lifted;
     const known = { cluster: clusters.get(name).cluster, facts: facts(name) };
     if (isAttended(known, job))
@@ -194,24 +133,8 @@ export class ChangeKeeper {
     await this.recordLostTasks(name);
     const hosts = own.flatMap((one) => (one.kind === "half-patched" ? one.patch.host : []));
     await this.#write(name, { type: "change-accepted", atMs: clock.wall(), ignorable: true, job, hosts, who, reason });
-    await this.liftHolds(new Set(known.cluster.nodes.map(({ host }) => host)));
+    await endTaskHolds(this.#dependencies, name, job, { who, reason });
     return own.map((one) => ({ job, kind: one.kind, nodes: one.nodes, message: describeUnfinished(one) }));
-  }
-
-  /** Closes only the tasks of those nodes, because the rest of the job may still be unfinished. */
-  async #liftStrayHolds(cluster: string, run: string, who: string, reason: string): Promise<ClosedChange[]> {
-    const { observations, clusters, agents, clock } = this.#dependencies;
-    const holds = listStrayHolds(observations, clusters.known).filter(({ id }) => {
-      const held = readNodeCommand(id);
-      return held.run === run && held.cluster === cluster;
-    });
-    if (holds.length === 0) return [];
-    const nodes = holds.map(({ id }) => readNodeCommand(id).node);
-    await this.#write(cluster, { type: "holds-lifted", atMs: clock.wall(), ignorable: true, run, nodes, who, reason });
-    for (const { id, host } of holds) await agents.liftHolds(host, [id]);
-    return [
-      { job: run, kind: "half-changed", nodes, message: `the task of ${run} may be half done on ${listNames(nodes)}` },
-    ];
   }
 
   /** A person says that the host is lost for good, so its commands have ended, with an unknown result. */

@@ -12,11 +12,13 @@ import { LIMITS } from "../../shared/limits.ts";
 import { encodeBody } from "../journal/journal-entry.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { type Needs, needsProblems } from "../orders/needs.ts";
+import type { HoldsChoice } from "../plan/unfinished/holds.ts";
 import { listDroppedMembers } from "../plan/walk/members.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import type { InventoryEvent } from "../store/projection.ts";
 import { inventoryLog } from "../store/projection.ts";
+import { applyHoldsChoice, mustChooseForHolds } from "./holds/end-holds.ts";
 import type { FilePreview } from "./orchestrator-api.ts";
 import type { OrchestratorParts } from "./orchestrator-parts.ts";
 import { needsAmong } from "./planning/related-clusters.ts";
@@ -112,13 +114,13 @@ export async function storeClusterFile(
   return { name, changed: true };
 }
 
-/** Throws not-found, run-open, in-order, cluster-needed. */
+/** Throws not-found, run-open, in-order, cluster-needed, units-held. Resolves to what has become of its holds, in sentences. */
 export async function removeCluster(
   parts: OrchestratorParts,
   name: string,
-  who: string,
-  reason: string,
-): Promise<void> {
+  { who, reason }: { readonly who: string; readonly reason: string },
+  holds: HoldsChoice,
+): Promise<string[]> {
   const { store, clusters, starter, clock } = parts;
   // A cluster whose definition is gone is stored but not loaded, and can be removed too. So can one that only agents know.
   const probing = listMissingClusters(parts).get(name);
@@ -130,6 +132,7 @@ export async function removeCluster(
     return other !== name && needs.includes(name) ? [other] : [];
   });
   if (dependents.length > 0) throw new MusterError("cluster-needed", `${name} is needed by ${dependents.join(", ")}`);
+  mustChooseForHolds(parts, name, holds);
   const hosts = probing ?? new Set(clusters.known.get(name)?.cluster.nodes.map(({ host }) => host));
   // Before the write, so that no run starts during it.
   clusters.delete(name);
@@ -141,6 +144,7 @@ export async function removeCluster(
   }
   for (const host of hosts) releaseNodes(parts, host, [name]);
   parts.announce();
+  return await applyHoldsChoice(parts, name, holds, { who, reason });
 }
 
 /** The clusters that agents were told to probe, and that the journal has neither as stored nor as removed, each with those hosts. */

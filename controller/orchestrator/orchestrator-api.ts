@@ -11,6 +11,7 @@ import type { Approval, GivenApproval, WantedChange } from "../approvals/approva
 import type { AutostartDecision } from "../autostart/decide-autostart.ts";
 import type { WantedRecord } from "../autostart/wanted-record.ts";
 import type { DiscoveredSite } from "../discovery/discovered-site.ts";
+import type { HoldFault } from "../health/hold-problems.ts";
 import type { Mute, MuteEvent } from "../health/mutes.ts";
 import type { DurationCounts } from "../journal/append-times.ts";
 import type { StoredEvent } from "../journal/journal-entry.ts";
@@ -22,6 +23,7 @@ import type { Order } from "../orders/order.ts";
 import type { OperatorOrderRequest } from "../orders/order-request.ts";
 import type { PlannedOrder } from "../orders/plans/scope.ts";
 import type { DrainedHost, Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../plan/plan-types.ts";
+import type { HoldsChoice } from "../plan/unfinished/holds.ts";
 import type { ClosedChange } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline, RunSearch } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
@@ -184,8 +186,11 @@ export interface OrchestratorApi {
   previewApply(file: string, text: string, needs: Needs): FilePreview;
   /** Call this before `apply` or `previewApply`: it parses a large file without blocking the controller. */
   prepareFile?(text: string): Promise<void>;
-  /** Throws not-found, run-open, in-order, cluster-needed. */
-  removeCluster(name: string, who: string, reason: string): Promise<void>;
+  /** Throws not-found, run-open, in-order, cluster-needed, units-held. Resolves to what has become of its holds, in sentences. */
+  removeCluster(name: string, who: string, reason: string, holds?: HoldsChoice): Promise<string[]>;
+  /** Those whose hosts have last reported a hold that has not ended. */
+  listHeldNodes(cluster: string): readonly string[];
+  listHoldFaults(): readonly HoldFault[];
   isRemovedCluster(name: string): boolean;
   /** Whether an admin has removed this host from the fleet. */
   isRemoved(host: string): boolean;

@@ -26,6 +26,7 @@ import { ExecutorRegistry } from "./execution/executor-registry.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
 import { HealthProbes } from "./health-probes.ts";
+import { HoldKeeper } from "./holds/hold-keeper.ts";
 import { Leadership } from "./leadership.ts";
 import { assignNodes, NodeRefresher, repeatLostAssignments } from "./node-assignment.ts";
 import { checkOrderHosts } from "./orders/inspect-hosts.ts";
@@ -116,6 +117,13 @@ export function connectParts(given: OrchestratorDependencies) {
   });
   const executors: ExecutorRegistry = new ExecutorRegistry({
     ...dependencies,
+    agents: {
+      ...dependencies.agents,
+      execute: (host, request) => {
+        const execute = () => dependencies.agents.execute(host, request);
+        return holds.prepareCommand(host, request)?.then(execute) ?? execute();
+      },
+    },
     callClock: technical,
     // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
     nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
@@ -125,6 +133,8 @@ export function connectParts(given: OrchestratorDependencies) {
       findRebootObstacle({ ...context, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
     onEvent: (run, event) => {
       if (event) store.applyWritten(run.id, event, run);
+      // A person may type the command at once.
+      if (event?.type === "command-shown") void holds.review();
       announce();
     },
   });
@@ -132,8 +142,10 @@ export function connectParts(given: OrchestratorDependencies) {
   const drainedHosts = (cluster?: string) => listDrainedHosts(store.state, clusters.known, cluster);
   const sources = { ...dependencies, store, clusters, runs };
   const facts = (cluster: string): Facts => readFacts(sources, cluster);
+  const holds: HoldKeeper = new HoldKeeper({ ...sources, facts, mayIssue, announce });
   const shared = {
     ...dependencies,
+    holds,
     power: spareObservingHosts(given.power ?? connectPower(powerSchema.parse({})), observations),
     technical,
     leadership,
@@ -191,6 +203,7 @@ export function connectParts(given: OrchestratorDependencies) {
     // is seconds away.
     assignNodes(shared, run.cluster.name, { probes: [ROLL_CALL_PROBE] });
     changes.closeRun(run);
+    void holds.review(run);
     executor.turn();
     announce();
   });

@@ -119,8 +119,7 @@ export class Orchestrator implements OrchestratorApi {
       try {
         if (leadership.mayIssue()) await store.secure();
         if (leadership.mayIssue()) this.#parts.changes.settleCommands();
-        if (leadership.mayIssue()) this.#parts.changes.placeHolds();
-        if (leadership.mayIssue()) void this.#parts.changes.liftHolds();
+        if (leadership.mayIssue()) await this.#parts.holds.review();
         if (leadership.mayIssue()) this.#parts.healthProbes.requestDue();
         if (leadership.mayIssue()) await bindings.record();
         if (leadership.mayIssue()) await recordSightings(this.#parts);
@@ -212,11 +211,14 @@ export class Orchestrator implements OrchestratorApi {
     return previewClusterFile(this.#parts, file, text, needs);
   };
 
-  async removeCluster(name: string, who: string, reason: string): Promise<void> {
+  removeCluster: OrchestratorApi["removeCluster"] = async (name, who, reason, holds = "") => {
     this.#parts.leadership.mustLead();
-    await removeCluster(this.#parts, name, who, reason);
-  }
+    return await removeCluster(this.#parts, name, { who, reason }, holds);
+  };
 
+  listHeldNodes = (cluster: string): string[] =>
+    this.#parts.holds.list(cluster).flatMap(({ owner, isInForce }) => (owner && isInForce ? owner.node.name : []));
+  listHoldFaults: OrchestratorApi["listHoldFaults"] = () => this.#parts.holds.listFaults();
   isRemovedCluster = (name: string): boolean => this.#parts.store.state.removed.has(name);
   releaseNodes = (host: string): void => releaseNodes(this.#parts, host);
   isRemoved = (name: string): boolean =>

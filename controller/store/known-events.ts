@@ -78,6 +78,7 @@ const KNOWN: Readonly<
   "changes-announced": true,
   "command-settled": true,
   "change-accepted": true,
+  "holds-compared": true,
   "holds-lifted": true,
   "lost-tasks-found": true,
   "task-order-created": true,

@@ -23,6 +23,7 @@ import type { ListedMember } from "../observations/layout/read-layout.ts";
 import { isOrderId, ORDER, type OrderEvent } from "../orders/order-events.ts";
 import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import { type DrainRecord, type Facts, noFacts } from "../plan/plan-types.ts";
+import { applyHoldChanges, type HoldsByHost } from "../plan/unfinished/holds.ts";
 import { outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
 import { RUNS_COUNTED } from "../run/earlier/typical-duration.ts";
 import { copyAlways, type EditMap } from "../run/model/edit-maps.ts";
@@ -79,6 +80,7 @@ export interface StoredState extends HostChanges {
   readonly facts: Map<string, Facts>;
   /** By host. Read it with `listDrainedHosts`. */
   readonly drained: Map<string, DrainRecord>;
+  readonly holds: HoldsByHost;
   /** By cluster: what should run. */
   readonly wanted: WantedRecords;
   /** By cluster: who was notified of what. */
@@ -114,6 +116,7 @@ export const emptyState = (): StoredState => ({
   results: new Map(),
   facts: new Map(),
   drained: new Map(),
+  holds: new Map(),
   patches: new Map(),
   commands: new Map(),
   wanted: new Map(),
@@ -192,6 +195,7 @@ export function applyEvent(
 function applyFactEvent(state: StoredState, cluster: string, event: FactEvent): void {
   state.facts.set(cluster, applyFact(state.facts.get(cluster) ?? noFacts, event));
   learnChangesFromFact(state, event);
+  if (event.type === "holds-compared" || event.type === "holds-lifted") applyHoldChanges(state.holds, event);
   if (event.type === "command-settled") settleOrderCommand(state.orders, event);
 }
 

@@ -47,6 +47,13 @@ export const listHeldUnits = (definition: Definition, roles: readonly string[]):
 export const hasOwnBootEntries = ({ boot, probes }: Definition): boolean =>
   boot?.units !== undefined && listDeclaredUnits({ probes }).length === 0;
 
+/** Whether its start runs a server without systemd, so that the units which may start it at boot stay inactive. */
+export function startsOutsideUnits(definition: Definition): boolean {
+  const { start } = definition.procedures;
+  const words = start && "phases" in start ? start.phases.flatMap((one) => definition.actions[one.do]?.run ?? []) : [];
+  return hasOwnBootEntries(definition) && !words.some((word) => word.includes("systemctl"));
+}
+
 /** Whether the action reboots the host, and every procedure that uses it starts the node in a later phase. */
 export function isFollowedByStart({ actions, procedures }: Definition, action: string): boolean {
   const listActions = (procedure?: Definition["procedures"][string]): string[] =>

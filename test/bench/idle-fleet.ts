@@ -54,6 +54,7 @@ export function reportOf(
       observeOnly: false,
       hostAddress: "",
       holds: [],
+      brokenHolds: [],
       tasks: null,
       digests: { atscale: atscale.digest },
     },

@@ -117,6 +117,7 @@ function hear({ observations }: FakeOffice, host: string, now: number, { product
     observeOnly: false,
     hostAddress: "",
     holds: [],
+    brokenHolds: [],
     tasks: null,
     runs: [],
     ...life,

@@ -114,6 +114,7 @@ function hear({ observations }: FakeOffice, host: string, boot: string, now: num
     observeOnly: false,
     hostAddress: "",
     holds: [],
+    brokenHolds: [],
     tasks: null,
     runs: [],
     ...life,

@@ -78,14 +78,19 @@ export function inventoryCalls({
       return windowsView(orchestrator.cluster(cluster).cluster, from, clock.wall());
     },
     ListProducts: () => ({ products: productsView(orchestrator) }),
-    RemoveCluster: ({ name, who, reason }) =>
+    RemoveCluster: ({ name, who, reason, holds }) =>
       leading(orchestrator, async () => {
         requireFields({ name, who });
+        if (holds !== "" && holds !== "keep" && holds !== "lift")
+          throw new MusterError("bad-input", "holds takes keep or lift");
         const { debts } = orchestrator.facts(name);
-        await orchestrator.removeCluster(name, who, reason);
+        const ofHolds = await orchestrator.removeCluster(name, who, reason, holds);
         return {
           name,
-          warnings: debts.map(({ node, what, run }) => `Not restored on ${node}: ${what} (run ${run})`),
+          warnings: [
+            ...ofHolds,
+            ...debts.map(({ node, what, run }) => `Not restored on ${node}: ${what} (run ${run})`),
+          ],
         };
       }),
     Apply: ({ file, text, who, ...expected }) =>

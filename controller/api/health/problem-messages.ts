@@ -10,7 +10,6 @@ import { findMute } from "../../health/mutes.ts";
 import { type Problem, toAttention } from "../../health/problem.ts";
 import type { ProblemCode } from "../../health/problems.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { listStrayHolds } from "../../plan/unfinished/needed-holds.ts";
 import { findProblemStart } from "../events/attached-history.ts";
 import type { CurrentCluster } from "../messages/cluster-state.ts";
 import { findAdvice } from "../messages/next-steps.ts";
@@ -27,11 +26,10 @@ export interface EvaluatedCluster {
 
 /** The problems of Muster itself, of the UPS, and of clusters without a usable file. */
 export function listOwnAttention(orchestrator: OrchestratorApi, wallMs: number): ProblemMessage[] {
-  const fleet = new Map(orchestrator.clusters().map((known) => [known.cluster.name, known]));
   const problems = listFleetProblems({
     unusable: orchestrator.listUnusable(),
     missing: orchestrator.listMissingClusters(),
-    strayHolds: listStrayHolds(orchestrator.observations, fleet),
+    holdFaults: orchestrator.listHoldFaults(),
   });
   const all = [
     ...(orchestrator.redundancy()?.alarms ?? []),

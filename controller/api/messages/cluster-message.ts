@@ -1,6 +1,5 @@
 /** One cluster of the status: state, nodes with evidence and age, bindings and debts. */
 
-import { findBootHold } from "../../../shared/boot-holds.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { BindingStatusInput } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
 import type { ClusterInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
@@ -66,19 +65,17 @@ export function clusterView(
     quorums: [
       ...describeQuorums(now.snapshot, facts),
       ...readNotes(now.snapshot, "status").flatMap(({ texts }) => texts),
-      ...describeBootHolds(orchestrator, now),
+      ...describeHolds(orchestrator, now),
     ],
     ...progressOf(orchestrator, now.open?.run ?? null, wallMs),
   };
 }
 
 /** From the last heartbeats, so also of hosts that are off. */
-function describeBootHolds({ observations }: OrchestratorApi, { known: { cluster } }: CurrentCluster): string[] {
-  const held = cluster.nodes.filter(({ name, host }) =>
-    findBootHold(observations.agents.get(host)?.heartbeat.holds ?? [], cluster.name, name),
-  );
-  const names = listed(held.map(({ name }) => name));
-  return held.length > 0 ? [`units held until Muster's start: ${names}`] : [];
+function describeHolds(orchestrator: OrchestratorApi, { known: { cluster } }: CurrentCluster): string[] {
+  const held = new Set(orchestrator.listHeldNodes(cluster.name));
+  const names = cluster.nodes.flatMap(({ name }) => (held.has(name) ? name : []));
+  return names.length > 0 ? [`units held until Muster's start: ${listed(names)}`] : [];
 }
 
 export function clusterInfo({ cluster, version, warning }: KnownCluster): ClusterInfoInput {

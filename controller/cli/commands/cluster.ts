@@ -19,7 +19,8 @@ export function addCluster(program: MusterCommand): void {
     .command("remove <cluster>")
     .description("stop managing a cluster: keeps its history and does not touch its database")
     .option("--reason <text>", "why, for the journal", "")
-    .perform((context, name: string, { reason }: { readonly reason: string }) => removeCluster(context, name, reason));
+    .option("--holds <keep|lift>", "needed if its units are held; after lift, a boot may start them in any order")
+    .perform((context, name: string, flags: RemoveFlags) => removeCluster(context, name, flags));
 }
 
 /** Only the file goes to stdout, so that it can be saved and applied again. */
@@ -29,12 +30,17 @@ async function showCluster(context: CliContext, cluster: string): Promise<number
   return printResult(context, file, () => sanitizeLines(file.text).join("\n").replace(/\n$/, ""));
 }
 
-async function removeCluster(context: CliContext, name: string, reason: string): Promise<number> {
+interface RemoveFlags {
+  readonly reason: string;
+  readonly holds?: string;
+}
+
+async function removeCluster(context: CliContext, name: string, { reason, holds = "" }: RemoveFlags): Promise<number> {
   const who = currentUser(context.terminal.env);
-  const removed = await (await context.fleet()).call("RemoveCluster", { name, who, reason });
+  const removed = await (await context.fleet()).call("RemoveCluster", { name, who, reason, holds });
   return printResult(context, removed, () =>
     [
-      `Removed ${name}. Its database was not touched, and its history stays: muster runs ${name}`,
+      `Removed ${name}. Muster has neither stopped nor started its database, and its history stays: muster runs ${name}`,
       ...removed.warnings.map((warning) => `! ${sanitize(warning)}`),
     ].join("\n"),
   );

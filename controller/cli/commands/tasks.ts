@@ -14,7 +14,10 @@ export function addTaskList(program: MusterCommand): void {
     .command("tasks")
     .summary("the hosts' tasks, and how each last ended")
     .argument("[cluster]", "default: all")
-    .option("--accept <run>", "close this job's unfinished change, or two-leaders; its nodes may then start")
+    .option(
+      "--accept <run>",
+      "close this job's unfinished change, two-leaders, or holds; a boot may then start the nodes",
+    )
     .option("--reason <text>", "why, for --accept; recorded with your name", "")
     .examples([
       ["muster tasks wh-prod", "which nodes have had which task"],

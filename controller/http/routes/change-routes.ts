@@ -67,8 +67,14 @@ export const CHANGE_ROUTES: readonly Route[] = [
   callRoute("DELETE", "/v1/clusters/{cluster}", {
     says: "Removes a cluster. Keeps its history and does not touch its database.",
     rpc: "RemoveCluster",
-    query: z.strictObject({ reason }),
-    request: (input, { who }) => ({ name: input.cluster, reason: input.reason, who }),
+    query: z.strictObject({
+      reason,
+      holds: z
+        .enum(["keep", "lift"])
+        .optional()
+        .describe("Required while Muster holds its units. After lift, a boot may start them in any order."),
+    }),
+    request: (input, { who }) => ({ name: input.cluster, reason: input.reason, holds: input.holds ?? "", who }),
   }),
   callRoute("POST", "/v1/clusters/{cluster}/plans", {
     says: "What a procedure would do now. Checks every node and changes nothing. A refused plan says what would make it pass.",

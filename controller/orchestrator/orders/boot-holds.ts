@@ -74,7 +74,7 @@ function listNodesToHold(
 
 /** Resolves to the reason of a failure. The step's own host is always asked, and the others once for each stop. */
 function placeHold(
-  { agents, clusters, observations }: OrderContext,
+  { holds, clusters, observations }: OrderContext,
   order: Order,
   step: CommandStep | PowerStep,
   cluster: Cluster,
@@ -92,7 +92,7 @@ function placeHold(
   const isPlaced = placed.has(id) || observations.agents.get(node.host)?.heartbeat.holds?.includes(id);
   if (isPlaced && node.host !== step.host) return Promise.resolve(null);
   const ask = async (): Promise<null> => {
-    await agents.holdUnits(node.host, id, nodeMessage(cluster, clusters.get(cluster.name).definition, node));
+    await holds.place({ id, host: node.host, node: nodeMessage(cluster, clusters.get(cluster.name).definition, node) });
     placed.add(id);
     return null;
   };

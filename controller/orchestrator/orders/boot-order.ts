@@ -1,6 +1,5 @@
 /** Finds out whether a host may boot now, although a unit that Muster does not hold may start a node there. Changes nothing. */
 
-import { findBootHold } from "../../../shared/boot-holds.ts";
 import { findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { OWN_START_MS } from "../../autostart/autostart-view.ts";
 import { judgeMove, type MemberState } from "../../interlock/interlock.ts";
@@ -33,10 +32,11 @@ export async function checkBootOrder(
 }
 
 /** Those with a node on the host that its boot may start. A host that is off has reported its holds before. */
-function listUnheldClusters({ clusters, observations }: OrderContext, step: CommandStep | PowerStep): string[] {
-  const reported = step.kind === "power" ? (observations.agents.get(step.host)?.heartbeat.holds ?? []) : [];
+function listUnheldClusters({ clusters, holds }: OrderContext, step: CommandStep | PowerStep): string[] {
   return clusters.all().flatMap(({ cluster }) => {
-    const unheld = listNodesOn(cluster, step.host).filter(({ name }) => !findBootHold(reported, cluster.name, name));
+    const unheld = listNodesOn(cluster, step.host).filter(
+      (node) => step.kind !== "power" || !holds.isHeldAtBoot(cluster.name, node),
+    );
     return unheld.length > 0 && !step.holds?.includes(cluster.name) ? cluster.name : [];
   });
 }

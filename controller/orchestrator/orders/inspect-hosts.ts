@@ -21,6 +21,7 @@ import { listHostDrains } from "../../plan/unfinished/unfinished.ts";
 import { refuseMajorityLoss } from "../../replication/judge-redundancy.ts";
 import { isSameHost } from "../../replication/local-nats.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import type { HoldKeeper } from "../holds/hold-keeper.ts";
 import { checkHostPower } from "../planning/check-host-power.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
@@ -35,6 +36,7 @@ export interface OrderContext {
   readonly runs: RunRegistry;
   readonly orderRegistry: OrderRegistry;
   readonly planner: Planner;
+  readonly holds: Pick<HoldKeeper, "place" | "isHeldAtBoot">;
   readonly facts: (cluster: string) => Facts;
   readonly agents: Agents;
   readonly power: PowerSetup;

@@ -1,6 +1,5 @@
 /** Adds the power of hosts to a planned stop or start, from what agents and power devices say now. Changes nothing. */
 
-import { findBootHold } from "../../../shared/boot-holds.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -95,9 +94,7 @@ async function planHolds(
     );
     // A silent host is not asked, which would delay a stop with a deadline. It may be off, and held already.
     const unheld = silent
-      .filter(
-        (node) => !findBootHold(context.observations.agents.get(node.host)?.heartbeat.holds ?? [], name, node.name),
-      )
+      .filter((node) => !context.holds.isHeldAtBoot(name, node))
       .map(({ host }) => [host, "its agent is silent"] as const);
     return [[name, new Map([...unheld, ...(await findHoldObstacles(context, cluster, present))])] as const];
   });

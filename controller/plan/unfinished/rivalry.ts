@@ -19,13 +19,19 @@ export interface Rivalry extends Sides<RecordedNode> {
 
 export const recordNode = ({ name, host, port, roles }: RecordedNode): RecordedNode => ({ name, host, port, roles });
 
-/** The data stay on the host, so the place counts before the name. Undefined for a node that has left the cluster file. */
-export function findRecordedNode(cluster: Cluster, { name, host, port, roles }: RecordedNode): ClusterNode | undefined {
+/** The node on the same host and port that has one of its roles. Of several, that with the same name. */
+export function findNodeInPlace(cluster: Cluster, { name, host, port, roles }: RecordedNode): ClusterNode | undefined {
   const alike = listNodesOn(cluster, host).filter(
-    (node) => (node.port ?? port) === (port ?? node.port) && node.roles.some((role) => roles.includes(role)),
+    (node) =>
+      (node.port ?? port) === (port ?? node.port) &&
+      (roles.length === 0 || node.roles.some((role) => roles.includes(role))),
   );
-  return alike.find((node) => node.name === name) ?? alike[0] ?? findNode(cluster, name);
+  return alike.find((node) => node.name === name) ?? alike[0];
 }
+
+/** The data stay on the host, so the place counts before the name. Undefined for a node that has left the cluster file. */
+export const findRecordedNode = (cluster: Cluster, node: RecordedNode): ClusterNode | undefined =>
+  findNodeInPlace(cluster, node) ?? findNode(cluster, node.name);
 
 /** By their present names. A node that has left the cluster file has its last one. */
 export function nameSides(cluster: Cluster, { rivals, kept }: Sides<RecordedNode>): Sides<string> {

@@ -10,6 +10,7 @@ import { findTask } from "../../plan/phase-kinds.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
 import type { Release } from "../../plan/rollout/rollout-types.ts";
 import type { TaskChanges } from "../../plan/unfinished/changes.ts";
+import type { Hold, HoldChanges } from "../../plan/unfinished/holds.ts";
 import type { RecordedNode, Sides } from "../../plan/unfinished/rivalry.ts";
 import { acceptJob, addLostTask, endAttempt, type LostTask } from "../../plan/unfinished/update-changes.ts";
 import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/version-changes.ts";
@@ -58,13 +59,16 @@ export type FactEvent =
       readonly who: string;
       readonly reason: string;
     }
-  /** A person has lifted the holds of nodes that the cluster file lacks. Their tasks stay on record, in case the nodes return. */
+  /** Agents have reported new holds, or holds have ended without a person. */
+  | ({ readonly type: "holds-compared"; readonly atMs: number; readonly ignorable: true } & HoldChanges)
+  /** A person has ended holds. The tasks of their nodes stay on record. Version 0.6 wrote no `ended`. */
   | {
       readonly type: "holds-lifted";
       readonly atMs: number;
       readonly ignorable: true;
       readonly run: string;
       readonly nodes: readonly string[];
+      readonly ended?: readonly Hold[];
       readonly who: string;
       readonly reason: string;
     }
@@ -150,6 +154,7 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
     }
     case "rivals-accepted":
       return omitRivalry(facts);
+    case "holds-compared":
     case "holds-lifted":
     case "changes-announced":
     case "attended-run-announced":

@@ -1,5 +1,5 @@
 /** Holds on real files, with a systemd that only answers. */
-import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -111,4 +111,21 @@ test("the reboot of Ocient's roll holds both units, and goes ahead if that fails
   systemd.answers = true;
   expect(await prepare("reboot")).toBeNull();
   expect(globSync("*", { cwd: root }).sort()).toEqual(["lat.service.d", "rolehostd.service.d"]);
+});
+
+test("a hold that has lost one of its files, or the content of one, is broken until it is placed again", async () => {
+  const { root, holds, systemd, node } = openHolds();
+  await holds.hold(BOOT_HOLD, node);
+  const [first = "", second = ""] = globSync(`${root}/*/*`);
+  expect(holds.listBroken()).toEqual([]);
+  rmSync(first);
+  systemd.answers = false;
+  expect(holds.listBroken()).toEqual([BOOT_HOLD]);
+  await expect(holds.hold(BOOT_HOLD, node)).rejects.toThrow("no answer");
+  expect(holds.list()).toEqual([BOOT_HOLD]);
+  systemd.answers = true;
+  writeFileSync(second, "");
+  expect(holds.listBroken()).toEqual([BOOT_HOLD]);
+  await holds.hold(BOOT_HOLD, node);
+  expect([holds.list(), holds.listBroken()]).toEqual([[BOOT_HOLD], []]);
 });

@@ -112,6 +112,7 @@ export function fleetOf(
         observeOnly: false,
         hostAddress: "",
         holds: [],
+        brokenHolds: [],
         tasks: null,
         runs: [],
         ...life,
@@ -263,7 +264,12 @@ export class FakeOffice implements OrchestratorApi {
   factsOfHosts: Awaited<ReturnType<OrchestratorApi["hostFacts"]>> = new Map();
   isRemoved = (_host: string) => false;
   isRemovedCluster = () => false;
-  removeCluster = async (name: string) => void this.cluster(name);
+  removeCluster = async (name: string) => {
+    this.cluster(name);
+    return [];
+  };
+  listHeldNodes = () => [];
+  listHoldFaults = () => [];
   beginBackup = async () => ({ takenMs: 0, journal: "j", epoch: 1, clusters: [], open: [], heads: new Map() });
   hostFacts = async () => this.factsOfHosts;
   readonly refreshed: string[] = [];

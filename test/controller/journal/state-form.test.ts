@@ -36,6 +36,8 @@ test("the form of the state is the one that belongs to the version of snapshots"
   const sides = ["e1", "e2"].map((name) => [{ name, host: name, port: 5432, roles: ["engine"] }]);
   const rivals = { type: "rivals-seen", atMs: 1, rivals: sides.slice(1), kept: sides[0] };
   applyEvent(state, "bi.facts", 1, rivals, silentLogger());
+  const hold = { id: "bi.0/boot/e1/reboot/1", product: "atscale", node: sides[0]?.[0] };
+  applyEvent(state, "bi.facts", 2, { type: "holds-compared", atMs: 1, ended: [hold] }, silentLogger());
   for (const [i, event] of eventsOf(1).entries()) applyEvent(state, "bi.1", i + 1, event, silentLogger());
   const forms = new Set<string>();
   collect(JSON.parse(JSON.stringify(encodeState(state))), "state", forms);

@@ -1,6 +1,7 @@
 /** A parallel outage on hosts where the site has written its own boot entries for AtScale. */
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { awaitGreen, installPatch, runPatch } from "../patch-outage.ts";
+import { until } from "../until.ts";
 import { ADMIN, CLUSTER, HOSTS } from "./hosts.ts";
 import { muster } from "./muster.ts";
 import { restore, sharedCluster } from "./shared-cluster.ts";
@@ -29,15 +30,36 @@ test("a cron job that starts AtScale keeps the reboots in order", { timeout: 5 *
   );
 });
 
-test("the site's unit is found and held, and Muster starts the nodes in order", { timeout: 20 * MINUTE }, async () => {
-  const service = "Type=oneshot\nRemainAfterExit=yes\nUser=atscale\nExecStart=/opt/atscale/bin/atscale_start";
-  const text = `[Service]\n${service}\n[Install]\nWantedBy=multi-user.target\n`;
-  onTestFinished(async () => void (await runOnAll(`systemctl disable --quiet bi; rm ${UNIT}`)));
-  await Promise.all(HOSTS.map((host) => hosts.write(host, UNIT, text)));
+const readCommands = async (name: string, sinceMs: number): Promise<string> =>
+  (await commandsSince(hosts, sinceMs / 1000)).flatMap((one) => (one.name === name ? one.host : [])).join();
+
+test("the site's unit is held, Muster starts the nodes in order, and a later shutdown stops them", {
+  timeout: 20 * MINUTE,
+}, async () => {
+  const commands = "User=atscale\nExecStart=/opt/atscale/bin/atscale_start\nExecStop=/opt/atscale/bin/atscale_stop";
+  const writeUnit = (host: string): Promise<void> => {
+    const type = host === "at-qe2" ? "Type=forking\nRestart=on-failure" : "Type=oneshot\nRemainAfterExit=yes";
+    return hosts.write(host, UNIT, `[Service]\n${type}\n${commands}\n[Install]\nWantedBy=multi-user.target\n`);
+  };
+  onTestFinished(
+    async () => void (await runOnAll(`systemctl disable --quiet bi; rm ${UNIT}; systemctl daemon-reload`)),
+  );
+  await Promise.all(HOSTS.map(writeUnit));
   await runOnAll("systemctl enable --quiet bi");
   const { beganMs } = await runPatch(site, FLAGS);
   for (const log of await runOnAll("journalctl --quiet --boot --unit bi")) expect(log).toMatch(/skipped/);
-  const starts = (await commandsSince(hosts, beganMs / 1000)).filter(({ name }) => name === "atscale_start");
-  expect(starts.map(({ host }) => host).join()).toMatch(/^at-coord,at-eng1,at-eng2,at-qe\d,at-qe\d$/);
-  expect((await runOnAll("find /etc/systemd/system.control -type f")).join("")).toBe("");
+  expect(await readCommands("atscale_start", beganMs)).toMatch(/^at-coord,at-eng1,at-eng2,at-qe\d,at-qe\d$/);
+  const areActive = async () => (await runOnAll("systemctl show bi -P ActiveState")).every((one) => one === "active");
+  await until("the skipped units are active", MINUTE, areActive);
+  const listDropIns = "find /etc/systemd/system.control /run/systemd -name '*-by-muster*'";
+  await until("no drop-in is left", MINUTE, async () => (await runOnAll(listDropIns)).join("") === "");
+  await runOnAll("systemctl daemon-reload");
+  expect(await areActive()).toBe(true);
+  for (const command of await runOnAll("systemctl show bi -P ExecStart")) expect(command).toContain("atscale_start");
+
+  const shutdownMs = Date.now();
+  for (const host of ["at-qe1", "at-qe2"]) await hosts.reboot(host);
+  await hosts.run("at-eng2", ["systemctl", "stop", "bi"]);
+  expect(await readCommands("atscale_stop", shutdownMs)).toBe("at-qe1,at-qe2,at-eng2");
+  expect(await readCommands("atscale_start", shutdownMs)).toBe("at-qe1,at-qe2");
 });

@@ -267,18 +267,18 @@ test.each([
   expect(() => ask("keys", "db")).not.toThrow();
 });
 
-test.each(["cluster remove db --reason retired", "rename"])(
+test.each(["cluster remove db --reason retired --holds keep", "a file without the node"])(
   "a hold is named and can be lifted after: %s",
   async (how) => {
     const site = await failOnSecondNode();
     await abort(site);
     const isHeld = () => site.stage.hosts.get("c")?.units.holds.blocks("c");
-    if (how === "rename") await site.apply(site.stage.scene.text.replace(/^ {2}c: \{/m, "  d: { host: c,"));
+    if (how.startsWith("a file")) await site.apply(site.stage.scene.text.replace(/^ {2}c: .*\n/m, ""));
     else await site.exits(0, how);
     await site.pass(40_000);
     expect(isHeld()).toBe(true);
     expect(await site.exits(1, "status --check")).toMatch(
-      /the unit of c on c is still held.*muster tasks db --accept db.1/s,
+      /the unit of (b on b, )?c on c is still held.*muster tasks db --accept db.1/s,
     );
     await site.exits(0, "tasks db --accept db.1 --reason checked");
     expect(isHeld()).toBe(false);

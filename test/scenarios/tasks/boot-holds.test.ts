@@ -1,6 +1,7 @@
 /** A reboot or a power-off by Muster starts nothing by itself. The simulated hosts keep the drop-ins, and their models the record of harm. */
 
 import { expect, onTestFinished, test } from "vitest";
+import { listShown } from "../../../controller/run/model/evolve-manual.ts";
 import { recoverSite } from "../../simulation/histories/history-desk.ts";
 import { countAtOnce } from "../../simulation/outages/judge-outage.ts";
 import { BOOT_MS, type OutageSetup, type OutageSite, openOutageSite } from "../../simulation/outages/outage-site.ts";
@@ -72,16 +73,23 @@ test.for(PRODUCTS)("an abort during a reboot, and a later power cut, start no no
   await expectFinished(site);
 });
 
-test("a manual start lifts the holds, because a person types its commands", async () => {
-  const site = await openSite({ product: "ocient" });
+test("a manual start lifts the holds of only those nodes whose commands it shows", async () => {
+  const site = await openSite({ product: "singlestore" });
   await site.begin(PATCH);
   await site.until(() => listReboots(site).length === 1);
   await site.exits(0, "abort db");
   await site.pass(3 * BOOT_MS);
-  expect(listHeld(site)).toHaveLength(8);
+  expect(listHeld(site)).toHaveLength(4);
   await site.begin("start db --manual");
-  await site.pass(5_000);
-  expect(listHeld(site)).toEqual([]);
+  const listShownNodes = (): string[] =>
+    site
+      .office()
+      .openRuns("db")
+      .flatMap(({ run }) => listShown(run).map(({ command }) => command.node));
+  await site.until(() => listShownNodes().length > 0);
+  await site.pass(500);
+  expect(listHeld(site)).toEqual(site.nodes.filter((node) => !listShownNodes().includes(node)).sort());
+  expect(listHeld(site)).not.toEqual([]);
 });
 
 test("a new controller and a power cut between two reboots start no node early", async () => {
@@ -161,7 +169,7 @@ test("Ocient's roll holds a Loader through its reboot, and starts LAT after it",
   await expectFinished(site);
 });
 
-test("a hold ends when its node runs without Muster, or leaves the cluster file", async () => {
+test("a hold ends when its node runs without Muster, and stays when it leaves the cluster file", async () => {
   const site = await openSharedSite();
   await site.begin("patch keys --outage keys,db --reboot always");
   await site.until(() => listHeld(site).length > 0);
@@ -175,5 +183,5 @@ test("a hold ends when its node runs without Muster, or leaves the cluster file"
   await site.pass(120_000);
   for (const host of site.stage.hosts.values()) host.beat();
   await site.pass(60_000);
-  expect(listHeld(site)).toEqual(["db-a", "db-b"]);
+  expect(listHeld(site)).toEqual(["db-a", "db-b", "db-c"]);
 });

@@ -43,14 +43,16 @@ test("a hold outlasts a power cut and an abort, and ends when a person accepts t
   expect(listHeld(site)).toEqual([]);
 });
 
-test("an abort lifts the holds of the tasks that have succeeded, and no other", async () => {
+test("an abort lifts no hold, and an acceptance those of all its tasks", async () => {
   const site = await openSite();
   site.failTask(2);
   await site.carryOut("restart db --while-down change");
   expect(listHeld(site)).toEqual(["a", "b"]);
   await site.exits(0, "abort db");
   await site.pass(10_000);
-  expect(listHeld(site)).toEqual(["b"]);
+  expect(listHeld(site)).toEqual(["a", "b"]);
+  await site.exits(0, "tasks db --accept db.1 --reason repaired");
+  expect(listHeld(site)).toEqual([]);
 });
 
 test("a task that may start its server lifts the hold of its failed attempt", async () => {

@@ -74,8 +74,8 @@ export function simAgents(ports: CallPorts): Agents {
     holdUnits: async (host, id, node) => {
       await call(host, "HoldUnits", { id, node: onWire(node) });
     },
-    liftHolds: async (host, ids) => {
-      await call(host, "LiftHolds", { ids: [...ids] });
+    liftHolds: async (host, ids, running) => {
+      await call(host, "LiftHolds", { ids: [...ids], running: running.map(onWire) });
     },
     watch: (host, id, offset, signal) => follow(ports, host, { fence: fence(), id, offset }, signal),
     end: () => undefined,

@@ -46,7 +46,7 @@ export interface AgentPorts {
   readonly host: string;
   readonly process: SimProcess;
   readonly disk: Disk;
-  readonly units: UnitManager & { readonly holds: HoldFiles };
+  readonly units: UnitManager & { readonly holds: HoldFiles; readonly activated: Set<string> };
   readonly boot: string;
   /** Random for each process. */
   readonly start: string;
@@ -104,6 +104,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
   const rules = { ...definitions, pinnedOptions: {}, patching };
   const holds = new UnitHolds({
     files: ports.units.holds,
+    skipped: { activate: async (unit) => Boolean(ports.units.activated.add(unit)) },
     manager,
     rules,
     log,
@@ -162,6 +163,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       hostAddress: "",
       runs: commands.listRuns(),
       holds: holds.list(),
+      brokenHolds: holds.listBroken(),
       tasks: flaws.hidesTasks ? null : { byAction: listTaskDigests(patching) },
     };
     const held = {

@@ -75,6 +75,8 @@ export class SimHost {
   bootEntries: BootEntries = { units: [], others: [] };
   /** False: an agent of an earlier release, which holds no unit through a boot. */
   holdsThroughBoots = true;
+  /** By a name that a cluster file has given it instead: the simulated node on this host. */
+  readonly aliases = new Map<string, string>();
   process: SimProcess;
   readonly disk: SimDisk;
   readonly units: SimUnits;
@@ -103,7 +105,8 @@ export class SimHost {
     this.wallOffsetMs = Date.UTC(2026, 10, 21, 20) + ports.dice.between(-300_000, 300_000);
     this.units = new SimUnits({
       run: (unit, argv) => {
-        const [, , node = "", action = ""] = idOf(unit).split("/");
+        const [, , name = "", action = ""] = idOf(unit).split("/");
+        const node = this.#findNode(name);
         if (idOf(unit).startsWith("order.") && action === "reboot") this.#isRebooting = true;
         if (idOf(unit).startsWith("order.") && ports.world.runOnHost) return ports.world.runOnHost(this.name, action);
         if (parseTaskAction(action)) return this.runTask(node, action);
@@ -119,6 +122,7 @@ export class SimHost {
       },
       onStart: (unit) => ports.onStart(this, idOf(unit)),
     });
+    this.units.holds.findNode = this.#findNode;
     const connected = () => this.#connected();
     const bus = {
       get connected() {
@@ -283,7 +287,10 @@ export class SimHost {
       tellsOfUpdates: () => world.tellsOfUpdates?.has(this.name) === true,
       probe: async (node, probe, { digest }) => {
         const beganMs = clock.nowMs;
-        const yields = probe === ADDED_PROBE ? seen(true) : withDigest(await world.probe(node, probe), probe, digest);
+        const yields =
+          probe === ADDED_PROBE
+            ? seen(true)
+            : withDigest(await world.probe(this.#findNode(node), probe), probe, digest);
         ports.lookBegan.set(yields, beganMs);
         return yields;
       },
@@ -338,6 +345,8 @@ export class SimHost {
       for (const hearer of nats.hearers) network.send(nats.host, hearer.host, () => hearer.observed(observation));
     });
   }
+
+  #findNode = (name: string): string => this.aliases.get(name) ?? name;
 
   #connected = (): boolean =>
     this.#ports.nats.available && this.#ports.network.joined(this.name, this.#ports.nats.host);

@@ -25,6 +25,8 @@ export class SimUnits implements UnitManager {
   /** Called when the units of running commands vanish. */
   onForget = (): void => undefined;
   readonly holds = new SimHolds();
+  /** The units that the agent has made active after a boot had skipped them. */
+  readonly activated = new Set<string>();
   readonly #ports: UnitsPorts;
   readonly #units = new Map<string, Unit>();
   readonly #waiting = new Map<string, Set<() => void>>();
@@ -115,8 +117,11 @@ export class SimUnits implements UnitManager {
 class SimHolds implements HoldFiles {
   readonly #written = new Set<string>();
   #loaded: string[] = [];
+  /** The simulated node that has this name in a cluster file. */
+  findNode = (name: string): string => name;
 
   list = (): string[] => [...this.#written];
+  listBroken = (): string[] => [];
   checkWritable = async (): Promise<void> => undefined;
   write = async (command: string): Promise<void> => void this.#written.add(command);
   remove = async (command: string): Promise<void> => void this.#written.delete(command);
@@ -126,6 +131,8 @@ class SimHolds implements HoldFiles {
   }
 
   blocks(node: string): boolean {
-    return this.#loaded.some((command) => this.#written.has(command) && command.split("/")[2] === node);
+    return this.#loaded.some(
+      (command) => this.#written.has(command) && this.findNode(command.split("/")[2] ?? "") === node,
+    );
   }
 }

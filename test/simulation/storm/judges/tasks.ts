@@ -3,7 +3,6 @@
 import type { PlannedStep } from "../../../../controller/orders/order-events.ts";
 import type { PlannedTask } from "../../../../controller/plan/tasks/task-types.ts";
 import { AUTOSTART_ACTOR } from "../../../../controller/run/model/run.ts";
-import { isBootHold } from "../../../../shared/boot-holds.ts";
 import { readNodeCommand } from "../../../../shared/node-command.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { Dice } from "../../kernel/dice.ts";
@@ -128,7 +127,7 @@ export class TaskJudge {
     this.#commands.clear();
     // A host reports its holds with its heartbeat.
     const { stage, world } = this.#site;
-    const awaitsStart = (id: string): boolean => isBootHold(id) && !world.isRunning(readNodeCommand(id).node);
+    const awaitsStart = (id: string): boolean => !world.isRunning(readNodeCommand(id).node);
     const listHolds = (): string[] =>
       [...stage.hosts.values()].flatMap(({ units }) => units.holds.list()).filter((id) => !awaitsStart(id));
     if (!(await this.#site.passUntil(() => listHolds().length === 0, 90_000)))
