@@ -103,8 +103,10 @@ export class ChangeKeeper {
   /** Call it before a new run, at whose end the hosts forget the earlier ones. */
   async recordLostTasks(cluster: string): Promise<void> {
     const { facts, clock } = this.#dependencies;
-    const { lostTasks: tasks } = facts(cluster);
-    if (tasks) await this.#write(cluster, { type: "lost-tasks-found", atMs: clock.wall(), ignorable: true, tasks });
+    const { lostTasks: tasks = [], hasForgottenRuns } = facts(cluster);
+    if (tasks.length === 0 && !hasForgottenRuns) return;
+    const found = { tasks, ...(hasForgottenRuns && { hasForgottenRuns }) };
+    await this.#write(cluster, { type: "lost-tasks-found", atMs: clock.wall(), ignorable: true, ...found });
   }
 
   /** Closes what a job has left unfinished, and returns that. Throws not-found, wrong-run-state. */

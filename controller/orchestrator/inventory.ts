@@ -13,11 +13,13 @@ import { encodeBody } from "../journal/journal-entry.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { type Needs, needsProblems } from "../orders/needs.ts";
 import type { HoldsChoice } from "../plan/unfinished/holds.ts";
+import { listRemovedNodes } from "../plan/unfinished/renamed-nodes.ts";
 import { listDroppedMembers } from "../plan/walk/members.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import type { InventoryEvent } from "../store/projection.ts";
 import { inventoryLog } from "../store/projection.ts";
+import { findForeignChanges, listNodeEdits } from "./follow-servers.ts";
 import { applyHoldsChoice, mustChooseForHolds } from "./holds/end-holds.ts";
 import type { FilePreview } from "./orchestrator-api.ts";
 import type { OrchestratorParts } from "./orchestrator-parts.ts";
@@ -63,6 +65,7 @@ export function previewClusterFile(
         ...findLayoutProblems(file, text, cluster, definition),
         ...needsProblems(file, text, cluster, needs),
         ...findSizeProblems(file, text),
+        ...findForeignChanges(store.state, file, cluster),
       ]
     : [];
   if (problems.length > 0) throw new InputError(problems);
@@ -108,6 +111,7 @@ export async function storeClusterFile(
     file,
     text,
     ...(dropped.length > 0 && { dropped }),
+    ...listNodeEdits(store.state, clusters.known.get(name)?.cluster, known.cluster),
   });
   const stored = store.state.files.get(name);
   if (stored) clusters.add(name, stored);
@@ -134,10 +138,12 @@ export async function removeCluster(
   if (dependents.length > 0) throw new MusterError("cluster-needed", `${name} is needed by ${dependents.join(", ")}`);
   mustChooseForHolds(parts, name, holds);
   const hosts = probing ?? new Set(clusters.known.get(name)?.cluster.nodes.map(({ host }) => host));
+  const cluster = clusters.known.get(name)?.cluster;
+  const edits = cluster && { former: listRemovedNodes(cluster, store.state.facts.get(name)?.former) };
   // Before the write, so that no run starts during it.
   clusters.delete(name);
   try {
-    const event: InventoryEvent = { type: "cluster-removed", atMs: clock.wall(), who, reason };
+    const event: InventoryEvent = { type: "cluster-removed", atMs: clock.wall(), who, reason, ...edits };
     await store.write(inventoryLog(name), event);
   } finally {
     clusters.load(store.state.files);

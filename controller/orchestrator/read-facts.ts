@@ -8,6 +8,7 @@ import { isResting } from "../orders/occupancy.ts";
 import { type Facts, noFacts } from "../plan/plan-types.ts";
 import type { OpenJob, RunningCommand } from "../plan/unfinished/changes.ts";
 import { reviseChanges } from "../plan/unfinished/outdated-tasks.ts";
+import { applyRenames } from "../plan/unfinished/renamed-nodes.ts";
 import { nameJob } from "../run/model/evolve-changes.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import { listDrainedHosts } from "../store/drained-hosts.ts";
@@ -27,7 +28,7 @@ export function readFacts(
   { store: { state }, journal, clusters, runs, observations, clock }: FactSources,
   name: string,
 ): Facts {
-  const stored = state.facts.get(name) ?? noFacts;
+  const stored = applyRenames(state.facts.get(name) ?? noFacts);
   const known = clusters.known.get(name);
   if (!known) return stored;
   const position = {

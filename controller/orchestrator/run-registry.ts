@@ -10,12 +10,13 @@ import { LIMITS } from "../../shared/limits.ts";
 import { readNodeCommand } from "../../shared/node-command.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
+import type { ClusterRuns } from "../../shared/wire/generated/muster/state/v1/ClusterRuns.ts";
 import { numberNext, numberOf } from "../journal/chain.ts";
 import type { Journal } from "../journal/journal-api.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { select } from "../plan/phases/select.ts";
 import type { Facts } from "../plan/plan-types.ts";
-import { addLostTask, type LostTask } from "../plan/unfinished/update-changes.ts";
+import { addLostTask, doubtUnfinishedJobs, type LostTask } from "../plan/unfinished/update-changes.ts";
 import type { RunSearch } from "../run/earlier/run-outline.ts";
 import { compareNewestFirst, outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
 import { fold } from "../run/model/evolve-run.ts";
@@ -206,12 +207,14 @@ export function addLostRuns(
   let last = journal.newest;
   const debts = [...facts.debts];
   const lostTasks: LostTask[] = [];
+  const reports: ClusterRuns[] = [];
   for (const { name, host } of cluster.nodes) {
     const heartbeat = agents.get(host)?.heartbeat;
     const runs = heartbeat?.journal === journal.id && heartbeat.runs.find((one) => one.cluster === cluster.name);
     // The other hosts would refuse to close a run that is further ahead.
     if (!runs || runs.newest >= Math.max(journal.newest, journal.skipTo ?? 0) + LIMITS.runsAhead) continue;
     last = Math.max(last, runs.newest);
+    reports.push(runs);
     // A hold outlasts the ledger's record of its task.
     const held = heartbeat.holds.map(readNodeCommand).filter((one) => one.cluster === cluster.name);
     const ofHolds = held.map(({ number, node, action }) => ({ run: number, node, action, atMs: heartbeat.atMs }));
@@ -227,15 +230,35 @@ export function addLostRuns(
       debts.push(...[...subjects].map((owed) => ({ node: owed, ...debt })));
     }
   }
+  const doubted = hasForgottenRun(reports, journal) ? doubtChanges(facts) : facts;
   const known =
     lostTasks.length === 0
-      ? facts
-      : { ...facts, lostTasks, changes: lostTasks.reduce(addLostTask, facts.changes ?? []) };
+      ? doubted
+      : { ...doubted, lostTasks, changes: lostTasks.reduce(addLostTask, doubted.changes ?? []) };
   if (last === journal.newest && debts.length === facts.debts.length) return known;
   const unconfirmed = Object.values(facts.bindings).map(
     (fact) => [fact.binding, { ...fact, standing: "seen" }] as const,
   );
   return { ...known, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
+}
+
+const doubtChanges = (facts: Facts): Facts => ({
+  ...facts,
+  ...(facts.changes && { changes: doubtUnfinishedJobs(facts.changes) }),
+  hasForgottenRuns: true,
+});
+
+/** Whether a lost run may have had tasks that no host lists any more. Of its closed runs, a host tells only the newest one's tasks. */
+function hasForgottenRun(
+  reports: readonly ClusterRuns[],
+  journal: { readonly newest: number; readonly isCutOff?: boolean },
+): boolean {
+  const first = journal.newest + (journal.isCutOff ? 0 : 1);
+  const last = reports.reduce((most, { newest }) => Math.max(most, newest), 0);
+  if (last < first) return false;
+  const listed = new Set(reports.flatMap(({ started }) => started.map(({ run }) => run)));
+  if (!reports.some(({ newest, tasks }) => newest === last && tasks.length > 0)) listed.add(last);
+  return [...listed].filter((run) => run >= first).length <= last - first;
 }
 
 /** An agent reports only the node that ran a command. If it did so for another node, that may be any to which the action applies. */

@@ -20,9 +20,11 @@ import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-ty
 import type { PlannedTask, TaskJob } from "./tasks/task-types.ts";
 import type {
   ChangedNodes,
+  FormerNodes,
   Identity,
   OpenJob,
   PatchChange,
+  Renaming,
   RunningCommand,
   TaskChanges,
 } from "./unfinished/changes.ts";
@@ -102,12 +104,17 @@ export interface Facts {
   readonly versionChanges?: readonly VersionChange[];
   readonly changedNodes?: ChangedNodes;
   readonly rivalry?: Rivalry;
+  readonly former?: FormerNodes;
+  /** Those since the open run began, oldest first. Until it ends, the stored facts have the names of that run. */
+  readonly renames?: readonly Renaming[];
   /** These three are stored apart from the facts. */
   readonly patches?: readonly PatchChange[];
   readonly commands?: readonly RunningCommand[];
   readonly openJobs?: readonly OpenJob[];
   /** Those of `changes` that only the hosts know. Never stored. */
   readonly lostTasks?: readonly LostTask[];
+  /** Hosts know of closed runs that the journal lacks, so unfinished `changes` are in doubt. Never stored. */
+  readonly hasForgottenRuns?: true;
   /** By host and action: the digests of the tasks in agent.yaml, while a change is on record. Never stored. */
   readonly taskDigests?: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** What runs switched off and have not yet restored. */

@@ -34,6 +34,7 @@ import type { Run } from "../run/model/run.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
 import { evolveUps, NO_UPS_STATE, UPS_LOG, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
 import { learnDrains } from "./drained-hosts.ts";
+import { finishRenames, learnFromEdit, type NodeEdits } from "./file-edits.ts";
 import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
 import { type HostChanges, learnChangesFromFact, learnChangesFromOrder, learnChangesFromRun } from "./host-changes.ts";
 import { isKnown, newerType } from "./known-events.ts";
@@ -49,15 +50,16 @@ import {
 import { countResult, type RunResults } from "./run-results.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
-export type InventoryEvent = { readonly atMs: number; readonly who: string } & (
-  | {
-      readonly type: "applied";
-      readonly file: string;
-      readonly text: string;
-      readonly dropped?: readonly ListedMember[];
-    }
-  | { readonly type: "cluster-removed"; readonly reason: string }
-);
+export type InventoryEvent = { readonly atMs: number; readonly who: string } & NodeEdits &
+  (
+    | {
+        readonly type: "applied";
+        readonly file: string;
+        readonly text: string;
+        readonly dropped?: readonly ListedMember[];
+      }
+    | { readonly type: "cluster-removed"; readonly reason: string }
+  );
 
 /**
  * So many ended runs of a cluster are remembered. More than a list shows by default, and than estimates count.
@@ -250,6 +252,7 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
   learnWantedFromRun(state.wanted, { run, event, life: before?.life, orderVerb });
   if (run.life.is !== "ended") return;
   state.runs.delete(log);
+  finishRenames(state, name);
   const outline = outlineOf(run);
   state.ended.set(log, outline);
   state.results.set(name, countResult(state.results.get(name) ?? {}, outline));
@@ -295,6 +298,7 @@ function runAfter(before: Run | undefined, event: RunEvent, edit: EditMap): Run 
 
 function applyFileEvent(state: StoredState, cluster: string, event: InventoryEvent): void {
   const version = state.files.get(cluster)?.version ?? state.removed.get(cluster) ?? 0;
+  learnFromEdit(state, cluster, event);
   if (event.type === "applied") {
     if (state.files.get(cluster)?.text !== event.text) noteChangedFile(state.approvals, cluster);
     state.files.set(cluster, { file: event.file, text: event.text, who: event.who, version: version + 1 });

@@ -67,6 +67,8 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "undeclared-server": "A database server that no cluster file declares runs on the host.",
   "undo-changed": "The task's `undo` in `agent.yaml` has changed since the task ran.",
   unseen: "The state of a node cannot be checked.",
+  "task-may-have-run":
+    "The job was accepted as finished, or the journal has lost later runs, so nodes may have had its task already.",
   "upgraded-by-hand": "Since a task failed, something other than Muster has changed the version of its nodes.",
   window: "The cluster's maintenance window is closed or too short, or a freeze applies.",
   "wrong-device": "A host's agent answers while its power device says off, so the device may be another host's.",

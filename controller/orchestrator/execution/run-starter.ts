@@ -183,8 +183,8 @@ export class RunStarter {
     const { store, runs, executors, facts, log } = this.#dependencies;
     const { cluster, text, definition } = known;
     const { who, reason, ticket, onPause, options, order, key, approval } = request;
-    const { debts, lastLostRun, lostTasks } = facts(cluster.name);
-    if (lostTasks) await this.#dependencies.changes.recordLostTasks(cluster.name);
+    const { debts, lastLostRun, lostTasks, hasForgottenRuns } = facts(cluster.name);
+    if (lostTasks || hasForgottenRuns) await this.#dependencies.changes.recordLostTasks(cluster.name);
     const { id, ...gap } = runs.nextId(cluster.name, lastLostRun);
     const { canary, soakMs, checks = [] } = plan.rollout ?? {};
     const isGuarded = plan.rollout?.isTrial || canary || soakMs || checks.length > 0;

@@ -9,6 +9,7 @@ import { latestObservations } from "../../observations/observation-store.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, nodeStateNow } from "../../plan/node-states.ts";
 import { readRelease } from "../../plan/pending-restart.ts";
 import { noFacts } from "../../plan/plan-types.ts";
+import { isBackAsItself } from "../../plan/unfinished/returned-by-hand.ts";
 import { findHostDrain, listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { arrangeCluster, isNeededAtStart } from "../../plan/walk/members.ts";
 import { factsLog, readWanted } from "../../store/projection.ts";
@@ -97,9 +98,12 @@ async function recordChangedNodesUp(
   snapshot: ClusterSnapshot,
 ): Promise<void> {
   const { cluster } = snapshot;
-  const nodes = Object.keys(store.state.facts.get(cluster.name)?.changedNodes ?? {}).filter((name) => {
+  const known = store.state.facts.get(cluster.name) ?? noFacts;
+  const nodes = Object.entries(known.changedNodes ?? {}).flatMap(([name, mark]) => {
     const node = findNode(cluster, name);
-    return node && nodeStateNow(snapshot, node).isNow === "up";
+    return node && nodeStateNow(snapshot, node).isNow === "up" && isBackAsItself(snapshot, known, name, mark)
+      ? name
+      : [];
   });
   if (nodes.length === 0 || listUnfinished({ cluster, facts: facts(cluster.name) }, { kind: "open-work" }).length > 0)
     return;

@@ -4,6 +4,7 @@ import type { IdentityPart } from "../../../shared/definition/schema/identity-sc
 import type { TaskAction, TaskMoment } from "../../../shared/tasks.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { numberOf } from "../../journal/chain.ts";
+import type { RecordedNode } from "./rivalry.ts";
 
 /** One task of one job in one cluster. */
 export interface TaskChange {
@@ -24,6 +25,8 @@ export interface TaskChange {
   readonly during: "turns" | "drains" | "outage" | "service";
   /** By node: its last command there. */
   readonly attempts: Readonly<Record<string, Attempt>>;
+  /** Nodes may have had the task without a record of it: a person has closed the job, or the journal has lost later runs. */
+  readonly doubt?: "accepted" | "lost-runs";
   /** Version 0.4 began it, and forgot a failure once its node was seen up. */
   readonly isLegacy?: true;
 }
@@ -89,6 +92,15 @@ export interface ChangedNode {
 }
 
 export type ChangedNodes = Readonly<Record<string, ChangedNode>>;
+
+/** By old name: the new one. */
+export type Renaming = Readonly<Record<string, string>>;
+
+/** The nodes that have left a cluster's file, newest first. They may come back under other names. */
+export interface FormerNodes {
+  readonly product: string;
+  readonly nodes: readonly RecordedNode[];
+}
 
 /** A host's command without a result, or a node's command that its run has left running. */
 export interface RunningCommand {

@@ -26,8 +26,15 @@ import { listLastReleases, listSeriesChanges } from "./version-changes.ts";
 
 export const VERSION_RULE = "version-changed";
 export const UNDO_CHANGED = "undo-changed";
+const MAY_HAVE_RUN = "task-may-have-run";
 /** No repair of the cluster lifts these: the job belongs to a state that has gone. */
-export const UNFIT_RULES: readonly string[] = ["newer-change", "upgraded-by-hand", "task-unusable", VERSION_RULE];
+export const UNFIT_RULES: readonly string[] = [
+  "newer-change",
+  "upgraded-by-hand",
+  "task-unusable",
+  VERSION_RULE,
+  MAY_HAVE_RUN,
+];
 
 /** The plan of a prompt resume does not mention its age. */
 const MENTIONED_AFTER_MS = 3_600_000;
@@ -112,6 +119,7 @@ function refuseUndo(request: JobRequest, job: string): Refusal[] {
       passesWhen: "the newer changes are undone, if they have an undo",
       risk: "runs the undo on a state that it was not written for",
     }),
+    ...refuseDoubted(request, job, [...new Set(planned.map(({ node }) => node))]),
     ...refuseChangedUndos(request, ({ change, attempt }) =>
       findTaskDigest(request.facts, attempt.host, { name: change.task, isUndo: true }),
     ),
@@ -147,6 +155,7 @@ function refuseResume(request: JobRequest, job: string, own: readonly NodeChange
   const upgraded =
     isGuarded && (due.length > 0 || options.job === PATCH_JOB) ? listSeriesChanges(versionChanges, job) : [];
   return [
+    ...refuseDoubted(request, job, due),
     ...refuseIf(names.length > 0, "newer-change", {
       message: `since ${job}, the nodes that it has yet to change have had ${listNames(names)}`,
       passesWhen: `the newer changes are undone. Otherwise close ${job}, and begin a new job`,
@@ -158,6 +167,22 @@ function refuseResume(request: JobRequest, job: string, own: readonly NodeChange
       risk: `gives the remaining nodes the same update, although ${definition.title} is upgraded with ${definition.running?.upgradedBy}`,
     }),
   ];
+}
+
+/** `nodes`: those that would get a task or an undo. An accepted job can still be undone on the nodes that are known to have it. */
+function refuseDoubted({ facts, options }: JobRequest, job: string, nodes: readonly string[]): Refusal[] {
+  const own = facts.changes?.filter((change) => change.job === job) ?? [];
+  // A job whose first task the journal has lost has no record.
+  const doubt = own.length === 0 && facts.hasForgottenRuns ? "lost-runs" : own.find((change) => change.doubt)?.doubt;
+  const cause =
+    doubt === "accepted"
+      ? `${job} was accepted as finished`
+      : `the journal has lost runs that may have continued ${job}`;
+  return refuseIf(nodes.length > 0 && (options.undo ? doubt === "lost-runs" : doubt !== undefined), MAY_HAVE_RUN, {
+    message: `${cause}, so ${listNames(nodes)} may have had its ${options.undo ? "undo" : "task"} already`,
+    passesWhen: `you have checked that on their hosts. If the work is finished, ${doubt === "accepted" ? "start what is down" : `close ${job}`} instead`,
+    risk: "may run a command a second time on these nodes",
+  });
 }
 
 /** The task has failed, and its nodes now run another version than Muster last saw. Somebody else has finished the work. */

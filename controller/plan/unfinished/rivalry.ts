@@ -19,14 +19,16 @@ export interface Rivalry extends Sides<RecordedNode> {
 
 export const recordNode = ({ name, host, port, roles }: RecordedNode): RecordedNode => ({ name, host, port, roles });
 
-/** The node on the same host and port that has one of its roles. Of several, that with the same name. */
-export function findNodeInPlace(cluster: Cluster, { name, host, port, roles }: RecordedNode): ClusterNode | undefined {
-  const alike = listNodesOn(cluster, host).filter(
-    (node) =>
-      (node.port ?? port) === (port ?? node.port) &&
-      (roles.length === 0 || node.roles.some((role) => roles.includes(role))),
-  );
-  return alike.find((node) => node.name === name) ?? alike[0];
+/** Whether it has the same host and port, and one of the roles. */
+export const isInPlace = (node: ClusterNode, { host, port, roles }: RecordedNode): boolean =>
+  node.host === host &&
+  (node.port ?? port) === (port ?? node.port) &&
+  (roles.length === 0 || node.roles.some((role) => roles.includes(role)));
+
+/** Of several, that with the same name. */
+export function findNodeInPlace(cluster: Cluster, recorded: RecordedNode): ClusterNode | undefined {
+  const alike = listNodesOn(cluster, recorded.host).filter((node) => isInPlace(node, recorded));
+  return alike.find((node) => node.name === recorded.name) ?? alike[0];
 }
 
 /** The data stay on the host, so the place counts before the name. Undefined for a node that has left the cluster file. */

@@ -128,7 +128,18 @@ export const acceptJob = (changes: TaskChanges, job: string, who: string): TaskC
   dropPending(
     acceptAttempts(changes, who, ({ change }) => change.job === job),
     (change) => change.job === job,
+  ).map((change) => (change.job === job ? { ...change, doubt: "accepted" } : change));
+
+/** The journal has lost runs of which the hosts remember no details. They may have continued or undone any unfinished job. */
+export function doubtUnfinishedJobs(changes: TaskChanges): TaskChanges {
+  const unfinished = changes.filter(
+    ({ pending, attempts }) => pending.length > 0 || Object.values(attempts).some(isUnresolved),
   );
+  const jobs = new Set(unfinished.map(({ job }) => job));
+  return jobs.size === 0
+    ? changes
+    : changes.map((change) => (jobs.has(change.job) ? { ...change, doubt: "lost-runs" } : change));
+}
 
 /** A task that a host's ledger knows, and the journal does not. */
 export interface LostTask extends TaskAction {

@@ -12,7 +12,13 @@ import type { Release } from "../../plan/rollout/rollout-types.ts";
 import type { TaskChanges } from "../../plan/unfinished/changes.ts";
 import type { Hold, HoldChanges } from "../../plan/unfinished/holds.ts";
 import type { RecordedNode, Sides } from "../../plan/unfinished/rivalry.ts";
-import { acceptJob, addLostTask, endAttempt, type LostTask } from "../../plan/unfinished/update-changes.ts";
+import {
+  acceptJob,
+  addLostTask,
+  doubtUnfinishedJobs,
+  endAttempt,
+  type LostTask,
+} from "../../plan/unfinished/update-changes.ts";
 import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/version-changes.ts";
 import { evolveChanges, judgeEnding, nameJob } from "./evolve-changes.ts";
 import { listLastingTrials } from "./evolve-trials.ts";
@@ -77,6 +83,8 @@ export type FactEvent =
       readonly atMs: number;
       readonly ignorable: true;
       readonly tasks: readonly LostTask[];
+      /** Further runs were lost, whose tasks no host lists. */
+      readonly hasForgottenRuns?: true;
     }
   /** The members that the product lists and the cluster file lacks. A stopped product lists none, and they may still run. */
   | {
@@ -144,7 +152,9 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
     case "change-accepted":
       return updateChanges(facts, (changes) => acceptJob(changes, event.job, event.who));
     case "lost-tasks-found":
-      return updateChanges(facts, (changes) => event.tasks.reduce(addLostTask, changes));
+      return updateChanges(facts, (changes) =>
+        event.tasks.reduce(addLostTask, event.hasForgottenRuns ? doubtUnfinishedJobs(changes) : changes),
+      );
     case "rivals-seen":
     case "rivals-changed": {
       const { type, atMs, rivals, kept } = event;

@@ -115,7 +115,11 @@ export class SimHost {
         const { run = [], ends } = (ports.definitionOf?.[node] ?? ports.definition).actions[action] ?? {};
         if (ends === "reboot" && this.units.holds.blocks(node)) ports.world.holdNextBoot?.(node);
         // Without the login shell and the variables that the agent puts before it.
-        const ran = ports.world.run(node, action, argv.slice(-run.length));
+        const ran = ports.world.run(
+          node,
+          action,
+          argv.slice(-run.length).map((word) => (word === name ? node : word)),
+        );
         if (ends === "reboot")
           void ran.then((exit) => exit === 0 && ports.clock.after(RESTART_MS, () => this.followReboot()));
         return ran;

@@ -1,0 +1,38 @@
+/** Folds what an edit of a cluster file means for the records of its nodes. Pure. */
+
+import { type Facts, noFacts } from "../plan/plan-types.ts";
+import type { FormerNodes, Renaming } from "../plan/unfinished/changes.ts";
+import { applyRenames, readNewName } from "../plan/unfinished/renamed-nodes.ts";
+import type { Run } from "../run/model/run.ts";
+import type { HostChanges } from "./host-changes.ts";
+
+type Records = HostChanges & { readonly facts: Map<string, Facts>; readonly runs: ReadonlyMap<string, Run> };
+
+/** Each is missing if the edit changes nothing about it, and in the events of version 0.6. */
+export interface NodeEdits {
+  readonly renamed?: Renaming;
+  readonly former?: FormerNodes;
+}
+
+export function learnFromEdit(records: Records, cluster: string, { renamed, former }: NodeEdits): void {
+  if (!renamed && !former) return;
+  const facts = records.facts.get(cluster) ?? noFacts;
+  records.facts.set(cluster, {
+    ...facts,
+    ...(former && { former }),
+    ...(renamed && { renames: [...(facts.renames ?? []), renamed] }),
+  });
+  finishRenames(records, cluster);
+}
+
+/** An open run goes on writing the names with which it began, so renames wait for its end. */
+export function finishRenames({ facts, runs, commands }: Records, cluster: string): void {
+  const known = facts.get(cluster);
+  if (!known?.renames || runs.values().some((run) => run.cluster.name === cluster)) return;
+  facts.set(cluster, applyRenames(known));
+  for (const [id, command] of commands) {
+    if (command.target?.cluster !== cluster) continue;
+    const node = known.renames.reduce((name, renaming) => readNewName(renaming, name), command.target.node);
+    commands.set(id, { ...command, target: { cluster, node } });
+  }
+}
