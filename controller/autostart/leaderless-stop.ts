@@ -38,5 +38,5 @@ export function chooseLeaderlessStop(
       ? boot !== null
       : without.includes(node) && (boot === null || isNow === "stopped"),
   );
-  return isKnown ? { overrides: [], without, leader: first.node, checks: "skip", set: { [LEADERLESS]: true } } : null;
+  return isKnown ? { overrides: [], without, leader: first.node, checks: "midway", set: { [LEADERLESS]: true } } : null;
 }

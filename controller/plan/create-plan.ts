@@ -56,6 +56,7 @@ import { judgeUnfinished } from "./unfinished/judge-unfinished.ts";
 import { findHostDrain } from "./unfinished/unfinished.ts";
 import { judgeOrder } from "./walk/judge-order.ts";
 import { arrangeCluster } from "./walk/members.ts";
+import { judgeWayBack } from "./way-back/judge-way-back.ts";
 
 export function plan(request: PlanRequest): Plan {
   const made = planProcedure(request);
@@ -105,7 +106,7 @@ function planProcedure(request: PlanRequest): Plan {
     { request, snapshot, order, nodes, phases: walked, refused: ofRules },
     ofLayout.undeclared,
   );
-  const all = [
+  const direct = [
     ...(procedure === undefined ? [unknownVerb(request)] : []),
     ...(procedure && "refused" in procedure ? [noSuchProcedure(verb, procedure.refused)] : []),
     ...refuseTwoLeaders(request, snapshot),
@@ -124,6 +125,8 @@ function planProcedure(request: PlanRequest): Plan {
     ...proxied.refused,
     ...refuseManualReboot(request, phases),
   ];
+  const wayBack = judgeWayBack({ request, snapshot: { ...snapshot, baseline }, nodes, ...bound, phases: walked }, direct);
+  const all = [...direct, ...wayBack.refused];
   const { refused, overridden, isRepetition } = mergeLoginRefusals(
     request,
     applyOverrides(oneRemedy(snapshot, all), options.overrides),
@@ -146,6 +149,7 @@ function planProcedure(request: PlanRequest): Plan {
       ...bound.warnings,
       ...checked.warnings,
       ...ofStart.warnings,
+      ...wayBack.warnings,
       ...ofBoot.warnings,
       ...proxied.warnings,
       ...warnOfDrains(request, snapshot),

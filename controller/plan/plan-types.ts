@@ -49,8 +49,11 @@ export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "with
   readonly ofHost?: true;
   /** Set by the controller for the steps of an order that restarts. */
   readonly ofRestart?: true;
-  /** Set by the controller for an order's stop. `refuse`: a start follows, as in a restart. `skip`: it must not wait. */
-  readonly checks?: "refuse" | "skip";
+  /**
+   * Set by the controller for an order's stop. `refuse`: a start follows, as in a restart. `skip`: it has a deadline.
+   * `midway`: the cluster is out of service already, so checks for its next start are not repeated.
+   */
+  readonly checks?: "refuse" | "skip" | "midway";
   /** Set by the controller for the runs of a patch: the nodes whose hosts it may reboot. */
   readonly rebooted?: readonly string[];
   /** Set by the controller for a drain, and for a stop before a power-off: the plan says what a boot would not bring back. */
@@ -188,6 +191,8 @@ export interface Refusal {
   readonly override: string | null;
   /** What may happen if it is overridden, for display. */
   readonly risk?: string;
+  /** What it asks could not be checked. */
+  readonly isUnknown?: true;
   /** The cluster has too few nodes for it, so no repair makes it pass. */
   readonly isPermanent?: true;
   /** What the rule measured, if the value may fall to its limit by itself. */

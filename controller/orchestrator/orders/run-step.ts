@@ -103,7 +103,7 @@ function chooseOptions(context: OrderContext, order: Order, step: RunStep): Plan
   // A stop that a patch repeats comes in the middle of the outage.
   if (verb === "stop" && order.verb !== "stop") {
     const isRepeated = order.steps.some(({ unit, repeats }) => unit === step.unit && repeats > 0);
-    options = { ...options, checks: isRepeated ? "skip" : "refuse" };
+    options = { ...options, checks: isRepeated ? "midway" : "refuse" };
   }
   if (verb === "stop" && options.without.length > 0) {
     // In the middle of an outage nobody is asked. The start leaves such a node out again.

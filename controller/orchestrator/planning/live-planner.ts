@@ -1,5 +1,7 @@
 /** Plans a cluster from live observations: asks every agent to run all probes, and uses only the results. */
 
+import { skipsStartChecks } from "../../plan/run-options.ts";
+import { listWayBackVerbs } from "../../plan/way-back/judge-way-back.ts";
 import { systemClock } from "../../../shared/clock.ts";
 import { type Cluster, isLarge } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -213,10 +215,11 @@ export async function probeForPlan(
   const listings = Object.values(definition.bindings).map((binding) => binding.probe);
   // A volume that hangs must not hold up a stop with a deadline.
   const isSkipped = (probe: string) =>
-    verb === "stop" && options.checks === "skip" && "needs" in (definition.probes[probe] ?? {});
+    verb === "stop" && skipsStartChecks(options) && "needs" in (definition.probes[probe] ?? {});
   const verbs: Verb[] = verb === "restart" && resolveRollout(cluster, options, trials).canary ? [verb, "roll"] : [verb];
+  const judged = [...verbs, ...listWayBackVerbs(verb, options)];
   const isWanted = (probe: string) =>
-    !isSkipped(probe) && (definition.probes[probe]?.verbs?.some((one) => verbs.includes(readVerb(one))) ?? true);
+    !isSkipped(probe) && (definition.probes[probe]?.verbs?.some((one) => judged.includes(readVerb(one))) ?? true);
   const checks = verbs.flatMap((one) => listChecks({ cluster, definition, verb: one, options }));
   const mayBoot = (options.rebooted || options.warnsOfBoot) && judgesBoot({ verb, options });
   const leftOut = new Set(without);
@@ -227,7 +230,7 @@ export async function probeForPlan(
     listProbes: (node) => {
       const ofChecks = [
         ...listCheckProbes(definition, node, checks),
-        ...(mayChangeNodes(options) && options.checks !== "skip" ? listIdentityProbes(definition, node) : []),
+        ...(mayChangeNodes(options) && !skipsStartChecks(options) ? listIdentityProbes(definition, node) : []),
         ...(mayBoot ? listNeedsProbes(definition, node) : []),
       ];
       return [

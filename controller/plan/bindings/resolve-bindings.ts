@@ -3,6 +3,7 @@
  * binding that stays unknown refuses the plan.
  */
 
+import { skipsStartChecks } from "../run-options.ts";
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { Verb } from "../../../shared/verbs.ts";
@@ -96,14 +97,14 @@ function resolveOne(
   return refuse(unconfirmed(name, fact, null, request.wallMs, silent));
 }
 
-/** Without the bound node, the order of a stop is unknown. A single running candidate has no order, so a stop with a deadline goes ahead. */
+/** Without the bound node, the order of a stop is unknown. A single running candidate has no order, so a stop that cannot wait for one goes ahead. */
 function resolveUnlistedStop(
   { verb, options }: PlanRequest,
   name: string,
   seen: Exclude<ObservedBinding, { is: "seen" }>,
   running: readonly string[],
 ): Outcome {
-  if (running.length !== 1 || seen.is !== "unknown" || !isUrgentStop(verb, options))
+  if (running.length !== 1 || seen.is !== "unknown" || verb !== "stop" || !skipsStartChecks(options))
     return refuse(contradicted(name, seen, false));
   const note = `The ${name} is unknown, but every candidate except ${running[0]} is stopped`;
   return { ...accept({ ...unseen, node: "not known", standing: "not-needed" }), notes: [note] };
@@ -131,10 +132,7 @@ export const isLedFromOutside = (
   verb: Verb,
   options: Pick<PlanOptions, "checks"> | null | undefined,
   seen: ObservedBinding,
-): boolean => seen.is === "unmatched" && isUrgentStop(verb, options);
-
-const isUrgentStop = (verb: Verb, options: Pick<PlanOptions, "checks"> | null | undefined): boolean =>
-  verb === "stop" && options?.checks === "skip";
+): boolean => seen.is === "unmatched" && verb === "stop" && options?.checks === "skip";
 
 const refuseContradiction = (name: string, seen: Exclude<ObservedBinding, { is: "seen" }>): Refusal[] =>
   seen.is === "unknown" ? [] : [contradicted(name, seen, true)];

@@ -1,4 +1,5 @@
 /** The checks before a reboot, for every product: whether the boot brings back the paths of a node's `needs` probes. Pure. */
+import { skipsStartChecks } from "../run-options.ts";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { isEnabled } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -81,4 +82,4 @@ export const judgesBoot = ({
 }: {
   readonly verb: Verb;
   readonly options: Pick<PlanRequest["options"], "checks">;
-}): boolean => options.checks !== "skip" && verb !== "start" && verb !== "return";
+}): boolean => !skipsStartChecks(options) && verb !== "start" && verb !== "return";

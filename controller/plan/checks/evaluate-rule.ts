@@ -98,7 +98,8 @@ function broken(
   const why = unlisted ? "no node reports it" : result.known ? "" : whyUnknown(request, node, passes, result);
   const says = result.known ? textOf(rule.says, scope) : `cannot be checked: ${why}`;
   const refused = refusal(name, result.known ? rule : unchecked(rule), `${node.name} ${says}`, `${name}:${node.name}`);
-  return [{ node: node.name, known: result.known, why, refusal: { ...refused, ...measuredOf(rule, scope) } }];
+  const details = { ...measuredOf(rule, scope), ...(!result.known && { isUnknown: true as const }) };
+  return [{ node: node.name, known: result.known, why, refusal: { ...refused, ...details } }];
 }
 
 function measuredOf({ falls }: RuleDefinition, scope: Readonly<Record<string, unknown>>): Pick<Refusal, "measured"> {
@@ -150,7 +151,7 @@ function disagreement(
   if (silent && !silent.result.known) {
     const why = whyUnknown(request, silent.node, expression, silent.result);
     const refused = refusal(name, unchecked(rule), `${silent.node.name} cannot be checked: ${why}`, name);
-    return [{ node: null, known: false, refusal: refused }];
+    return [{ node: null, known: false, refusal: { ...refused, isUnknown: true } }];
   }
   const known = results.flatMap(({ node, scope, result }) =>
     result.known ? [{ node, scope, value: JSON.stringify(result.value) }] : [],

@@ -169,7 +169,7 @@ function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: re
         : `the node is left out: --without ${node.name}`;
       const power = request.verb === "start" ? "; if the host is off, add --power-on" : "";
       const passesWhen = `its agent answers (muster-agent.service on ${node.host}${power}), or ${otherwise}`;
-      return [{ rule: "agent-silent", message, passesWhen, override: null }];
+      return [{ rule: "agent-silent", message, passesWhen, override: null, isUnknown: true }];
     }
     return [
       {
@@ -207,6 +207,7 @@ function unseen(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Ref
           message,
           passesWhen: `it can be checked, or is left out: --without ${name}`,
           override: `unseen:${name}`,
+          isUnknown: true,
         },
       ];
     }),

@@ -1,4 +1,5 @@
 /** Before a stop, tries the gates of the next start on the nodes that still run. Pure. */
+import { skipsStartChecks } from "../run-options.ts";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { findProbedNode } from "../../../shared/definition/coordinator.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
@@ -26,7 +27,7 @@ export function judgeStartEvidence(
 ): { readonly refused: Refusal[]; readonly warnings: string[] } {
   const acted = new Set(planned.flatMap((phase) => (issuesCommands(phase) ? phase.nodes : [])));
   const states = new Map(nodes.map(({ node, isNow }) => [node, isNow]));
-  const isChecked = probing !== "none" && options.checks !== "skip" && acted.size > 0;
+  const isChecked = probing !== "none" && !skipsStartChecks(options) && acted.size > 0;
   const phases = isChecked ? listStartPhases(snapshot, verb) : [];
   const obstacles = new Map<string, string>();
   for (const [node, obstacle] of phases.flatMap((phase) => tryPhase(snapshot, phase, states, acted, boundNodes)))

@@ -1,5 +1,6 @@
 /** The definition's checks before a stop: whether a node would start again, and what its stop would interrupt. Pure. */
 
+import { skipsStartChecks } from "../run-options.ts";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { timeMs } from "../../../shared/definition/duration.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
@@ -35,7 +36,7 @@ export function listChecks(
   { cluster, definition, verb, options }: Occasion,
   defined: Definition["checks"] = listDefinedChecks(definition),
 ): StopCheck[] {
-  if (options?.checks === "skip" || verb === "start" || verb === "return") return [];
+  if (skipsStartChecks(options) || verb === "start" || verb === "return") return [];
   const judgedAs = options?.checks === "refuse" ? "restart" : verb;
   const applies = (check: CheckDefinition) =>
     check.verbs.some((one) => one === judgedAs || (one === "roll" && verb === "drain")) &&
