@@ -41,7 +41,9 @@ const YES = "honoured";
 const NONE = "no-effect";
 /** Ignoring it would do more than was asked for, so it is bad input or a refusal. */
 const ERROR = "refused";
-type Cell = typeof YES | typeof NONE | typeof ERROR;
+/** A safeguard or limit that this verb lacks. It is bad input too, but not for a start, which nothing of the kind may delay. */
+const LACKS = "lacking";
+type Cell = typeof YES | typeof NONE | typeof ERROR | typeof LACKS;
 type Row = readonly [Cell, Cell, Cell, Cell, Cell, Cell, Cell, Cell];
 
 // biome-ignore format: a table
@@ -62,14 +64,14 @@ const OPTIONS_BY_VERB: Readonly<Record<OptionName, Row>> = {
   withinSeconds: [YES,     ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR],
   inWindow:      [YES,     NONE,    YES,     YES,     ERROR,   YES,     YES,     NONE],
   nodes:         [ERROR,   ERROR,   ERROR,   YES,     YES,     ERROR,   ERROR,   ERROR],
-  ifNeeded:      [ERROR,   ERROR,   ERROR,   YES,     NONE,    NONE,    NONE,    NONE],
+  ifNeeded:      [ERROR,   ERROR,   ERROR,   YES,     LACKS,   LACKS,   LACKS,   NONE],
   manual:        [YES,     YES,     YES,     YES,     YES,     ERROR,   ERROR,   ERROR],
   step:          [YES,     YES,     YES,     YES,     YES,     ERROR,   ERROR,   ERROR],
   byGroup:       [ERROR,   ERROR,   ERROR,   YES,     ERROR,   YES,     ERROR,   ERROR],
-  canary:        [NONE,    NONE,    YES,     YES,     NONE,    YES,     NONE,    NONE],
+  canary:        [LACKS,   NONE,    YES,     YES,     LACKS,   YES,     LACKS,   NONE],
   noCanary:      [NONE,    NONE,    YES,     YES,     NONE,    YES,     NONE,    NONE],
-  soak:          [NONE,    NONE,    YES,     YES,     NONE,    YES,     NONE,    NONE],
-  siteChecks:    [NONE,    NONE,    YES,     YES,     YES,     YES,     YES,     NONE],
+  soak:          [LACKS,   NONE,    YES,     YES,     LACKS,   YES,     LACKS,   NONE],
+  siteChecks:    [LACKS,   NONE,    YES,     YES,     YES,     YES,     YES,     NONE],
   before:        [ERROR,   ERROR,   YES,     YES,     ERROR,   YES,     ERROR,   ERROR],
   whileDown:     [ERROR,   ERROR,   YES,     YES,     ERROR,   YES,     ERROR,   ERROR],
   after:         [ERROR,   ERROR,   YES,     YES,     ERROR,   YES,     ERROR,   ERROR],
@@ -88,12 +90,18 @@ export const findEffect = (option: OptionName, verb: Verb): Cell => OPTIONS_BY_V
 
 export const isHonoured = (option: OptionName, verb: Verb): boolean => findEffect(option, verb) === YES;
 
+/** The flags of safeguards that were asked for, and that this verb cannot give. */
+export const listLackingFlags = (verb: Verb, options: Parameters<typeof dropUnset>[0]): string[] =>
+  (Object.keys(dropUnset(options)) as OptionName[])
+    .filter((name) => findEffect(name, verb) === LACKS)
+    .map((name) => `--${nameFlag(PLAN_OPTIONS[name])}`);
+
 export function warnOfIgnoredOptions(verb: Verb, options: Parameters<typeof dropUnset>[0]): string[] {
   const lacksPower = (name: OptionName): boolean => name === "wholeSite" && !options.powerOff && !options.powerOn;
   const lacksTask =
     options.parallel && (verb === "restart" || verb === "start") && !TASK_OPTIONS.some((name) => options[name]);
   return (Object.keys(dropUnset(options)) as OptionName[])
-    .filter((name) => findEffect(name, verb) === NONE || lacksPower(name))
+    .filter((name) => [NONE, LACKS].includes(findEffect(name, verb)) || lacksPower(name))
     .map((name) => `--${nameFlag(PLAN_OPTIONS[name]) || name} has no effect on a ${verb}.`)
     .concat(lacksTask ? `--parallel has no effect on a ${verb} without a task.` : []);
 }

@@ -1,4 +1,6 @@
 /** The notices that follow from the events of runs, approvals, clusters and UPSes. */
+import { formatOptions } from "../../shared/advice/format-request.ts";
+import { readRequestOptions } from "../plan/repeat-request.ts";
 import { FLEET } from "../../shared/config/notifications.ts";
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
@@ -136,13 +138,14 @@ export function approvalNotices({ approvals }: Pick<OrchestratorApi, "approvals"
     if (cluster === undefined || lifeNow(approval, wallMs).is !== "waiting") return [];
     const why = [wants.reason, wants.ticket].filter((part) => part !== "").join(", ");
     const hosts = wants.options.hosts?.length ? ` on ${listed(wants.options.hosts)}` : "";
+    const flags = formatOptions({ ...readRequestOptions(wants.options), hosts: [] });
     return [
       {
         // The same plan may be asked for again.
         ...{ id: `approval/${id}/${askedAtMs}`, event: "approval-wanted", cluster, run: null, over: false },
         severity: PROBLEMS["approval-waiting"].severity,
         title: `${sanitize(wants.who)} asks for approval: ${wants.verb} ${wants.clusters.join(", ")}${hosts}`,
-        text: sanitize(why) || "No reason was given.",
+        text: sanitize(`${why || "No reason was given."}${flags && `\nOptions: ${flags}`}`),
         command: `muster approve ${id}`,
         page: `/approvals/${id}`,
         atMs: askedAtMs,

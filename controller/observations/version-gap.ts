@@ -12,6 +12,11 @@ export function workTogether(one: string, other: string): boolean {
   return a[1] === b[1] && Math.abs(Number(a[2]) - Number(b[2])) <= 1;
 }
 
+/** Whether an agent is more than one minor version older than the controller. It then lacks rules that plans rely on. */
+export function isOutdated(agent: string, controller: string): boolean {
+  return !workTogether(agent, controller) && agent.localeCompare(controller, "en", { numeric: true }) < 0;
+}
+
 /** One sentence for each version of agents that is too old or too new for this controller. */
 export function versionGaps({ agents }: ObservationStore, hosts: Iterable<string>, own: string): string[] {
   const byVersion = Map.groupBy(new Set(hosts), (host) => agents.get(host)?.heartbeat.version ?? "");

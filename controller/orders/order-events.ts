@@ -172,6 +172,7 @@ export type OrderEventBody =
       readonly type: "order-resumed";
       readonly who: string;
       readonly anew: readonly string[];
+      readonly reason?: string;
       readonly runsBefore?: RunsBefore;
     }
   | {

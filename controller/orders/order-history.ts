@@ -1,5 +1,7 @@
 /** The history of an order for people: its log, and the timeline of where its time went. Pure. */
 
+import { formatOptions } from "../../shared/advice/format-request.ts";
+import { readRequestOptions } from "../plan/repeat-request.ts";
 import { formatDuration } from "../../shared/duration-text.ts";
 import type { Span, TimeKind } from "../../shared/timeline/spans.ts";
 import { appendSpan, TIME_KINDS } from "../../shared/timeline/spans.ts";
@@ -73,9 +75,9 @@ function describeEvent(
         .filter(({ verb }) => event.verb !== "patch" || verb === "patch")
         .map(nameStep)
         .join(", ");
-      const { overrides, inWindow } = event.options;
-      const given = [...(inWindow ? ["--in-window"] : []), ...overrides.map((rule) => `--override ${rule}`)];
-      if (event.deadline) given.unshift(`--within ${formatDuration(event.options.withinMs ?? 0)}`);
+      // The steps name the hosts.
+      const flags = formatOptions({ ...readRequestOptions(event.options), hosts: [] });
+      const given = [flags, event.onPause === "abort" ? "--on-pause abort" : ""].filter(Boolean);
       const says = [`asked for, in this order: ${asked}${because(reason, ticket)}`, ...given, ...text].join("; ");
       return { type: "requested", who, reason, ...approved, says };
     }
@@ -98,8 +100,10 @@ function describeEvent(
         type: "waiting",
         says: `time is short, so no stop waits for ${step(event.step)} any longer: ${event.reason}`,
       };
-    case "order-resumed":
-      return { type: "resumed", who: event.who, says: `resumed the job${describeRepeats(event.anew)}` };
+    case "order-resumed": {
+      const { who, reason = "", anew } = event;
+      return { type: "resumed", who, reason, says: `resumed the job${because(reason)}${describeRepeats(anew)}` };
+    }
     case "order-skipped": {
       const { who, reason } = event;
       return {

@@ -10,7 +10,7 @@ import { endOrder, listInState, mayCutPower, nameSubject } from "./steps.ts";
 export type OperatorOrderRequest =
   /** `rule`: Muster itself pauses the order. */
   | { readonly do: "pause"; readonly who: string; readonly reason: string; readonly rule?: OrderPauseRule }
-  | { readonly do: "resume"; readonly who: string }
+  | { readonly do: "resume"; readonly who: string; readonly reason?: string }
   | { readonly do: "retry"; readonly who: string; readonly cluster: string }
   | { readonly do: "skip" | "hard-off"; readonly who: string; readonly cluster: string; readonly reason: string }
   | { readonly do: "abort"; readonly who: string; readonly reason: string };
@@ -29,7 +29,7 @@ export function validateOrderRequest(order: Order, request: OperatorOrderRequest
     }
     case "resume": {
       const anew = listInState(order, "broken").flatMap(({ work }) => work?.id ?? []);
-      return life.is === "running" ? null : { type: "order-resumed", who, anew };
+      return life.is === "running" ? null : { type: "order-resumed", who, anew, ...(request.reason && { reason: request.reason }) };
     }
     case "retry": {
       const failed =

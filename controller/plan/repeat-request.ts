@@ -11,6 +11,12 @@ const RUN_OPTIONS = new Set(["set", ...OPTION_ROWS.flatMap(([name, { isOfRun }])
 export const selectRunFlags = (options: PlanOptions): RequestOptions =>
   Object.fromEntries(Object.entries(options).filter(([name]) => RUN_OPTIONS.has(name)));
 
+/** All options of a stored request, with its deadline as it was typed. */
+export const readRequestOptions = (options: PlanOptions): RequestOptions => ({
+  ...options,
+  withinSeconds: Math.ceil((options.withinMs ?? 0) / 1000),
+});
+
 export const repeatRunRequest = (verb: Verb, cluster: string, options: PlanOptions): ChangeRequest => ({
   verb,
   clusters: [cluster],

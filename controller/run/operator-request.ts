@@ -1,5 +1,6 @@
 /** Validates an operator request against the state of the run, and returns the event to record. Pure. */
 
+import { explainIneffective } from "./resume-overrides.ts";
 import { resolveNodeName } from "../../shared/cluster/names.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -32,21 +33,7 @@ export function validateRequest(run: Run, request: OperatorRequest, definition: 
     case "overrule":
       return overrule(run, request);
     case "resume":
-      if (request.accept.some(isConfirmation)) return confirmCommand(run, request.who, request.accept);
-      if (request.accept.includes(SOAK) && !findSoak(run)) throw refused(run, "it is not in a soak now");
-      if (run.life.is === "running" && !request.accept.includes(SOAK)) return null;
-      if (run.life.is === "aborting") throw refused(run, "it is being aborted");
-      if (run.life.is === "paused" && run.life.rule === "roles-changed" && !request.accept.includes("roles-changed"))
-        throw refused(
-          run,
-          "the roles changed: give --override roles-changed to continue with the current ones, or abort",
-        );
-      return {
-        type: "resumed",
-        who: request.who,
-        accept: request.accept,
-        ...(request.reason && { reason: request.reason }),
-      };
+      return validateResume(run, request, definition);
     case "abort":
       return run.life.is === "aborting" ? null : { type: "abort-asked", who: request.who, reason: request.reason };
     case "leave-commands":
@@ -58,6 +45,22 @@ export function validateRequest(run: Run, request: OperatorRequest, definition: 
     case "skip":
       return onStep(run, { ...request, node: resolveNodeName(run.cluster, request.node) }, definition);
   }
+}
+
+function validateResume(
+  run: Run,
+  { who, accept, reason }: Extract<OperatorRequest, { do: "resume" }>,
+  definition: Definition,
+): UnstampedEvent | null {
+  if (accept.some(isConfirmation)) return confirmCommand(run, who, accept);
+  if (accept.includes(SOAK) && !findSoak(run)) throw refused(run, "it is not in a soak now");
+  if (run.life.is === "aborting") throw refused(run, "it is being aborted");
+  if (run.life.is === "paused" && run.life.rule === "roles-changed" && !accept.includes("roles-changed"))
+    throw refused(run, "the roles changed: give --override roles-changed to continue with the current ones, or abort");
+  const ineffective = explainIneffective(run, definition, accept);
+  if (ineffective !== null) throw refused(run, ineffective);
+  if (run.life.is === "running" && !accept.includes(SOAK)) return null;
+  return { type: "resumed", who, accept, ...(reason && { reason }) };
 }
 
 /** Null if the gate has opened while the probes' answers were collected. */

@@ -1,6 +1,7 @@
 /** A request that Muster advises, and the one place where it becomes a command line. Pure. */
 
-import { type OptionName, type OptionValues, quoteWord, typeOptions } from "../plan-options.ts";
+import { sanitize } from "../parsers/sanitize.ts";
+import { dropUnset, OPTION_ROWS, type OptionName, type OptionValues, quoteWord, typeOptions } from "../plan-options.ts";
 import type { Verb } from "../verbs.ts";
 
 export type RequestOptions = { readonly [Name in OptionName]?: OptionValues[Name] | null | undefined } & {
@@ -64,6 +65,16 @@ export function formatPreview(request: ChangeRequest): string {
   if (request.options.resumes) return `${formatChange(request)} --dry-run`;
   const words = listWords(request);
   return isHostVerb(request.verb) ? joinWords(...words, "--dry-run") : joinWords("plan", ...words);
+}
+
+/** Every option that is set, for whoever approves or audits a request. One without a flag is written as NAME=VALUE. */
+export function formatOptions(options: RequestOptions): string {
+  const given = dropUnset(options);
+  const flagless = OPTION_ROWS.flatMap(([name, { flag }]) =>
+    !flag && name in given ? [quoteWord(`${name}=${String(given[name])}`)] : [],
+  );
+  // An escape sequence in one value must not hide the words after it.
+  return [...listFlags(options), ...flagless].map((word) => sanitize(word)).join(" ");
 }
 
 export const isHostVerb = (verb: Verb): boolean => verb === "drain" || verb === "return";

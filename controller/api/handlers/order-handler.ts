@@ -184,7 +184,7 @@ function askOf({ what, who, reason, cluster }: AskOrder): OperatorOrderRequest {
     case "abort":
       return { do: what, who, reason };
     case "resume":
-      return { do: "resume", who };
+      return { do: "resume", who, ...(reason && { reason }) };
     case "retry":
       requireFields({ cluster });
       return { do: what, who, cluster };

@@ -12,11 +12,11 @@ import { encodePlanOptions } from "./plan-options.ts";
 
 export function approvalView(approval: Approval, wallMs: number): ApprovalMessage {
   const { id, wants, askedAtMs, untilMs } = approval;
-  const { kind, clusters, verb, options, who, reason, ticket } = wants;
+  const { kind, clusters, verb, options, who, reason, ticket, onPause } = wants;
   const life = lifeNow(approval, wallMs);
   const over = sanitize(howItEnded(approval, wallMs));
   return {
-    ...{ id, kind, verb, who, reason, ticket, untilMs, askedMs: askedAtMs },
+    ...{ id, kind, verb, who, reason, ticket, onPause, untilMs, askedMs: askedAtMs },
     state: life.is,
     clusters: [...clusters],
     options: encodePlanOptions(options),

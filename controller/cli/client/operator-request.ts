@@ -73,7 +73,8 @@ async function askOrderOrItsRuns(
   if (request.what === "resume" && request.accept.length > 0 && paused.length > 1)
     throw new UsageError(`${paused.join(" and ")} are paused`, "name the run that the override is for");
   // The order goes first, so that it begins no other run after an abort.
-  if (endedMs === 0 && (pause || request.what === "abort")) await askOrder();
+  const ofOrder = request.what === "resume" ? { ...request, accept: [] } : request;
+  if (endedMs === 0 && (pause || request.what === "abort")) await askRunOrOrder(fleet, name, ofOrder, who);
   for (const run of paused) await askRun(fleet, run, request, who);
   return shownOrder(await fleet.call("GetOrder", { order: name }));
 }
@@ -104,6 +105,12 @@ export async function askRunOrOrder(
   who: string,
 ): Promise<RunOrOrder> {
   if (!isOrderId(name)) return shownRun(await askRun(fleet, name, request, who));
+  // An ended job takes overrides for its new plan, which the caller then asks for.
+  if (request.what === "resume" && request.accept.length > 0)
+    throw new MusterError(
+      "wrong-run-state",
+      `no run of ${name} is paused, so --override ${request.accept[0]} cannot be applied; for the job's choices, see: muster why ${name}`,
+    );
   const reason = ("reason" in request && request.reason) || "";
   const cluster = "node" in request ? request.node : "";
   return shownOrder(await fleet.call("AskOrder", { order: name, what: request.what, who, reason, cluster }));

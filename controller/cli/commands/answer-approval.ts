@@ -21,6 +21,7 @@ export async function approve(context: CliContext, name: string, flags: { readon
     shown = plan.id;
     // Of another plan nothing can start, and the controller has whoever waits for it ask again.
     const about = { ...plan, summary: () => [askedBy(wanted, terminal.style())] };
+    if (flags.yes) terminal.err(askedBy(wanted, terminal.style()));
     const stop = plan.id === wanted.id ? await confirmChange(context, about, flags, false) : null;
     if (stop !== null) return stop;
   }

@@ -17,9 +17,12 @@ import { planFollowUp } from "./plan-follow-up.ts";
 export async function resumeWork(context: CliContext, name: string, flags: ResumeFlags): Promise<number> {
   const overrides = [...(flags.override ?? []), ...(flags.accept ?? [])];
   let refusal = new MusterError("wrong-run-state", `${name} is still open, so it has no new plan to show`);
-  if (!flags.dryRun && flags.plan === undefined) {
+  if (flags.onPause === "abort")
+    refusal = new MusterError("wrong-run-state", `${name} is still open, and keeps the --on-pause that it began with`);
+  else if (!flags.dryRun && flags.plan === undefined) {
+    const reason = [flags.reason, flags.ticket && `ticket ${flags.ticket}`].filter(Boolean).join(", ");
     try {
-      return await sendRequest(context, name, { what: "resume", accept: overrides, reason: flags.reason });
+      return await sendRequest(context, name, { what: "resume", accept: overrides, reason });
     } catch (error) {
       // A cluster has no run yet if its order has ended before its turn.
       if (!isOutOfPlace(error)) throw error;

@@ -63,6 +63,7 @@ export function addRetry(program: MusterCommand): void {
       async (context, run: string, node: string, { hardOff, reason = "" }: { hardOff?: boolean; reason?: string }) => {
         if (hardOff && reason.trim() === "")
           throw new UsageError("--hard-off needs a reason", 'say why: --reason "..."');
+        if (!hardOff && reason !== "") throw new UsageError("a retry records no reason", "leave out --reason");
         return send(context, run, hardOff ? { what: "hard-off", node, reason } : { what: "retry", node });
       },
     );
@@ -97,9 +98,9 @@ export function addAbort(program: MusterCommand): void {
     .option("-y, --yes", "with --undo: do not ask, even before an outage")
     .option("--override <rule[:node]>", "with --undo: continue although this rule refuses; repeatable", listed)
     .examples([["muster abort bi-prod", "running commands finish, the lock is released, nothing is undone"]])
-    .perform(async (context, run: string, flags: FollowUpFlags & { readonly undo?: boolean }) =>
-      flags.undo
-        ? (await import("./undo-run.ts")).undoRun(context, run, flags)
-        : send(context, run, { what: "abort", reason: flags.reason }),
-    );
+    .perform(async (context, run: string, flags: FollowUpFlags & { readonly undo?: boolean }) => {
+      if (flags.undo) return (await import("./undo-run.ts")).undoRun(context, run, flags);
+      if (flags.override?.length) throw new UsageError("no rule refuses an abort", "leave out --override, or add --undo");
+      return send(context, run, { what: "abort", reason: flags.reason });
+    });
 }

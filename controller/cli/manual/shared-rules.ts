@@ -3,6 +3,7 @@
 export const SHARED_RULES: Readonly<Record<string, string>> = {
   "agent-duplicate": "Two agents report under the name of one host.",
   "ahead-of-order": "A node would start or stop before one that the vendor puts first.",
+  "agent-outdated": "An agent is over one minor version older than the controller, and lacks newer safeguards.",
   "agent-silent": "The agent of a host does not answer, so nothing is known about its nodes.",
   "agent-unreachable": "An agent reports, but the controller cannot call it.",
   blocked: "Something on the host keeps a node from its target state, and no command of Muster would help.",

@@ -1,4 +1,6 @@
 /** What waits for the approval of a second person: the list, and what is said to the person who asks. */
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { formatAskedChange } from "../../../shared/advice/format-approval.ts";
 import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import { columns } from "./text/columns.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";
@@ -8,29 +10,26 @@ import { joinParts, quotedReason, wrap } from "./text/wrap.ts";
 
 export function renderApprovals(message: readonly Approval[], style: TextStyle): string {
   if (message.length === 0) return "Nothing waits for an approval.";
-  const rows = sanitizeMessage(message).map((approval) => ({
+  const rows = message.map((approval) => ({
     cells: [
       approval.id,
-      changeOf(approval),
+      formatAskedChange(approval),
       approval.state,
       dateAndTime(approval.askedMs),
       approval.who,
       joinParts([approval.reason, approval.ticket, approval.sentence]),
-    ],
+    ].map((cell) => sanitize(cell)),
     tone: approval.state === "waiting" ? ("warn" as const) : ("plain" as const),
   }));
   return columns(["PLAN", "CHANGE", "STATE", "ASKED", "WHO", "WHY AND WHAT NEXT"], rows, style).join("\n");
 }
 
-/** "stop bi-prod". */
-const changeOf = ({ verb, clusters, options }: Approval) =>
-  `${verb} ${(verb !== "patch" && options?.hosts.length ? options.hosts : clusters).join(" ")}${options?.powerOff ? " --power-off" : ""}${options?.powerOn ? " --power-on" : ""}`;
-
 /** Shown to the person who may approve, under the plan. */
 export function askedBy(message: Approval, style: TextStyle): string {
-  const { who, askedMs, reason, ticket, ...approval } = sanitizeMessage(message);
+  const { who, askedMs, reason, ticket } = sanitizeMessage(message);
+  const change = sanitize(formatAskedChange(message));
   const why = joinParts([quotedReason(reason), ticket]);
-  const text = `${who} asks to ${changeOf({ ...message, ...approval })}, since ${timeOfDay(askedMs)}${why === "" ? "" : `: ${why}`}. It starts as soon as you approve it.`;
+  const text = `${who} asks to ${change}, since ${timeOfDay(askedMs)}${why === "" ? "" : `: ${why}`}. It starts as soon as you approve it.`;
   return wrap(text, style.width).join("\n");
 }
 

@@ -3,9 +3,8 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { formatChange } from "../../../shared/advice/format-request.ts";
+import { formatAskedChange } from "../../../shared/advice/format-approval.ts";
 import { dropUnset } from "../../../shared/plan-options.ts";
-import { readVerb } from "../../../shared/verbs.ts";
 import { go, to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded, send } from "../live/api.ts";
@@ -183,13 +182,10 @@ function WantedPlan({ approval, children }: WantedPlanProps) {
 }
 
 /** Overrides and other options are part of what is approved. */
-function AskedCommand({ approval: { verb, clusters, options: asked } }: Pick<WantedPlanProps, "approval">) {
-  if (!asked) return null;
-  const { setJson, ...options } = asked;
+function AskedCommand({ approval }: Pick<WantedPlanProps, "approval">) {
   return (
     <p class="note">
-      Asked for: <code>{formatChange({ verb: readVerb(verb), clusters, options })}</code>
-      {setJson && ` with ${setJson}`}
+      Asked for: <code>{formatAskedChange(approval)}</code>
     </p>
   );
 }

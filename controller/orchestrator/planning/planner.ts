@@ -1,5 +1,7 @@
 /** Plans, captures and discovers clusters from new observations. Changes nothing. */
 
+import { applyOverrides } from "../../plan/checks/overrides.ts";
+import { refuseOutdatedAgents } from "./outdated-agents.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
@@ -169,12 +171,14 @@ export class Planner {
     // Its own refusals and warnings rest on what these agents could not be asked.
     if (faults.length > 0 && plan.refused.length > 0) return { ...plan, warnings: [], notes: [], refused: faults };
     const observing = refuseObservingHosts(observations, known.cluster, plan, options);
+    const outdated = applyOverrides(refuseOutdatedAgents(observations, hosts, VERSION, options), options.overrides);
     return {
       ...plan,
+      overridden: [...plan.overridden, ...outdated.overridden],
       // It would say that these hosts may run the commands.
       ...(observing.length > 0 && { rollCall: [] }),
       // Other refusals would come from a definition that the user has replaced.
-      refused: invalid.length > 0 ? invalid : [...observing, ...plan.refused],
+      refused: invalid.length > 0 ? invalid : [...observing, ...outdated.refused, ...plan.refused],
       warnings: [
         ...warnOfNearAgents(hosts, observations.agents),
         ...plan.warnings,

@@ -1,5 +1,6 @@
 /** What an order is asked to do: which hosts and clusters that affects, which options fit, and what its plan consists of. Pure. */
 
+import { isHurried } from "../../plan/run-options.ts";
 import { hash } from "node:crypto";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../../shared/cluster/names.ts";
@@ -10,7 +11,7 @@ import { LIMITS } from "../../../shared/limits.ts";
 import type { OrderNeed } from "../../../shared/order-need.ts";
 import { findOrderNeed } from "../../../shared/order-need.ts";
 import { hasTasks, omitTasks } from "../../../shared/tasks.ts";
-import { isHonoured, type Verb } from "../../../shared/verbs.ts";
+import { isHonoured, listLackingFlags, type Verb } from "../../../shared/verbs.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { validateTaskOptions } from "../../plan/tasks/wanted-tasks.ts";
@@ -167,6 +168,10 @@ export function mustFitRun(verb: Verb, options: PlanOptions): void {
 function mustFitVerb(verb: Verb, options: PlanOptions): void {
   const { hosts, reboot, outage, parallel } = options;
   validateTaskOptions(verb, options);
+  const [lacking] = listLackingFlags(verb, options);
+  // The steps of a job carry its options, and a stop with a deadline goes ahead with a warning.
+  if (lacking && !options.ofHost && !options.ofRestart && !options.resumes && !isHurried(options))
+    throw new MusterError("bad-input", `${lacking} has no effect on a ${verb}, so nothing was done; leave it out`);
   if (options.keepOn?.length && verb !== "stop") throw new MusterError("bad-input", "--keep-on needs --power-off");
   if (verb !== "patch" && (reboot || outage?.length || (hosts?.length && !isHostOrder(verb))))
     throw new MusterError("bad-input", `the options hosts, reboot and outage are for patch, not for ${verb}`);

@@ -3,7 +3,7 @@
  * Pure.
  */
 
-import { formatChange } from "../../../shared/advice/format-request.ts";
+import { formatChange, formatOptions } from "../../../shared/advice/format-request.ts";
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
@@ -160,7 +160,7 @@ function decided(
         who: event.who,
         accepted: event.accept,
         reason: event.reason ?? "",
-        says: `resumed the run${accepted}`,
+        says: `resumed the run${accepted}${because(event.reason ?? "")}`,
       };
     }
     case "retry-asked":
@@ -194,16 +194,19 @@ function requested({
   options,
   order,
   approval,
+  onPause,
 }: EventOf<"run-created">): EntryContent {
   const given = options ?? { overrides: [], without: plan.without, leader: null };
   const request = halfOf({ plan, order })
     ? repeatHostRequest(plan.verb, hostsOfHalf({ cluster, options: given }), given)
     : repeatRunRequest(plan.verb, plan.cluster, given);
-  const command = formatChange(request);
+  const command = `${formatChange(request)}${onPause === "abort" && !order ? " --on-pause abort" : ""}`;
   const { text, ...approved } = approvedEntry(approval);
   const says = [
     `asked for ${command}${because(reason, ticket)}`,
     ...(order ? [`step ${order.step + 1} of ${order.id}`] : []),
+    // The command of a resume names none of the options that it continues with.
+    ...(given.resumes ? [`with ${formatOptions(request.options)}`] : []),
     ...text,
     ...plan.overridden.map((rule) => `overrode ${rule}`),
   ];

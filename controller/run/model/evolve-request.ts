@@ -92,16 +92,20 @@ function chosen(run: Run, accepted: readonly string[]): Run {
   return { ...run, cluster: { ...run.cluster, options: { ...run.cluster.options, ...Object.fromEntries(set) } } };
 }
 
-/** Requirements and rules that a person waived from now on. */
-function waived(run: Run, { accept: rules, who }: EventOf<"resumed">): Run {
+/** The requirements and rules that a resume may waive now, as they are typed. */
+export function listWaivable(run: Run): ReadonlySet<string> {
   const override = run.life.is === "paused" ? run.life.refusal?.override : undefined;
-  const byRule = override ? [override, override.split(":")[0]] : [];
-  const may = new Set([
+  return new Set([
     ...run.phases.flatMap((phase) => phase.plan.waivable ?? []),
-    ...byRule,
+    ...(override ? [override, parseOverride(override, true).rule] : []),
     ...(isInCanary(run) ? [CANARY] : []),
   ]);
-  const accepted = rules.filter((rule) => may.has(rule));
+}
+
+/** Requirements and rules that a person waived from now on. */
+function waived(run: Run, { accept: rules, who }: EventOf<"resumed">): Run {
+  const waivable = listWaivable(run);
+  const accepted = rules.filter((rule) => waivable.has(rule));
   if (accepted.length === 0) return run;
   const said = accepted.map((rule) => `${rule}: accepted by ${who}`);
   return {
