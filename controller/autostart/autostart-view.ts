@@ -17,6 +17,8 @@ export interface NodeView extends Pick<PlannedNode, "node" | "host" | "isNow"> {
   /** Its host is drained, and no order has released it; or it is down and has a `hold`. `isReturning`: the host's return has begun. */
   readonly isDrained: boolean;
   readonly isReturning: boolean;
+  /** Its host is silent, and the cluster has run on without it. Never set where a silent host may have the newest data. */
+  readonly isSpared?: boolean;
   /** The unfinished change that forbids its start. */
   readonly hold?: Unfinished;
   /** `personsOrder` could give it up. */

@@ -246,7 +246,7 @@ function findWait(
     return { state: "blocked", sentence, command: hasSucceeded ? start : `muster why ${run?.id ?? cluster}` };
   }
   if (awaited.length > 0) return { waitsFor: `${listed(awaited)}, which ${cluster} needs` };
-  const silent = wanted.filter(({ boot }) => boot === null);
+  const silent = wanted.filter(({ boot, isSpared }) => boot === null && !isSpared);
   if (silent.length > 0 && !isServing(view, wanted)) {
     const waitsFor = `${nameHosts(silent)}: a silent host may have the newest data`;
     if (view.stuckForMs < PATIENCE_MS) return { waitsFor, isStuck: true };
@@ -314,7 +314,8 @@ export function listAllowances(
   { requirements }: Definition,
   { without, refused }: Plan,
 ): string[] {
-  const isExpected = ({ node, isDrained }: NodeView): boolean => Object.hasOwn(record.nodes, node) && !isDrained;
+  const isExpected = ({ node, isDrained, isSpared }: NodeView): boolean =>
+    Object.hasOwn(record.nodes, node) && !isDrained && !isSpared;
   if (nodes.some((one) => without.includes(one.node) && isExpected(one))) return [];
   return refused.flatMap(({ rule, override }) => (override === rule && requirements[rule]?.allBut ? rule : []));
 }

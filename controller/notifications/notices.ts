@@ -1,6 +1,5 @@
 /** The notices that follow from the events of runs, approvals, clusters and UPSes. */
 import { formatOptions } from "../../shared/advice/format-request.ts";
-import { readRequestOptions } from "../plan/repeat-request.ts";
 import { FLEET } from "../../shared/config/notifications.ts";
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
@@ -13,6 +12,7 @@ import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Order } from "../orders/order.ts";
 import { switchesPower } from "../orders/plans/scope.ts";
 import { judgeOrderResult, judgeRunResult } from "../orders/results.ts";
+import { readRequestOptions } from "../plan/repeat-request.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { isCausedBy } from "../run/model/pause-reasons.ts";
 import type { Run } from "../run/model/run.ts";

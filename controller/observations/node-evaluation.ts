@@ -76,13 +76,14 @@ export function nodeScope(
   withRow = true,
 ): Scope {
   const { cluster, definition, node, baseline, about, marks = {}, down = [] } = question;
+  const { retired = [] } = cluster;
   const failed: Record<string, string> = {};
   for (const { probe, reading } of readings)
     if (!reading.seen && reading.why === "unknown") failed[variableOf(probe)] = reading.reason;
   const scope: ScopeAt<"node"> = {
     node: Object.assign(
       describeNode(node),
-      { mayBear: candidateBindings(node, cluster, definition), without: [], down, owed: [], failed },
+      { mayBear: candidateBindings(node, cluster, definition), without: [], down, retired, owed: [], failed },
       about,
     ),
     option: findNodeOptions(question, readings),

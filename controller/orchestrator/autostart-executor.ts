@@ -25,6 +25,7 @@ import type { ObservationReader } from "../observations/observation-reader.ts";
 import { latestObservations, type ObservationStore, observationKey } from "../observations/observation-store.ts";
 import type { Order } from "../orders/order.ts";
 import { INTERRUPTED_RULE } from "../orders/order.ts";
+import { startsLeaderFirst } from "../plan/drain/drained-nodes.ts";
 import { nodeStateNow } from "../plan/node-states.ts";
 import type { Facts, PlanOptions, Refusal } from "../plan/plan-types.ts";
 import { findHostDrain, findStartHold } from "../plan/unfinished/unfinished.ts";
@@ -371,6 +372,7 @@ export class AutostartExecutor implements AutostartApi {
         isNow,
         isDrained: isDrained || isHalfChanged,
         ...(hold && { hold }),
+        isSpared: boot === null && facts.ranWithout?.includes(node) === true && !startsLeaderFirst(definition),
         isReleasable,
         isReturning: drain?.verb === "return",
         sinceMs: now - firstMs,

@@ -14,13 +14,13 @@ import { agentPresence } from "../observations/agent-presence.ts";
 import { type Needs, needsProblems } from "../orders/needs.ts";
 import type { HoldsChoice } from "../plan/unfinished/holds.ts";
 import { listRemovedNodes } from "../plan/unfinished/renamed-nodes.ts";
-import { listDroppedMembers } from "../plan/walk/members.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import type { InventoryEvent } from "../store/projection.ts";
 import { inventoryLog } from "../store/projection.ts";
 import { findForeignChanges, listNodeEdits } from "./follow-servers.ts";
 import { applyHoldsChoice, mustChooseForHolds } from "./holds/end-holds.ts";
+import { listDroppedRealMembers } from "./dropped-members.ts";
 import type { FilePreview } from "./orchestrator-api.ts";
 import type { OrchestratorParts } from "./orchestrator-parts.ts";
 import { needsAmong } from "./planning/related-clusters.ts";
@@ -91,7 +91,7 @@ function findSizeProblems(file: string, text: string): Problem[] {
  * Writes nothing if the file is stored already. Throws InputError if it is not valid.
  */
 export async function storeClusterFile(
-  dependencies: ClusterFilesDependencies,
+  dependencies: OrchestratorParts,
   file: string,
   text: string,
   who: string,
@@ -103,7 +103,7 @@ export async function storeClusterFile(
     await store.confirmHead(inventoryLog(name));
     return { name, changed };
   }
-  const dropped = listDroppedMembers(clusters.known.get(name)?.cluster, known);
+  const dropped = await listDroppedRealMembers(dependencies, known);
   await store.write(inventoryLog(name), {
     type: "applied",
     atMs: clock.wall(),

@@ -1,10 +1,9 @@
 /** The history of an order for people: its log, and the timeline of where its time went. Pure. */
 
 import { formatOptions } from "../../shared/advice/format-request.ts";
-import { readRequestOptions } from "../plan/repeat-request.ts";
-import { formatDuration } from "../../shared/duration-text.ts";
 import type { Span, TimeKind } from "../../shared/timeline/spans.ts";
 import { appendSpan, TIME_KINDS } from "../../shared/timeline/spans.ts";
+import { readRequestOptions } from "../plan/repeat-request.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { compareNewestFirst } from "../run/earlier/run-outline.ts";
 import { commandEntry } from "../run/log/command-entry.ts";

@@ -29,7 +29,9 @@ export function validateOrderRequest(order: Order, request: OperatorOrderRequest
     }
     case "resume": {
       const anew = listInState(order, "broken").flatMap(({ work }) => work?.id ?? []);
-      return life.is === "running" ? null : { type: "order-resumed", who, anew, ...(request.reason && { reason: request.reason }) };
+      return life.is === "running"
+        ? null
+        : { type: "order-resumed", who, anew, ...(request.reason && { reason: request.reason }) };
     }
     case "retry": {
       const failed =

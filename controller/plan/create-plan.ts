@@ -125,7 +125,10 @@ function planProcedure(request: PlanRequest): Plan {
     ...proxied.refused,
     ...refuseManualReboot(request, phases),
   ];
-  const wayBack = judgeWayBack({ request, snapshot: { ...snapshot, baseline }, nodes, ...bound, phases: walked }, direct);
+  const wayBack = judgeWayBack(
+    { request, snapshot: { ...snapshot, baseline }, nodes, ...bound, phases: walked },
+    direct,
+  );
   const all = [...direct, ...wayBack.refused];
   const { refused, overridden, isRepetition } = mergeLoginRefusals(
     request,

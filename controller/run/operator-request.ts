@@ -1,6 +1,5 @@
 /** Validates an operator request against the state of the run, and returns the event to record. Pure. */
 
-import { explainIneffective } from "./resume-overrides.ts";
 import { resolveNodeName } from "../../shared/cluster/names.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -10,6 +9,7 @@ import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { findSoak, SOAK } from "./model/evolve-rollout.ts";
 import { mayRepeatTurn } from "./model/evolve-trials.ts";
 import { isOver, type Run } from "./model/run.ts";
+import { explainIneffective } from "./resume-overrides.ts";
 import { whyNotSkippable } from "./skippable.ts";
 
 export type OperatorRequest =

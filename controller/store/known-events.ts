@@ -101,6 +101,7 @@ const KNOWN: Readonly<
   "ups-start-decided": true,
   "ups-outage-ended": true,
   "members-compared": true,
+  "absences-listed": true,
   "debt-doubted": true,
   "releases-seen": true,
   "changed-nodes-seen": true,

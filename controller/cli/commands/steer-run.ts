@@ -100,7 +100,8 @@ export function addAbort(program: MusterCommand): void {
     .examples([["muster abort bi-prod", "running commands finish, the lock is released, nothing is undone"]])
     .perform(async (context, run: string, flags: FollowUpFlags & { readonly undo?: boolean }) => {
       if (flags.undo) return (await import("./undo-run.ts")).undoRun(context, run, flags);
-      if (flags.override?.length) throw new UsageError("no rule refuses an abort", "leave out --override, or add --undo");
+      if (flags.override?.length)
+        throw new UsageError("no rule refuses an abort", "leave out --override, or add --undo");
       return send(context, run, { what: "abort", reason: flags.reason });
     });
 }

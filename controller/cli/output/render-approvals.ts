@@ -1,6 +1,7 @@
 /** What waits for the approval of a second person: the list, and what is said to the person who asks. */
-import { sanitize } from "../../../shared/parsers/sanitize.ts";
+
 import { formatAskedChange } from "../../../shared/advice/format-approval.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import { columns } from "./text/columns.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";

@@ -18,7 +18,7 @@ import {
   describeUndeclared,
   describeUnlisted,
 } from "./differences.ts";
-import { hasRoles, type IdentifiedNode, matchMembers } from "./match-members.ts";
+import { hasRoles, type IdentifiedNode, matchMembers, readRunning } from "./match-members.ts";
 import {
   type ListedMember,
   membersSchema,
@@ -36,6 +36,8 @@ export interface Comparison {
   readonly differences: readonly Difference[];
   /** Whether the product has listed its members. */
   readonly isListed: boolean;
+  /** By declared node: whether the product lists it as running. It lacks those of which no list tells. */
+  readonly running?: ReadonlyMap<string, boolean>;
   /** What could not be compared, each with the reason. */
   readonly unchecked: readonly string[];
 }
@@ -73,6 +75,7 @@ function compareAll(input: LayoutInput): Comparison {
   return {
     differences: [...Map.groupBy(all, ({ message }) => message).values()].flatMap((same) => same.slice(0, 1)),
     isListed: members.isListed,
+    ...(members.running && { running: members.running }),
     // One cause usually keeps both from being read.
     unchecked: members.isListed ? [...members.unchecked, ...options.unchecked] : members.unchecked,
   };
@@ -166,7 +169,7 @@ function compareMembers(input: LayoutInput): Comparison {
     ({ name }) =>
       `which node ${name} is, so such members were only counted. Give each node its listed name as \`member\``,
   );
-  return { differences, isListed: true, unchecked };
+  return { differences, isListed: true, unchecked, running: readRunning(cluster, matchings) };
 }
 
 function compareOwnRoles(input: LayoutInput, node: ClusterNode): Difference[] {

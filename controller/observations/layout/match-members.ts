@@ -1,5 +1,5 @@
 /** Pairs the members that a product lists with the nodes of the cluster file, one to one. Pure. */
-import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { isAddress, isAt, type Place, splitEntry } from "../is-at.ts";
 import type { ListedMember } from "./read-layout.ts";
 
@@ -98,6 +98,23 @@ function countRest(
     if (possible.length <= alike.length) for (const one of possible) unlisted.delete(one);
   }
   return { undeclared, unidentified, unlisted: [...unlisted].map(({ node }) => node) };
+}
+
+/**
+ * By node: whether any list has it as running. A silent node that is listed by its address cannot be told from others like it. Each of
+ * them counts as running while one such member does.
+ */
+export function readRunning({ nodes }: Cluster, matchings: readonly Matching[]): Map<string, boolean> {
+  const running = new Map<string, boolean>();
+  for (const { pairs, unidentified } of matchings) {
+    const isEachListed = pairs.size + unidentified.length === nodes.length;
+    const ofRest = isEachListed ? unidentified.some(({ runs }) => runs !== false) : undefined;
+    for (const node of nodes) {
+      const runs = pairs.has(node) ? pairs.get(node)?.runs : ofRest;
+      if (runs !== undefined && !running.get(node.name)) running.set(node.name, runs);
+    }
+  }
+  return running;
 }
 
 function describePlace({ node: { name, host, member, port }, addresses }: IdentifiedNode): Place {

@@ -1,7 +1,5 @@
 /** Plans a cluster from live observations: asks every agent to run all probes, and uses only the results. */
 
-import { skipsStartChecks } from "../../plan/run-options.ts";
-import { listWayBackVerbs } from "../../plan/way-back/judge-way-back.ts";
 import { systemClock } from "../../../shared/clock.ts";
 import { type Cluster, isLarge } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -27,8 +25,10 @@ import { partsOf } from "../../plan/phases/phases.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 import { resolveRollout } from "../../plan/rollout/rollout.ts";
+import { skipsStartChecks } from "../../plan/run-options.ts";
 import { mayChangeNodes } from "../../plan/unfinished/changed-nodes.ts";
 import { listTrials } from "../../plan/unfinished/unfinished.ts";
+import { listWayBackVerbs } from "../../plan/way-back/judge-way-back.ts";
 import type { JobThread } from "../thread/job-thread.ts";
 import { observeProxies } from "./observe-proxies.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";

@@ -1,7 +1,5 @@
 /** Plans, captures and discovers clusters from new observations. Changes nothing. */
 
-import { applyOverrides } from "../../plan/checks/overrides.ts";
-import { refuseOutdatedAgents } from "./outdated-agents.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
@@ -24,6 +22,7 @@ import { versionGaps } from "../../observations/version-gap.ts";
 import type { OpenWork } from "../../orders/occupancy.ts";
 import { mustFitRun } from "../../orders/plans/scope.ts";
 import { foldUnknowns } from "../../plan/checks/fold-unknowns.ts";
+import { applyOverrides } from "../../plan/checks/overrides.ts";
 import { plan as createPlan } from "../../plan/create-plan.ts";
 import type { Facts, Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
@@ -45,6 +44,7 @@ import { awaitRest } from "./await-rest.ts";
 import { liveDiscovery } from "./live-discovery.ts";
 import { type LiveNode, liveNodes, probeForPlan } from "./live-planner.ts";
 import { refuseObservingHosts } from "./observing-hosts.ts";
+import { refuseOutdatedAgents } from "./outdated-agents.ts";
 import { planTasks } from "./plan-tasks.ts";
 import {
   type CapturedNode,

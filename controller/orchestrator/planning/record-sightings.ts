@@ -14,6 +14,7 @@ import { findHostDrain, listUnfinished } from "../../plan/unfinished/unfinished.
 import { arrangeCluster, isNeededAtStart } from "../../plan/walk/members.ts";
 import { factsLog, readWanted } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
+import { recordAbsences } from "./record-absences.ts";
 import { recordRivalry } from "./record-rivalry.ts";
 
 export async function recordSightings(dependencies: BindingRecorderDependencies): Promise<void> {
@@ -32,10 +33,12 @@ export async function recordSightings(dependencies: BindingRecorderDependencies)
     await recordRivalry(dependencies, known, snapshot);
     // No run changes the addresses of a host, and its first roll call after a boot carries no token.
     const readAny = latestObservations(observations, cluster.name, clock.now());
-    await recordUndeclared(dependencies, {
+    const ofLayout: ClusterSnapshot = {
       ...snapshot,
       readObservation: (node, probe) => (probe === ROLL_CALL_PROBE ? readAny : readObservation)(node, probe),
-    });
+    };
+    await recordUndeclared(dependencies, ofLayout);
+    if (open?.life.is !== "running") await recordAbsences(dependencies, ofLayout);
     if (!open) await recordRejoined(dependencies, snapshot);
     if (!open) await recordReleases(dependencies, snapshot);
     if (!open) await recordChangedNodesUp(dependencies, snapshot);

@@ -1,6 +1,5 @@
 /** What an order is asked to do: which hosts and clusters that affects, which options fit, and what its plan consists of. Pure. */
 
-import { isHurried } from "../../plan/run-options.ts";
 import { hash } from "node:crypto";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../../shared/cluster/names.ts";
@@ -14,6 +13,7 @@ import { hasTasks, omitTasks } from "../../../shared/tasks.ts";
 import { isHonoured, listLackingFlags, type Verb } from "../../../shared/verbs.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
+import { isHurried } from "../../plan/run-options.ts";
 import { validateTaskOptions } from "../../plan/tasks/wanted-tasks.ts";
 import type { Estimate } from "../../run/earlier/estimate-run.ts";
 import type { Deadline, OrderVerb, PlannedStep } from "../order-events.ts";

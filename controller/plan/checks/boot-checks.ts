@@ -1,5 +1,5 @@
 /** The checks before a reboot, for every product: whether the boot brings back the paths of a node's `needs` probes. Pure. */
-import { skipsStartChecks } from "../run-options.ts";
+
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { isEnabled } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -10,6 +10,7 @@ import type { Reading } from "../../observations/observation-reader.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { isReboot } from "../reboots.ts";
 import { probesOf } from "../required-probes.ts";
+import { skipsStartChecks } from "../run-options.ts";
 
 const ADVICE: Readonly<Record<BootCheck, Pick<Refusal, "passesWhen" | "risk">>> = {
   "mounted-at-boot": {

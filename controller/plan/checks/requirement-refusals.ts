@@ -142,7 +142,11 @@ function guardRefusal(
     const message = `${self} needs ${requirement.says}${isUnknown ? ", which Muster cannot confirm" : ""}: ${why}`;
     const override = requirement.overridable ? `${name}:${self}` : null;
     const risk = override && describeRisk(request, name, phase, self);
-    const refused = { ...refusal(name, requirement, message, override), ...(risk && { risk }), ...(isUnknown && { isUnknown }) };
+    const refused = {
+      ...refusal(name, requirement, message, override),
+      ...(risk && { risk }),
+      ...(isUnknown && { isUnknown }),
+    };
     return [never === null ? refused : { ...refused, passesWhen: declaredMore(request), isPermanent: true }];
   };
   // The failed node may be what spoils the cluster's health. The run checks that before each command.

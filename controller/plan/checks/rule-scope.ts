@@ -53,7 +53,6 @@ export function ruleScope(
       bootstrappedAt: missed?.at ?? [],
       unread,
       verb: request.verb,
-      retired: request.cluster.retired ?? [],
     },
     ...(row ? { row } : {}),
     ...(boundNode ? { bearer: valuesOf(request, snapshot, boundNode) } : {}),

@@ -1,5 +1,5 @@
 /** Before a stop, tries the gates of the next start on the nodes that still run. Pure. */
-import { skipsStartChecks } from "../run-options.ts";
+
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { findProbedNode } from "../../../shared/definition/coordinator.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
@@ -14,6 +14,7 @@ import { goalOf as goalOfPhase } from "../phases/build-phase.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesOn, probesReadBy } from "../required-probes.ts";
+import { skipsStartChecks } from "../run-options.ts";
 
 const RULE = "start-evidence";
 

@@ -1,6 +1,5 @@
 /** The definition's checks before a stop: whether a node would start again, and what its stop would interrupt. Pure. */
 
-import { skipsStartChecks } from "../run-options.ts";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { timeMs } from "../../../shared/definition/duration.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
@@ -12,6 +11,7 @@ import { shortenText } from "../../../shared/shorten-text.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedNode, PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesReadBy } from "../required-probes.ts";
+import { skipsStartChecks } from "../run-options.ts";
 import { type BrokenRule, evaluateRule, type RuleInput } from "./evaluate-rule.ts";
 import { listDefinedChecks } from "./identity.ts";
 import { applyOverrides } from "./overrides.ts";

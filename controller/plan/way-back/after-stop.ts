@@ -1,6 +1,6 @@
 /** Predicts the observations of nodes that are about to be stopped. Pure. */
 
-import { findNode } from "../../../shared/cluster/cluster.ts";
+import { probeCommand } from "../../../shared/definition/probe-kind.ts";
 import { goalOf } from "../../../shared/definition/goals.ts";
 import type { Definition, ProbeDefinition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
@@ -16,12 +16,12 @@ const NOT_PREDICTED: Reading = { seen: false, why: "not-looked", reason: "it is 
  * has no result. The rest, such as files and volumes, stay as they are.
  */
 export function predictAfterStop(snapshot: ClusterSnapshot, stopping: ReadonlySet<string>): ObservationReader {
-  const { cluster, definition, readObservation } = snapshot;
+  const { definition, readObservation } = snapshot;
   const { ofStopGoal, changing } = classifyProbes(definition);
   return (node, name) => {
     const reading = readObservation(node, name);
     const probe = definition.probes[name];
-    if (!probe || !stopping.has(node) || !findNode(cluster, node) || !changing.has(name)) return reading;
+    if (!probe || !stopping.has(node) || !changing.has(name)) return reading;
     const value = reading.seen && ofStopGoal.has(name) ? predictValue(probe, reading.value as object) : null;
     return reading.seen && value ? { ...reading, value, id: `${reading.id} stopped` } : NOT_PREDICTED;
   };
@@ -29,7 +29,7 @@ export function predictAfterStop(snapshot: ClusterSnapshot, stopping: ReadonlySe
 
 /** Null if the kind of probe does not say what a stopped node shows. */
 function predictValue(probe: ProbeDefinition, now: object): object | null {
-  if ("unit" in probe) return { ...now, active: "inactive", sub: "dead", mainPid: 0 };
+  if (probeCommand(probe)?.format === "systemctl-show") return { ...now, active: "inactive", sub: "dead", mainPid: 0 };
   if ("processes" in probe) return { ...now, processes: [] };
   if (!("tcp" in probe)) return null;
   const { ports } = now as { readonly ports: readonly { readonly port: number }[] };

@@ -3,9 +3,9 @@
  * What cannot be known before the stop refuses nothing. Pure.
  */
 
-import type { Verb } from "../../../shared/verbs.ts";
 import { freeNames } from "../../../shared/definition/conditions/expression.ts";
 import type { RuleDefinition } from "../../../shared/definition/schema.ts";
+import type { Verb } from "../../../shared/verbs.ts";
 import { resolveBindings } from "../bindings/resolve-bindings.ts";
 import { evaluateRule, type RuleInput } from "../checks/evaluate-rule.ts";
 import { refusals } from "../checks/refusals.ts";
@@ -29,8 +29,7 @@ export interface PlannedStop {
 }
 
 /** A stop with a deadline goes on, and one in the middle of an outage has been judged before it. */
-const judgesWayBack = (options: Partial<PlanOptions>): boolean =>
-  !isHurried(options) && !skipsStartChecks(options);
+const judgesWayBack = (options: Partial<PlanOptions>): boolean => !isHurried(options) && !skipsStartChecks(options);
 
 const WAY_BACK: Readonly<Partial<Record<Verb, readonly Verb[]>>> = {
   stop: ["restart", "start"],
@@ -66,7 +65,10 @@ export function judgeWayBack(
       `${start} would be refused: ${message}. It passes when ${passesWhen}.`;
     return { refused: [], warnings: found.map(warn) };
   }
-  const refused = found.map((one) => ({ ...one, message: `the start after the stop would be refused: ${one.message}` }));
+  const refused = found.map((one) => ({
+    ...one,
+    message: `the start after the stop would be refused: ${one.message}`,
+  }));
   return { refused, warnings: [] };
 }
 
@@ -97,7 +99,10 @@ function refuseStart(stop: PlannedStop, stopping: ReadonlySet<string>): Refusal[
 }
 
 /** The position of a running node changes with its stop. The copies of stopped nodes can be compared with the leader's now, as a start would. */
-function refuseStoppedCopies({ request, snapshot, nodes, bindings }: PlannedStop, without: readonly string[]): Refusal[] {
+function refuseStoppedCopies(
+  { request, snapshot, nodes, bindings }: PlannedStop,
+  without: readonly string[],
+): Refusal[] {
   const bound = Object.values(bindings);
   const startsCopy = nodes.some(({ node, isNow }) => isNow === "stopped" && !without.includes(node));
   if (!startsCopy || bound.length === 0 || bound.some(({ standing }) => standing !== "seen")) return [];

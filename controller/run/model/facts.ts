@@ -23,7 +23,7 @@ import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/v
 import { evolveChanges, judgeEnding, nameJob } from "./evolve-changes.ts";
 import { listLastingTrials } from "./evolve-trials.ts";
 import { trackMissedBootstraps } from "./missed-bootstraps.ts";
-import { trackRanWithout } from "./ran-without.ts";
+import { trackRanWithout, updateRanWithout } from "./ran-without.ts";
 import { listReturnedNodes } from "./returned-nodes.ts";
 import { expectsReadableCopies, type Run } from "./run.ts";
 import type { Ended, RunEvent } from "./run-events.ts";
@@ -93,6 +93,14 @@ export type FactEvent =
       readonly ignorable: true;
       readonly undeclared: readonly ListedMember[];
     }
+  /** Silent nodes that the product has begun to list as down, or lists as running again. */
+  | {
+      readonly type: "absences-listed";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly gone: readonly string[];
+      readonly back: readonly string[];
+    }
   /** What nodes run after a task or a patch. */
   | {
       readonly type: "releases-seen";
@@ -141,6 +149,8 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
     }
     case "members-compared":
       return { ...facts, undeclared: event.undeclared };
+    case "absences-listed":
+      return updateRanWithout(facts, event.gone, event.back);
     case "releases-seen":
       return { ...facts, versionChanges: closeVersionChanges(facts.versionChanges ?? [], event.releases) };
     case "changed-nodes-seen": {

@@ -34,9 +34,11 @@ export function trackRanWithout(facts: Facts, run: Run, event: RunEvent): Facts 
 
 const isSeenRunning = ({ isNow }: PlannedNode): boolean => isNow !== "stopped" && isNow !== "unknown";
 
-/** The stopped nodes, if a node of every role is up: the cluster has then reacted to their absence. */
-function listMissedByRunningCluster(nodes: readonly PlannedNode[]): string[] {
+export function isEveryRoleUp(nodes: readonly PlannedNode[]): boolean {
   const served = new Set(nodes.flatMap(({ isNow, roles }) => (isNow === "up" ? roles : [])));
-  const isWhole = nodes.every(({ roles }) => roles.every((role) => served.has(role)));
-  return isWhole ? nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : [])) : [];
+  return nodes.every(({ roles }) => roles.every((role) => served.has(role)));
 }
+
+/** The stopped nodes, if a node of every role is up: the cluster has then reacted to their absence. */
+const listMissedByRunningCluster = (nodes: readonly PlannedNode[]): string[] =>
+  isEveryRoleUp(nodes) ? nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : [])) : [];

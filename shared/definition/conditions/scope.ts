@@ -15,7 +15,7 @@ export const describeNode = ({ name, host, roles, id, port, member }: ClusterNod
 });
 
 const DECLARED_FIELDS = ["name", "host", "roles", "id", "port", "member"] as const satisfies (keyof ClusterNode)[];
-const CONTROLLER_FIELDS = [...DECLARED_FIELDS, "mayBear", "without", "down", "owed", "failed"] as const;
+const CONTROLLER_FIELDS = [...DECLARED_FIELDS, "mayBear", "without", "down", "retired", "owed", "failed"] as const;
 const CONTROLLER_NAMES = ["node", "declared", "option", "baseline", "mark", "row"] as const;
 
 export const READABLE = {
@@ -44,7 +44,6 @@ export const READABLE = {
       "missedBootstrap",
       "bootstrappedAt",
       "verb",
-      "retired",
       "neighbours",
       "roleCounts",
     ],

@@ -216,6 +216,15 @@ values:
   aggregatorsOnline: 'cluster.aggregators.filter(a, a.state == "online").map(a, string(a.host) + ":" + string(a.port))'
   leavesNotOnline: 'cluster.leaves.filter(l, l.state != "online").map(l, "leaf " + string(l.host) + ":" + string(l.port) + " " + string(l.state))'
   aggregatorsNotOnline: 'cluster.aggregators.filter(a, a.state != "online").map(a, "aggregator " + string(a.host) + ":" + string(a.port) + " " + string(a.state))'
+  # A member that is gone for good stays listed until somebody removes it.
+  isRetired: row.state != "online" && node.retired.exists(name, name in [@endpoint, string(row.host)])
+  # How many listed members the file lacks, if it retires any. It may name them by host where the master lists an address.
+  retiredLeaves:
+    let: { extra: 'size(cluster.leaves) - size(declared.filter(n, "leaf" in n.roles))' }
+    is: "size(node.retired) > 0 && @extra > 0 ? @extra : 0"
+  retiredAggregators:
+    let: { extra: 'size(cluster.aggregators) - size(declared.filter(n, !("leaf" in n.roles)))' }
+    is: "size(node.retired) > 0 && @extra > 0 ? @extra : 0"
   attachDelay: "size(cluster.delay) > 0 ? double(cluster.delay[0].value) : durationSeconds(option.attachDelay)"
   userDatabases: cluster.databases.map(d, d.database_name)
   healthy: 'cluster.databases.filter(d, d.summary.lowerAscii() == "healthy").map(d, d.database_name)'
@@ -752,8 +761,8 @@ conditions:
     all:
       - that:
           let:
-            # With a leaf left out, degraded is the best that a database can be.
-            isWell: 'size(node.without) == 0 ? d.summary.lowerAscii() == "healthy" : d.summary.lowerAscii() in ["healthy", "degraded"]'
+            # With a leaf left out or retired, degraded is the best that a database can be.
+            isWell: 'd.summary.lowerAscii() == "healthy" || d.summary.lowerAscii() == "degraded" && (size(node.without) > 0 || @retiredLeaves > 0)'
           all:
             - "has(baseline.healthy) && !@cameBack ? baseline.healthy.all(n, cluster.databases.exists(d, d.database_name == n)) : true"
             - cluster.databases.all(d, (has(baseline.healthy) && !(d.database_name in baseline.healthy)) || @isWell)
@@ -761,16 +770,16 @@ conditions:
         else: 'cluster.databases.filter(d, d.summary.lowerAscii() != "healthy").map(d, d.database_name + " " + d.summary).join(", ")'
         source: "13"
       - that: >-
-          has(baseline.leaves) && size(node.without) == 0
+          has(baseline.leaves) && size(node.without) == 0 && @retiredLeaves == 0
           ? baseline.leaves.all(l, l in @leavesOnline)
-          : size(cluster.leaves) - size(@leavesOnline) <= size(node.without)
+          : size(cluster.leaves) - size(@leavesOnline) <= size(node.without) + @retiredLeaves
         says: 'string(size(@leavesOnline)) + (size(@leavesOnline) == 1 ? " leaf" : " leaves") + " online"'
         else: '@leavesNotOnline.join(", ")'
         source: "7"
       - that: >-
-          has(baseline.aggregators) && size(node.without) == 0
+          has(baseline.aggregators) && size(node.without) == 0 && @retiredAggregators == 0
           ? baseline.aggregators.all(a, a in @aggregatorsOnline)
-          : size(cluster.aggregators) - size(@aggregatorsOnline) <= size(node.without)
+          : size(cluster.aggregators) - size(@aggregatorsOnline) <= size(node.without) + @retiredAggregators
         says: 'string(size(@aggregatorsOnline)) + (size(@aggregatorsOnline) == 1 ? " aggregator" : " aggregators") + " online"'
         else: '@aggregatorsNotOnline.join(", ")'
         source: "12"
@@ -1190,7 +1199,7 @@ rules:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
     passes: >-
-      size((cluster.leaves + cluster.aggregators).filter(row, row.state != "online" && !node.retired.exists(name, name in [@endpoint, string(row.host)])))
+      size((cluster.leaves + cluster.aggregators).filter(row, row.state != "online" && !@isRetired))
       <= size(node.without)
     says: '"reports as not online: " + (@leavesNotOnline + @aggregatorsNotOnline).join(", ")'
     passesWhen: >-
@@ -1202,12 +1211,12 @@ rules:
       cluster.databases: SUMMARY healthy. Write down each database that is not
     recheck: true
     source: T
-  # The two halves of not-online, for the status. A member that the cluster file has retired stays listed.
+  # The two halves of not-online, for the status.
   copies-online:
     verbs: [status]
     on: { roles: [master-aggregator] }
     passes: >-
-      cluster.leaves.all(row, row.state == "online" || node.retired.exists(name, name in [@endpoint, string(row.host)])) &&
+      cluster.leaves.all(row, row.state == "online" || @isRetired) &&
       !cluster.databases.exists(d, d.summary.lowerAscii() == "degraded")
     says: >-
       "reports " + (@leavesNotOnline +
@@ -1216,7 +1225,7 @@ rules:
   aggregators-online:
     verbs: [status]
     on: { roles: [master-aggregator] }
-    passes: cluster.aggregators.all(row, row.state == "online" || node.retired.exists(name, name in [@endpoint, string(row.host)]))
+    passes: cluster.aggregators.all(row, row.state == "online" || @isRetired)
     says: '"reports " + @aggregatorsNotOnline.join(", ")'
     passesWhen: every aggregator is online
   orphans:

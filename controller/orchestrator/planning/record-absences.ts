@@ -1,0 +1,36 @@
+/** Records which silent nodes the product itself lists as down. The cluster has then reacted to their absence, so a start need not wait for them. */
+
+import { compareLayout } from "../../observations/layout/compare-layout.ts";
+import { type ClusterSnapshot, nodeStateNow } from "../../plan/node-states.ts";
+import { noFacts } from "../../plan/plan-types.ts";
+import { arrangeCluster, isNeededAtStart } from "../../plan/walk/members.ts";
+import { isEveryRoleUp } from "../../run/model/ran-without.ts";
+import { factsLog } from "../../store/projection.ts";
+import type { BindingRecorderDependencies } from "./binding-recorder.ts";
+
+export async function recordAbsences(
+  { store, clock }: BindingRecorderDependencies,
+  snapshot: ClusterSnapshot,
+): Promise<void> {
+  const { cluster } = snapshot;
+  const { ranWithout = [], takenDown } = store.state.facts.get(cluster.name) ?? noFacts;
+  const { running } = compareLayout(snapshot);
+  const changed = cluster.nodes.filter(({ name }) => running?.get(name) === ranWithout.includes(name));
+  if (changed.length === 0) return;
+  const order = arrangeCluster(snapshot);
+  const silent = changed.filter(
+    (node) => isNeededAtStart(order, node) && nodeStateNow(snapshot, node).isNow === "unknown",
+  );
+  const back = silent.flatMap(({ name }) => (ranWithout.includes(name) ? name : []));
+  const down = silent.flatMap(({ name }) => (ranWithout.includes(name) ? [] : name));
+  const isProven =
+    down.length > 0 && !takenDown && isEveryRoleUp(cluster.nodes.map((node) => nodeStateNow(snapshot, node)));
+  if (back.length === 0 && !isProven) return;
+  await store.write(factsLog(cluster.name), {
+    type: "absences-listed",
+    atMs: clock.wall(),
+    ignorable: true,
+    gone: isProven ? down : [],
+    back,
+  });
+}

@@ -1,0 +1,70 @@
+/** Nothing is stopped that Muster would refuse to start. */
+import { expect, test } from "vitest";
+import { openHistorySite, PRODUCTS } from "../../simulation/histories/history-site.ts";
+
+/** AtScale serves without e2, whose volume holds another database. */
+async function openWithForeignVolume() {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.carryOut("stop db");
+  await site.carryOut("start db --without e2");
+  site.setFault("e2:volume-foreign");
+  await site.pass(40_000);
+  expect(await site.exits(3, "plan start db")).toContain("leader-identity");
+  return site;
+}
+
+test.for(["restart db", "patch db --outage db"])("%s is refused as the start is, and stops nothing", async (line) => {
+  const site = await openWithForeignVolume();
+  expect(await site.exits(3, `${line} --yes`)).toMatch(/leader-identity .*e2 has a copy of another database/);
+  expect(site.listRunning()).toEqual(["c1", "e1", "q1"]);
+});
+
+test("the restart passes without that node, and leaves its volume alone", async () => {
+  const site = await openWithForeignVolume();
+  await site.carryOut("restart db --without e2");
+  expect([site.listRunning(), site.stage.world.harms]).toEqual([["c1", "e1", "q1"], []]);
+});
+
+test("a stop says what would refuse the next start, and one with a deadline goes on", async () => {
+  const site = await openWithForeignVolume();
+  expect(await site.exits(0, "plan stop db")).toMatch(/The next start would be refused: .*another database/);
+  await site.carryOut("stop db --within 30m");
+  expect(site.listRunning()).toEqual([]);
+});
+
+/** The bundled definition with one more rule, which only a start has. */
+function addStartRule(product: keyof typeof PRODUCTS, passes: string) {
+  const { definition } = PRODUCTS[product];
+  const rule = {
+    ...{ verbs: ["start"], on: "all", about: "acted", unknown: "refuse", overridable: true, recheck: false },
+    ...{ passes, says: '"has no licence"', passesWhen: "it has one", source: "" },
+  };
+  return { ...definition, rules: { ...definition.rules, licence: rule } } as typeof definition;
+}
+
+test.for(["restart db", "roll db", "host drain f1", "patch db", "patch db --outage db"])(
+  "%s is refused by a rule of the start that fails on a running node",
+  async (line) => {
+    const definition = addStartRule("ocient", 'node.name != "f1" || !stored.ok');
+    const site = await openHistorySite({ product: "ocient", definition });
+    expect(await site.exits(3, `${line} --yes --detach`)).toMatch(
+      /licence +the start after the stop would be refused: f1 has no/,
+    );
+    expect(site.commands()).toEqual([]);
+    await site.exits(130, `${line} --override licence:f1 --yes --detach`);
+  },
+);
+
+test.for([
+  ["the stop meets it", 'rolehostd.active != "active"', 0],
+  ["the stop breaks it", 'rolehostd.active == "active"', 3],
+] as const)("a rule of the start is judged on the state after the stop: %s", async ([, passes, exit]) => {
+  const site = await openHistorySite({ product: "ocient", definition: addStartRule("ocient", passes) });
+  expect((await site.muster("plan restart db")).exit).toBe(exit);
+});
+
+test("a rule that only a stopped node can answer refuses no restart", async () => {
+  const definition = addStartRule("atscale", 'services.supervisor == "down"');
+  const site = await openHistorySite({ product: "atscale", definition });
+  expect(await site.exits(0, "plan restart db")).not.toContain("licence");
+});
