@@ -1,6 +1,9 @@
 /** Nothing is stopped that Muster would refuse to start. */
 import { expect, test } from "vitest";
+import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
 import { openHistorySite, PRODUCTS } from "../../simulation/histories/history-site.ts";
+import type { AnyHosts } from "../../simulation/products/any-product.ts";
+import { buildSite, openSite } from "../unfinished/site.ts";
 
 /** AtScale serves without e2, whose volume holds another database. */
 async function openWithForeignVolume() {
@@ -67,4 +70,34 @@ test("a rule that only a stopped node can answer refuses no restart", async () =
   const definition = addStartRule("atscale", 'services.supervisor == "down"');
   const site = await openHistorySite({ product: "atscale", definition });
   expect(await site.exits(0, "plan restart db")).not.toContain("licence");
+});
+
+test("a stop that a patch repeats is no stop with a deadline", async () => {
+  const site = await buildSite();
+  const hosts = site.stage.world as AnyHosts;
+  // A package starts the server of its host.
+  hosts.runOnHost = async (host, action) => (action === "patch" && host === "c" ? await hosts.run("a", "start") : 0);
+  await site.carryOut("patch db --outage db --reboot never --no-canary");
+  const stops = site.office().runs("db").filter(({ verb }) => verb === "stop");
+  const { options } = (await site.office().run(stops[0]?.id ?? "")).run;
+  expect(stops).toHaveLength(2);
+
+  hosts.splitOff(hosts.listSuccessors()[0] ?? "");
+  const refuseStop = async (checks: PlanOptions["checks"]) => {
+    const plain = { overrides: [], without: [], leader: null, ...(checks && { checks }) };
+    return (await site.wait(site.office().plan("db", "stop", plain))).refused.map(({ rule }) => rule);
+  };
+  expect(await refuseStop(options?.checks)).toContain("two-leaders");
+  expect(await refuseStop("skip")).not.toContain("two-leaders");
+});
+
+test("an outdated agent refuses every job without a deadline", async () => {
+  const site = await openSite();
+  const host = site.stage.hosts.get("b");
+  if (host) host.agentVersion = "0.1.0";
+  await site.pass(40_000);
+  expect(await site.exits(3, "restart db --yes")).toMatch(/agent-outdated +the agent on b is Muster 0\.1\.0/);
+  await site.exits(0, "plan restart db --override agent-outdated");
+  await site.carryOut("stop db --within 10m");
+  expect(site.listRunning()).toEqual([]);
 });

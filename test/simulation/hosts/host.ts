@@ -63,6 +63,10 @@ export class SimHost {
   watchFloorMs: number | null = 1_000;
   /** Whether it has power. */
   powered = true;
+  /** It does not boot until it is repaired. */
+  isBroken = false;
+  /** What its heartbeats say. Empty: a build without a version. */
+  agentVersion = "";
   /** The definitions that it has, the installed one first. */
   onDisk: OnDisk;
   /** Those of its agent.yaml, and what they do. */
@@ -190,7 +194,7 @@ export class SimHost {
   }
 
   switchOn(bootMs: number): void {
-    if (!this.isOff) return;
+    if (!this.isOff || this.isBroken) return;
     this.#cancelBoot = this.#ports.clock.after(bootMs, () => {
       this.#cancelBoot = null;
       this.boots += 1;
@@ -299,7 +303,8 @@ export class SimHost {
         return yields;
       },
       publish: (observation) => this.#send(observation),
-      sayAlive: (beat) => {
+      sayAlive: (own) => {
+        const beat = { ...own, version: this.agentVersion };
         if (!this.#connected()) return;
         if (ports.nats.led) ports.nats.beats.set(beat.host, beat);
         for (const hearer of ports.nats.hearers)
