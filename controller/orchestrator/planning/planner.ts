@@ -22,7 +22,7 @@ import { versionGaps } from "../../observations/version-gap.ts";
 import type { OpenWork } from "../../orders/occupancy.ts";
 import { mustFitRun } from "../../orders/plans/scope.ts";
 import { foldUnknowns } from "../../plan/checks/fold-unknowns.ts";
-import { applyOverrides } from "../../plan/checks/overrides.ts";
+import { applyOverrides, warnOfUnusedOverrides } from "../../plan/checks/overrides.ts";
 import { plan as createPlan } from "../../plan/create-plan.ts";
 import type { Facts, Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
@@ -172,9 +172,12 @@ export class Planner {
     if (faults.length > 0 && plan.refused.length > 0) return { ...plan, warnings: [], notes: [], refused: faults };
     const observing = refuseObservingHosts(observations, known.cluster, plan, options);
     const outdated = applyOverrides(refuseOutdatedAgents(observations, hosts, VERSION, options), options.overrides);
+    const overridden = [...plan.overridden, ...outdated.overridden];
+    // The overrides of a job may be meant for another of its clusters or steps.
+    const isAlone = isForPerson && handled.size === 0 && !options.ofHost && !options.ofRestart && !options.resumes;
     return {
       ...plan,
-      overridden: [...plan.overridden, ...outdated.overridden],
+      overridden,
       // It would say that these hosts may run the commands.
       ...(observing.length > 0 && { rollCall: [] }),
       // Other refusals would come from a definition that the user has replaced.
@@ -182,6 +185,7 @@ export class Planner {
       warnings: [
         ...warnOfNearAgents(hosts, observations.agents),
         ...plan.warnings,
+        ...(isAlone && plan.refused.length === 0 ? warnOfUnusedOverrides({ ...plan, overridden }) : []),
         ...warnings.map((warning) => `${file}: ${warning}`),
       ],
       notes: [...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes],

@@ -35,6 +35,14 @@ export const overridesOf = ({ overridden, overrides = [] }: Pick<Plan, "overridd
   ...overrides.map((text) => parseOverride(text, false)),
 ];
 
+/** Tells of the overrides that no rule has asked for. A run keeps them, so a misspelt one would otherwise pass unnoticed. */
+export function warnOfUnusedOverrides({ overridden, overrides = [] }: Pick<Plan, "overridden" | "overrides">): string[] {
+  const used = new Set(overridesOf({ overridden }).map(({ rule }) => rule));
+  return overrides
+    .filter((text) => !used.has(parseOverride(text, false).rule))
+    .map((text) => `No rule asks for --override ${text} now. It counts if a rule of that name comes up during the run.`);
+}
+
 /** RULE or RULE:NODE. */
 export function parseOverride(text: string, wasNeeded: boolean): Override {
   const colon = text.indexOf(":");

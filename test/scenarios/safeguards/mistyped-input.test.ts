@@ -8,7 +8,7 @@ test("input that would widen a change, or check nothing, is an error", async () 
   expect(await exits(2, "plan stop -l env!=Prod")).toContain("Prod");
   await exits(1, "status -l env=prdo --check");
   await exits(0, "status -l env=prdo");
-  expect(await exits(0, "plan stop db --canary")).toContain("--canary has no effect");
+  expect(await exits(2, "plan stop db --canary")).toContain("--canary has no effect");
 });
 
 test("a PUT honours If-None-Match, and a list in If-Match", async () => {

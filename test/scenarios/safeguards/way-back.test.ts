@@ -76,7 +76,7 @@ test("a stop that a patch repeats is no stop with a deadline", async () => {
   const site = await buildSite();
   const hosts = site.stage.world as AnyHosts;
   // A package starts the server of its host.
-  hosts.runOnHost = async (host, action) => (action === "patch" && host === "c" ? await hosts.run("a", "start") : 0);
+  hosts.runOnHost = async (host, action) => (action === "patch" && host === "c" ? await hosts.run("c", "start") : 0);
   await site.carryOut("patch db --outage db --reboot never --no-canary");
   const stops = site.office().runs("db").filter(({ verb }) => verb === "stop");
   const { options } = (await site.office().run(stops[0]?.id ?? "")).run;

@@ -26,6 +26,11 @@ test("a request that calls itself a resume hides nothing from the approver or th
   expect(await site.exits(0, "log db.1")).toContain("--leader a");
 });
 
+test("a plan names an override that no rule asks for", async () => {
+  const site = await openSite();
+  expect(await site.exits(0, "plan roll db --override two-leader")).toContain("No rule asks for --override two-leader");
+});
+
 test("the log of a patch has its options", async () => {
   const site = await openSite();
   await site.carryOut("patch db --reboot never --hosts b --no-canary --after change");
