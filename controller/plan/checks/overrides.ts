@@ -36,11 +36,16 @@ export const overridesOf = ({ overridden, overrides = [] }: Pick<Plan, "overridd
 ];
 
 /** Tells of the overrides that no rule has asked for. A run keeps them, so a misspelt one would otherwise pass unnoticed. */
-export function warnOfUnusedOverrides({ overridden, overrides = [] }: Pick<Plan, "overridden" | "overrides">): string[] {
+export function warnOfUnusedOverrides({
+  overridden,
+  overrides = [],
+}: Pick<Plan, "overridden" | "overrides">): string[] {
   const used = new Set(overridesOf({ overridden }).map(({ rule }) => rule));
   return overrides
     .filter((text) => !used.has(parseOverride(text, false).rule))
-    .map((text) => `No rule asks for --override ${text} now. It counts if a rule of that name comes up during the run.`);
+    .map(
+      (text) => `No rule asks for --override ${text} now. It counts if a rule of that name comes up during the run.`,
+    );
 }
 
 /** RULE or RULE:NODE. */

@@ -1,7 +1,7 @@
 /** Predicts the observations of nodes that are about to be stopped. Pure. */
 
-import { probeCommand } from "../../../shared/definition/probe-kind.ts";
 import { goalOf } from "../../../shared/definition/goals.ts";
+import { probeCommand } from "../../../shared/definition/probe-kind.ts";
 import type { Definition, ProbeDefinition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { probesOfCopies } from "../../observations/furthest.ts";

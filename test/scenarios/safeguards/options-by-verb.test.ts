@@ -95,7 +95,9 @@ test.for(Object.keys(VERBS))("each option of %s changes its plan, warns, or is r
     const changed = await plan(name, { [name]: listValues(node)[name] ?? true });
     const effect = findEffect(name, readVerb(verb));
     const isRefused = /^error|"refused":\[\{/.test(changed);
-    expect.soft(changed.includes("has no effect"), `${name} warns`).toBe(effect === "no-effect" || effect === "lacking");
+    expect
+      .soft(changed.includes("has no effect"), `${name} warns`)
+      .toBe(effect === "no-effect" || effect === "lacking");
     if (effect === "refused" || effect === "lacking") expect.soft(isRefused, `${name} is refused`).toBe(true);
     if (effect !== "honoured") continue;
     // These change only the run: see the test at the end, and test/scenarios/advice.

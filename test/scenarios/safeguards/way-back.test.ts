@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
 import { openHistorySite, PRODUCTS } from "../../simulation/histories/history-site.ts";
 import type { AnyHosts } from "../../simulation/products/any-product.ts";
-import { buildSite, openSite } from "../unfinished/site.ts";
+import { buildSite, openSharedSite, openSite } from "../unfinished/site.ts";
 
 /** AtScale serves without e2, whose volume holds another database. */
 async function openWithForeignVolume() {
@@ -73,15 +73,18 @@ test("a rule that only a stopped node can answer refuses no restart", async () =
 });
 
 test("a stop that a patch repeats is no stop with a deadline", async () => {
-  const site = await buildSite();
-  const hosts = site.stage.world as AnyHosts;
-  // A package starts the server of its host.
-  hosts.runOnHost = async (host, action) => (action === "patch" && host === "c" ? await hosts.run("c", "start") : 0);
-  await site.carryOut("patch db --outage db --reboot never --no-canary");
-  const stops = site.office().runs("db").filter(({ verb }) => verb === "stop");
-  const { options } = (await site.office().run(stops[0]?.id ?? "")).run;
+  const patched = await openSharedSite();
+  patched.world.startsAtPatch.add("a");
+  await patched.carryOut("patch keys --outage keys,db --reboot always --parallel 3");
+  const stops = patched
+    .office()
+    .runs("keys")
+    .filter(({ verb }) => verb === "stop");
+  const { options } = (await patched.office().run(stops[0]?.id ?? "")).run;
   expect(stops).toHaveLength(2);
 
+  const site = await buildSite();
+  const hosts = site.stage.world as AnyHosts;
   hosts.splitOff(hosts.listSuccessors()[0] ?? "");
   const refuseStop = async (checks: PlanOptions["checks"]) => {
     const plain = { overrides: [], without: [], leader: null, ...(checks && { checks }) };
