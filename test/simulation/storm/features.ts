@@ -9,6 +9,7 @@ import { autostart } from "./features/autostart.ts";
 import { deadlines } from "./features/deadlines.ts";
 import { controllerFaults, diskFaults, networkFaults, powerLosses, productFaults } from "./features/faults.ts";
 import { jobs, steering } from "./features/jobs.ts";
+import { lostHolds } from "./features/lost-holds.ts";
 import { neglect } from "./features/neglect.ts";
 import { neighbour } from "./features/neighbour.ts";
 import { patches } from "./features/patches.ts";
@@ -44,6 +45,7 @@ const ALL = {
   "disk-faults": diskFaults,
   "controller-faults": controllerFaults,
   neglect,
+  "lost-holds": lostHolds,
 };
 export type FeatureName = keyof typeof ALL;
 export const FEATURES: Readonly<Record<FeatureName, Feature>> = ALL;
