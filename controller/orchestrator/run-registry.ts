@@ -16,6 +16,7 @@ import type { Journal } from "../journal/journal-api.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { select } from "../plan/phases/select.ts";
 import type { Facts } from "../plan/plan-types.ts";
+import { listAttempts } from "../plan/unfinished/changes.ts";
 import { addLostTask, doubtUnfinishedJobs, type LostTask } from "../plan/unfinished/update-changes.ts";
 import type { RunSearch } from "../run/earlier/run-outline.ts";
 import { compareNewestFirst, outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
@@ -230,7 +231,7 @@ export function addLostRuns(
       debts.push(...[...subjects].map((owed) => ({ node: owed, ...debt })));
     }
   }
-  const doubted = hasForgottenRun(reports, journal) ? doubtChanges(facts) : facts;
+  const doubted = hasForgottenRun(reports, journal, facts) ? doubtChanges(facts) : facts;
   const known =
     lostTasks.length === 0
       ? doubted
@@ -242,6 +243,8 @@ export function addLostRuns(
   return { ...known, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
 }
 
+const omitAttempt = (command: string): string => command.slice(0, command.lastIndexOf("/"));
+
 const doubtChanges = (facts: Facts): Facts => ({
   ...facts,
   ...(facts.changes && { changes: doubtUnfinishedJobs(facts.changes) }),
@@ -252,12 +255,18 @@ const doubtChanges = (facts: Facts): Facts => ({
 function hasForgottenRun(
   reports: readonly ClusterRuns[],
   journal: { readonly newest: number; readonly isCutOff?: boolean },
+  { changes }: Facts,
 ): boolean {
   const first = journal.newest + (journal.isCutOff ? 0 : 1);
   const last = reports.reduce((most, { newest }) => Math.max(most, newest), 0);
   if (last < first) return false;
   const listed = new Set(reports.flatMap(({ started }) => started.map(({ run }) => run)));
-  if (!reports.some(({ newest, tasks }) => newest === last && tasks.length > 0)) listed.add(last);
+  const onRecord = new Map(listAttempts(changes).map(({ attempt }) => [omitAttempt(attempt.command), attempt]));
+  const isOnRecord = (id: string): boolean => {
+    const known = onRecord.get(omitAttempt(id));
+    return known !== undefined && readNodeCommand(known.command).attempt >= readNodeCommand(id).attempt;
+  };
+  if (reports.every(({ newest, tasks }) => newest < last || tasks.every(isOnRecord))) listed.add(last);
   return [...listed].filter((run) => run >= first).length <= last - first;
 }
 

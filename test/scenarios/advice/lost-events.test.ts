@@ -38,7 +38,7 @@ test("the advice does not repeat a task that a restored journal lacks", async ()
   await site.carryOut(readAdvice(status) ?? "");
   expect(readAdvice(await site.exits(1, "status --check"))).toContain("--accept");
   await site.exits(0, "tasks db --accept db.1 --reason checked");
-  await site.exits(0, "resume db.1 --yes");
+  await site.exits(0, "resume db.1 --override task-may-have-run --yes");
   expect(site.tasks.begun).toEqual(["f1 task.change down", "f2 task.change down"]);
 });
 
