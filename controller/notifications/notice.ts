@@ -16,6 +16,8 @@ export interface Notice extends Partial<Result> {
   readonly title: string;
   /** What is the matter, or how it ended. */
   readonly text: string;
+  /** Lines of logs, which only a receiver with `quotes` gets. */
+  readonly excerpts?: string;
   /** What to type to learn more. */
   readonly command: string;
   /** Its page in the web console: `/runs/bi-prod.4`. */

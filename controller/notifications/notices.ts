@@ -41,9 +41,8 @@ function pausedRun({ id, life, pauses, cluster, plan }: Run): Notice[] {
       // Whoever pauses a run knows of it, and nobody else should be woken.
       severity: asked ? "info" : PROBLEMS["run-paused"].severity,
       title: `${plan.verb} of ${cluster.name} paused${asked ? "" : " and needs a person"}`,
-      text: sanitize(
-        [life.reason, ...(life.excerpts ?? []).flatMap(({ source, lines }) => [`${source}:`, ...lines])].join("\n"),
-      ),
+      text: sanitize(life.reason),
+      excerpts: sanitize((life.excerpts ?? []).flatMap(({ source, lines }) => [`${source}:`, ...lines]).join("\n")),
       command: `muster why ${id}`,
       page: `/runs/${id}`,
       atMs: life.atMs,

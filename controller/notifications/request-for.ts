@@ -2,6 +2,7 @@
 import type { ReceiverConfig } from "../../shared/config/notifications.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { type OutsideRequest, readLogin, readSecret } from "../agents/call-outside.ts";
+import { omitQuotes } from "../run/model/omit-quotes.ts";
 import type { Notice } from "./notice.ts";
 
 /** Escaped, both together stay below the smallest limit of a message, the 28 KB of Teams. A reason has at most 2,000 characters. */
@@ -9,7 +10,8 @@ const TITLE_CHARACTERS = 1000;
 const TEXT_CHARACTERS = 5000;
 
 /** `link`: of the notice's page. Throws MusterError("not-delivered") if a file with a secret is wrong. */
-export function requestFor(receiver: ReceiverConfig, notice: Notice, link: string): OutsideRequest {
+export function requestFor(receiver: ReceiverConfig, whole: Notice, link: string): OutsideRequest {
+  const notice = selectText(whole, receiver.quotes);
   switch (receiver.type) {
     case "json":
       return { url: receiver.url, body: jsonBody(notice, link), ...readLogin(receiver) };
@@ -22,6 +24,10 @@ export function requestFor(receiver: ReceiverConfig, notice: Notice, link: strin
       return { url: receiver.url, body: pagerdutyBody(shortenNotice(notice), link, key), secrets: [key] };
     }
   }
+}
+
+function selectText({ excerpts, ...notice }: Notice, quotes: boolean): Notice {
+  return { ...notice, text: quotes ? [notice.text, excerpts].filter(Boolean).join("\n") : omitQuotes(notice.text) };
 }
 
 function shortenNotice(notice: Notice): Notice {

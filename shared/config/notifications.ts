@@ -37,6 +37,8 @@ const filters = {
     .default([...NOTICE_EVENTS]),
   /** Default: all. */
   clusters: z.array(z.string()).min(1).optional(),
+  /** Also send what Muster quotes of logs, commands and queries. That may hold rows of a database. */
+  quotes: z.boolean().default(false),
 };
 
 const receiverSchema = z.discriminatedUnion("type", [

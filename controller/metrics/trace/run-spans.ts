@@ -1,8 +1,10 @@
 /** A run as spans: the run, its phases, and their commands. Folded from its log, so it works long afterwards. Pure. */
+
 import { createHash } from "node:crypto";
 import type { LogEntry } from "../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 import type { LogPage } from "../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
 import type { EntryType } from "../../run/log/log-entry.ts";
+import { omitQuotes } from "../../run/model/omit-quotes.ts";
 
 export interface Span {
   /** 16 digits. The same whenever the run is folded again. */
@@ -55,7 +57,7 @@ export function runTrace(
     },
     events: entries
       .filter(({ type }) => TOLD.has(type))
-      .map(({ atMs, type, says }) => ({ atMs: Number(atMs), name: type, says })),
+      .map(({ atMs, type, says }) => ({ atMs: Number(atMs), name: type, says: omitQuotes(says) })),
   };
   const phases: Span[] = [];
   const commands: Span[] = [];

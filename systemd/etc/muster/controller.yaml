@@ -82,6 +82,7 @@
 # NAME: a channel or service, with the file that holds its secret. For example:
 # oncall: {type: pagerduty, keyFile: /etc/muster/secrets/pagerduty}
 # chat: {type: slack, urlFile: /etc/muster/secrets/slack}
+# Quotes of logs, commands and queries may hold rows of a database, so a receiver gets them only with `quotes: true`.
 #  receivers: {}
 
 # Your own checks, which a cluster file can require before each turn of a roll: docs/rollouts.md. For example:

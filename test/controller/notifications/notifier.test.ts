@@ -41,6 +41,29 @@ test("a paused run: each service gets a body that it takes, with a link to the r
   expect(site.webhooks.arrived.find(({ path }) => path === "/json")?.headers.authorization).toBe(`Bearer ${SECRET}`);
 });
 
+const ROW = "4111111111111111";
+const DUPLICATE = `Duplicate entry '${ROW}' for key 'card'`;
+
+test.each([
+  ["a log", `bi-02 needs help. Its log says: ${DUPLICATE}`],
+  ["a command", `bi-02 needs help. The command says: ${DUPLICATE}`],
+  ["a query", `bi-02 needs help, blocked by query 7 (etl, 00:16:02: "SELECT "id" FROM t WHERE card = '${ROW}…`],
+])("what a pause and a verdict quote of %s reaches only a receiver that asks for it", async (_, reason) => {
+  const asking = { ...receivers().program, url: `${site.webhooks.url}/json/asking`, quotes: true };
+  const notifier = leader({ ...receivers(), asking });
+  const excerpts = [{ source: "error.log", lines: [`row of ${ROW}`] }];
+  happen({ type: "paused", rule: readPauseRule("hopeless"), reason, node: null, seen: null, excerpts });
+  for (const body of await arrivals(notifier, 5)) expect(JSON.stringify(body)).toContain("bi-02 needs help");
+  happen({ type: "run-ended", how: "failed", verdict: reason });
+  site.orchestrator.endedRuns = { stop: { failed: 1 } };
+  await arrivals(notifier, 15);
+  const quoting = site.webhooks.arrived.filter(({ body }) => JSON.stringify(body).includes(ROW));
+  expect(quoting).toMatchObject([
+    { path: "/json/asking", body: { text: `${reason}\nerror.log:\nrow of ${ROW}` } },
+    { path: "/json/asking", body: { text: reason } },
+  ]);
+});
+
 /** What the three services get when `who` asks for an approval. */
 async function askApproval(who: string, reason: string) {
   const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who, reason, ticket: "", options: NO_OPTIONS };
