@@ -35,6 +35,12 @@ export class Recorded {
     return this;
   }
 
+  /** Adds the JSON output of a probe that the capture lacks. */
+  add(node: string, probe: string, value: unknown): this {
+    Object.assign(this.#capture.nodes[node] ?? {}, { [probe]: { exit: 0, stdout: JSON.stringify(value), stderr: "" } });
+    return this;
+  }
+
   /** The probe was asked, and has failed. */
   fail(node: string, probe: string): this {
     this.#unknown.add(`${node} ${probe}`);

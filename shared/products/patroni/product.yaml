@@ -849,8 +849,15 @@ checks:
     passes: size(@archivers) == 0 || !(archiver.state in ["behind", "failing"])
     says: >-
       archiver.state == "behind" ? "is behind with its WAL archive, and its shutdown waits for the rest: " + archiver.says :
-      "is not archiving its WAL: " + archiver.says + ". A change of leader can leave a gap in the archive"
+      "is not archiving its WAL: " + archiver.says
     passesWhen: the waiting WAL files are archived
+  # The next leader archives only what it writes itself, unless it has archive_mode = always.
+  archive-whole:
+    verbs: [roll]
+    on: { is: leader }
+    passes: size(@archivers) == 0 || archiver.state != "failing"
+    says: '"is not archiving its WAL, so a switchover can leave a gap in the archive, past which no earlier backup can be restored"'
+    passesWhen: archive_command works again. If you override this, take a new base backup afterwards
   consumers-confirm:
     passes: "@hasNoSessions || !@consumers.exists(c, c.stalled)"
     says: >-
@@ -897,15 +904,14 @@ checks:
       is: '"runs work that its stop would interrupt: " + (@open + @changing).join(", ")'
     passesWhen: that work has ended
   slots-kept:
-    interrupts: true
     verbs: [roll]
     on: { is: leader }
     passes: "@hasNoSessions || size(@lostSlots) == 0"
     says:
       let:
         slots: '@lostSlots.map(s, s.name + " (" + s.kind + (s.active ? ", in use" : "") + ")").join(", ")'
-      is: '"has replication slots that the next leader will lack: " + @slots + ". Their consumers would miss changes. To keep them, list them under slots with patronictl edit-config"'
-    passesWhen: they are listed under slots in Patroni's dynamic configuration
+      is: '"has replication slots that the next leader will lack: " + @slots + ". Their consumers would miss changes"'
+    passesWhen: they are listed under slots with patronictl edit-config, or dropped if nobody needs them
 
 health:
   serves: [{ of: { roles: [member] }, show: serving, enough: 1, else: no member confirms writes }]
@@ -936,7 +942,7 @@ health:
       cost: Patroni does not let a member lead that cannot use its required watchdog, so a failover or restart may end without a leader.
       remedy: On that member, load the watchdog's kernel module, and let Patroni's user write to watchdog.device.
     archive-fails:
-      from: [archiver-ends, archive-current]
+      from: [archiver-ends, archive-current, archive-whole]
       unless: archiver.state == "behind"
       cost: Backups cannot be restored to the present, and WAL piles up until the disk is full. A shutdown may hang.
       remedy: Read the error of archive_command in PostgreSQL's log, and make the archive reachable again. Never delete files from pg_wal.
@@ -951,7 +957,7 @@ health:
   ignores:
     # The rule replays reports a replay that PostgreSQL will not free by itself.
     work: [successor-replays, streams-confirm]
-    setup: [synchronous-strict]
+    setup: [synchronous-strict, slots-kept]
     step: [successor-stays, commits-wait]
     nodes: [member-floor, others-up, others-serve, replica-lag, data-missing, volume-missing]
 

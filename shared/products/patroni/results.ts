@@ -18,7 +18,7 @@ export const inspections = {
     certificates: z.string(),
     hba: z.string(),
     hbaAtStart: z.string(),
-    /** Missing if the configuration does not load. `store`: its kind, and the prefix of the keys in it. */
+    /** Missing if the configuration does not load. `store`: its kind, its addresses, and the prefix of the keys in it. */
     identity: z.object({ name: z.string(), scope: z.string(), data: z.string(), store: z.string() }).optional(),
   }),
 };

@@ -22,7 +22,7 @@ beforeEach(() => restore(hosts, database), WITHIN_MS);
 afterEach(expectNoHarm, WITHIN_MS);
 
 const limit = { timeout: WITHIN_MS };
-const DETACHED = 130;
+const [REFUSED, DETACHED] = [3, 130];
 const { data, programs } = selectPaths(variant);
 const edit = (file: string, script: string) => ({
   cause: `cp ${file} /root/kept; sed -i '${script}' ${file}`,
@@ -87,9 +87,10 @@ test("the plan names a backup, a long transaction and a logical slot, and the ro
         `${leader} runs work that its stop would interrupt: a trans`,
       ),
     );
-    const plan = await expectExit(DETACHED, `roll ${SCOPE} --nodes ${leader} --yes --detach`);
+    const roll = `roll ${SCOPE} --nodes ${leader} --yes --detach`;
+    expect(await expectExit(REFUSED, roll)).toContain("the next leader will lack: feed (logical, in use). ");
+    const plan = await expectExit(DETACHED, `${roll} --override slots-kept`);
     expect(plan).toContain(`${leader} runs a backup: pg_basebackup`);
-    expect(plan).toContain("the next leader will lack: feed (logical, in use). ");
     await until("the run waits", SEEN_WITHIN_MS, async () =>
       (await expectExit(0, `why ${SCOPE}`)).includes(`Before the stop: ${leader} runs a backup`),
     );

@@ -28,9 +28,11 @@ const playHost = (print: (argv: readonly string[]) => string, files: Record<stri
 
 const STATISTICS = "/run/postgresql/14-main.pg_stat_tmp";
 
-function playMember(major: string, parameters: object = {}, error?: object): InspectedHost {
+const STORE = { hosts: ["https://u:s3cret@a:443", "[fd00::1]"] };
+
+function playMember(major: string, parameters: object = {}, error?: object, etcd3: object = STORE): InspectedHost {
   const settings = {
-    ...{ scope: "main", restapi: { listen: "[::]:8018" }, etcd3: { hosts: ["https://u:s3cret@a:443", "[fd00::1]"] } },
+    ...{ scope: "main", restapi: { listen: "[::]:8018" }, etcd3 },
     postgresql: { listen: "10.0.0.1,10.0.0.2:5433", data_dir: "/data", bin_dir: "/bin", parameters },
   };
   const loaded = JSON.stringify({ settings, stores: ["etcd3"], parameters, error });
@@ -56,6 +58,16 @@ test("a member's addresses are found without the store's login", async () => {
     port: "5433",
     superuserHost: "10.0.0.1",
   });
+});
+
+test("a member that names another etcd has another identity, and one that only respells it has not", async () => {
+  const readStore = async (etcd3: object) =>
+    (await listPaths(playMember("15", {}, undefined, etcd3), {})).identity?.store;
+  const own = await readStore(STORE);
+  expect(own).toBe("etcd3 at [fd00::1]:2379, a:443 under /service");
+  expect(await readStore({ hosts: "[fd00::1]:2379,A:443", protocol: "https" })).toBe(own);
+  for (const other of [{ hosts: ["b:443"] }, { host: "a:2379" }, { srv: "example.com" }])
+    expect(await readStore(other)).not.toBe(own);
 });
 
 test("an error of the loader quotes no password", async () => {

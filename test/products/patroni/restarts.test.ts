@@ -125,7 +125,7 @@ const IF_NEEDED = { ifNeeded: true };
 
 test.each([
   ["restart", 41, 14],
-  ["roll", 44, 17],
+  ["roll", 45, 17],
 ])("a step of a %s takes at most %i probes, of which %i may start a process", async (verb, probes, programs) => {
   const fleet = createFleet();
   fleet.hosts.tookMs = 500;

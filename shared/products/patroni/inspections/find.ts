@@ -15,8 +15,8 @@ import {
   resolveLinks,
   SYSTEM_TOOL,
 } from "../configuration.ts";
+import { listStoreServers } from "../store.ts";
 
-const STORE_PORTS = { etcd: 2379, etcd3: 2379, consul: 8500, zookeeper: 2181 };
 const UNSUPPORTED_SECTIONS = ["citus", "raft", "kubernetes"];
 const LOCAL_HOSTS = ["", "*", "::", "0.0.0.0", "127.0.0.1", "localhost"];
 const MOST_FILES = 32;
@@ -67,19 +67,6 @@ async function findCommand(host: InspectedHost, pid: string): Promise<ServerComm
       origin: "process",
     };
   }
-}
-
-/** As HOST:PORT, without the login that a URL may have. */
-function listStoreServers({ get }: Configuration): string[] {
-  return Object.entries(STORE_PORTS).flatMap(([store, usualPort]) =>
-    get(...["proxy", "url", "hosts", "host"].map((key) => `${store}.${key}`))
-      .replaceAll(/\/\/[^/]*@/g, "//")
-      .split(",")
-      // With the scheme http or https, the parser would drop the ports 80 and 443.
-      .flatMap((server) => URL.parse(`store://${server.trim().split("://").at(-1)}`) ?? [])
-      .filter(({ hostname }) => hostname !== "")
-      .map(({ hostname, port }) => `${hostname.toLowerCase()}:${port || get(`${store}.port`) || usualPort}`),
-  );
 }
 
 interface Address {

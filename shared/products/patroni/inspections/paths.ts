@@ -9,6 +9,7 @@ import { type Configuration, loadConfiguration, PROGRAMS, StartFault } from "../
 import { examinePostgres } from "../examine-postgres.ts";
 import type { Results } from "../results.ts";
 import { addCreatedFolder, type StartPaths } from "../start-paths.ts";
+import { nameStore } from "../store.ts";
 
 export const inspect: Inspection<Results["patroni/paths"]> = async (host, { known }) => {
   const paths: StartPaths = { reads: [], writes: [], creates: [], certificates: [], hba: [], hbaAtStart: [] };
@@ -40,12 +41,6 @@ export const inspect: Inspection<Results["patroni/paths"]> = async (host, { know
     ...(identity && { identity }),
   };
 };
-
-/** Members that differ in this do not see each other, so each elects a leader. */
-function nameStore({ get, stores = [] }: Configuration): string {
-  const namespace = (get("namespace") || "service").split("/").filter(Boolean).join("/");
-  return `${stores.join(" or ")} under /${namespace}`;
-}
 
 async function examinePatroni(host: InspectedHost, config: Configuration, paths: StartPaths): Promise<void> {
   const { get, getPath, settings, stores = [] } = config;
