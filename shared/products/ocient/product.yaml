@@ -1045,7 +1045,15 @@ notes:
     on: { roles: [sql] }
     says: >-
       size(@runningPipelines) == 0 ? [] :
-      ["resumes pipelines without the options of their last start, such as an error limit. A transactional pipeline may lose its unfinished load"]
+      ["resumes pipelines without the options of their last start, such as an error limit"]
+  # Muster does not read which pipelines are transactional. One that is not stopped first ends with the nodes.
+  pipeline-loads:
+    verbs: [stop, restart]
+    once: true
+    on: { roles: [sql] }
+    says: >-
+      size(@runningPipelines) == 0 ? [] :
+      ["lists pipelines that this stop ends: " + @runningPipelines.join(", ") + ". One that is transactional MAY LOSE ITS UNFINISHED LOAD: let it finish first"]
   handshake:
     verbs: [start, stop, restart, roll, quiesce]
     once: true
@@ -1184,7 +1192,7 @@ shortcuts:
     cost: "SIGKILL in place of the quiesce, so running queries and loads fail"
   leave-pipelines:
     set: { pipelines: false }
-    cost: "data pipelines are not stopped first, so any that fail must be started by hand"
+    cost: "data pipelines are not stopped first, so any that fail must be started by hand, and a transactional one may lose its unfinished load"
 
 boot: { units: [{ unit: "{rolehostdUnit}" }], alsoHeld: [{ unit: "{latUnit}", on: [loader] }] }
 

@@ -44,6 +44,14 @@ test.each([{}, { graceful: true }])(
   },
 );
 
+test.each([true, false])(
+  "with pipelines=%s, the plan of a stop names the loads that it may lose",
+  async (pipelines) => {
+    const { notes } = await sceneWith().fleet.plan("stop", { set: { pipelines } });
+    expect(notes.join("\n")).toMatch(/shop.orders, web.clicks. One that is transactional MAY LOSE ITS UNFINISHED LOAD/);
+  },
+);
+
 test.each([9, 10, 12])("a restart resumes them, if the controller dies at event %i", async (n) => {
   const scene = sceneWith(USUAL, ["*:pipelines-lower-case"]);
   await killAt(scene, "restart", n);
