@@ -500,7 +500,7 @@ rules:
       let:
         wasChecked: '!node.unread.exists(probe, probe in ["unit", "ports", "processes"])'
         isStopped: '@down && ports.ports.all(p, p.state == "closed") && size(@servers) == 0'
-      is: '@wasChecked && @isStopped || peers.exists(p, p.unit.active == "active")'
+      is: '@wasChecked && @isStopped || peers.exists(p, has(p.unit) && p.unit.active == "active")'
     unknown: pass # a silent host does not tell
     says: '"is left out, and was not seen stopped: if it still takes writes, the others become a second cluster beside it"'
     passesWhen: it is not left out, or you know that it is off

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { CLIENT } from "../three-nodes/database.ts";
 import { untilItWrites } from "../three-nodes/judge.ts";
-import { planOfStart, restore } from "../three-nodes/shared-cluster.ts";
+import { muster, planOfStart, restore } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { NODES } from "./configuration.ts";
 import { DATA, LONG, query, readRows } from "./database.ts";
@@ -19,14 +19,20 @@ test("a member with five more writes joins only with a full copy", limit, async 
   await runShell("gal-1", "systemctl stop mariadb");
   await query(hosts, "gal-3", STRAY.map((number) => `insert into shop.writes (number) values (${number});`).join(""));
   await Promise.all(["gal-2", "gal-3"].map((host) => hosts.crash(host)));
-  await runMuster("start shop --yes --without gal-2,gal-3 --leader gal-1 --override left-out-runs");
+  const start = "start shop --without gal-2,gal-3 --leader gal-1 --override left-out-runs";
+  await until("both agents count as silent", LONG.deadlineMs, async () => {
+    const { exitCode, stdout } = await muster(hosts, `plan ${start}`);
+    return exitCode === 0 || !stdout.includes("its agent reports that it runs");
+  });
+  await runMuster(`${start} --yes`);
   await signalClient("CONT");
   await untilItWrites(hosts);
 
   await Promise.all(["gal-2", "gal-3"].map((host) => hosts.start(host)));
-  await until("their positions are recovered", LONG.deadlineMs, async () =>
-    (await planOfStart(hosts, database)).refused.every(({ rule }) => rule === "missed-bootstrap"),
-  );
+  await until("their positions are recovered", LONG.deadlineMs, async () => {
+    const { refused } = await planOfStart(hosts, database);
+    return refused.every(({ rule, message }) => rule === "missed-bootstrap" && !message.includes("cannot be checked"));
+  });
   expect(await runShell("gal-3", `cat ${DATA}/grastate.dat`)).toContain("safe_to_bootstrap: 0");
   const refusal = await runMuster("start shop --yes", REFUSED);
   expect(refusal).toMatch(/gal-3 was left out when the cluster was bootstrapped at seqno \d+, and has seqno \d+/);

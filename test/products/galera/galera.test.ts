@@ -309,3 +309,13 @@ describe("a member that was left out of a bootstrap after a crash", () => {
     expect(hosts.harm).toEqual([]);
   });
 });
+
+test("two silent members that are left out each refuse a bootstrap, as one does", async () => {
+  const { fleet, hosts } = scene();
+  hosts.loseEverything();
+  const probe = hosts.probe.bind(hosts);
+  hosts.probe = async (node, name) => (node === "n1" ? await probe(node, name) : unknown("no answer"));
+  await fleet.pass(60_000);
+  const { refused } = await fleet.plan("start", { without: ["n2", "n3"], leader: "n1" });
+  expect(refused.map(({ override }) => override)).toEqual(["left-out-runs:n2", "left-out-runs:n3"]);
+});
