@@ -7,6 +7,7 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "agent-silent": "The agent of a host does not answer, so nothing is known about its nodes.",
   "agent-unreachable": "An agent reports, but the controller cannot call it.",
   blocked: "Something on the host keeps a node from its target state, and no command of Muster would help.",
+  "boot-unsafe": "After a power-off, an enabled unit would start its node at boot, in no order.",
   "cannot-finish": "The run would wait for something that cannot happen without nodes that stay down.",
   "cannot-patch": "A host's `agent.yaml` lacks a safe command to patch or reboot, or its agent is too old.",
   "cannot-power-off": "A host's `agent.yaml` lacks a safe `power.powerOff`.",

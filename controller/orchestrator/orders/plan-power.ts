@@ -21,6 +21,7 @@ import { refuse } from "./begin-step.ts";
 import { findHoldObstacles } from "./boot-holds.ts";
 import type { InspectedHost, OrderContext } from "./inspect-hosts.ts";
 import { describeAgent, inspectPower, isControlHost, refusePowerOff, whyCannotPowerOff } from "./inspect-hosts.ts";
+import { refuseUnsafeBoots } from "./unsafe-boots.ts";
 
 /** Refusals of a start that no boot ends. The others are checked when the hosts are up. */
 const LASTING = ["no-procedure", "no-such-node", "no-selection", "definition-invalid", "host-drained", "needs-down"];
@@ -49,6 +50,7 @@ export async function addPowerSteps(
     const held = step.clusters.filter((name) => holds.get(name)?.size === 0);
     return held.length > 0 ? { ...step, holds: held } : step;
   });
+  const unsafeBoots = await refuseUnsafeBoots(context, powered, options);
   const { steps, plans } = options.powerOff
     ? planStops(context, planned, hosts, powered)
     : planStarts(context, planned, hosts, powered, options);
@@ -69,7 +71,8 @@ export async function addPowerSteps(
     ),
     steps,
     plans: plans.map((plan) => {
-      const judged = applyOverrides(shownWith.get(plan)?.flatMap(({ refused }) => refused) ?? [], options.overrides);
+      const ofHosts = shownWith.get(plan)?.flatMap(({ refused }) => refused) ?? [];
+      const judged = applyOverrides(ofHosts.concat(unsafeBoots.get(plan.cluster) ?? []), options.overrides);
       const overridden = [...plan.overridden, ...judged.overridden];
       const refused = [...plan.refused, ...unread, ...judged.refused];
       return describeHold({ ...plan, overridden, refused }, holds.get(plan.cluster), options);

@@ -1,0 +1,44 @@
+/** Refuses to power hosts off whose next boot would start a cluster in no order, where its definition says what that can cost. */
+
+import { findBootHold } from "../../../shared/boot-holds.ts";
+import { adviseBootSetup } from "../../../shared/definition/boot-setup.ts";
+import type { PoweredHost } from "../../orders/plans/sequence-power.ts";
+import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
+import type { OrderContext } from "./inspect-hosts.ts";
+
+const BOOT_UNSAFE = "boot-unsafe";
+
+/** By cluster. A stop with a deadline asks no host, and a unit whose state cannot be read refuses nothing. */
+export async function refuseUnsafeBoots(
+  { agents, clusters, observations }: OrderContext,
+  steps: readonly PoweredHost[],
+  { powerOff, withinMs, unattended, set }: PlanOptions,
+): Promise<ReadonlyMap<string, Refusal>> {
+  if (!powerOff || withinMs !== undefined || unattended || set?.holdAutostart === true) return new Map();
+  const reading = steps
+    .filter(({ leftOn }) => leftOn === undefined)
+    .map(async ({ host }) => {
+      const { bootUnits = [] } = (await agents.hostFacts(host).catch(() => null)) ?? {};
+      const holds = observations.agents.get(host)?.heartbeat.holds ?? [];
+      return bootUnits.filter(({ cluster, node }) => !findBootHold(holds, cluster, node));
+    });
+  const byCluster = Map.groupBy((await Promise.all(reading)).flat(), ({ cluster }) => cluster);
+  const refusals = [...byCluster].flatMap(([name, units]): [string, Refusal][] => {
+    const known = clusters.known.get(name);
+    if (!known || known.cluster.nodes.length === 1 || known.cluster.options.holdAutostart === true) return [];
+    const { disable, risk } = adviseBootSetup(known.definition, units);
+    if (disable.length === 0) return [];
+    const enabled = listed([...new Set(disable.map(({ unit }) => unit))]);
+    const nodes = listed([...new Set(disable.map(({ node }) => node))]);
+    const refusal: Refusal = {
+      rule: BOOT_UNSAFE,
+      message: `${enabled} is enabled, so the next boot starts ${nodes} without Muster: ${risk}`,
+      passesWhen:
+        "you add --hold-autostart, so that only muster start brings the cluster back; or the unit is disabled",
+      override: BOOT_UNSAFE,
+    };
+    return [[name, refusal]];
+  });
+  return new Map(refusals);
+}
