@@ -117,3 +117,11 @@ test("`muster trace` reads the run's log and says what it sent", async () => {
     await fleet.stop();
   }
 });
+
+test("a pause is sent without the line of the log that it quotes", async () => {
+  const whole = page();
+  const pause = { ...whole.entries[0], type: "paused", says: "bi-02 needs help. Its log says: Duplicate entry 4111" };
+  await sendTrace(runTrace({ ...whole, entries: [...whole.entries, pause] } as LogPage), collector.url, "");
+  expect(JSON.stringify(received())).toContain("bi-02 needs help");
+  expect(JSON.stringify(received())).not.toContain("Duplicate entry");
+});
