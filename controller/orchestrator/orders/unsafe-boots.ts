@@ -1,6 +1,6 @@
 /** Refuses to power hosts off whose next boot would start a cluster in no order, where its definition says what that can cost. */
 
-import { findBootHold } from "../../../shared/boot-holds.ts";
+import { findNode } from "../../../shared/cluster/cluster.ts";
 import { adviseBootSetup } from "../../../shared/definition/boot-setup.ts";
 import type { PoweredHost } from "../../orders/plans/sequence-power.ts";
 import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
@@ -11,7 +11,7 @@ const BOOT_UNSAFE = "boot-unsafe";
 
 /** By cluster. A stop with a deadline asks no host, and a unit whose state cannot be read refuses nothing. */
 export async function refuseUnsafeBoots(
-  { agents, clusters, observations }: OrderContext,
+  { agents, clusters, holds }: OrderContext,
   steps: readonly PoweredHost[],
   { powerOff, withinMs, unattended, set }: PlanOptions,
 ): Promise<ReadonlyMap<string, Refusal>> {
@@ -19,15 +19,18 @@ export async function refuseUnsafeBoots(
   const reading = steps
     .filter(({ leftOn }) => leftOn === undefined)
     .map(async ({ host }) => {
-      const { bootUnits = [] } = (await agents.hostFacts(host).catch(() => null)) ?? {};
-      const holds = observations.agents.get(host)?.heartbeat.holds ?? [];
-      return bootUnits.filter(({ cluster, node }) => !findBootHold(holds, cluster, node));
+      const facts = await agents.hostFacts(host).catch(() => null);
+      return facts?.bootUnits ?? [];
     });
   const byCluster = Map.groupBy((await Promise.all(reading)).flat(), ({ cluster }) => cluster);
   const refusals = [...byCluster].flatMap(([name, units]): [string, Refusal][] => {
     const known = clusters.known.get(name);
     if (!known || known.cluster.nodes.length === 1 || known.cluster.options.holdAutostart === true) return [];
-    const { disable, risk } = adviseBootSetup(known.definition, units);
+    const unheld = units.filter((unit) => {
+      const node = findNode(known.cluster, unit.node);
+      return node !== undefined && !holds.isHeldAtBoot(name, node);
+    });
+    const { disable, risk } = adviseBootSetup(known.definition, unheld);
     if (disable.length === 0) return [];
     const enabled = listed([...new Set(disable.map(({ unit }) => unit))]);
     const nodes = listed([...new Set(disable.map(({ node }) => node))]);
