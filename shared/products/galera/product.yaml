@@ -282,6 +282,8 @@ values:
   members: "@listed.filter(m, !(m.name in @arbitrators))"
 
   nameless: saved.uuid.startsWith("00000000-0000-0000-")
+  # No recovery runs while another member is up.
+  hasPosition: saved.seqno != "-1" || !("recovered" in node.unread)
   position:
     cases:
       - when: "@nameless"
@@ -482,17 +484,18 @@ rules:
       any:
         - "!node.missedBootstrap || !@down"
         - has(node.failed.saved) && node.failed.saved.contains("grastate.dat is missing") || @nameless
-        - size(node.bootstrappedAt) > 0 && @position <= node.bootstrappedAt[0]
+        - size(node.bootstrappedAt) > 0 && @hasPosition && @position <= node.bootstrappedAt[0]
     says:
       let:
-        seqnos: '" at seqno " + string(int(node.bootstrappedAt[0])) + ", and has seqno " + string(int(@position))'
+        own: '@hasPosition ? ", and has seqno " + string(int(@position)) : ", and a crash has left its own seqno unknown"'
+        seqnos: '" at seqno " + string(int(node.bootstrappedAt[0])) + @own'
       is: >-
         "was left out when the cluster was bootstrapped" + (size(node.bootstrappedAt) > 0 ? @seqnos : "") +
         ": it may hold other writes under the same numbers, which Galera does not notice"
     passesWhen: >-
       you have backed up its data folder and then removed {state} there. It joins with a full copy, and its own last writes are only in that backup.
-      If it has been a member since that bootstrap, override this rule instead
-    checkedWhen: its seqno can be compared with that of the bootstrap that it was left out of. After a crash, only muster start recovers it
+      Override this rule only if it has been a member since, or if galera_recovery there prints no higher seqno than the bootstrap had
+    checkedWhen: its grastate.dat can be read. It was left out of a bootstrap, so it may hold other writes than the cluster
   left-out-runs:
     verbs: [start]
     about: left-out

@@ -29,14 +29,14 @@ test("a member with five more writes joins only with a full copy", limit, async 
   await untilItWrites(hosts);
 
   await Promise.all(["gal-2", "gal-3"].map((host) => hosts.start(host)));
-  await until("their positions are recovered", LONG.deadlineMs, async () => {
+  await until("they are seen stopped", 90_000, async () => {
     const { refused } = await planOfStart(hosts, database);
     return refused.every(({ rule, message }) => rule === "missed-bootstrap" && !message.includes("cannot be checked"));
   });
   expect(await runShell("gal-3", `cat ${DATA}/grastate.dat`)).toContain("safe_to_bootstrap: 0");
   const refusal = await runMuster("start shop --yes", REFUSED);
-  expect(refusal).toMatch(/gal-3 was left out when the cluster was bootstrapped at seqno \d+, and has seqno \d+/);
-  await runMuster("restart shop --yes", REFUSED);
+  expect(refusal).toMatch(/gal-3 was left out when the cluster was bootstrapped at seqno \d+/);
+  expect(await runMuster("plan restart shop", REFUSED)).toContain("missed-bootstrap");
 
   for (const host of ["gal-2", "gal-3"]) await runShell(host, `rm ${DATA}/grastate.dat`);
   await runMuster("start shop --yes");

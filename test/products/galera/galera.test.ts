@@ -78,7 +78,9 @@ class Galera extends ScriptedHosts {
       case "saved":
         return this.#saved(node);
       case "recovered":
-        return isUp || this.left[node] !== "crashed" ? undefined : { uuid: this.ID, seqno: this.seqno[node] };
+        return this.up().length > 0 || this.left[node] !== "crashed"
+          ? undefined
+          : { uuid: this.ID, seqno: this.seqno[node] };
       case "wsrep":
         return isUp ? this.#status(node) : undefined;
       default:
@@ -264,7 +266,7 @@ test("members that are up at a start are left alone, and the others join them", 
 describe("a member that was left out of a bootstrap after a crash", () => {
   const WITHOUT = { without: ["n3"], leader: "n1", overrides: ["left-out-runs:n3"] };
 
-  async function bootstrapWithout(seqno: number) {
+  async function bootstrapWithout(seqno: number, left: "cleanly" | "crashed" = "crashed") {
     const { fleet, hosts } = scene();
     const run = async (...request: Parameters<typeof fleet.start>): Promise<void> => {
       await fleet.start(...request);
@@ -274,6 +276,7 @@ describe("a member that was left out of a bootstrap after a crash", () => {
       (await fleet.plan(verb)).refused.map(({ override, rule }) => override ?? rule);
     hosts.seqno.n3 = seqno;
     hosts.loseEverything();
+    hosts.left.n3 = left;
     await fleet.pass(60_000);
     await run("start", WITHOUT);
     hosts.write();
@@ -284,7 +287,10 @@ describe("a member that was left out of a bootstrap after a crash", () => {
   test("is refused if it has more writes, until it takes a full copy", async () => {
     const { fleet, hosts, run, listRules } = await bootstrapWithout(105);
     expect((await fleet.plan("start")).refused).toMatchObject([
-      { override: "missed-bootstrap:n3", message: expect.stringContaining("at seqno 100, and has seqno 105") },
+      {
+        override: "missed-bootstrap:n3",
+        message: expect.stringContaining("at seqno 100, and a crash has left its own"),
+      },
     ]);
     for (const verb of ["restart", "roll"]) expect(await listRules(verb)).toContain("missed-bootstrap:n3");
     hosts.ids.n3 = ZERO;
@@ -303,8 +309,10 @@ describe("a member that was left out of a bootstrap after a crash", () => {
     expect(await listRules("start")).toEqual(["missed-bootstrap:n3"]);
   });
 
-  test("joins if it has no write that the bootstrap lacked", async () => {
-    const { hosts, run } = await bootstrapWithout(100);
+  test("joins after a clean stop, unless it has a write that the bootstrap lacked", async () => {
+    const { refused } = await (await bootstrapWithout(105, "cleanly")).fleet.plan("start");
+    expect(refused).toMatchObject([{ message: expect.stringContaining("at seqno 100, and has seqno 105") }]);
+    const { hosts, run } = await bootstrapWithout(100, "cleanly");
     await run("start");
     expect(hosts.harm).toEqual([]);
   });
