@@ -16,8 +16,13 @@ export async function refuseUnsafeBoots(
   { powerOff, withinMs, unattended, set }: PlanOptions,
 ): Promise<ReadonlyMap<string, Refusal>> {
   if (!powerOff || withinMs !== undefined || unattended || set?.holdAutostart === true) return new Map();
+  // Reading a host's facts starts a process there.
+  const hasRisk = (name: string): boolean => {
+    const definition = clusters.known.get(name)?.definition;
+    return definition !== undefined && adviseBootSetup(definition, []).risk !== "";
+  };
   const reading = steps
-    .filter(({ leftOn }) => leftOn === undefined)
+    .filter((step) => step.leftOn === undefined && step.clusters.some(hasRisk))
     .map(async ({ host }) => {
       const facts = await agents.hostFacts(host).catch(() => null);
       return facts?.bootUnits ?? [];
