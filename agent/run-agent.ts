@@ -29,6 +29,7 @@ import { agentService } from "./api/service.ts";
 import { findBootEntries } from "./boot/boot-entries.ts";
 import { commandSlug } from "./commands/command-id.ts";
 import { Commands } from "./commands/commands.ts";
+import { findDependentNodes } from "./commands/dependent-nodes.ts";
 import { detachedRunner } from "./commands/execution/detached-runner.ts";
 import { createLaunchTrial } from "./commands/execution/launch-trial.ts";
 import { Output, sweepOutputs } from "./commands/execution/output.ts";
@@ -59,6 +60,7 @@ import { HostServers } from "./servers/host-servers.ts";
 import { BOOTED_BY_SYSTEMD } from "./servers/search-servers.ts";
 import { openHoldFiles } from "./systemd/hold-files.ts";
 import type { UnitManager } from "./systemd/manager.ts";
+import { readDependents } from "./systemd/read-dependents.ts";
 import { SkippedUnits } from "./systemd/skipped-units.ts";
 import { runTrialUnit } from "./systemd/trial-unit.ts";
 
@@ -217,6 +219,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     hostFacts,
     controlUnits,
     findServers: () => started().findServers(),
+    findDependents: rehearsal ? undefined : (nodes) => findDependentNodes(nodes, rules, readDependents),
     log,
     onRemovedControllers,
   });

@@ -15,6 +15,7 @@ import { AGENT_SERVICE, AgentClient } from "../../shared/wire/agent-client.ts";
 import type { AgentHandlers } from "../../shared/wire/generated/muster/agent/v1/Agent.ts";
 import type { CommandInput as WireCommand } from "../../shared/wire/generated/muster/agent/v1/Command.ts";
 import type { CommandUpdateInput as WireUpdate } from "../../shared/wire/generated/muster/agent/v1/CommandUpdate.ts";
+import type { DependentNodes } from "../../shared/wire/generated/muster/agent/v1/DependentNodes.ts";
 import type { Fence as WireFence } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { HostFactsResponse } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
 import type { Look as WireLook } from "../../shared/wire/generated/muster/agent/v1/Look.ts";
@@ -41,6 +42,8 @@ export interface AgentServiceDependencies {
   readonly hostFacts: () => Promise<HostFactsResponse>;
   readonly controlUnits?: () => string[];
   readonly findServers?: () => Promise<RunningServers>;
+  /** Left out on a host whose nodes run without systemd. */
+  readonly findDependents?: ((nodes: readonly NodeRef[]) => Promise<DependentNodes>) | undefined;
   readonly tryLaunch?: TryLaunch | undefined;
   readonly log: Logger;
   /** Gets the keys of removed controllers that an accepted call names. */
@@ -86,6 +89,9 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
         hostCommands: HOST_ACTIONS.map((action) => describeHostCommand(commands.patching, action)),
         controlUnits: dependencies.controlUnits?.() ?? [],
         servers: (request.withServers && (await dependencies.findServers?.())) || null,
+        dependents: request.withDependents
+          ? ((await dependencies.findDependents?.(dependencies.listNodes?.() ?? [])) ?? { found: [], error: "" })
+          : null,
         open: commands.open().map(encodeCommand),
       };
     }, onError),

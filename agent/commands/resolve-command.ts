@@ -115,9 +115,14 @@ export function isOfStop({ node, action }: CommandRequest, rules: HostRules): bo
 }
 
 /** The units that run the node on this host. Throws MusterError("bad-parameter"). */
-export function listNodeUnits(node: NodeRef, definition: Definition, rules: HostOptions): string[] {
+export function listNodeUnits(
+  node: NodeRef,
+  definition: Definition,
+  rules: HostOptions,
+  listTemplates: typeof listHeldUnits = listHeldUnits,
+): string[] {
   const context = templateContext(definition, optionsHere(node, definition, rules), { node: node.node, ...node.keys });
-  return listHeldUnits(definition, node.roles).map((unit) => resolveTemplate(unit, context));
+  return listTemplates(definition, node.roles).map((unit) => resolveTemplate(unit, context));
 }
 
 /** What gives away a boot entry of the node: the names of the product and its programs, and the folder and user of its processes. Throws MusterError("bad-parameter"). */

@@ -64,7 +64,7 @@ export interface Agents {
   describe(
     host: string,
     routine?: boolean,
-    asked?: { readonly tasks: string[]; readonly cluster: string },
+    asked?: { readonly tasks: string[]; readonly cluster: string; readonly withDependents?: boolean },
   ): Promise<Description>;
   /** What runs on a host. `servers` is null from an agent that is too old to search. */
   findServers(host: string): Promise<Pick<Description, "servers" | "open">>;

@@ -3,6 +3,7 @@
 import type { BootSetup } from "../../shared/definition/boot-setup.ts";
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import { describeError } from "../../shared/text.ts";
+import type { DependentNodes } from "../../shared/wire/generated/muster/agent/v1/DependentNodes.ts";
 import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
@@ -96,6 +97,8 @@ export interface HostFact {
   /** What hinders the agent; empty if nothing. */
   readonly problem: string;
   readonly system: Attempt<HostFacts>;
+  /** Only of a host that answers and has several nodes: those that systemd stops along with another. */
+  readonly dependents?: DependentNodes;
   /** Null where calls need no certificate, as in a rehearsal. */
   readonly certificateUntilMs: number | null;
 }

@@ -1,6 +1,6 @@
 /** Collects facts about hosts and nodes, with calls that every released agent knows. Never requests an intrusive probe. */
 
-import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, findNode } from "../../shared/cluster/cluster.ts";
 import { adviseBootSetup, type BootUnit, listBootUnits } from "../../shared/definition/boot-setup.ts";
 import { freeNames } from "../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
@@ -21,6 +21,7 @@ import { evaluateOnNode, ROLL_CALL_PROBE } from "../observations/node-evaluation
 import { noObservations, type Reading } from "../observations/observation-reader.ts";
 import type { Orchestrator } from "../orchestrator/orchestrator.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import { askDependentNodes } from "../orchestrator/planning/ask-dependent-units.ts";
 import { listBootFindings } from "../plan/checks/boot-checks.ts";
 import { evaluateCheck, listCheckProbes, listChecks } from "../plan/checks/stop-checks.ts";
 import { canDrain, isRollHalf } from "../plan/drain/roll-halves.ts";
@@ -74,23 +75,35 @@ async function inspectHosts(
       ? first
       : await attempt(() => agents.describe(host));
   };
+  const placed = orchestrator.clusters().flatMap((known) => known.cluster.nodes.map(({ host }) => ({ host, known })));
+  const clustersOn = Map.groupBy(placed, ({ host }) => host);
   const callHost = async (host: string) => {
     const removed = orchestrator.isRemoved(host);
     const call = removed ? ({ ok: false, error: "" } as const) : await describe(host);
-    return { host, removed, call, system: call.ok ? await attempt(() => agents.hostFacts(host)) : call };
+    const system = call.ok ? await attempt(() => agents.hostFacts(host)) : call;
+    const here = clustersOn.get(host)?.map(({ known }) => known) ?? [];
+    if (!call.ok || here.length < 2) return { host, removed, call, system };
+    const { found, error } = await askDependentNodes(agents, host);
+    // An agent may still know a node that has left its cluster file.
+    const isHere = (name: string, node: string): boolean =>
+      here.some(({ cluster }) => cluster.name === name && findNode(cluster, node)?.host === host);
+    const declared = found.filter(
+      (one) => isHere(one.cluster, one.node) && isHere(one.stoppedCluster, one.stoppedNode),
+    );
+    return { host, removed, call, system, dependents: { found: declared, error } };
   };
   const called = await Promise.all(hosts.map((host) => turns.take(() => callHost(host))));
   const hasNats = () => orchestrator.natsAwaySince() === null;
   // An agent that has just ended still counts as present: only a new heartbeat proves this direction.
   if (hasNats()) await presence.collect(called.filter(({ call }) => call.ok).map(({ host }) => host));
   const validUntil = certificates?.validUntil;
-  return called.map(({ host, removed, call, system }) => {
+  return called.map(({ host, removed, call, ...answers }) => {
     const latest = observations.agents.get(host);
     // An agent without pulses may be too old to send a heartbeat on request.
     const isHeard =
       findPresence(host) === "present" && (latest !== before.get(host) || (call.ok && !latest?.heartbeat.pulseMs));
     return {
-      ...{ host, removed, call, system },
+      ...{ host, removed, call, ...answers },
       reports: !hasNats() ? "unknown" : isHeard ? "yes" : latest ? "no" : "never",
       version: call.ok ? call.value.version : (latest?.heartbeat.version ?? ""),
       problem: isHeard ? (latest?.heartbeat.degraded ?? "") : "",

@@ -7,6 +7,7 @@ import type { HostFacts } from "../agents/agents.ts";
 import type { UpsProblemCode } from "../health/ups-problems.ts";
 import { hasEnded } from "../observations/observation-reader.ts";
 import { workTogether } from "../observations/version-gap.ts";
+import { describeLinks } from "../plan/checks/dependent-units.ts";
 import { clusterState } from "../plan/node-states.ts";
 import { shortList } from "../run/model/truncate-evidence.ts";
 import type {
@@ -192,6 +193,7 @@ function judgeFleet({ hosts, clusters, natsIsLocal }: FleetFacts, facts: Facts):
     ...clusters.flatMap((cluster) =>
       cluster.nodes.flatMap((node) => (off.has(node.host) ? [] : judgeNode(cluster, node))),
     ),
+    ...hosts.flatMap(judgeUnits),
     ...clusters.flatMap(judgeBoot),
     ...clusters.flatMap(judgeLayout),
     ...clusters.map((cluster) => ({ code: judgeCluster(cluster, off), subject: cluster.name })),
@@ -234,6 +236,19 @@ function judgeAgent(
     );
   const disks = judgeDisks({ host, disks: system.ok ? { ok: true, value: system.value.disks } : system });
   return [...results, ...disks, ...(system.ok ? judgeAutomaticRestarts(host, system.value) : [])];
+}
+
+function judgeUnits({ host, dependents }: HostFact): Result[] {
+  if (!dependents) return [];
+  const results = dependents.found.map(
+    (one): Result => ({
+      code: "unit-dependent",
+      subject: `${one.cluster}/${one.node}`,
+      detail: `it stops with ${one.stoppedCluster}/${one.stoppedNode}, because on ${host} ${describeLinks(one)}`,
+    }),
+  );
+  if (dependents.error !== "") results.push({ code: "units-unchecked", subject: host, detail: dependents.error });
+  return results.length > 0 ? results : [{ code: "units-independent", subject: host }];
 }
 
 function judgeAutomaticRestarts(subject: string, { automaticRestarts: restarts }: HostFacts): Result[] {

@@ -337,6 +337,18 @@ export interface PlannedNode {
   readonly ageMs: number | null;
 }
 
+/** systemd stops `node` of `cluster` along with the plan's `stoppedNode`. */
+export interface UnitDependency {
+  readonly host: string;
+  readonly stoppedNode: string;
+  readonly cluster: string;
+  readonly node: string;
+  /** The settings of the units, for display. */
+  readonly because: string;
+  /** Its cluster `needs` that of the plan. */
+  readonly isDeclared: boolean;
+}
+
 export interface Plan {
   /** Digest of everything that determines the work, without ages and evidence. */
   readonly id: string;
@@ -381,6 +393,8 @@ export interface Plan {
   readonly changes?: TaskChanges;
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
+  /** Of a plan that stands for steps of an order, until the order has judged them. Never stored. */
+  readonly unitDependencies?: readonly UnitDependency[];
   /** The members that the cluster file lacks. Missing if there are none. */
   readonly undeclared?: readonly ListedMember[];
   /** The left-out nodes that run on during its stop. Missing if there are none. */

@@ -43,6 +43,10 @@ export const listBootUnits = (definition: Definition, roles: readonly string[]):
 export const listHeldUnits = (definition: Definition, roles: readonly string[]): string[] =>
   selectUnits([...listDeclaredUnits(definition), ...(definition.boot?.alsoHeld ?? [])], roles);
 
+/** The templates of the units that run a node with these roles, and that its stop therefore stops. */
+export const listStoppedUnits = ({ probes }: Definition, roles: readonly string[]): string[] =>
+  selectUnits(listDeclaredUnits({ probes }), roles);
+
 /** Whether its nodes run outside a unit, so that a site may start them at boot in a way of its own. `units: []` says that the vendor ships none. */
 export const hasOwnBootEntries = ({ boot, probes }: Definition): boolean =>
   boot?.units !== undefined && listDeclaredUnits({ probes }).length === 0;

@@ -18,6 +18,8 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "cluster-unread": "The file of a cluster cannot be read, and it may have nodes on these hosts.",
   "created-at-boot": "A folder that the server needs, as under `/run`, would be missing after a reboot.",
   "definition-invalid": "The product's definition or the cluster file has errors.",
+  "dependent-unit":
+    "systemd would stop another node along with this one, as with `Requires=`, and the job has not stopped it first.",
   "drained-by-other": "The host was drained for another job, which has not returned it.",
   failover: "Another copy would take over, which can lose the last writes.",
   "group-unknown": "`--by-group` needs the group of each node, and one is unknown.",

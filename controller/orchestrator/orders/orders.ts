@@ -14,6 +14,7 @@ import { listUnits, type Order, readSteps } from "../../orders/order.ts";
 import { CLUSTER_VERBS, isHostOrder, NO_CLUSTER } from "../../orders/order-events.ts";
 import { estimateOrder } from "../../orders/plans/estimate-order.ts";
 import { describeForecast, estimateStop, forecastStop, needsShortcuts } from "../../orders/plans/estimate-stop.ts";
+import { judgeUnitDependencies } from "../../orders/plans/judge-unit-dependencies.ts";
 import { pinTasks } from "../../orders/plans/order-tasks.ts";
 import {
   digestPlan,
@@ -181,7 +182,8 @@ type PlanCluster = (cluster: string, verb: Verb, options: PlanOptions, handled: 
 export async function planOrder(context: OrderContext, scope: OrderScope): Promise<PlannedOrder> {
   const { planner, orderRegistry, runs, clusters } = context;
   if (hasDeadline(scope.options)) return await planWithin(context, scope);
-  const planned = await planSteps(context, scope, (...asked) => planner.plan(...asked));
+  const sequenced = await planSteps(context, scope, (...asked) => planner.plan(...asked));
+  const planned = judgeUnitDependencies(sequenced, scope.options.overrides);
   const situation = orderRegistry.readSituation();
   const runsOf = (cluster: string) => runs.all(cluster);
   const reviewed = reviewWindows(pinTasks(planned, scope.options), scope.options, situation, runsOf);

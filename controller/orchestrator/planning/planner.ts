@@ -40,6 +40,7 @@ import type { AskSite } from "../site-checks/ask-site.ts";
 import { connectSiteChecks } from "../site-checks/ask-site.ts";
 import { addSiteAnswers } from "../site-checks/plan-site-checks.ts";
 import type { JobThread } from "../thread/job-thread.ts";
+import { addDependentUnits } from "./ask-dependent-units.ts";
 import { awaitRest } from "./await-rest.ts";
 import { liveDiscovery } from "./live-discovery.ts";
 import { type LiveNode, liveNodes, probeForPlan } from "./live-planner.ts";
@@ -151,11 +152,15 @@ export class Planner {
       handled,
     });
     const made = await planTasks(this.#dependencies.agents, request, bare, runs.all(name));
-    const checked = await addRebootChecks(
-      { ...this.#dependencies, observeNodes: this.observeNodes.bind(this) },
+    const sources = { ...this.#dependencies, observeNodes: this.observeNodes.bind(this) };
+    const ofReboots = await addRebootChecks(
+      sources,
       made.rollout ? await addSiteAnswers(made, this.#dependencies.askSite ?? connectSiteChecks({})) : made,
       options,
     );
+    // The roll of a patch stands for its drains.
+    const isOfOrder = handled.size > 0 || (verb === "roll" && options.ofHost === true);
+    const checked = await addDependentUnits(sources, forRun, ofReboots, options, isOfOrder);
     const isForPerson = options.isShown || (!options.unattended && options.checks !== "skip");
     const folded = isForPerson ? foldUnknowns(checked, this.#describeCall) : checked;
     const usualMs = sumTimings(timePhases(made, readHistory(runs.all(name)))).ms;

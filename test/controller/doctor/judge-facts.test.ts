@@ -44,6 +44,10 @@ const probe = (why: "unknown" | "cannot-ask" | "stale" | "not-asked") => ({
 });
 
 const BOOT = { autostart: true, disable: [], risk: SECRET, unknown: [] };
+const DEPENDENT = {
+  ...{ cluster: "db", node: "h0", stoppedCluster: "keys", stoppedNode: "k0", isActive: true },
+  links: [{ stopped: "etcd.service", dependent: SECRET, setting: "Requires" }],
+};
 const UNITS = [{ node: "h0", unit: SECRET, state: "static" }];
 
 interface Fault extends Partial<Facts> {
@@ -98,6 +102,9 @@ const gone = (error: string): Fault => ({
 
 test.each<[verdict: string, code: string, fault: Fault]>([
   ["ok", "cluster-up", {}],
+  ["ok", "units-independent", { host: { dependents: { found: [], error: "" } } }],
+  ["ok", "units-unchecked", { host: { dependents: { found: [], error: SECRET } } }],
+  ["warning", "unit-dependent", { host: { dependents: { found: [DEPENDENT], error: "" } } }],
   ["unknown", "fleet-unchecked", { fleet: null }],
   ["failed", "file-invalid", { invalidFiles: [{ name: "db", error: SECRET }] }],
   ["failed", "controller-hindered", { controller: { name: "c", state: "leading", problem: SECRET } }],

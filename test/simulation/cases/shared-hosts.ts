@@ -14,6 +14,8 @@ export interface SharedCluster {
   readonly hosts: readonly string[];
   readonly needs?: readonly string[];
   readonly windows?: object;
+  /** Default: the generic model of its product. */
+  readonly definition?: Definition;
 }
 
 export function writeSharedCluster({ name, product, hosts, needs = [], windows }: SharedCluster): string {
@@ -51,8 +53,9 @@ export class SharedHosts implements ProductWorld, HostRecord {
 
   constructor(clusters: readonly SharedCluster[], options: Omit<StageOptions, "model" | "scene">) {
     const parts = clusters.map((cluster) => {
-      const definition = definitions.get(cluster.product) ?? modelDefinition(loadBundled(cluster.product)).definition;
-      definitions.set(cluster.product, definition);
+      const model = definitions.get(cluster.product) ?? modelDefinition(loadBundled(cluster.product)).definition;
+      definitions.set(cluster.product, model);
+      const { definition = model } = cluster;
       return {
         definition,
         scene: buildGenericScene(definition, writeSharedCluster(cluster), options.dice, "roll", SPEED),
@@ -116,6 +119,10 @@ export class SharedHosts implements ProductWorld, HostRecord {
     if (!this.isStopped(node)) return;
     this.onOwnStart(node);
     void this.#worldOf(node).run(node, "start");
+  }
+
+  stopByHand(node: string): void {
+    if (!this.isStopped(node)) void this.#worldOf(node).run(node, "stop");
   }
 
   run(node: string, action: string): Promise<number> {

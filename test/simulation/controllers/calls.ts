@@ -43,6 +43,7 @@ export function simAgents(ports: CallPorts): Agents {
     describe: (host, _routine, asked) =>
       call<DescribeResponse>(host, "Describe", { ...asked }).then((answer) => ({
         ...answer,
+        ...(ports.hosts.get(host)?.reportsDependents === false && { dependents: null }),
         controlUnits: ports.hosts.get(host)?.controlUnits ?? [],
       })),
     findServers: (host) => call<DescribeResponse>(host, "Describe", { withServers: true }),

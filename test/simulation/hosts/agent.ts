@@ -5,6 +5,7 @@
 import { agentService } from "../../../agent/api/service.ts";
 import type { BootEntries } from "../../../agent/boot/boot-entries.ts";
 import { Commands } from "../../../agent/commands/commands.ts";
+import { findDependentNodes } from "../../../agent/commands/dependent-nodes.ts";
 import type { OutputFile } from "../../../agent/commands/execution/output.ts";
 import { addReloadAfterTasks } from "../../../agent/commands/execution/reloading-runner.ts";
 import { systemdRunner } from "../../../agent/commands/execution/systemd-runner.ts";
@@ -23,6 +24,7 @@ import { Heartbeat } from "../../../agent/report/heartbeat.ts";
 import { Observer } from "../../../agent/report/observer.ts";
 import type { HoldFiles } from "../../../agent/systemd/hold-files.ts";
 import type { UnitManager } from "../../../agent/systemd/manager.ts";
+import type { UnitGraph } from "../../../agent/systemd/read-dependents.ts";
 import type { AgentConfig } from "../../../shared/config/agent.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { silentLogger } from "../../../shared/log.ts";
@@ -43,6 +45,7 @@ export interface AgentPorts {
   readonly listTasks: () => AgentConfig["tasks"];
   readonly listBootEntries: () => BootEntries;
   readonly findServers: () => Promise<RunningServers>;
+  readonly readDependents: (units: readonly string[]) => Promise<UnitGraph>;
   readonly host: string;
   readonly process: SimProcess;
   readonly disk: Disk;
@@ -66,6 +69,7 @@ export interface AgentPorts {
 export interface AgentLife {
   readonly handlers: AgentHandlers;
   readonly beat: () => void;
+  readonly announce: () => void;
 }
 
 const PATCHING = {
@@ -186,9 +190,10 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
     probes: observer,
     hostFacts,
     findServers: ports.findServers,
+    findDependents: (known) => findDependentNodes(known, rules, ports.readDependents),
     log,
   });
-  return { handlers: handlers as AgentHandlers, beat: () => observer.beat() };
+  return { handlers: handlers as AgentHandlers, beat: () => observer.beat(), announce: beat };
 }
 
 /** The process can die at every call of these methods. */

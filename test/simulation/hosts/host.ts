@@ -9,6 +9,7 @@ import type { NodeRef } from "../../../agent/node-ref.ts";
 import { ROLL_CALL } from "../../../agent/probes/kinds/roll-call.ts";
 import { seen } from "../../../agent/probes/probe-answer.ts";
 import { Outbox } from "../../../agent/report/outbox.ts";
+import type { UnitGraph } from "../../../agent/systemd/read-dependents.ts";
 import type { HostFacts } from "../../../controller/agents/agents.ts";
 import type { AgentConfig } from "../../../shared/config/agent.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -81,6 +82,10 @@ export class SimHost {
   holdsThroughBoots = true;
   /** By a name that a cluster file has given it instead: the simulated node on this host. */
   readonly aliases = new Map<string, string>();
+  /** What its systemd says of the dependencies between units. */
+  readUnitGraph: () => UnitGraph = () => new Map();
+  /** False: an agent of an earlier release, which does not ask for them. */
+  reportsDependents = true;
   process: SimProcess;
   readonly disk: SimDisk;
   readonly units: SimUnits;
@@ -274,6 +279,9 @@ export class SimHost {
   /** Runs all periodic probes now. */
   beat = (): void => this.#life?.beat();
 
+  /** Sends a heartbeat now, as a real agent does once it has reached NATS. */
+  announce = (): void => this.#life?.announce();
+
   #begin(): SimProcess {
     const { clock, watch, dice, world, definition: _, ...ports } = this.#ports;
     const process = new SimProcess({
@@ -290,6 +298,7 @@ export class SimHost {
       ...{ host: this.name, process, disk, units, nodes, onDisk, boot: `boot-${this.name}-${this.boots}`, start },
       ...{ looksOnBeat: ports.looksOnBeat, random: () => dice.below(1_000) / 1_000, flaws: ports.flaws },
       findServers: async () => ({ found: world.findServers?.(this.name) ?? [], error: "" }),
+      readDependents: async () => this.readUnitGraph(),
       listBootEntries: () => this.bootEntries,
       listTasks: () => this.tasks,
       tellsOfUpdates: () => world.tellsOfUpdates?.has(this.name) === true,
