@@ -61,6 +61,8 @@ interface PendingProbe {
   readonly at: number;
   /** Token of the newest observation when the request was made. A newer one is the answer. */
   readonly before: string;
+  /** The instance of the agent that was last heard then. */
+  readonly instance: string | undefined;
 }
 
 interface ProbeSchedulerDependencies {
@@ -147,12 +149,12 @@ export class ProbeScheduler {
         const isWatched = this.#watches.findState(cluster.name, declared, probe) === "accepted";
         const everyMs = definition.probes[probe]?.every ?? 0;
         const key = observationKey(cluster.name, node, probe);
-        const waitMs = this.#dueIn(key, one, everyMs, isWatched);
+        const waitMs = this.#isLost(key, host) ? 0 : this.#dueIn(key, one, everyMs, isWatched);
         if (waitMs <= 0) open.set(probe, key);
         else nextMs = Math.min(nextMs, waitMs);
       }
       if (open.size === 0) continue;
-      for (const key of open.values()) this.#mark(key, floor);
+      for (const key of open.values()) this.#mark(key, floor, host);
       due.set(host, [...(due.get(host) ?? []), { node, probes: [...open.keys()], floor }]);
     }
     const sendAll = async (): Promise<void> => {
@@ -163,6 +165,14 @@ export class ProbeScheduler {
     };
     void sendAll();
     return nextMs;
+  }
+
+  /** Like `request`, for probes whose earlier request is known to be lost. */
+  repeat(...request: Parameters<ProbeScheduler["request"]>): void {
+    const [cluster, , wanted] = request;
+    for (const { node, probes } of wanted)
+      for (const probe of probes) this.#requested.delete(observationKey(cluster.name, node, probe));
+    this.request(...request);
   }
 
   async #send(
@@ -216,14 +226,25 @@ export class ProbeScheduler {
     if (requested) this.#requested.set(key, { ...requested, before: "not asked" });
   }
 
-  #mark(key: string, floor: number): void {
+  /** An agent that has restarted knows nothing of the requests to its earlier instance. */
+  #isLost(key: string, host: string): boolean {
+    const instance = this.#requested.get(key)?.instance;
+    return instance !== undefined && instance !== findInstance(this.#dependencies.observations, host);
+  }
+
+  #mark(key: string, floor: number, host: string): void {
     this.#requested.set(key, {
       floor,
+      instance: findInstance(this.#dependencies.observations, host),
       at: this.#dependencies.clock.now(),
       before: observationId(this.#dependencies.observations, key),
     });
   }
 }
+
+/** Changes whenever the host's agent restarts. */
+export const findInstance = ({ agents }: ObservationStore, host: string): string | undefined =>
+  agents.get(host)?.heartbeat.start;
 
 function observationId(observations: ObservationStore, key: string): string {
   const observation = observations.observations.get(key)?.observation;

@@ -14,7 +14,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
 import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import type { Observation, RawOutput } from "../../../shared/state/observation.ts";
-import { type ProbeMode, type ProbeScheduler, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
+import { findInstance, type ProbeMode, type ProbeScheduler, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
 import { requestInSlices } from "../../agents/request-in-slices.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
@@ -45,6 +45,8 @@ const COMMANDS_AT_ONCE = 4;
 const REFUSED_WITHIN_MS = 3_000;
 /** Observations arrive within a few milliseconds of each other. */
 const POLL_MS = 10;
+/** How often a round looks for hosts that have come back. */
+const REVIEW_MS = 250;
 
 export interface ProbeAllDependencies {
   readonly probeScheduler: ProbeScheduler;
@@ -151,13 +153,35 @@ export async function probeAll(
   const keepAll = () => {
     for (const { node, probes } of awaited) for (const probe of probes) keepAnswer(node, probe);
   };
+  const instances = new Map(nodes.map(({ host }) => [host, findInstance(observations, host)]));
+  const failed = new Set<string>();
+  /** A host that has come back since the request has lost it, or has never received it. */
+  const repeatLost = (): void => {
+    const isBack = (host: string): boolean =>
+      instances.get(host) !== findInstance(observations, host) ||
+      (failed.has(host) && !probeScheduler.silent.has(host));
+    for (const host of instances.keys()) if (probeScheduler.silent.has(host)) failed.add(host);
+    const back = new Set(instances.keys().filter(isBack));
+    if (back.size === 0) return;
+    for (const host of back) {
+      instances.set(host, findInstance(observations, host));
+      failed.delete(host);
+    }
+    const lost = wanted.filter(({ declared }) => back.has(declared.host));
+    probeScheduler.repeat(cluster, definition, lost, beatMs, mode);
+  };
   const forget = mode.raw ? onChange?.(keepAll) : undefined;
   try {
     const unanswered = round.floor === undefined ? wanted : wanted.filter(createJudge());
     await requestInSlices(technical, probeScheduler, cluster, definition, unanswered, beatMs, mode);
     // The last host has as long to answer as the first.
     began = technical.now();
+    let reviewedMs = began;
     while (!signal.aborted) {
+      if (technical.now() - reviewedMs >= REVIEW_MS) {
+        reviewedMs = technical.now();
+        repeatLost();
+      }
       awaited = await skipAnswered(awaited);
       // An agent that has restarted meanwhile says nothing about its earlier answer.
       if (awaited.length === 0) awaited = await skipAnswered(wanted);
