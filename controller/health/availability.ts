@@ -9,7 +9,8 @@ import { assume, evaluateRequirement } from "../plan/checks/requirement.ts";
 import { evaluateForDisplay } from "../plan/checks/shown-notes.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../plan/node-states.ts";
 import { bindingOf, select } from "../plan/phases/select.ts";
-import type { ClusterView, CurrentNode } from "./cluster-view.ts";
+import type { PlannedNode } from "../plan/plan-types.ts";
+import type { ClusterView } from "./cluster-view.ts";
 import { listDrainedNodes, listQuorums, listStoppingNodes, listTolerances } from "./quorums.ts";
 
 export type Serving =
@@ -19,14 +20,18 @@ export type Serving =
   /** `because`: what it lacks. */
   | { readonly is: "no"; readonly because: string };
 
-export function evaluateServing(view: ClusterView): Serving {
+interface ServingView extends Pick<ClusterView, "cluster" | "definition" | "snapshot" | "bindings" | "hostsOff"> {
+  readonly nodes: readonly PlannedNode[];
+}
+
+export function evaluateServing(view: ServingView): Serving {
   const { cluster, definition, nodes } = view;
   const needs = listServingNeeds(definition);
   if (needs.every(({ show }) => show === goalOf(definition, "start")) && nodes.every(({ isNow }) => isNow === "up"))
     return { is: "yes" };
   const byName = new Map(nodes.map((node) => [node.node, node]));
   const evaluateNeeds = (
-    lost: (node: CurrentNode | undefined) => boolean,
+    lost: (node: PlannedNode | undefined) => boolean,
   ): { need: ServingDefinition; holds: string }[] => {
     const evaluate = (name: string, condition: string): ConditionOnNode =>
       lost(byName.get(name)) ? assume("no") : evaluateNode(view, byName.get(name), condition);
@@ -51,7 +56,7 @@ export function evaluateServing(view: ClusterView): Serving {
   return { is: "unknown", wouldLack: lacking?.need.else };
 }
 
-function evaluateNode(view: ClusterView, node: CurrentNode | undefined, condition: string): ConditionOnNode {
+function evaluateNode(view: ServingView, node: PlannedNode | undefined, condition: string): ConditionOnNode {
   if (!node || node.isNow === "stopped" || view.hostsOff.has(node.host)) return assume("no");
   if (node.isNow === "up" && condition === goalOf(view.definition, "start")) return assume("yes");
   // Only a definition can say that a node which runs in part serves nothing.

@@ -23,6 +23,7 @@ import { Approvals, approvalCheck } from "./approvals.ts";
 import { AutostartExecutor } from "./autostart-executor.ts";
 import { ChangeKeeper } from "./change-keeper.ts";
 import { ExecutorRegistry } from "./execution/executor-registry.ts";
+import { Neighbours } from "./execution/neighbours.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
 import { HealthProbes } from "./health-probes.ts";
@@ -115,6 +116,7 @@ export function connectParts(given: OrchestratorDependencies) {
         digest,
       ),
   });
+  const neighbours = new Neighbours({ ...dependencies, technical, store, clusters, facts: (name) => facts(name) });
   const executors: ExecutorRegistry = new ExecutorRegistry({
     ...dependencies,
     agents: {
@@ -124,6 +126,7 @@ export function connectParts(given: OrchestratorDependencies) {
         return holds.prepareCommand(host, request)?.then(execute) ?? execute();
       },
     },
+    neighbours,
     callClock: technical,
     // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
     nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
@@ -162,7 +165,7 @@ export function connectParts(given: OrchestratorDependencies) {
   const context = { ...shared, planner, orderRegistry, mayIssue, announce, mustLead: () => leadership.mustLead() };
   const approved = approvalCheck(shared);
   const changes = new ChangeKeeper(context);
-  const starter = new RunStarter({ ...context, changes, mustBeApproved: approved.ofRun });
+  const starter = new RunStarter({ ...context, changes, neighbours, mustBeApproved: approved.ofRun });
   const executor = new OrderExecutor({
     ...context,
     checkHosts: (order) => checkOrderHosts(context, order),

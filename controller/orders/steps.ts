@@ -3,6 +3,7 @@
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { compareNewestFirst } from "../run/earlier/run-outline.ts";
 import { describeLimits, type LimitsFinding } from "../run/model/limits-report.ts";
+import { mergeLosses, summarizeLosses } from "../run/model/losses.ts";
 import type { Ended } from "../run/model/run-events.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { HostCommand, KnownPower, Order, OrderStep, PowerStep, StepState } from "./order.ts";
@@ -104,7 +105,13 @@ export function endOrder(order: Order, how: "done" | "failed" | "aborted", verdi
   const parts = [...byPower].map(([power, some]) => `${power}: ${listed(some.map(({ host }) => host))}`);
   const hosts = parts.length > 0 ? `. Hosts ${parts.sort().join("; ")}` : "";
   const account = { reached: listReached(order), hostsOff: byPower.get("off")?.map(({ host }) => host) ?? [] };
-  const sentences = [verdict + hosts, ...collectTasks(order), ...describeLimits(collectLimits(order))];
+  const losses = mergeLosses(...listRuns(order).map(({ life }) => ("losses" in life ? life.losses : [])));
+  const sentences = [
+    verdict + hosts,
+    ...summarizeLosses(losses),
+    ...collectTasks(order),
+    ...describeLimits(collectLimits(order)),
+  ];
   return { type: "order-ended", how, verdict: sentences.join(". "), ...(order.deadline && { account }) };
 }
 

@@ -14,6 +14,7 @@ import type { Copy } from "../observations/furthest.ts";
 import type { ListedMember } from "../observations/layout/read-layout.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { Debt } from "./debt.ts";
+import type { NeighbourBaseline } from "./neighbour-types.ts";
 import type { ObservedProxy } from "./proxies/proxy-state.ts";
 import type { PlannedProxy, ProxyDuty } from "./proxies/proxy-types.ts";
 import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-types.ts";
@@ -393,6 +394,8 @@ export interface Plan {
   readonly changes?: TaskChanges;
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
+  /** Of a run: the other clusters that it may hurt, unless an earlier run of its order has recorded them. Missing if there are none. */
+  readonly neighbourBaselines?: readonly NeighbourBaseline[];
   /** Of a plan that stands for steps of an order, until the order has judged them. Never stored. */
   readonly unitDependencies?: readonly UnitDependency[];
   /** The members that the cluster file lacks. Missing if there are none. */

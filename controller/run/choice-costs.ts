@@ -10,6 +10,7 @@ import { OUT_OF_TURN } from "./attended/out-of-turn.ts";
 import type { DecisionInput } from "./base/decision.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
+import { NEIGHBOUR_DOWN } from "./model/losses.ts";
 import { currentPhase, type Run } from "./model/run.ts";
 import { NODES_SKIPPED } from "./model/run-tasks.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
@@ -88,7 +89,8 @@ export function listAcceptCosts(run: Run, input: DecisionInput, pause: Paused): 
   const { definition } = input;
   const { rule, node, refusal } = pause;
   if (rule === OUT_OF_TURN) return [{ says: refusal?.risk ?? "", codes: ["failover", "quorum-lost"] }];
-  if (rule === VERSION_RULE || rule === NODES_SKIPPED) return [{ says: refusal?.risk ?? "", codes: ["outage"] }];
+  if (rule === VERSION_RULE || rule === NODES_SKIPPED || rule === NEIGHBOUR_DOWN)
+    return [{ says: refusal?.risk ?? "", codes: ["outage"] }];
   if ([LEFT_BEHIND, TASK_STARTED_NODE, NOT_HELD].includes(rule)) return [{ says: refusal?.risk ?? "", codes: [] }];
   if (run.changedNodes?.[node ?? ""]?.finding?.rule === rule)
     return [{ says: `${node} runs as it is configured now, which can lose or split data`, codes: ["writes-lost"] }];

@@ -13,6 +13,7 @@ import type { Paused } from "./choice-costs.ts";
 import { isCausedBy } from "./model/pause-reasons.ts";
 import { currentPhase, isOver, type Run, type Step } from "./model/run.ts";
 import { listed } from "./model/truncate-evidence.ts";
+import { explainAbort } from "./preconditions/neighbours-precondition.ts";
 import { findStrayNodes, listNeededLeftOut, type StrayNodes } from "./stray-nodes.ts";
 
 /** An obstacle is the text of the abort, which is the way out. It is empty where the abort needs no explanation. */
@@ -42,6 +43,8 @@ export function judgeChoices(
 /** Null if the usual first choice can work. */
 function explainDeadEnd(run: Run, input: DecisionInput, stray: StrayNodes, first: Choice | undefined): string | null {
   if (stray.nodes.length > 0) return `end the run; one resume then ${stray.need}s ${listed(stray.nodes)} again`;
+  const ofLosses = explainAbort(run);
+  if (ofLosses) return ofLosses;
   const edited = findEditedTask(run, input);
   if (edited)
     return `end the run: agent.yaml has another command for the task ${edited} now, which one resume then uses`;

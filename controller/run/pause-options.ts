@@ -190,7 +190,7 @@ const goOnOnce = (run: Run, { passesWhen }: RefusedNow): Choice => ({
 function accept(run: Run, input: DecisionInput, pause: Paused, override: string): Choice {
   const { follows, risks } = joinCosts(run, listAcceptCosts(run, input, pause));
   return {
-    does: "continue anyway, for the rest of the run",
+    does: pause.losses ? "accept that, and continue" : "continue anyway, for the rest of the run",
     ...askFor({ do: "resume", target: run.id, overrides: [override] }),
     follows: `${follows}; recorded with your name`,
     risks,

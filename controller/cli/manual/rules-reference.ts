@@ -26,6 +26,8 @@ const RUN_PAUSES: Readonly<Record<keyof typeof PAUSE_REASONS, string>> = {
   "lead-moved": "The lead has moved, and the rest of the plan no longer fits.",
   "lead-unstable": "The lead keeps moving between nodes.",
   "left-behind": "The tool of `--by-task` has not restarted or upgraded every node.",
+  "neighbour-down":
+    "Another cluster on these hosts, or one that needs them, has lost a node or stopped serving during the job.",
   "nodes-skipped": "A last task is for the whole cluster, but some nodes were skipped.",
   "not-held": "The unit of a stopped node could not be kept from starting during a task, or at a boot.",
   "out-of-turn": "In a manual run, a node has changed its state before its turn.",

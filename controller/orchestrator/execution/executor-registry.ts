@@ -46,7 +46,8 @@ export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
   /** Call this when something of the cluster was observed. */
   wake(cluster: string): void {
     const served = getServedCluster(cluster);
-    for (const executor of this.#executors.values()) if (executor.run.cluster.name === served) executor.wake();
+    for (const executor of this.#executors.values())
+      if (executor.run.cluster.name === served || executor.awaitedClusters.has(cluster)) executor.wake();
   }
 
   /** Resolves when no executor is active any more. */

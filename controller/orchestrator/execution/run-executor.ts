@@ -7,7 +7,6 @@ import type { Clock } from "../../../shared/clock.ts";
 import { findNode, isLarge } from "../../../shared/cluster/cluster.ts";
 import { routeProbes } from "../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
-import { MusterError } from "../../../shared/errors.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
 import { describeError } from "../../../shared/text.ts";
 import { trace } from "../../../shared/trace.ts";
@@ -38,6 +37,7 @@ import { type CheckHostPower, HostPowerCall } from "./host-power-call.ts";
 import { EVENTS_PER_WRITE, JournalledRun, type JournalledRunDependencies } from "./journalled-run.ts";
 import { Alarm, DecisionPace, StallDetector } from "./pacing.ts";
 import { isProxyCommand, ProxyCalls, SENT_WITHIN_MS } from "./proxy-calls.ts";
+import { RequestQueue } from "./request-queue.ts";
 
 /** Interval for checking timers and deadlines when nothing else happens and no probe is due sooner. */
 const TICK_MS = 1_000;
@@ -63,6 +63,11 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
   readonly decider?: typeof decide | undefined;
   /** Those that the plan uses. */
   readonly proxies?: readonly ProxyTarget[];
+  /** The other clusters that the run may hurt. `request` probes them, and returns the milliseconds until the next probe is due. */
+  readonly neighbours?: {
+    readonly inspect: DecisionInput["inspectNeighbours"];
+    readonly request: (effects: readonly Effect[]) => number;
+  };
   readonly readFacts?: () => DecisionInput["facts"];
   readonly askSite?: AskSite | undefined;
   /** Called after each event and each new sentence. */
@@ -71,6 +76,8 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
 
 export class RunExecutor {
   sentence = "";
+  /** The other clusters whose observations it waits for. */
+  awaitedClusters: ReadonlySet<string> = new Set();
   readonly definition: Definition;
   readonly #dependencies: RunExecutorDependencies;
   readonly #run: JournalledRun;
@@ -189,6 +196,10 @@ export class RunExecutor {
     const dueMs = Math.min(
       probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode),
       this.#proxies.request(decision.effects),
+      this.#dependencies.neighbours?.request(decision.effects) ?? Number.POSITIVE_INFINITY,
+    );
+    this.awaitedClusters = new Set(
+      decision.effects.flatMap((one) => (one.do === "probe-neighbour" ? one.cluster : [])),
     );
     this.#alarm.set(clock.now() + Math.min(dueMs, this.#staggerEndsIn(run), Math.max(TICK_MS, TICK_FLOOR_MS * speed)));
     for (const { id, node } of decision.effects.filter((effect) => effect.do === "settle"))
@@ -207,6 +218,7 @@ export class RunExecutor {
       proxies: this.#proxies.targets,
       siteAnswers: this.#siteChecks.answers,
       hostPower: this.#hostPower.answer,
+      inspectNeighbours: this.#dependencies.neighbours?.inspect,
     };
     return { definition, observations, now: clock.now(), speed, timers: this.#timers, ...outside };
   }
@@ -345,53 +357,4 @@ export class RunExecutor {
   }
 
   #hostOf = (name: string): string => findNode(this.run.cluster, name)?.host ?? name;
-}
-
-interface Waiting {
-  readonly request: OperatorRequest;
-  readonly resolve: () => void;
-  readonly reject: (error: unknown) => void;
-}
-
-/**
- * Operator requests that wait for the next turn of a run. Each is answered after the decision that follows it, so that
- * the caller sees its result.
- */
-class RequestQueue {
-  readonly #waiting: Waiting[] = [];
-  /** Carried out, but not answered yet. */
-  readonly #done: (() => void)[] = [];
-
-  get isEmpty(): boolean {
-    return this.#waiting.length === 0;
-  }
-
-  /** Resolves after `answer`. Rejects if the request is refused. */
-  add(request: OperatorRequest): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.push({ request, resolve, reject });
-    });
-  }
-
-  /** Carries out all waiting requests in turn. Rejects only if the lease is lost. */
-  async carryOut(work: (request: OperatorRequest) => Promise<void>): Promise<void> {
-    for (const { request, resolve, reject } of this.#waiting.splice(0)) {
-      try {
-        await work(request);
-        this.#done.push(resolve);
-      } catch (error) {
-        reject(error);
-        if (error instanceof MusterError && error.code === "lease-lost") throw error;
-      }
-    }
-  }
-
-  answer(): void {
-    for (const resolve of this.#done.splice(0)) resolve();
-  }
-
-  /** Refuses everything that still waits. */
-  refuse(why: string): void {
-    for (const { reject } of this.#waiting.splice(0)) reject(new MusterError("wrong-run-state", why));
-  }
 }

@@ -30,6 +30,7 @@ import type { OrderRegistry } from "../orders/order-registry.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import type { ExecutorRegistry } from "./executor-registry.ts";
+import type { Neighbours } from "./neighbours.ts";
 
 export interface RunStarterDependencies {
   /** Name of this controller. */
@@ -44,6 +45,7 @@ export interface RunStarterDependencies {
   readonly facts: (cluster: string) => Facts;
   readonly planner: Planner;
   readonly changes: Pick<ChangeKeeper, "recordLostTasks">;
+  readonly neighbours: Pick<Neighbours, "recordBaselines">;
   readonly orderRegistry: OrderRegistry;
   /** Null if the run needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
@@ -126,7 +128,11 @@ export class RunStarter {
     this.#starting.set(name, claim);
     try {
       const pin = request.order || approval ? "" : request.pin;
-      const made = await planner.plan(name, request.verb, request.options, new Set(), pin);
+      const about = { ...request, cluster: known.cluster, order: request.order?.id };
+      const [made, neighbourBaselines] = await Promise.all([
+        planner.plan(name, request.verb, request.options, new Set(), pin),
+        this.#dependencies.neighbours.recordBaselines(planner, about, () => lease.nextToken()),
+      ]);
       // An order checks windows before each unit, and finishes a unit that it has begun. One with a deadline has no units.
       const isOfUnit = request.order && !orderRegistry.find(request.order.id)?.deadline;
       const plan = isOfUnit ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
@@ -146,7 +152,12 @@ export class RunStarter {
         throw new MusterError("plan-changed", `another file of ${name} was applied while this was planned; plan again`);
       if (request.order) orderRegistry.mustStillWant(request.order);
       claim.plansFor = undefined;
-      const id = await this.#create(lease, known, plan, { ...request, approval });
+      const id = await this.#create(
+        lease,
+        known,
+        { ...plan, ...(neighbourBaselines.length > 0 && { neighbourBaselines }) },
+        { ...request, approval },
+      );
       return { run: await runs.get(id), plan };
     } finally {
       if (this.#starting.get(name) === claim) this.#starting.delete(name);

@@ -3,8 +3,10 @@
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { Loss } from "../../plan/neighbour-types.ts";
 import type { Facts } from "../../plan/plan-types.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
+import type { Run } from "../model/run.ts";
 import type { RunEventBody } from "../model/run-events.ts";
 import type { Timers } from "./timers.ts";
 
@@ -25,6 +27,15 @@ export interface DecisionInput {
   readonly siteAnswers?: ReadonlyMap<string, TimedSiteAnswer>;
   /** What speaks against a power-off of the run's hosts, and the run's floor when that was asked. */
   readonly hostPower?: { readonly floor: number; readonly obstacles: readonly PowerObstacle[] } | undefined;
+  /** Compares the other clusters that the run may hurt with their baselines. `floor`: null if the newest observations are enough. */
+  readonly inspectNeighbours?: ((run: Run, floor: number | null) => NeighbourReport) | undefined;
+}
+
+export interface NeighbourReport {
+  readonly losses: readonly Loss[];
+  readonly probeRequests: readonly Extract<Effect, { do: "probe-neighbour" }>[];
+  /** Every probe that was needed has answered. */
+  readonly isComplete: boolean;
 }
 
 export interface SiteAnswer {
@@ -58,6 +69,13 @@ export type Effect =
       readonly confirmAtMs?: number;
       /** Only these of them can end the wait, so the others need not be repeated quickly. Default: all. */
       readonly awaited?: readonly string[];
+    }
+  | {
+      readonly do: "probe-neighbour";
+      readonly cluster: string;
+      readonly node: string;
+      readonly probes: readonly string[];
+      readonly floor: number;
     }
   | { readonly do: "ask-site"; readonly check: string }
   | { readonly do: "check-host-power" }

@@ -163,6 +163,7 @@ export type PreconditionName =
   | "trials"
   | "starting"
   | "site"
+  | "neighbours"
   | "checks"
   | "change"
   | "layout"

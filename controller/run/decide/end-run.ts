@@ -4,10 +4,12 @@ import { resolveBinding } from "../../observations/bindings.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { describeLimits } from "../model/limits-report.ts";
+import { summarizeLosses } from "../model/losses.ts";
 import type { Run } from "../model/run.ts";
 import { summaryOf } from "../model/run-summary.ts";
 import { joinRows, toRows } from "../model/verdict-rows.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
+import { checkNeighboursAtEnd, listLosses } from "../preconditions/neighbours-precondition.ts";
 import { compareReleases } from "../rollout/compare-releases.ts";
 import { describeLostCommands, listLostCommands } from "../tasks/lost-commands.ts";
 import { compareLimits } from "./limits-outcome.ts";
@@ -18,6 +20,14 @@ import { readSummaryNotes } from "./summary-notes.ts";
 const judgesPower = ({ phases, order }: Run): boolean => !order && phases.at(-1)?.plan.part === "stop";
 
 export function finishRun(run: Run, input: DecisionInput): Decision {
+  const own = finishOwnCluster(run, input);
+  const waiting = checkNeighboursAtEnd(run, input);
+  if (!waiting) return own;
+  const ends = own.effects.some((effect) => effect.do === "append" && effect.event.type === "run-ended");
+  return ends ? waiting : { ...own, effects: [...own.effects, ...waiting.effects] };
+}
+
+function finishOwnCluster(run: Run, input: DecisionInput): Decision {
   if (judgesPower(run) && input.hostPower?.floor !== run.floor)
     return {
       sentence: "Checking what else runs on its hosts.",
@@ -49,9 +59,15 @@ export function endRun(
   const leaders = how === "done" && run.plan.verb === "roll" ? describeLeaders(run, input) : [];
   const powerObstacles = how === "done" && judgesPower(run) ? input.hostPower?.obstacles : undefined;
   const lostCommands = how === "aborted" ? listLostCommands(run, input) : [];
+  const losses = listLosses(run, input, how);
   const rows = [
     ...summaryOf(run, input.definition, how, shows, leaders, powerObstacles),
-    ...toRows("Note", [...describeLimits(limits), ...outcome, ...describeLostCommands(run, lostCommands)]),
+    ...toRows("Note", [
+      ...summarizeLosses(losses),
+      ...describeLimits(limits),
+      ...outcome,
+      ...describeLostCommands(run, lostCommands),
+    ]),
   ];
   const verdict = joinRows(rows);
   const more = {
@@ -59,6 +75,7 @@ export function endRun(
     ...(powerObstacles?.length && { powerObstacles }),
     ...(series.length > 0 && { series }),
     ...(limits.length > 0 && { limits }),
+    ...(losses.length > 0 && { losses }),
     ...(lostCommands.length > 0 && { lostCommands }),
     ...(how === "aborted" && { keepsWanted: true as const }),
   };

@@ -5,10 +5,12 @@
 import type { Verb } from "../../../shared/verbs.ts";
 import { isStanding } from "../../approvals/approval.ts";
 import { numberOf } from "../../journal/chain.ts";
+import type { NeighbourBaseline } from "../../plan/neighbour-types.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
 import { rememberRollout } from "../model/evolve-rollout.ts";
+import { listAnsweredClusters } from "../model/losses.ts";
 import { currentPhase, type Life, type Run } from "../model/run.ts";
 import type { OfOrder } from "../model/run-events.ts";
 import { listUnreached, listUnverified } from "../model/run-summary.ts";
@@ -57,6 +59,9 @@ export interface RunOutline {
   /** Of a step of an order, for its verdict: which nodes have had its tasks. */
   readonly tasks?: readonly string[];
   readonly leftOut?: readonly LeftOutNode[];
+  /** Of a step of an order, for its later runs: the baselines that it has recorded, and the clusters whose losses a person has answered. */
+  readonly neighbourBaselines?: readonly NeighbourBaseline[];
+  readonly answeredClusters?: readonly string[];
   /** Once it has ended, if there are any: the nodes that it did not see in their target state. */
   readonly unverified?: readonly string[];
   /** Of a resume or an undo: the run or order that began the work. */
@@ -104,6 +109,8 @@ export function outlineOf(run: Run): RunOutline {
       plan.phases.some(({ part }) => part === "stop") && { stop: outlineStop(run) }),
     ...(order && plan.rollout && { rollout: rememberRollout(run) }),
     ...(order && run.plan.tasks && { tasks: summarizeTasks(run), leftOut: listSkippedAtTask(run) }),
+    ...(order && plan.neighbourBaselines && { neighbourBaselines: plan.neighbourBaselines }),
+    ...(order && run.losses && { answeredClusters: listAnsweredClusters(run) }),
     ...(job && { job }),
     ...(run.options?.undo && { isUndo: true }),
     ...(life.is === "ended" && life.how !== "done" && !isStanding(run.approval) && { left: describeWorkLeft(run) }),

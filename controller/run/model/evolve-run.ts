@@ -14,6 +14,7 @@ import { evolveProxies, noteCommand, noteTakeover } from "./evolve-proxies.ts";
 import { rebind, resumed, retryAsked, skipped } from "./evolve-request.ts";
 import { leaveCanary, noteSoak } from "./evolve-rollout.ts";
 import { beginTrials, evolveTrials } from "./evolve-trials.ts";
+import { evolveLosses } from "./losses.ts";
 import type { Achieved, Run, Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { applyNewPlan, createPhase } from "./run-turns.ts";
@@ -29,7 +30,7 @@ export function fold(events: readonly RunEvent[]): Run | null {
 /** `edit`: for a series of events, shared by their calls. Only the run after the last one may be kept then. */
 export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): Run {
   const next = applyEvent(event.clockStepMs ? shiftTimes(run, event.clockStepMs) : run, event, edit);
-  const tried = evolveChangedNodes(evolveTrials(next, event), event);
+  const tried = evolveChangedNodes(evolveTrials(evolveLosses(run, next, event), event), event);
   return tried.changes ? { ...tried, changes: evolveChanges(tried.changes, tried, event) } : tried;
 }
 
@@ -156,6 +157,7 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
           node: event.node,
           atMs: event.atMs,
           ...(event.refusal ? { refusal: event.refusal } : {}),
+          ...(event.losses && { losses: event.losses }),
           ...(event.covers && { covers: event.covers }),
           ...(event.commands && { commands: event.commands }),
           ...(event.excerpts ? { excerpts: event.excerpts } : {}),
@@ -306,12 +308,13 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
 }
 
 function endRun(run: Run, event: Extract<RunEvent, { type: "run-ended" }>): Run {
-  const { how, verdict, limits, powerObstacles, atMs } = event;
+  const { how, verdict, limits, losses, powerObstacles, atMs } = event;
+  const findings = { ...(limits && { limits }), ...(losses && { losses }), ...(powerObstacles && { powerObstacles }) };
   return {
     ...run,
     ...(event.series && { newSeries: event.series }),
     ...(event.rows && { verdictRows: event.rows }),
-    life: { is: "ended", how, verdict, atMs, ...(limits && { limits }), ...(powerObstacles && { powerObstacles }) },
+    life: { is: "ended", how, verdict, atMs, ...findings },
   };
 }
 

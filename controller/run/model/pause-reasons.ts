@@ -59,6 +59,7 @@ export const PAUSE_REASONS = {
   "proxy-unusable":     { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
   "site-check":         { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
   "task-started-node":  { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "neighbour-down":     { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
   "not-held":           { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
   "left-behind":        { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
   "nodes-skipped":      { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: [] },

@@ -13,6 +13,7 @@ import type { Copy } from "../../observations/furthest.ts";
 import type { Debt } from "../../plan/debt.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { JournalledPhase, JournalledPlan } from "../../plan/journalled-plan.ts";
+import type { Loss } from "../../plan/neighbour-types.ts";
 import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import type { Instance } from "../../plan/rollout/rollout-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
@@ -302,6 +303,8 @@ export type RunEventBody =
       } | null;
       /** For a rule of the definition: what would make it pass. */
       readonly refusal?: RefusedNow;
+      /** For `neighbour-down`: what an override accepts. */
+      readonly losses?: readonly Loss[];
       /** For a go-ahead: what it allows. */
       readonly commands?: readonly TypedAction[];
       /** For a go-ahead: the later phases of the same turn. */
@@ -357,6 +360,8 @@ export type RunEventBody =
       readonly lostCommands?: readonly LostCommand[];
       /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
       readonly powerObstacles?: readonly PowerObstacle[];
+      /** What other clusters have lost during the run. Missing if there is nothing. */
+      readonly losses?: readonly Loss[];
       /** What the verdict says about resource limits. Missing if it says nothing. */
       readonly limits?: readonly LimitsFinding[];
     };

@@ -8,6 +8,7 @@ import type { Copy } from "../../observations/furthest.ts";
 import type { Override } from "../../plan/checks/overrides.ts";
 import type { Debt } from "../../plan/debt.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { Loss } from "../../plan/neighbour-types.ts";
 import type { BoundNodes } from "../../plan/phases/select.ts";
 import type { Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
 import type { Instance, Trials } from "../../plan/rollout/rollout-types.ts";
@@ -27,6 +28,7 @@ export type Life =
       readonly node: string | null;
       readonly atMs: number;
       readonly refusal?: RefusedNow;
+      readonly losses?: readonly Loss[];
       readonly commands?: readonly TypedAction[];
       readonly covers?: readonly number[];
       readonly excerpts?: readonly Excerpt[];
@@ -46,6 +48,7 @@ export type Life =
       readonly how: "done" | "failed" | "aborted";
       readonly verdict: string;
       readonly limits?: readonly LimitsFinding[];
+      readonly losses?: readonly Loss[];
       readonly powerObstacles?: readonly PowerObstacle[];
       readonly atMs: number;
     };
@@ -281,6 +284,9 @@ export interface Run {
   readonly manual?: ManualWork;
   /** The part of the last command since the last skip. The rules about left-out nodes have passed for that part. */
   readonly skipsJudgedFor?: PlannedPhase["part"] | undefined;
+  /** The losses of other clusters for which it has paused, and those of them that a person has accepted. */
+  readonly losses?: readonly Loss[];
+  readonly acceptedLosses?: readonly Loss[];
   /** By host: who declared it dead, and why. */
   readonly deadHosts: ReadonlyMap<string, DeadHost>;
   /** Observations must carry at least this token to count. */

@@ -15,6 +15,7 @@ import { checkBeforeStop } from "./checks-precondition.ts";
 import { checkClusterRuns, rejoinsCluster } from "./cluster-runs-precondition.ts";
 import { checkCopiesBeforeCommand, findFirstBinding } from "./copies-recheck.ts";
 import { checkLayout, comparesLayout } from "./layout-precondition.ts";
+import { checkNeighbours, takesMoreDown } from "./neighbours-precondition.ts";
 import { checkOrder } from "./order-precondition.ts";
 import { checkRequirements } from "./requirements-precondition.ts";
 import { checkRivals, mayStartNodes } from "./rivals-precondition.ts";
@@ -48,6 +49,7 @@ const PRECONDITIONS: readonly Precondition[] = [
     check: awaitOwnStart,
   },
   { name: "site", appliesTo: beginsTurn, check: checkSite },
+  { name: "neighbours", appliesTo: takesMoreDown, check: checkNeighbours },
   { name: "checks", appliesTo: (_run, _definition, { plan }) => plan.part !== "start", check: checkBeforeStop },
   { name: "change", appliesTo: startsChangedNodes, check: checkChangedNodes, isProbedEarly: true },
   { name: "layout", appliesTo: comparesLayout, check: checkLayout, isProbedEarly: true },

@@ -34,7 +34,7 @@ test.each(["patch keys", "host drain b", "restart keys db", "stop keys db"])(
     const surprised: string[] = [];
     onCommand("stop", "keys", (host) => world.isStopped(`db-${host}`) || surprised.push(host));
     linkUnits([REQUIRES]);
-    expect(await exits(0, `${line} --yes`)).not.toContain("Unplanned");
+    expect(await exits(0, `${line} --yes`)).not.toContain("UNPLANNED");
     expect(surprised).toEqual([]);
   },
 );

@@ -13,7 +13,7 @@ import { openCli, wrapStage } from "../drain/virtual-cli.ts";
 function addUnitProbe(product: string): Definition {
   const written = loadBundled(product);
   const model = rehearsedDefinition(written);
-  const probes = { ...(model.probes as object), unit: { unit: "{unit}", beats: false, verbs: ["checks"] } };
+  const probes = { ...Reflect.get(model, "probes"), unit: { unit: "{unit}", beats: false, verbs: ["checks"] } };
   return readDefinition(written.file, JSON.stringify({ ...model, probes }));
 }
 

@@ -1,0 +1,152 @@
+/** Records how a cluster stands before a job that may hurt it, and finds what it has lost since. Pure. */
+import { type Cluster, type ClusterNode, findNode, listNodesOn } from "../../shared/cluster/cluster.ts";
+import { routeProbes } from "../../shared/definition/coordinator.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
+import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
+import { readIntent, type WantedRecord } from "../autostart/wanted-record.ts";
+import { resolveBinding } from "../observations/bindings.ts";
+import { hasEnded, type ObservationReader } from "../observations/observation-reader.ts";
+import type { Loss, NeighbourBaseline } from "../plan/neighbour-types.ts";
+import { type ClusterSnapshot, goalOf, nodeStateNow } from "../plan/node-states.ts";
+import type { Facts, PlannedNode } from "../plan/plan-types.ts";
+import { probesOn } from "../plan/required-probes.ts";
+import { listHostDrains } from "../plan/unfinished/unfinished.ts";
+import type { Run } from "../run/model/run.ts";
+import { truncateEvidence } from "../run/model/truncate-evidence.ts";
+import { evaluateServing, type Serving } from "./availability.ts";
+
+export interface Neighbour {
+  readonly cluster: Cluster;
+  readonly definition: Definition;
+  readonly facts: Facts;
+  readonly wanted: WantedRecord;
+  readonly open: Run | null;
+}
+
+export interface NeighbourSight {
+  /** The newest observations, of any age that the status accepts. */
+  readonly readLatest: ObservationReader;
+  /** Those made after the job's last result. */
+  readonly readFresh: ObservationReader;
+  /** Whether the nodes there need fresh observations even while the newest show them up. */
+  readonly isNear: (host: string) => boolean;
+}
+
+export interface NeighbourFindings {
+  readonly losses: readonly Loss[];
+  readonly probeRequests: readonly { readonly node: string; readonly probes: readonly string[] }[];
+  /** Every probe that was needed has answered. */
+  readonly isComplete: boolean;
+}
+
+/** Those that tell whether the node is up or stopped, and whether the cluster serves. */
+export function listStateProbes(definition: Definition, node: ClusterNode): string[] {
+  const serves = definition.health?.serves?.map(({ show }) => show) ?? [];
+  const probes = [goalOf(definition, "start"), goalOf(definition, "stop"), ...serves].flatMap((name) => {
+    const condition = definition.conditions[name ?? ""];
+    return condition ? probesOn(definition, node, condition) : [];
+  });
+  return [...new Set(probes)].filter((probe) => !isIntrusive(definition.probes[probe]));
+}
+
+const takeSnapshot = ({ cluster, definition, facts }: Neighbour, read: ObservationReader): ClusterSnapshot => ({
+  cluster,
+  definition,
+  readObservation: read,
+  baseline: facts.baseline,
+});
+
+function readServing(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[]): Serving {
+  const { cluster, definition, readObservation } = snapshot;
+  const bindings = Object.fromEntries(
+    Object.keys(definition.bindings).map((name) => [name, resolveBinding(cluster, definition, name, readObservation)]),
+  );
+  return evaluateServing({ cluster, definition, snapshot, nodes, bindings, hostsOff: new Map() });
+}
+
+/** Null if no node is up, so that it has nothing to lose. `order`: that of the job, if it has one. */
+export function recordBaseline(
+  neighbour: Neighbour,
+  read: ObservationReader,
+  order: string | undefined,
+): Pick<NeighbourBaseline, "cluster" | "up" | "serves"> | null {
+  const { cluster, wanted } = neighbour;
+  const snapshot = takeSnapshot(neighbour, read);
+  const nodes = cluster.nodes.map((node) => nodeStateNow(snapshot, node));
+  if (nodes.every(({ isNow }) => isNow !== "up")) return null;
+  const up = nodes.filter(({ node, isNow }) => isNow === "up" || (order && readIntent(wanted, node).heldBy === order));
+  return {
+    cluster: cluster.name,
+    up: up.map(({ node, host }) => ({ node, host })),
+    serves: readServing(snapshot, nodes).is === "yes",
+  };
+}
+
+/** Without those that some job, this one or another, has taken down or may take down at any moment. */
+function omitMeantDown(neighbour: Neighbour, nodes: readonly ClusterNode[], baselineMs: number): ClusterNode[] {
+  const { open } = neighbour;
+  const drained = new Set(listHostDrains(neighbour).map(({ host }) => host));
+  return nodes.filter(({ name, host }) => {
+    const { wanted, heldBy, who, sinceMs } = readIntent(neighbour.wanted, name);
+    if (wanted === "down" || drained.has(host)) return false;
+    // A paused run does nothing to the nodes that it has not touched.
+    if (heldBy !== undefined) return open?.life.is === "paused" && open.id === heldBy && !open.issued.has(name);
+    // As after a quiesce or a skip.
+    return !(wanted === "unknown" && who !== "" && sinceMs >= baselineMs);
+  });
+}
+
+export const isMeantDownWhole = (neighbour: Neighbour, baselineMs: number): boolean =>
+  omitMeantDown(neighbour, neighbour.cluster.nodes, baselineMs).length === 0;
+
+/** The cluster file may have been edited since: a node that was renamed is known by its host. */
+function findBaselineNodes(cluster: Cluster, { up }: NeighbourBaseline): ClusterNode[] {
+  const found = up.flatMap(({ node, host }) => {
+    const onHost = listNodesOn(cluster, host);
+    const named = findNode(cluster, node);
+    return named?.host === host ? named : onHost.length === 1 ? onHost : [];
+  });
+  return [...new Set(found)];
+}
+
+export function findLosses(neighbour: Neighbour, before: NeighbourBaseline, sight: NeighbourSight): NeighbourFindings {
+  const { cluster, definition, open } = neighbour;
+  const expected = omitMeantDown(neighbour, findBaselineNodes(cluster, before), before.atMs);
+  const latest = takeSnapshot(neighbour, sight.readLatest);
+  // An older observation never counts against a node: it may have been started since.
+  const probed = expected.filter((node) => sight.isNear(node.host) || nodeStateNow(latest, node).isNow !== "up");
+  const names = new Set(probed.map(({ name }) => name));
+  const snapshot = takeSnapshot(neighbour, (node, probe) =>
+    (names.has(node) ? sight.readFresh : sight.readLatest)(node, probe),
+  );
+  const states = cluster.nodes.map((node) => nodeStateNow(snapshot, node));
+  // While a run of its own is at work, its other nodes may follow a new leader, and its service may pause. That run watches both.
+  const isBusy = open !== null && open.life.is !== "paused";
+  const losses = states.flatMap(({ node, host, isNow, evidence }): Loss[] => {
+    if (!names.has(node) || isNow === "up" || (isBusy && isNow !== "stopped" && isNow !== "unknown")) return [];
+    const is = isNow === "stopped" || isNow === "unknown" ? isNow : "not-up";
+    return [{ cluster: cluster.name, node, host, is, evidence: truncateEvidence([evidence]) }];
+  });
+  const serving = before.serves && !isBusy && expected.length > 0 ? readServing(snapshot, states) : null;
+  if (serving?.is === "no")
+    losses.push({ cluster: cluster.name, node: null, host: null, is: "not-serving", evidence: serving.because });
+  const lost = new Set(losses.map(({ node }) => node));
+  const stopped = new Set(losses.flatMap(({ node, is }) => (is === "stopped" ? node : [])));
+  const wanted = probed.flatMap((node) =>
+    routeProbes(neighbour, { node: node.name, probes: listStateProbes(definition, node) }).map((request) => ({
+      ...request,
+      // A stopped node's listing may never answer.
+      missing: request.probes.filter(
+        (probe) => !stopped.has(node.name) && !hasEnded(sight.readFresh(request.node, probe)),
+      ),
+      isRepeated: lost.has(node.name) || lost.has(null),
+    })),
+  );
+  return {
+    losses,
+    probeRequests: wanted
+      .map(({ node, probes, missing, isRepeated }) => ({ node, probes: isRepeated ? probes : missing }))
+      .filter(({ probes }) => probes.length > 0),
+    isComplete: wanted.every(({ missing }) => missing.length === 0),
+  };
+}
