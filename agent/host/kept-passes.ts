@@ -29,7 +29,7 @@ export async function validate<Result>(host: Host, validator: Validator<Result>)
   const kept = JSON.parse(passes.get(key)?.json ?? "null") as Pass<Result> | null;
   if (kept && kept.fingerprint === (await describeInputs(host, kept.paths).then(hash, () => null))) return kept.result;
   forget(key);
-  const began: Beginning = { wallMs: Date.now(), steadyMs: performance.now(), mounts: readMounts() };
+  const began: Beginning = { steadyMs: performance.now(), wallMs: Date.now(), mounts: readMounts() };
   const result = await validator.run();
   const inputs = await validator.listInputs(result).catch(() => null);
   const proof = inputs && (await takeProof(host, validator.command, inputs, began).catch(() => null));
@@ -53,10 +53,20 @@ async function takeProof(
   const paths = await completeInputs(host, command, inputs);
   const fingerprint = hash(await describeInputs(host, paths));
   // The clock may have been set back meanwhile.
-  const sinceMs = Math.min(began.wallMs, Date.now() - (performance.now() - began.steadyMs));
-  const isSame = (await isUnchangedSince(host, paths, sinceMs)) && readMounts() === began.mounts;
+  const sinceMs = Math.min(began.wallMs, began.steadyMs + readClockOffset());
+  const isSame = await isUnchangedSince(host, paths, sinceMs, listChangedMounts(began.mounts, readMounts()));
   return isSame ? { paths, fingerprint } : null;
 }
+
+/** The mount points of the lines that only one of the two tables has. */
+function listChangedMounts(before: string, after: string): string[] {
+  const changed = new Set(before.split("\n")).symmetricDifference(new Set(after.split("\n")));
+  const decode = (_: string, octal: string): string => String.fromCharCode(Number.parseInt(octal, 8));
+  return [...changed].map((line) => (line.split(" ")[4] ?? "/").replaceAll(/\\([0-7]{3})/g, decode));
+}
+
+/** How far the wall clock is ahead of the steady one. Waiting for a CPU between the two lowers a reading, so the highest of three counts. */
+const readClockOffset = (): number => Math.max(...[1, 2, 3].map(() => Date.now() - performance.now()));
 
 function keep(key: string, json: string): void {
   forget(key);

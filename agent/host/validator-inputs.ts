@@ -83,12 +83,21 @@ const LOCAL_TYPES = /^(ext2\/ext3|xfs|btrfs|zfs|f2fs|tmpfs|ramfs|overlayfs|squas
 const TICK_MS = 50;
 const WHOLE_SECONDS_MS = 2_000;
 
-/** Whether no input was written, created or removed, and no folder or link on the way to one was replaced. */
-export async function isUnchangedSince(host: Host, paths: InputPaths, sinceMs: number): Promise<boolean> {
+/**
+ * Whether no input was written, created or removed, and no folder or link on the way to one was replaced. `mountPoints`: where something
+ * was mounted or unmounted since then. Containers and logins do that all the time, far from any input.
+ */
+export async function isUnchangedSince(
+  host: Host,
+  paths: InputPaths,
+  sinceMs: number,
+  mountPoints: readonly string[],
+): Promise<boolean> {
   const isRecent = (changedMs: number): boolean =>
     !(changedMs + (changedMs % 1000 === 0 ? WHOLE_SECONDS_MS : TICK_MS) < sinceMs);
   const read = [...paths.settings, ...paths.installed];
   const steps = await walkPaths(host, [...read, ...paths.present]);
+  if (mountPoints.length > 0 && (await isAnyOnTheWay(host, mountPoints, [...steps.keys()], read))) return false;
   const types = await runTool(host, ["stat", "-f", "-c", "%T", ...read]);
   if (!types.split("\n").every((type) => LOCAL_TYPES.test(type))) return false;
   const targets = await readEntries(host, "-L", [
@@ -101,6 +110,21 @@ export async function isUnchangedSince(host: Host, paths: InputPaths, sinceMs: n
   // A folder that only has to be present may gain entries meanwhile.
   const files = paths.present.filter((path) => !targets.get(path)?.isFolder);
   return ![...read, ...files].some(hasChanged) && !steps.entries().some(isReplaced);
+}
+
+/** Whether one of the mount points is at or above a step, or within an input. The table of mounts knows no links. */
+async function isAnyOnTheWay(
+  host: Host,
+  mountPoints: readonly string[],
+  steps: readonly string[],
+  inputs: readonly string[],
+): Promise<boolean> {
+  const real = (await runTool(host, ["realpath", "-mz", "--", ...inputs, ...steps])).split("\0").slice(0, -1);
+  if (real.length !== inputs.length + steps.length) throw new Error("not every path was resolved");
+  const isWithin = (path: string, folder: string): boolean => folder === "/" || `${path}/`.startsWith(`${folder}/`);
+  return mountPoints.some((point) =>
+    real.some((path, i) => isWithin(path, point) || (i < inputs.length && isWithin(point, path))),
+  );
 }
 
 interface Entry {

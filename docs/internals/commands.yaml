@@ -18,6 +18,7 @@ tools:
       printf '\''%s\n'\'' "$listed"
     done' sh {programs}
   - find -P {names} -maxdepth 0 -printf '%p\0%C@\0%l\0%y\0'
+  - realpath -mz -- {settings} {installed} {steps}
   - stat -f -c %T {settings} {installed}
   - find -L {values} -maxdepth 0 -printf '%p\0%C@\0%l\0%y\0'
   - rm -rf -- {temporary}
