@@ -53,8 +53,18 @@ export function argvAs(
   }
 }
 
-/** A login reads that file through PAM, and Debian's PAM file for runuser does not. Its lines are not shell code. */
-const READ_ENVIRONMENT = `[ ! -r /etc/environment ] || while IFS== read -r k v; do case $k in ""|[0-9]*|*[!A-Za-z0-9_]*) ;; *) v=\${v#[\\"\\']}; export "$k=\${v%[\\"\\']}";; esac; done </etc/environment`;
+/**
+ * A login reads that file through pam_env, and Debian's PAM file for runuser does not. Its lines are not shell code: they may be indented,
+ * begin with `export`, or go on after a backslash. A # begins a comment even within quotes.
+ */
+const READ_ENVIRONMENT = [
+  `_all=; [ ! -r /etc/environment ] || while IFS= read -r _line || [ -n "$_line" ]`,
+  `do _all=$_all\${_line%%#*}; case $_line in *#*) ;; *\\\\) _all=\${_all%?}; continue;; esac`,
+  `_all=\${_all#"\${_all%%[![:blank:]]*}"}; _all=\${_all#export }; _value=\${_all#*=}`,
+  `case $_value in [\\"\\']*) _value=\${_value#?}; _value=\${_value%[\\"\\']};; esac`,
+  `case \${_all%%=*} in "$_all"|""|[0-9]*|*[!A-Za-z0-9_]*) ;; *) export "\${_all%%=*}=$_value";; esac`,
+  "_all=; done </etc/environment",
+].join("; ");
 const ENTER_LOGIN_SHELL = `${READ_ENVIRONMENT}; cd 2>/dev/null; exec "$SHELL" -l -c 'exec "$@"' muster "$@"`;
 
 /**

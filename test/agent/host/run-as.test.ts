@@ -14,6 +14,28 @@ test("a login gets the variables of /etc/environment as text, and bash reads its
   expect(stdout.split("\n").slice(-3)).toEqual(["a b", "$(false) c=d", "read"]);
 });
 
+test.for([
+  ["export A=1\n", "1"],
+  [" \tA=1\n", "1"],
+  ["B=2\nA=1", "1"],
+  ['  export A="a b"', "a b"],
+  ["A=one \\\n two\n", "one  two"],
+  ["A=1# why\n", "1"],
+  ["A=c2VjcmV0=\n", "c2VjcmV0="],
+  ['A=say "so"\n', 'say "so"'],
+  ["A=1\n # A=2\nA B=3\n", "1"],
+])("/etc/environment is read as pam_env reads it: %j", async ([text = "", value]) => {
+  const home = createTemporaryFolder();
+  writeFileSync(`${home}/environment`, text);
+  const script = (loginArgv("db", [])[2] ?? "").replaceAll("/etc/environment", `${home}/environment`);
+  for (const shell of ["/bin/sh", "/bin/bash"]) {
+    const { stdout } = await execa(shell, ["-c", script, "muster", "printenv", "A"], {
+      env: { HOME: home, SHELL: shell },
+    });
+    expect(stdout.split("\n").at(-1)).toBe(value);
+  }
+});
+
 test("root's own login opens a PAM session, like that of any other user", () => {
   const [program] = argvAs({ kind: "self" }, true, ["true"]);
   expect(program).toBe(process.getuid?.() === 0 ? "runuser" : "sh");
