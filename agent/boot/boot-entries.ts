@@ -8,6 +8,10 @@ import { readSmallFile } from "../host/small-file.ts";
 export interface ProductTraces {
   /** The file names of the programs that start a node. */
   readonly programs: readonly string[];
+  /** Other commands that start a node, each as words on one line. Their programs have other uses too. */
+  readonly commands: readonly (readonly string[])[];
+  /** Programs and services that start no node, whatever their names and users suggest. */
+  readonly except: readonly string[];
   /** An entry that contains one of these, in any case, may start a node. */
   readonly words: readonly string[];
   readonly users: readonly string[];
@@ -39,8 +43,18 @@ const CRON_TABLES = ["etc/crontab", "etc/cron.d/*", "var/spool/cron/*", "var/spo
 const OTHER_STARTERS = [
   ...["etc/rc.local", "etc/rc.d/rc.local", "etc/rc*.d/S*", "var/lib/cloud/scripts/per-boot/*"],
   ...["etc/supervisord.conf", "etc/supervisord.d/*", "etc/supervisor/conf.d/*", "etc/monit.d/*", "etc/monit/conf*/*"],
-  "var/lib/pacemaker/cib/cib.xml",
+  ...["var/lib/pacemaker/cib/cib.xml", "var/lib/cloud/instance/boothooks/*", "etc/init.d/*.local"],
 ];
+/** The host's own configuration of cloud-init, and the copies of user data and vendor data. */
+const CLOUD_CONFIGS = [
+  "etc/cloud/cloud.cfg",
+  "etc/cloud/cloud.cfg.d/*.cfg",
+  "var/lib/cloud/instance/*cloud-config.txt",
+];
+/** Up to the next key of the document. */
+const BOOT_COMMANDS = /^["']?bootcmd["']?[ \t]*:.*(?:\n(?![\w"']).*)*/gm;
+/** With this frequency, `runcmd` and the scripts in the user data run at every boot, and not only at the first. */
+const SCRIPTS_AT_EVERY_BOOT = /scripts[-_]user\W{1,40}always/;
 /** A unit runs a wrapper, which may run another one. */
 const SCRIPT_DEPTH = 2;
 const MOST_PATHS_PER_TEXT = 200;
@@ -57,7 +71,16 @@ export async function findBootEntries(traces: ProductTraces, root = "/"): Promis
     search,
     traces.users.map((user) => `var/lib/systemd/linger/${user}`),
   );
-  return { units, others: [...others, ...(await searchCron(search)), ...(await searchStarters(search)), ...lingering] };
+  return {
+    units,
+    others: [
+      ...others,
+      ...(await searchCron(search)),
+      ...(await searchStarters(search)),
+      ...(await searchCloudInit(search)),
+      ...lingering,
+    ],
+  };
 }
 
 async function searchServices(search: Search): Promise<BootEntries> {
@@ -75,7 +98,8 @@ async function searchServices(search: Search): Promise<BootEntries> {
   const files = [...listInFolders("*.service"), ...linked];
   const [units, others]: [string[], string[]] = [[], []];
   for (const [name, [file = ""]] of Map.groupBy(files, nameService)) {
-    const isNamed = mentionsProduct(search, name);
+    const isExcepted = search.except.some((word) => name.includes(word));
+    const isNamed = !isExcepted && mentionsProduct(search, name);
     const isOfSite = file.startsWith("/etc/") || dropIns.has(name);
     if (search.declared.includes(name) || !(isNamed || isOfSite || started.has(name))) continue;
     const texts = await Promise.all([file, ...(dropIns.get(name) ?? [])].map((one) => readText(search, one)));
@@ -83,7 +107,8 @@ async function searchServices(search: Search): Promise<BootEntries> {
     const commands = lines.filter((line) => /^ExecStart(Pre|Post)?\s*=./.test(line));
     const ran = isNamed || started.has(name) ? await addScripts(search, commands.join("\n")) : commands.join("\n");
     const runsProgram = namesProgram(search, isNamed ? ran : commands.join("\n"));
-    const hasUser = lines.some((line) => search.users.includes(/^User\s*=\s*(\S+)/.exec(line)?.[1] ?? ""));
+    const hasUser =
+      !isExcepted && lines.some((line) => search.users.includes(/^User\s*=\s*(\S+)/.exec(line)?.[1] ?? ""));
     if (runsProgram && commands.length === 1 && !name.includes("@")) units.push(name);
     else if (runsProgram || (started.has(name) && (isNamed || hasUser || mentionsProduct(search, ran))))
       others.push(file);
@@ -103,7 +128,8 @@ async function searchCron(search: Search): Promise<string[]> {
     const atBoot = text.split("\n").filter((line) => line.trimStart().startsWith("@reboot"));
     const isOfUser = atBoot.some((line) => [basename(file), line.trim().split(/\s+/)[1]].some(isUserOf(search)));
     const mayStart = isOfUser || mentionsProduct(search, await addScripts(search, atBoot.join("\n")));
-    if (mayStart || namesProgram(search, await addScripts(search, text))) found.push(file);
+    const all = await addScripts(search, text);
+    if (mayStart || namesProgram(search, all) || namesCommand(search, all)) found.push(file);
   }
   return found;
 }
@@ -124,6 +150,28 @@ async function searchStarters(search: Search): Promise<string[]> {
   return found;
 }
 
+async function searchCloudInit(search: Search): Promise<string[]> {
+  const found: string[] = [];
+  const check = async (file: string, text: string): Promise<void> => {
+    if (mentionsProduct(search, await addScripts(search, text))) found.push(file);
+  };
+  let runsScripts = false;
+  for (const file of listFiles(search, CLOUD_CONFIGS)) {
+    const text = await readText(search, file);
+    runsScripts ||= SCRIPTS_AT_EVERY_BOOT.test(text);
+    await check(file, (text.match(BOOT_COMMANDS) ?? []).join("\n"));
+  }
+  for (const file of runsScripts ? listFiles(search, ["var/lib/cloud/instance/scripts/*"]) : [])
+    await check(file, await readText(search, file));
+  return found;
+}
+
+const namesCommand = ({ commands }: Search, text: string): boolean =>
+  text
+    .replaceAll("\\\n", " ")
+    .split("\n")
+    .some((line) => commands.some((words) => words.every((word) => line.includes(word))));
+
 const namesProgram = ({ programs }: Search, text: string): boolean => programs.some((name) => text.includes(name));
 
 const mentionsProduct = (search: Search, text: string): boolean =>
@@ -141,8 +189,8 @@ async function addScripts(search: Search, text: string, depth = SCRIPT_DEPTH): P
   return texts.join("\n");
 }
 
-/** Without comments. Empty if there is no such text. */
-async function readText({ root }: Search, path: string, isScript = false): Promise<string> {
+/** Without comments, and without the words that name an excepted program. Empty if there is no such text. */
+async function readText({ root, except }: Search, path: string, isScript = false): Promise<string> {
   const content = await readSmallFile(join(root, path), isScript ? MOST_SCRIPT_BYTES : LIMITS.outputBytes).catch(
     (cause: unknown) => {
       if (NO_TEXT.test(describeError(cause))) return Buffer.alloc(0);
@@ -150,7 +198,9 @@ async function readText({ root }: Search, path: string, isScript = false): Promi
     },
   );
   if (isScript && content.toString("latin1", 0, 2) !== "#!" && !path.endsWith(".sh")) return "";
-  return content.toString().replace(/^[ \t]*[#;].*/gm, "");
+  const text = content.toString().replace(/^[ \t]*[#;].*/gm, "");
+  if (!except.some((name) => text.includes(name))) return text;
+  return text.replace(/[\w./-]+/g, (word) => (except.some((name) => word.includes(name)) ? "-" : word));
 }
 
 /** In the order of the patterns, as paths on the host. A part of a pattern may begin or end with a star. */

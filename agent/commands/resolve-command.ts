@@ -143,12 +143,21 @@ export function listProductTraces(
   const programs = resolve(definition.actions[first?.do ?? ""]?.run[0]).filter(
     (path) => basename(path) !== "systemctl",
   );
+  const { starters = [], except = [] } = definition.boot ?? {};
+  const commands = starters.map((command) => command.split(" "));
   return {
+    commands,
+    except,
     // A program outside the product's folders has other uses too.
     programs: programs
       .filter((path) => folders.some((one) => path.startsWith(`${one}/`)))
       .map((path) => basename(path)),
-    words: [definition.product, ...folders, ...programs.map((path) => basename(path))],
+    words: [
+      definition.product,
+      ...folders,
+      ...programs.map((path) => basename(path)),
+      ...commands.flatMap((words) => words.slice(0, 1)),
+    ],
     users: searches.flatMap(({ user }) => resolve(user)),
   };
 }

@@ -84,6 +84,10 @@ const bootSchema = z.strictObject({
   units: unitsSchema.optional(),
   /** Further units that a task under --while-down holds. A stopped node must run none of them. */
   alsoHeld: unitsSchema.optional(),
+  /** For the search of a host's own boot entries: commands that start a node, each as a program and the words that follow it. */
+  starters: z.array(z.string().regex(/^\S+( \S+)*$/)).optional(),
+  /** Programs and services that carry the product's name and start no node, such as its web interface. */
+  except: z.array(z.string().regex(/^\S+$/)).optional(),
   /** What can go wrong. Left out: they may be enabled. */
   risk: z.string().min(1).optional(),
   /** False: enabled units do not bring the cluster back after all its nodes were down. */

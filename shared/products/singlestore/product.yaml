@@ -1636,6 +1636,8 @@ shortcuts:
 
 boot:
   units: [{ unit: "{autostartUnit}" }]
+  starters: [memsqlctl start-node, sdb-admin start-node, memsql-admin start-node, memsqld_safe, memsqld --defaults-file]
+  except: [singlestoredb-studio, memsql-studio]
   risk: each host starts its nodes in no order, and a master that starts before the leaves have recovered fails their partitions over
 
 procedures:

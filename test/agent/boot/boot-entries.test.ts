@@ -114,3 +114,50 @@ test("beside SingleStore's own unit, a cron job may start its nodes", async () =
     others: ["/etc/crontab"],
   });
 });
+
+const CLOUD = "/var/lib/cloud/instance";
+const RUN_ONCE = { [`${CLOUD}/scripts/runcmd`]: `#!/bin/sh\n${START}\n` };
+
+test.for<[string, Record<string, string>]>([
+  [
+    `${CLOUD}/cloud-config.txt`,
+    { [`${CLOUD}/cloud-config.txt`]: `bootcmd:\n- mount /data\n\n- - ${START}\nusers: []\n` },
+  ],
+  ["/etc/cloud/cloud.cfg.d/90-bi.cfg", { ...WRAPPER, "/etc/cloud/cloud.cfg.d/90-bi.cfg": "bootcmd: [/srv/bi.sh]" }],
+  [`${CLOUD}/boothooks/part-001`, { [`${CLOUD}/boothooks/part-001`]: `#!/bin/sh\n${START}\n` }],
+  [
+    `${CLOUD}/scripts/runcmd`,
+    { ...RUN_ONCE, [`${CLOUD}/cloud-config.txt`]: "cloud_final_modules:\n- - scripts-user\n  - always\n" },
+  ],
+])("cloud-init may start AtScale at every boot from %s", async ([file, files]) => {
+  expect(await search(files)).toEqual({ units: [], others: [file] });
+});
+
+test("what cloud-init runs only at the first boot starts nothing", async () => {
+  const config = `bootcmd:\n- mount /data\nruncmd:\n- ${START}\ncloud_final_modules:\n- scripts-user\n`;
+  expect(await search({ ...RUN_ONCE, [`${CLOUD}/cloud-config.txt`]: config })).toEqual({ units: [], others: [] });
+});
+
+const STUDIO = writeService("User=memsql", "ExecStart=/usr/bin/singlestoredb-studio");
+
+test.for<[string, Record<string, string>]>([
+  ["/var/spool/cron/dba", { "/var/spool/cron/dba": "@reboot sdb-admin start-node --all --yes\n" }],
+  ["/etc/rc.local", { "/etc/rc.local": "#!/bin/sh\n/opt/db/memsqld_safe --defaults-file /data/memsql.cnf &\n" }],
+  ["/etc/cron.d/watch", { "/etc/cron.d/watch": "*/5 * * * * root memsqlctl --yes start-node --all\n" }],
+  [`${UNITS}/db.service`, enable("db.service", writeService("ExecStart=/usr/bin/memsql-admin start-node --all"))],
+  [
+    `${UNITS}/singlestoredb-studio.service`,
+    enable("singlestoredb-studio.service", `${STUDIO}ExecStartPre=/usr/bin/sdb-admin start-node --all\n`),
+  ],
+])("%s may start SingleStore", async ([file, files]) => {
+  expect(await search(files, "singlestore")).toEqual({ units: [], others: [file] });
+});
+
+test("SingleStore's Studio and a nightly backup start no node", async () => {
+  const files = {
+    ...enable("singlestoredb-studio.service", STUDIO),
+    "/etc/rc.local": "#!/bin/sh\nnohup singlestoredb-studio >/var/log/singlestoredb-studio/out &\n",
+    "/etc/cron.d/backup": "0 3 * * * dba sdb-admin create-backup sales\n",
+  };
+  expect(await search(files, "singlestore")).toEqual({ units: [], others: [] });
+});
