@@ -154,6 +154,22 @@ test("a node without its MemSQL ID hides no other node, and a database without a
 });
 
 const table = recorded("singlestore/list-nodes-toolbox-table").stdout;
+test("in a table, a row with a port and no id is a node of its own, and a row without either continues the one above", () => {
+  const rule = "+------------+---------+------+---------------+----------------+";
+  const rows = [
+    ...[rule, "| MemSQL ID  | Role    | Port | Process State | Recovery State |", rule],
+    "| 5E5A1F4C20 | Leaf    | 3306 | Running       | Recovery       |",
+    "|            |         |      |               | Failed         |",
+    "|            | Unknown | 3307 | Stopped       | Unknown        |",
+    rule,
+  ];
+  const nodes = [
+    { id: "5E5A1F4C20", role: "leaf", port: 3306, process: "running", recovery: "recovery_failed" },
+    { id: "", port: 3307, process: "stopped" },
+  ];
+  expect(readAllNodes(raw(rows.join("\n")))).toMatchObject({ value: { nodes } });
+});
+
 test.each([
   ["nothing printed", raw("")],
   ["a tool that failed, whatever it listed", raw('{"nodes":[]}', 1, "cannot reach host-3")],

@@ -21,9 +21,10 @@ export type NodeList = Result<(typeof formats)["memsql-nodes"]>;
 export function readAllNodes(raw: RawOutput): ParseResult<NodeList> {
   if (raw.exit !== 0) return { ok: false, reason: `it exited with ${raw.exit}: ${firstOutputLine(raw)}` };
   const json = jsonRows(raw.stdout, "nodes");
+  // A node that has lost its data folder has no MemSQL ID, but still its port.
   const read = json?.ok
     ? { ok: true as const, value: json.value.map((row) => new Map(Object.entries(row).map(byWord))) }
-    : (json ?? readRuledTable(raw.stdout, "memsqlid"));
+    : (json ?? readRuledTable(raw.stdout, "memsqlid", "port"));
   if (read === null)
     return saysNone(raw.stdout)
       ? { ok: true, value: { nodes: [] } }

@@ -11,9 +11,10 @@ export type TableRow = ReadonlyMap<string, string>;
 
 /**
  * The rows of the one table with the column `key`; null if there is none. Skips text outside of tables. A table without its closing rule, a
- * row of another width, and two such tables are errors: an incomplete list does not tell who is missing.
+ * row of another width, and two such tables are errors: an incomplete list does not tell who is missing. `ownColumn`: a row
+ * with a value there stands for itself even without a key.
  */
-export function readRuledTable(text: string, key: string): ParseResult<TableRow[]> | null {
+export function readRuledTable(text: string, key: string, ownColumn = key): ParseResult<TableRow[]> | null {
   const tables = tablesIn(text).filter(({ columns }) => columns.includes(key));
   const [table] = tables;
   if (table === undefined) return null;
@@ -24,8 +25,9 @@ export function readRuledTable(text: string, key: string): ParseResult<TableRow[
     if (cells.length !== table.columns.length)
       return { ok: false, reason: `a row has ${cells.length} cells where the header has ${table.columns.length}` };
     const above = rows.at(-1);
-    // A row without a key continues the row above: one of its cells has several lines.
-    if (above && cells[table.columns.indexOf(key)] === "") extendRow(above, table.columns, cells);
+    // Any other row without a key continues the row above: one of its cells has several lines.
+    if (above && [key, ownColumn].every((column) => !cells[table.columns.indexOf(column)]))
+      extendRow(above, table.columns, cells);
     else rows.push(new Map(table.columns.map((column, i) => [column, cells[i] ?? ""])));
   }
   return { ok: true, value: rows };
