@@ -644,13 +644,11 @@ health:
     nodes: [majority-up, member-floor, standalone, no-such-unit, data-missing, empty-votes, volume-missing]
 
 identity:
-  # A member finds itself in rs.conf() by its host and port.
+  # A member finds itself in rs.conf() by its host and port. Behind NAT, the port of its name there is not the one that it listens on.
   name:
-    {
-      is: '"port " + @hello.me.substring(@hello.me.lastIndexOf(":") + 1)',
-      next: '"port " + loads.port',
-      rule: keeps-address,
-    }
+    is: '@inSet ? "port " + string(int(ports.ports[0].port)) : unknown("it is in no replica set")'
+    next: '"port " + loads.port'
+    rule: keeps-address
   cluster:
     is: 'size(@setNames) == 0 ? unknown("no member tells the name of its set") : "replSetName " + @setNames[0]'
     next: 'loads.replicaSet == "" ? "no replSetName" : "replSetName " + loads.replicaSet'

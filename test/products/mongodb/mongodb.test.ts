@@ -6,9 +6,11 @@ import { shortCommand } from "../../../controller/cli/output/plan/phase-table.ts
 import { listRuleProblems } from "../../../controller/health/rule-problems.ts";
 import { ROLL_CALL_PROBE } from "../../../controller/observations/node-evaluation.ts";
 import type { ObservationReader } from "../../../controller/observations/observation-reader.ts";
+import { readIdentity } from "../../../controller/plan/checks/identity.ts";
 import { plan } from "../../../controller/plan/create-plan.ts";
 import { evaluateState, readNow } from "../../../controller/plan/node-states.ts";
 import { noFacts } from "../../../controller/plan/plan-types.ts";
+import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
@@ -74,7 +76,7 @@ function buildProbes(members: readonly Member[], own: number): Record<string, un
   }));
   const values = {
     unit: { loaded: "loaded", active: down ? "inactive" : "active", sub: "", mainPid: down ? 0 : 7 },
-    ports: { ports: [{ state: down ? "closed" : "open" }] },
+    ports: { ports: [{ port: 27017, state: down ? "closed" : "open" }] },
     processes: { processes: down ? [] : [{ pid: 7, unit: "mongod.service" }] },
     ...{ data: { exists: true }, sharding: { number: 0 }, ...(down ? {} : { server, set }) },
   };
@@ -260,6 +262,17 @@ test.each<[string, object, string?, string?]>([
   const { refused, warnings } = createPlan("restart", [{ leads: true, probes }, { probes }, { probes: changed }]);
   const unchecked = warnings.join("\n").match(/Not checked: (keeps-address|keeps-data|shares-key|version-fits)[^:]*/g);
   expect([...refused.map(({ override }) => override), ...(unchecked ?? [])].join()).toBe(expected);
+});
+
+test("behind NAT a member has the identity that its configuration gives it, and another port is another identity", () => {
+  const readName = (member: Member): string | undefined => {
+    const snapshot = observe([PRIMARY, member]);
+    return readIdentity(snapshot, snapshot.cluster.nodes[1] as ClusterNode).name;
+  };
+  const running = readName({ hello: { me: "gateway:30001" } });
+  expect(running).toBe("port 27017");
+  expect(readName({ down: true, probes: { loads: { port: "27017" } } })).toBe(running);
+  expect(readName({ down: true, probes: { loads: { port: "27018" } } })).not.toBe(running);
 });
 
 test("mongod's own error is quoted, and never its configuration", () => {
