@@ -2,6 +2,7 @@
  * Logs pino NDJSON to stderr, synchronously, so that the last lines before a crash are written. Levels are labels, times ISO text.
  */
 import { destination, type Logger, pino, stdTimeFunctions } from "pino";
+import { escapeControls } from "./text.ts";
 
 export type { Logger };
 
@@ -12,6 +13,7 @@ export function createLogger(level: string, bindings: Record<string, string>): L
       base: bindings,
       timestamp: stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
+      hooks: { streamWrite: escapeControls },
       redact: ["password", "*.password", "token.secret"],
     },
     destination({ dest: 2, sync: true }),

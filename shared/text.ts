@@ -9,6 +9,17 @@ export const formatCount = (count: number, one: string, many = `${one}s`): strin
 /** One word of a POSIX shell, in which nothing is expanded. */
 export const quoteForShell = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
+/** Control characters other than newline and tab, line separators, and the characters that reorder the text around them. */
+const CONTROLS = /[^\P{Cc}\n\t]|[\u2028-\u202e\u2066-\u2069]/gu;
+
+/** Writes them as `\u009b`. JSON keeps its meaning, and other text shows what was there. Every outlet passes its text through this. */
+export const escapeControls = (text: string): string =>
+  text.replace(CONTROLS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
+/** A reviver or replacer of JSON, for values that are shown once they are parsed. */
+export const escapeValue = (_key: string, value: unknown): unknown =>
+  typeof value === "string" ? escapeControls(value) : value;
+
 /** The message of whatever was thrown. */
 export function describeError(error: unknown): string {
   // Node's error for a name with several addresses has no message.

@@ -7,6 +7,7 @@ import type { Login } from "../../shared/config/notifications.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
+import { escapeValue } from "../../shared/text.ts";
 
 /** Services answer within a second, and are asked again later. */
 const ANSWER_WITHIN_MS = 10_000;
@@ -58,7 +59,7 @@ export async function callOutside(request: OutsideRequest): Promise<string> {
     const answer = await fetch(url, {
       method,
       headers: { ...(body === undefined ? {} : { "content-type": "application/json" }), ...headers },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+      ...(body === undefined ? {} : { body: JSON.stringify(body, escapeValue) }),
       redirect: "manual",
       signal: signal ? AbortSignal.any([signal, deadline]) : deadline,
     });

@@ -3,6 +3,7 @@ import { type Command, CommanderError } from "commander";
 import { type ErrorCode, InputError, MusterError, type Problem } from "../../shared/errors.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { RunCommandLine } from "./context/cli-context.ts";
+import { escapeOutput } from "./context/escape-output.ts";
 import { EXIT, UsageError } from "./context/exit-codes.ts";
 import { readSettings } from "./context/settings.ts";
 import type { Terminal } from "./context/terminal.ts";
@@ -14,7 +15,10 @@ export const runCommandLine: RunCommandLine = async (words, terminal, perform) =
   const program = createProgram(async (command, verb) => {
     const settings = readSettings(command.optsWithGlobals(), terminal.env, command.name());
     exit = await perform(settings, (context) =>
-      verb(settings.output === "wide" ? { ...context, terminal: widen(context.terminal) } : context),
+      verb({
+        ...context,
+        terminal: escapeOutput(settings.output === "wide" ? widen(context.terminal) : context.terminal),
+      }),
     );
   }, runCommandLine);
   try {
@@ -22,7 +26,7 @@ export const runCommandLine: RunCommandLine = async (words, terminal, perform) =
     return exit;
   } catch (error) {
     const failure = error instanceof CommanderError ? afterCommander(error, program, words) : failureOf(error);
-    return typeof failure === "number" ? failure : report(failure, words, terminal);
+    return typeof failure === "number" ? failure : report(failure, words, escapeOutput(terminal));
   }
 };
 

@@ -8,6 +8,7 @@ import { MusterError } from "../../shared/errors.ts";
 import { callerWith } from "../../shared/identity/caller.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
+import { escapeControls } from "../../shared/text.ts";
 import type { LocalCalls } from "../api/local-calls.ts";
 import type { HttpConnections } from "./connections/open-server.ts";
 import type { Pages } from "./pages.ts";
@@ -102,8 +103,14 @@ async function answerRoute(
     return;
   }
   const { status, body, headers = {} } = await route.answer.reply(input, context);
+  const text = typeof body === "string" ? body : writeJson(body);
+  if (text.length > LIMITS.responseBytes)
+    throw new MusterError(
+      "bad-input",
+      `the answer is longer than ${LIMITS.responseBytes} bytes; ask for fewer clusters`,
+    );
   response.writeHead(status, { "content-type": "application/json", ...headers });
-  response.end(typeof body === "string" ? body : `${JSON.stringify(body)}\n`);
+  response.end(text);
 }
 
 function answerPage(
@@ -141,8 +148,11 @@ function answerError(
   if (response.headersSent) return void response.end();
   const headers = error instanceof HttpError ? error.headers : {};
   response.writeHead(problem.status, { ...headers, "content-type": "application/problem+json" });
-  response.end(`${JSON.stringify(problem)}\n`);
+  response.end(writeJson(problem));
 }
+
+/** It may go straight to a terminal. */
+const writeJson = (value: unknown): string => `${escapeControls(JSON.stringify(value))}\n`;
 
 /** `person`: of a session. Null for a certificate. */
 interface ProvedAsker extends Asker {

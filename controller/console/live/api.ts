@@ -1,4 +1,5 @@
 /** Calls of the HTTP API. Every error is an ApiError that can be shown as it is. */
+import { escapeValue } from "../../../shared/text.ts";
 import type { Refusal } from "../messages.ts";
 
 /** A problem document (RFC 9457) with Muster's additions. */
@@ -43,7 +44,7 @@ async function call<T>(
     body: body ? JSON.stringify(body) : null,
     signal: signal ? AbortSignal.any([signal, late]) : late,
   });
-  return (await response.json()) as T;
+  return JSON.parse(await response.text(), escapeValue) as T;
 }
 
 /** Rejects with an ApiError unless the answer is good. */
@@ -59,7 +60,7 @@ export async function request(path: string, init: RequestInit): Promise<Response
   const type = response.headers.get("content-type") ?? "";
   if (!type.includes("json"))
     throw new ApiError({ ...away("The response did not come from Muster."), status: response.status });
-  throw new ApiError((await response.json()) as Problem);
+  throw new ApiError(JSON.parse(await response.text(), escapeValue) as Problem);
 }
 
 const away = (detail: string): Problem => ({

@@ -2,7 +2,9 @@
  * The tab's only stream of events, because browsers allow six connections to a server. It is closed while the tab is hidden, goes on after the last
  * number that it has heard, and connects again when nothing is heard.
  */
+
 import { computed, effect, signal } from "@preact/signals";
+import { escapeValue } from "../../../shared/text.ts";
 import { ApiError, type Problem, request } from "./api.ts";
 import { nowMs } from "./clock.ts";
 
@@ -79,7 +81,7 @@ async function listen(path: string, signal: AbortSignal): Promise<boolean> {
     heardMs.value = performance.now();
     nowMs.value = heardMs.value;
     streamProblem.value = null;
-    source?.hear(event, JSON.parse(data));
+    source?.hear(event, JSON.parse(data, escapeValue));
     if (event === "end") return true;
   }
   return false;

@@ -5,6 +5,7 @@
 import type { ServerResponse } from "node:http";
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import { escapeControls } from "../../../shared/text.ts";
 import { HttpError } from "../problem.ts";
 
 /** Proxies close a connection that is silent for a minute. */
@@ -51,7 +52,7 @@ export class EventStream {
         ? `event: ${event}\n${id === undefined ? "" : `id: ${id}\n`}data: ${JSON.stringify(data)}\n\n`
         : `${JSON.stringify({ ...(id === undefined ? {} : { id }), event, data })}\n`;
     if (this.#gone || this.#response.destroyed) throw gone();
-    if (!this.#response.write(text)) await this.#drained();
+    if (!this.#response.write(escapeControls(text))) await this.#drained();
   }
 
   end(): void {

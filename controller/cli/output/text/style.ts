@@ -13,6 +13,10 @@ export type Tone = "plain" | "dim" | "bold" | "good" | "warn" | "bad";
 
 const STYLES = { dim: "dim", bold: "bold", good: "green", warn: "yellow", bad: "red" } as const;
 
+/** Matches what `paint` writes, in a group. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: a colour code begins with one.
+export const COLOUR_CODES = /(\x1b\[(?:[12]|22|3[1239])m)/;
+
 /** Colour only repeats what the words say. */
 export function paint(style: TextStyle, tone: Tone, text: string): string {
   if (!style.colour || tone === "plain" || text === "") return text;
