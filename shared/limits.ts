@@ -9,7 +9,11 @@ const MIB = 1024 * KIB;
 export interface DocumentLimits {
   readonly bytes: number;
   readonly tokens: number;
+  /** With its aliases resolved: the entries of any one list or map, and the values and characters of the whole. */
+  readonly resolved?: { readonly entries: number; readonly values: number; readonly characters: number };
 }
+
+const CLUSTER_FILE = { bytes: 2 * MIB, tokens: 400_000 } as const;
 
 export const LIMITS = {
   // Output of programs and answers of services
@@ -61,7 +65,9 @@ export const LIMITS = {
   // Files of people
 
   /** A cluster file. One of 5,000 nodes with all their keys has up to 1.5 MiB and 300,000 tokens. */
-  clusterFile: { bytes: 2 * MIB, tokens: 400_000 },
+  clusterFile: CLUSTER_FILE,
+  /** One that is applied. The largest real cluster has some hundred nodes, and a node with all its keys has seven values. */
+  appliedFile: { ...CLUSTER_FILE, resolved: { entries: 5000, values: 60_000, characters: 4 * MIB } },
   /** Entries of `windows.open` and of `windows.closed`. A site has a few openings, and some twenty holidays a year. */
   openings: 32,
   freezes: 256,
@@ -93,7 +99,11 @@ export const LIMITS = {
 
   /** One request. A request about all nodes of a host has some KiB. */
   requestBytes: 4 * MIB,
-  /** One answer of the controller to the command line. The plan or status of 5,000 nodes has some MiB. */
+  /** The values of one request, in all its lists and messages. Options may name every node of a cluster in several lists. */
+  requestValues: 50_000,
+  /** A path in a request. Linux takes none that is longer. */
+  pathCharacters: 4 * KIB,
+  /** One answer of the controller. The plan or status of 5,000 nodes has some MiB. */
   responseBytes: 64 * MIB,
   /** Calls that one connection may have open. A controller follows each open command of a host with one. */
   openCalls: 1000,
@@ -111,15 +121,15 @@ export const LIMITS = {
   proxies: 64,
   /** Nodes of one host. The largest host seen has eight. */
   nodesPerHost: 256,
-  /** Names in one list of a request: roles of a node, probes to run. A definition has up to 20 probes. */
+  /** Entries of any list or map of a request, unless `FIELD_LIMITS` names it. A definition has up to 20 probes. */
   names: 256,
   /** Entries of a list among a plan's options. It may name every node of a cluster. */
   optionEntries: 10_000,
-  /** One such entry, or a text among the options. The longest is a rule with a host's name. */
+  /** Any text of a request, unless `FIELD_LIMITS` names it. The longest is a rule with a host's name. */
   entryCharacters: 512,
   /** Of one patch: its steps are one event, and are sent to whoever watches it. */
   hostsPerOrder: 1000,
-  /** How long one call may wait for a plan to pass. It goes on probing even if its caller has left. */
+  /** How long one call may wait for a plan to pass. */
   planWaitSeconds: 300,
   /** The deadline of a stop, until which a refused cluster is probed again and again. */
   withinSeconds: 86_400,

@@ -34,7 +34,7 @@ export async function importClusterFiles(
   for (const file of clusterFiles(directory)) {
     try {
       const text = readText(file, LIMITS.clusterFile.bytes);
-      await orchestrator.prepareFile?.(text);
+      await orchestrator.prepareFile?.(file, text);
       // Hundreds of small files take a second too.
       await setImmediate();
       // A starved controller may not write for a moment, and goes on leading.

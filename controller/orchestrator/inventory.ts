@@ -1,14 +1,17 @@
 /** Adds clusters to the inventory, and removes them. A removed cluster's history, debts and run numbers stay, and no command goes to a host. */
 
-import type { Clock } from "../../shared/clock.ts";
+import { type Clock, systemClock } from "../../shared/clock.ts";
+import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { parseAhead } from "../../shared/cluster/inspect-cluster-file.ts";
-import { findLayoutProblems } from "../../shared/cluster/layout.ts";
+import { findLayoutProblems, listBrokenRules } from "../../shared/cluster/layout.ts";
 import { readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../shared/cluster/missing-keys.ts";
 import { clusterName } from "../../shared/cluster/schema.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { InputError, MusterError, type Problem } from "../../shared/errors.ts";
+import { InputError, MusterError, type Problem, tryOr } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
+import { visitInSlices, yieldIfLarge } from "../../shared/slices.ts";
 import { encodeBody } from "../journal/journal-entry.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { type Needs, needsProblems } from "../orders/needs.ts";
@@ -44,9 +47,22 @@ export async function prepareClusterFiles(
 ): Promise<void> {
   if (!thread) return;
   const stored = [...store.state.files.values()].map(({ text }) => text);
-  await parseAhead([...stored, ...texts], (text) => thread.parse(text)).catch((err: unknown) =>
+  await parseAhead(stored, texts, (text, isNew) => thread.parse(text, isNew)).catch((err: unknown) =>
     log.warn({ err }, "cannot read a large cluster file in another thread"),
   );
+}
+
+/** Call this before a file is applied or previewed. It does the long parts of that in another thread or in slices, and keeps their results. */
+export async function prepareNewFile(parts: OrchestratorParts, file: string, text: string): Promise<void> {
+  await prepareClusterFiles(parts, text);
+  if (!parts.thread || parts.store.state.files.values().some((stored) => stored.text === text)) return;
+  const read = tryOr(() => readCluster(file, text, parts.definitions), null);
+  if (!read) return;
+  const { cluster, definition } = read;
+  await visitInSlices(systemClock, cluster.nodes, (node) => listBrokenRules(node, cluster, definition));
+  await yieldIfLarge(systemClock, cluster);
+  findSizeProblems(cluster, file, text);
+  await yieldIfLarge(systemClock, cluster);
 }
 
 /** What `storeClusterFile` would do among clusters with these needs. Throws InputError if it would refuse the file. */
@@ -64,7 +80,7 @@ export function previewClusterFile(
         ...missingKeys(file, text, cluster, definition),
         ...findLayoutProblems(file, text, cluster, definition),
         ...needsProblems(file, text, cluster, needs),
-        ...findSizeProblems(file, text),
+        ...findSizeProblems(cluster, file, text),
         ...findForeignChanges(store.state, file, cluster),
       ]
     : [];
@@ -73,7 +89,7 @@ export function previewClusterFile(
   return { known: { cluster, definition, text, version, warning: "", behind: [] }, changed, storedText: stored?.text };
 }
 
-function findSizeProblems(file: string, text: string): Problem[] {
+const findSizeProblems = memoizeLast((_: Cluster, file: string, text: string): Problem[] => {
   const body = encodeBody({ instance: " ".repeat(ENVELOPE_BYTES), epoch: 0 }, { text });
   if (Buffer.byteLength(body) <= LIMITS.messageBytes) return [];
   return [
@@ -84,7 +100,7 @@ function findSizeProblems(file: string, text: string): Problem[] {
       fix: "remove long comments and values",
     },
   ];
-}
+});
 
 /**
  * Stores a cluster file that an operator applies, and uses it from then on.

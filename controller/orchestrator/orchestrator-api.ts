@@ -184,8 +184,8 @@ export interface OrchestratorApi {
   apply(file: string, text: string, who: string): Promise<{ readonly known: KnownCluster; readonly changed: boolean }>;
   /** Stores nothing. `needs`: of all clusters, as they would be. Throws InputError where `apply` would. */
   previewApply(file: string, text: string, needs: Needs): FilePreview;
-  /** Call this before `apply` or `previewApply`: it parses a large file without blocking the controller. */
-  prepareFile?(text: string): Promise<void>;
+  /** Call this before `apply` or `previewApply`: it parses and checks a large file without blocking the controller. */
+  prepareFile?(file: string, text: string): Promise<void>;
   /** Throws not-found, run-open, in-order, cluster-needed, units-held. Resolves to what has become of its holds, in sentences. */
   removeCluster(name: string, who: string, reason: string, holds?: HoldsChoice): Promise<string[]>;
   /** Those whose hosts have last reported a hold that has not ended. */

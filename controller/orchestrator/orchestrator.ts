@@ -31,6 +31,7 @@ import { prepareOverruling } from "./execution/overrule-gate.ts";
 import {
   listMissingClusters,
   prepareClusterFiles,
+  prepareNewFile,
   previewClusterFile,
   releaseNodes,
   removeCluster,
@@ -194,7 +195,7 @@ export class Orchestrator implements OrchestratorApi {
   drainedHosts: OrchestratorApi["drainedHosts"] = (cluster) => this.#parts.drainedHosts(cluster);
   warnOf = (cluster: string, warning: string): void => this.#parts.clusters.warn(cluster, warning);
 
-  prepareFile = (text: string): Promise<void> => prepareClusterFiles(this.#parts, text);
+  prepareFile = (file: string, text: string): Promise<void> => prepareNewFile(this.#parts, file, text);
 
   async apply(file: string, text: string, who: string): Promise<{ known: KnownCluster; changed: boolean }> {
     this.#parts.leadership.mustLead();

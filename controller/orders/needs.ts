@@ -1,12 +1,10 @@
 /** What the `needs:` of cluster files mean: their graph, its cycles, and the refusals of a plan whose related clusters are in the wrong state. Pure. */
 
 import { formatVerb } from "../../shared/advice/format-request.ts";
-import { clusterFileSchema } from "../../shared/cluster/schema.ts";
+import { inspectClusterFile } from "../../shared/cluster/inspect-cluster-file.ts";
 import { listManagers } from "../../shared/definition/coordinator.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { inspectDocument } from "../../shared/document/read.ts";
 import type { Problem } from "../../shared/errors.ts";
-import { LIMITS } from "../../shared/limits.ts";
 import type { Verb } from "../../shared/verbs.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import { clusterState } from "../plan/node-states.ts";
@@ -38,20 +36,25 @@ export function allNeedsOf(needs: Needs, name: string): ReadonlySet<string> {
 /** A cycle through any of these names, with the first name repeated at the end: `a, b, a`. Null if there is none. */
 export function cycleThrough(needs: Needs, names: Iterable<string>): string[] | null {
   for (const name of names) {
-    const way = wayBack(needs, name, name, new Set());
+    const way = findWayBack(needs, name);
     if (way) return [name, ...way];
   }
   return null;
 }
 
-/** The path from `at` to `home`, null if there is none. */
-function wayBack(needs: Needs, home: string, at: string, tried: Set<string>): string[] | null {
-  for (const next of needs.get(at) ?? []) {
-    if (next === home) return [home];
-    if (tried.has(next)) continue;
-    tried.add(next);
-    const rest = wayBack(needs, home, next, tried);
-    if (rest) return [next, ...rest];
+/** The path from the needs of `home` back to it, null if there is none. A chain of needs may be longer than the call stack. */
+function findWayBack(needs: Needs, home: string): string[] | null {
+  const enter = (name: string) => ({ name, untried: (needs.get(name) ?? []).values() });
+  const path = [enter(home)];
+  const tried = new Set<string>();
+  while (path.length > 0) {
+    const next = path.at(-1)?.untried.next().value;
+    if (next === home) return [...path.slice(1).map(({ name }) => name), home];
+    if (next === undefined) path.pop();
+    else if (!tried.has(next)) {
+      tried.add(next);
+      path.push(enter(next));
+    }
   }
   return null;
 }
@@ -80,7 +83,7 @@ export function needsProblems(
 ): Problem[] {
   const cycle = cycleThrough(new Map([...needs, [cluster.name, cluster.needs]]), [cluster.name]);
   if (!cycle) return [];
-  const line = inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile).lineOf(["needs"]);
+  const line = inspectClusterFile(file, text).lineOf(["needs"]);
   const message = `dependency cycle between clusters: ${cycleText(cycle)}`;
   return [{ file, line, message, fix: `remove ${cycle[1]} from needs, or break the cycle at another cluster` }];
 }

@@ -34,11 +34,18 @@ export function describeSurroundings(cluster: Cluster, definition: Definition, n
   };
 }
 
-export function findLayoutProblems(file: string, text: string, cluster: Cluster, definition: Definition): Problem[] {
-  const rules = Object.values(definition.rules).filter(({ ofFile }) => ofFile);
-  const broken = rules.flatMap(({ on, passes = "true", says, passesWhen }) =>
-    cluster.nodes.flatMap((node) => {
-      if (on !== "all" && on.roles && !on.roles.some((role) => node.roles.includes(role))) return [];
+interface BrokenRule {
+  readonly passes: string;
+  readonly name: string;
+  readonly says: string;
+  readonly passesWhen: string;
+}
+
+/** Remembered for each node, so that a controller can go through a large cluster in slices beforehand. */
+export const listBrokenRules = memoizeLast(
+  (node: ClusterNode, cluster: Cluster, definition: Definition): BrokenRule[] =>
+    Object.values(definition.rules).flatMap(({ ofFile, on, passes = "true", says, passesWhen }) => {
+      if (!ofFile || (on !== "all" && on.roles && !on.roles.some((role) => node.roles.includes(role)))) return [];
       const scope = {
         node: { ...describeNode(node), ...describeSurroundings(cluster, definition, node) },
         option: nodeOptions(cluster, node),
@@ -46,9 +53,15 @@ export function findLayoutProblems(file: string, text: string, cluster: Cluster,
       const result = evaluate(passes, scope);
       if (!result.known || result.value === true) return [];
       const said = evaluate(says, scope);
-      return { name: node.name, says: said.known ? String(said.value) : said.reason, passesWhen };
+      return { passes, name: node.name, says: said.known ? String(said.value) : said.reason, passesWhen };
     }),
-  );
+);
+
+export function findLayoutProblems(file: string, text: string, cluster: Cluster, definition: Definition): Problem[] {
+  const order = Object.values(definition.rules).map(({ passes = "true" }) => passes);
+  const broken = cluster.nodes
+    .flatMap((node) => listBrokenRules(node, cluster, definition))
+    .toSorted((a, b) => order.indexOf(a.passes) - order.indexOf(b.passes));
   if (broken.length === 0) return [];
   const { lineOf } = inspectClusterFile(file, text);
   return broken.slice(0, LIMITS.problems).map(({ name, says, passesWhen }) => ({

@@ -11,7 +11,7 @@ import type { Definition } from "../definition/schema.ts";
 import { isNormalText, normalizeText } from "../document/decode-text.ts";
 import { type Difference, listDifferences } from "../document/list-differences.ts";
 import { oneOf, shorten } from "../document/nearest.ts";
-import { describeUnknownKey, type Inspected, readDocument } from "../document/read.ts";
+import { describeUnknownKey, type Inspected } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
 import { isSingleWord, readName } from "../document/spellings.ts";
 import { InputError, type Problem } from "../errors.ts";
@@ -23,7 +23,7 @@ import { sameValue } from "../state/same-value.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
 import { inspectClusterFile } from "./inspect-cluster-file.ts";
 import { findProxyProblems, readProxies } from "./proxies.ts";
-import { type ClusterFile, clusterFileSchema } from "./schema.ts";
+import type { ClusterFile } from "./schema.ts";
 
 export function loadCluster(
   file: string,
@@ -42,8 +42,11 @@ export const readNeeds = (file: string, text: string): readonly string[] =>
   inspectClusterFile(file, text).value?.needs ?? [];
 
 /** Its name and needs, whatever its product's definition says. Throws InputError if it is malformed. */
-export const readOutline = (file: string, text: string): Pick<ClusterFile, "cluster" | "needs"> =>
-  readDocument(file, text, clusterFileSchema, LIMITS.clusterFile).value;
+export function readOutline(file: string, text: string): Pick<ClusterFile, "cluster" | "needs"> {
+  const { problems, value } = inspectClusterFile(file, text);
+  if (problems.length > 0 || value === null) throw new InputError(problems);
+  return value;
+}
 
 /** What is written differently, whatever the product's definition says. `before`: undefined for a new cluster. */
 export function compareClusterFiles(before: string | undefined, after: string): Difference[] {
@@ -177,19 +180,22 @@ function nodeOptionProblems(
   definition: Definition,
 ): Problem[] {
   const allowed = Object.keys(definition.options).filter((name) => isNodeOption(definition, name));
-  return Object.entries(nodes).flatMap(([node, { options }]) => {
-    if (!options) return [];
-    const resolved = resolveOptions(definition, readOptionValues(definition, options));
-    const shared = Object.keys(options)
-      .filter((option) => Object.hasOwn(definition.options, option) && !allowed.includes(option))
-      .map((option) => ({
-        option,
-        message: `option ${option} cannot differ from node to node`,
-        fix: `move it to the cluster's options; a node may have: ${allowed.join(", ") || "none"}`,
-      }));
-    const problems = [...shared, ...(resolved.ok ? [] : resolved.problems)];
-    return placeOptionProblems(file, document, ["nodes", node, "options"], problems);
-  });
+  const all = Object.entries(nodes)
+    .values()
+    .flatMap(([node, { options }]) => {
+      if (!options) return [];
+      const resolved = resolveOptions(definition, readOptionValues(definition, options));
+      const shared = Object.keys(options)
+        .filter((option) => Object.hasOwn(definition.options, option) && !allowed.includes(option))
+        .map((option) => ({
+          option,
+          message: `option ${option} cannot differ from node to node`,
+          fix: `move it to the cluster's options; a node may have: ${allowed.join(", ") || "none"}`,
+        }));
+      const problems = [...shared, ...(resolved.ok ? [] : resolved.problems)];
+      return placeOptionProblems(file, document, ["nodes", node, "options"], problems);
+    });
+  return [...all.take(LIMITS.problems)];
 }
 
 /** `path`: of the map of options. The name of an unknown option may be as long as the file. */

@@ -5,11 +5,10 @@
 import type { Definition } from "../definition/schema.ts";
 import { placeholders } from "../definition/template.ts";
 import { templatesOf } from "../definition/validation/templates.ts";
-import { inspectDocument } from "../document/read.ts";
 import type { Problem } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
-import { clusterFileSchema } from "./schema.ts";
+import { inspectClusterFile } from "./inspect-cluster-file.ts";
 
 const FIXES = {
   member: "write its name in the product's own listing: `member: NAME`",
@@ -27,7 +26,7 @@ export function missingKeys(file: string, text: string, cluster: Cluster, defini
     return [...read].flatMap(([key, by]) => (node[key] === null ? [{ node: node.name, key, by }] : []));
   });
   if (missing.length === 0) return [];
-  const { lineOf } = inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile);
+  const { lineOf } = inspectClusterFile(file, text);
   return missing.slice(0, LIMITS.problems).map(({ node, key, by }) => ({
     file,
     line: lineOf(["nodes", node]),

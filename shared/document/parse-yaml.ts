@@ -14,7 +14,27 @@ export function parseYaml(text: string, most: DocumentLimits, schema: "core" | "
   const { documents, errors } = composeYaml(text, most, schema);
   const [first = { kind: "scalar", at: 0, value: null, source: "" }, second] = documents;
   if (second) errors.push({ at: second.at, code: "MULTIPLE_DOCS", message: "the file contains several documents" });
-  return { root: resolveReferences(first, most, errors), errors };
+  const root = resolveReferences(first, most, errors);
+  const excess = most.resolved && findExcess(root, most.resolved);
+  return { root, errors: excess ? [...errors, excess] : errors };
+}
+
+function findExcess(root: YamlNode, most: NonNullable<DocumentLimits["resolved"]>): YamlError | null {
+  let [values, characters] = [1, 0];
+  const refuse = ({ at }: YamlNode, message: string): YamlError => ({ at, code: "RESOURCE_EXHAUSTION", message });
+  const ahead = [root];
+  for (let node = ahead.pop(); node; node = ahead.pop()) {
+    if ("source" in node) characters += node.source.length;
+    else {
+      const entries = node.items.length / (node.kind === "map" ? 2 : 1);
+      if (entries > most.entries) return refuse(node, `a ${node.kind} has more than ${most.entries} entries`);
+      values += entries;
+      ahead.push(...node.items);
+    }
+    if (values > most.values) return refuse(root, `it has more than ${most.values} values`);
+    if (characters > most.characters) return refuse(root, "its aliases repeat too much");
+  }
+  return null;
 }
 
 /** None unless it is a map. A key is a name: the node 007 is not the node 7. */

@@ -8,6 +8,7 @@ import { memoizeLast } from "../memoize-last.ts";
 import type { YamlError, YamlNode } from "./compose-yaml.ts";
 import { isNormalText, normalizeText } from "./decode-text.ts";
 import { fitSchema, knownKeys, sketchMap } from "./fit-schema.ts";
+import { buildLineIndex, type LineIndex } from "./line-index.ts";
 import { oneOf, shorten } from "./nearest.ts";
 import { listEntries, parseYaml } from "./parse-yaml.ts";
 import { readText } from "./read-text.ts";
@@ -40,6 +41,11 @@ export interface Inspected<T> {
   lineOf(path: readonly PropertyKey[]): number;
 }
 
+interface InspectedText<T> extends Inspected<T> {
+  /** The answers of `lineOf` for another thread. Of a document without `raw` data, only its first line. */
+  indexLines(): LineIndex;
+}
+
 /** Throws InputError with every syntax and schema error. */
 export function readDocument<T>(
   file: string,
@@ -58,8 +64,8 @@ export function inspectDocument<T>(
   text: string,
   schema: z.ZodType<T>,
   most: DocumentLimits = LIMITS.document,
-): Inspected<T> {
-  let exact: Inspected<T> | null = inspectText(file, text, schema, most);
+): InspectedText<T> {
+  let exact: InspectedText<T> | null = inspectText(file, text, schema, most);
   // With CR alone as line end, a first comment swallows the whole file.
   if ((exact.problems.length === 0 && Object.keys(exact.raw ?? {}).length > 0) || isNormalText(text)) return exact;
   // Frees the first reading of a large capture before the second.
@@ -67,7 +73,7 @@ export function inspectDocument<T>(
   return inspectText(file, normalizeText(text), schema, most);
 }
 
-function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: DocumentLimits): Inspected<T> {
+function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: DocumentLimits): InspectedText<T> {
   const { root, errors } = parseYaml(text, most);
   const lineAt = createLineCounter(text);
   const lineOf: LineOf = (path) => lineAt(findPosition(root, path));
@@ -76,15 +82,20 @@ function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: 
   const problems = dropConsequences(errors)
     .slice(0, LIMITS.problems)
     .map(({ at, code, message }): Problem => ({ file, line: lineAt(at), message, fix: FIXES[code] ?? syntaxFix }));
-  const refuse = (raw: unknown, all: Problem[]): Inspected<T> => {
+  const indexLines = (): LineIndex => buildLineIndex(root, lineAt);
+  const refuse = (raw: unknown, all: Problem[]): InspectedText<T> => {
     const nul = text.indexOf("\0");
-    return { problems: nul < 0 ? all : [{ file, line: lineAt(nul), ...NOT_TEXT }], value: null, raw, lineOf };
+    return {
+      problems: nul < 0 ? all : [{ file, line: lineAt(nul), ...NOT_TEXT }],
+      ...{ value: null, raw, lineOf },
+      indexLines: raw === null ? () => ({ keys: [""], lines: [lineOf([])], ends: [1] }) : indexLines,
+    };
   };
   // A duplicate key leaves the rest readable; any other error does not.
   if (errors.some((error) => error.code !== "DUPLICATE_KEY")) return refuse(null, problems);
   const checked = inspectData(file, fitSchema(root, schema, forgivingSchemas.has(schema)), schema, lineOf);
   return checked.problems.length === 0
-    ? { ...checked, problems }
+    ? { ...checked, problems, indexLines }
     : refuse(checked.raw, [...problems, ...checked.problems]);
 }
 

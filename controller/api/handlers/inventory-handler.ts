@@ -96,7 +96,7 @@ export function inventoryCalls({
     Apply: ({ file, text, who, ...expected }) =>
       leading(orchestrator, async () => {
         requireFields({ file, who });
-        await orchestrator.prepareFile?.(text);
+        await orchestrator.prepareFile?.(file, text);
         const before = orchestrator.clusters();
         const applying = lastApply.then(() => {
           mustBeExpected(orchestrator, file, text, expected);
@@ -115,7 +115,7 @@ export function inventoryCalls({
     PreviewApply: ({ file, text, together, ...expected }) =>
       leading(orchestrator, async () => {
         requireFields({ file });
-        await orchestrator.prepareFile?.(text);
+        await orchestrator.prepareFile?.(file, text);
         const before = orchestrator.clusters();
         mustBeExpected(orchestrator, file, text, expected);
         const others = needsOf([...before.map(({ cluster }) => cluster), ...together]);

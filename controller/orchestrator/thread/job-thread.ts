@@ -37,8 +37,8 @@ export class JobThread {
     this.#signal = signal;
   }
 
-  parse(text: string): Promise<ParsedClusterFile> {
-    return this.#run("reading a cluster file", [{ do: "parse", text }]);
+  parse(text: string, isNew: boolean): Promise<ParsedClusterFile> {
+    return this.#run("reading a cluster file", [{ do: "parse", text, isNew }]);
   }
 
   /** The request's reader is called over many turns, so what it reads must not change. */

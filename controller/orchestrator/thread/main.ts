@@ -1,7 +1,7 @@
 /** Entry point of the controller's second thread: does one pure job with the data that it is sent, and answers with the result. */
 
 import { parentPort, workerData } from "node:worker_threads";
-import { inspectClusterFile, type ParsedClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
+import { parseClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
 import { BUILD } from "../../../shared/version.ts";
 import type { Reading } from "../../observations/observation-reader.ts";
 import { emptyObservations, freshObservations, observationKey } from "../../observations/observation-store.ts";
@@ -12,7 +12,7 @@ import type { Plan, PlanRequest } from "../../plan/plan-types.ts";
 export type ThreadMessage =
   | { readonly do: "keep"; readonly readings: readonly (readonly [string, Reading])[] }
   | { readonly do: "plan"; readonly request: Omit<PlanRequest, "readObservation"> }
-  | { readonly do: "parse"; readonly text: string };
+  | { readonly do: "parse"; readonly text: string; readonly isNew: boolean };
 
 // An update replaces the files of a controller that still runs.
 if (workerData !== BUILD) throw new Error(`the installed version is ${BUILD} by now`);
@@ -27,12 +27,10 @@ function makePlan(request: Omit<PlanRequest, "readObservation">): Plan {
   return plan({ ...request, readObservation });
 }
 
-function parseFile(text: string): ParsedClusterFile {
-  const { problems, value, raw } = inspectClusterFile("", text);
-  return { problems, value, raw };
-}
-
 parentPort?.on("message", (message: ThreadMessage) => {
   if (message.do === "keep") for (const [key, reading] of message.readings) readings.set(key, reading);
-  else parentPort?.postMessage(message.do === "plan" ? makePlan(message.request) : parseFile(message.text));
+  else
+    parentPort?.postMessage(
+      message.do === "plan" ? makePlan(message.request) : parseClusterFile(message.text, message.isNew),
+    );
 });

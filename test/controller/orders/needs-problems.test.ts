@@ -19,3 +19,10 @@ it("the previous version of the file does not count: one that leaves the cycle i
   ]);
   expect(needsProblems("bi.yaml", TEXT, { name: "bi", needs: [] }, needs)).toEqual([]);
 });
+
+it("a chain of needs may be longer than the call stack", () => {
+  const needs = new Map(Array.from({ length: 50_000 }, (_, i) => [`c${i}`, [`c${i + 1}`]]));
+  const cluster = { name: "bi", needs: ["c0"] };
+  expect(needsProblems("bi.yaml", TEXT, cluster, needs)).toEqual([]);
+  expect(needsProblems("bi.yaml", TEXT, cluster, needs.set("c50000", ["bi"]))).toMatchObject([{ line: 4 }]);
+});
