@@ -16,7 +16,7 @@ export type Answers = {
   [M in FleetMethod]: FleetDefinition[M] extends MethodDefinition<infer _Q, infer Answer, infer Request, infer _S>
     ? M extends StreamMethod
       ? (request: Request, signal: AbortSignal) => AsyncIterable<Answer>
-      : (request: Request) => Answer | Promise<Answer>
+      : (request: Request, hasLeft?: () => boolean) => Answer | Promise<Answer>
     : never;
 };
 

@@ -12,13 +12,20 @@ import type { HandlerError } from "../../shared/grpc/status.ts";
 import type { Caller } from "../../shared/identity/caller.ts";
 import { FLEET_SERVICE, FLEET_TYPES, type FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { RequestOf, ResponseOf, StreamMethod, UnaryMethod } from "../../shared/wire/fleet-methods.ts";
-import { normalizeMessage } from "../../shared/wire/load-proto.ts";
+import { codec, normalizeMessage } from "../../shared/wire/load-proto.ts";
+import { checkRequest } from "../../shared/wire/request-limits.ts";
 
 /** All of them throw MusterError. */
 export interface LocalCalls {
   /** Throws MusterError("not-allowed") unless this caller may make this call. */
   admit<M extends FleetMethod>(method: M, request: RequestOf<M>, caller: Caller): void;
-  call<M extends UnaryMethod>(method: M, request: RequestOf<M>, caller: Caller): Promise<ResponseOf<M>>;
+  /** `signal` aborts when the caller has left. */
+  call<M extends UnaryMethod>(
+    method: M,
+    request: RequestOf<M>,
+    caller: Caller,
+    signal?: AbortSignal,
+  ): Promise<ResponseOf<M>>;
   /** Ends when the signal aborts, without waiting for the handler. */
   watch<M extends StreamMethod>(
     method: M,
@@ -30,7 +37,9 @@ export interface LocalCalls {
 
 export function localCalls(admit: Admission, lookup: HandlerLookup): LocalCalls {
   const admitted = (method: FleetMethod, request: object, caller: Caller): object => {
-    const message = normalizeMessage(FLEET_TYPES[method].resolvedRequestType, request);
+    const type = FLEET_TYPES[method].resolvedRequestType;
+    const message = normalizeMessage(type, request);
+    checkRequest(type, codec(type).encode(message));
     admit(method, caller, message, FLEET_SERVICE);
     return message;
   };
@@ -41,11 +50,17 @@ export function localCalls(admit: Admission, lookup: HandlerLookup): LocalCalls 
   };
   return {
     admit: (method, request, caller) => void admitted(method, request as object, caller),
-    call: async (method, request, caller) => {
+    call: async (method, request, caller, signal) => {
       const message = admitted(method, request as object, caller);
       const handler = handlerOf(method) as (call: object, answer: Answer) => void;
       const answer = await new Promise<object>((resolve, reject) => {
-        handler({ request: message }, (error, value) => (value ? resolve(value) : reject(error?.cause)));
+        const call = {
+          request: message,
+          get cancelled(): boolean {
+            return signal?.aborted === true;
+          },
+        };
+        handler(call, (error, value) => (value ? resolve(value) : reject(error?.cause)));
       });
       return received(method, answer);
     },

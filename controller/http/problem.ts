@@ -1,6 +1,7 @@
 /** An error as application/problem+json (RFC 9457), with Muster's own code and remedy. Pure. */
 import { status } from "@grpc/grpc-js";
 import { type ErrorCode, InputError, MusterError, type Problem } from "../../shared/errors.ts";
+import { LIMITS } from "../../shared/limits.ts";
 import type { RefusalInput } from "../../shared/wire/generated/muster/controller/v1/Refusal.ts";
 
 export interface ProblemDocument {
@@ -60,18 +61,28 @@ const REMEDIES: Partial<Record<ErrorCode, string>> = {
 export function problemOf(error: unknown, leader: string | null): ProblemDocument {
   const known = error instanceof MusterError ? error : new MusterError("internal", "the controller's log says more");
   const http = httpStatusOf(known);
+  const problems = known instanceof InputError ? known.problems.slice(0, LIMITS.problems).map(cutProblem) : null;
   return {
     type: `urn:muster:${known.code}`,
     title: TITLES[http] ?? "Error",
     status: http,
-    detail: known instanceof InputError ? known.problems.map(({ message }) => message).join("; ") : known.message,
+    detail: cut(problems?.map(({ message }) => message).join("; ") ?? known.message),
     code: known.code,
     remedy: REMEDIES[known.code] ?? known.remedy,
-    ...(known instanceof InputError ? { problems: known.problems } : {}),
+    ...(problems && { problems }),
     ...(known instanceof PlanRefusedError ? { refused: known.refused } : {}),
     ...(http === 421 && leader !== null ? { leader } : {}),
   };
 }
+
+const cut = (text: string): string =>
+  text.length > LIMITS.reasonCharacters ? `${text.slice(0, LIMITS.reasonCharacters).toWellFormed()}...` : text;
+
+const cutProblem = (problem: Problem): Problem => ({
+  ...problem,
+  message: cut(problem.message),
+  fix: cut(problem.fix),
+});
 
 function httpStatusOf(error: MusterError): number {
   if (error instanceof HttpError) return error.httpStatus;

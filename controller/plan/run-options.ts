@@ -45,14 +45,15 @@ export function withRunOptions(
 /** With nodes, rules and values spelled as the cluster and the definition spell them. The plan refuses a name that fits no node, or several. */
 export function resolvePlanOptions(cluster: Cluster, definition: Definition, typed: PlanOptions): PlanOptions {
   const resolve = (name: string): string => resolveNodeName(cluster, name);
+  const resolveEach = (names: readonly string[]): string[] => [...new Set([...new Set(names)].map(resolve))];
   const reported = new Map(Object.entries(definition.reportedAs ?? {}));
   const report = (rule: string): string => reported.get(rule) ?? rule;
   return {
     ...typed,
     overrides: typed.overrides.map((override) => override.replace(/(?<=:).+/, resolve).replace(/^[^:]+/, report)),
-    without: typed.without.map(resolve),
+    without: resolveEach(typed.without),
     leader: typed.leader === null ? null : resolve(typed.leader),
-    ...(typed.nodes && { nodes: typed.nodes.map(resolve) }),
+    ...(typed.nodes && { nodes: resolveEach(typed.nodes) }),
     ...(typed.set && { set: readOptionValues(definition, typed.set) }),
   };
 }

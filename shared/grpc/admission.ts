@@ -1,9 +1,11 @@
 /**
  * Decides about every call before its handler runs, so that no RPC can be added without a decision.
  */
+import type { Duplex } from "node:stream";
 import type { ServerUnaryCall, ServerWritableStream, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { MusterError } from "../errors.ts";
 import { type Caller, callerWith, LOCAL } from "../identity/caller.ts";
+import { RefusedRequest } from "./bound-service.ts";
 import type { HandlerLookup, Service } from "./service.ts";
 import { encodeAddresses, toServiceError } from "./status.ts";
 
@@ -23,23 +25,22 @@ export function guardHandlers(
 ): UntypedServiceImplementation {
   const lookup: HandlerLookup = typeof handlers === "function" ? handlers : (method) => handlers[method];
   const guarded = Object.keys(definition).map((method) => {
+    const admitAndAnswer = (call: Call, callback: unknown): void => {
+      if (call.request instanceof RefusedRequest) throw call.request.error;
+      const caller = local ? LOCAL : callerWith(call.getAuthContext().sslPeerCertificate);
+      // A call that streams its requests has none yet.
+      admit(method, caller, call.request ?? {}, service);
+      const addresses = listAddresses?.() ?? [];
+      if (addresses.length > 1) call.sendMetadata(encodeAddresses(addresses));
+      if (readmits && "write" in call) beforeEachWrite(call, () => admit(method, caller, call.request, service));
+      if (definition[method]?.requestStream) readAsAnswered(call as unknown as Duplex);
+      const handler = lookup(method);
+      if (!handler) throw new MusterError("not-found", `${service} does not answer ${method}`);
+      (handler as (call: Call, callback?: unknown) => void)(call, callback);
+    };
     const guard = (call: Call, callback?: (error: object) => void) => {
       try {
-        const caller = local ? LOCAL : callerWith(call.getAuthContext().sslPeerCertificate);
-        // A call that streams its requests has none yet.
-        admit(method, caller, call.request ?? {}, service);
-        const addresses = listAddresses?.() ?? [];
-        if (addresses.length > 1) call.sendMetadata(encodeAddresses(addresses));
-        if (readmits && "write" in call) {
-          const write = call.write.bind(call);
-          call.write = (message: unknown) => {
-            admit(method, caller, call.request, service);
-            return write(message);
-          };
-        }
-        const handler = lookup(method);
-        if (!handler) throw new MusterError("not-found", `${service} does not answer ${method}`);
-        (handler as (call: Call, callback?: unknown) => void)(call, callback);
+        admitAndAnswer(call, callback);
       } catch (error) {
         if (callback) callback(toServiceError(error));
         else call.emit("error", toServiceError(error));
@@ -48,4 +49,20 @@ export function guardHandlers(
     return [method, guard] as const;
   });
   return Object.fromEntries(guarded) as unknown as UntypedServiceImplementation;
+}
+
+function beforeEachWrite(call: ServerWritableStream<object, unknown>, check: () => void): void {
+  const write = call.write.bind(call);
+  call.write = (message: unknown) => {
+    check();
+    return write(message);
+  };
+}
+
+/** Takes no further request while answers wait for the caller, so that they cannot fill the memory. */
+function readAsAnswered(call: Duplex): void {
+  call.on("drain", () => call.resume());
+  call.on("data", () => {
+    if (call.writableNeedDrain) call.pause();
+  });
 }

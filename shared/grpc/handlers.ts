@@ -8,12 +8,13 @@ import { toServiceError } from "./status.ts";
 /** Called for every error outside the catalogue, to log it as a fault. */
 export type OnFault = (error: unknown) => void;
 
+/** `hasLeft`: whether the caller is gone, for an answer that waits. */
 export function unary<Request, Response>(
-  answer: (request: Request) => Promise<Response> | Response,
+  answer: (request: Request, hasLeft: () => boolean) => Promise<Response> | Response,
   onError: OnFault,
 ): handleUnaryCall<Request, Response> {
   return (call, callback) => {
-    attempt(answer, call.request).then(
+    attempt(() => answer(call.request, () => call.cancelled)).then(
       (response) => callback(null, response),
       (error: unknown) => {
         onError(error);
@@ -23,12 +24,7 @@ export function unary<Request, Response>(
   };
 }
 
-async function attempt<Request, Response>(
-  answer: (request: Request) => Promise<Response> | Response,
-  request: Request,
-): Promise<Response> {
-  return await answer(request);
-}
+const attempt = async <Response>(answer: () => Promise<Response> | Response): Promise<Response> => await answer();
 
 /** A shared abort reason: without one, the end of each call creates an exception with a stack trace. */
 const GONE = "the caller is gone";

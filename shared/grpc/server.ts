@@ -18,6 +18,7 @@ import type { Certificates } from "../identity/certificates.ts";
 import { LIMITS } from "../limits.ts";
 import { loadProto, serviceDefinition } from "../wire/load-proto.ts";
 import { type Admission, guardHandlers } from "./admission.ts";
+import { boundService } from "./bound-service.ts";
 import { BUSY_TIMEOUT_MS, KEEPALIVE_TIME_MS } from "./channel.ts";
 import { limitConnections } from "./connection-limits.ts";
 import type { Service } from "./service.ts";
@@ -51,6 +52,7 @@ const OPTIONS: ServerOptions = {
   "grpc.keepalive_time_ms": KEEPALIVE_TIME_MS,
   "grpc.keepalive_timeout_ms": BUSY_TIMEOUT_MS,
   "grpc.max_receive_message_length": LIMITS.requestBytes,
+  "grpc.max_send_message_length": LIMITS.responseBytes,
   "grpc.max_concurrent_streams": LIMITS.openCalls,
 };
 
@@ -62,9 +64,13 @@ export async function serve(options: ServeOptions): Promise<Served> {
     throw new MusterError("plain-text-exposed", `${address} would serve plain text: there is no certificate`);
   const server = new Server(OPTIONS);
   const health = new Health();
-  server.addService(health.service.definition, health.service.handlers);
+  // Anybody may ask for the health.
+  server.addService(
+    boundService(definition),
+    guardHandlers({ name: NAME, ...health.service }, () => {}, local),
+  );
   for (const service of services) {
-    server.addService(service.definition, guardHandlers(service, admit, local));
+    server.addService(boundService(service.definition), guardHandlers(service, admit, local));
     health.setStatus(service.name, "SERVING");
   }
   const port = await (local

@@ -16,7 +16,6 @@ export const LEADER_KEY = "muster-leader";
 export const PROBLEMS_KEY = "muster-problems-bin";
 /** HTTP/2 peers limit headers (commonly to 16 KiB in total): longer lists of problems are sent only in the message. */
 const MOST_PROBLEM_BYTES = 4096;
-const MOST_MESSAGE_CHARACTERS = 2000;
 
 /** What gRPC sends, and the error itself for callers in this process. */
 export type HandlerError = Pick<ServiceError, "code" | "details" | "metadata"> & { readonly cause: unknown };
@@ -28,7 +27,7 @@ export function toServiceError(error: unknown): HandlerError {
     metadata.set(CODE_KEY, "internal");
     return {
       code: status.INTERNAL,
-      details: describeError(error),
+      details: describeError(error).slice(0, LIMITS.reasonCharacters),
       metadata,
       cause: error,
     };
@@ -40,7 +39,7 @@ export function toServiceError(error: unknown): HandlerError {
     const problems = Buffer.from(JSON.stringify(fitProblems(error.problems)));
     if (problems.length <= MOST_PROBLEM_BYTES) metadata.set(PROBLEMS_KEY, problems);
   }
-  return { code: error.status, details: error.message.slice(0, MOST_MESSAGE_CHARACTERS), metadata, cause: error };
+  return { code: error.status, details: error.message.slice(0, LIMITS.reasonCharacters), metadata, cause: error };
 }
 
 /** As many as the metadata has room for, and a last one that counts the rest. */

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { ServiceDefinition } from "@grpc/grpc-js";
 import protobuf from "protobufjs";
+import { checkRequest } from "./request-limits.ts";
 
 /** Converts one message type to bytes and back; `decode` throws on malformed bytes. */
 export interface Codec<Input, Output> {
@@ -55,17 +56,21 @@ function repairStrings(message: Record<string, unknown>): object {
   return message;
 }
 
-/** `name`: with its package. */
+/** `name`: with its package. Decoding a request beyond the limits throws MusterError("bad-input"). */
 export function serviceDefinition(root: protobuf.Root, name: string): ServiceDefinition {
   const methods = root.lookupService(name).methodsArray.map((method) => {
-    const request = codec(root.lookupType(method.resolvedRequestType?.fullName ?? ""));
+    const requestType = root.lookupType(method.resolvedRequestType?.fullName ?? "");
+    const request = codec(requestType);
     const response = codec(root.lookupType(method.resolvedResponseType?.fullName ?? ""));
     const definition = {
       path: `/${name}/${method.name}`,
       requestStream: method.requestStream === true,
       responseStream: method.responseStream === true,
       requestSerialize: request.encode,
-      requestDeserialize: request.decode,
+      requestDeserialize: (bytes: Buffer) => {
+        checkRequest(requestType, bytes);
+        return request.decode(bytes);
+      },
       responseSerialize: response.encode,
       responseDeserialize: response.decode,
       originalName: method.name.charAt(0).toLowerCase() + method.name.slice(1),

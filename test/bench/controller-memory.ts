@@ -114,18 +114,20 @@ interface ControllerSetup {
   readonly nats: string;
   readonly addresses: Readonly<Record<string, string>>;
   readonly tls: TlsConfig;
+  readonly http?: { readonly listen: string };
 }
 
 /** It listens on api.sock in the scene's folder. `options`: for Node. */
 export async function startController(
   { directory: dir, signal }: NatsScene,
-  { nats, addresses, tls }: ControllerSetup,
+  { nats, addresses, tls, http }: ControllerSetup,
   options: readonly string[] = [],
 ): Promise<Daemon> {
   const settings = {
     agents: { addresses },
     ...{ name: "bench", socket: join(dir, "api.sock"), listen: "localhost:0", state: join(dir, "state") },
-    ...{ nats: { servers: [nats], tls: false }, clusters: join(dir, "clusters"), logLevel: "error", http: false },
+    ...{ nats: { servers: [nats], tls: false }, clusters: join(dir, "clusters"), logLevel: "error" },
+    http: http ?? false,
     tls,
   };
   await writeFile(join(dir, "controller.yaml"), JSON.stringify(settings));
@@ -157,7 +159,7 @@ export async function readMemoryMb(pid: number): Promise<number> {
 }
 
 /** Of all its threads. */
-function cpuSecondsOf(pid: number): number {
+export function cpuSecondsOf(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_S;
 }

@@ -25,7 +25,7 @@ npm run bench -- --peers   the same restart by an ssh loop, pdsh, Ansible and Mu
 npm run bench -- outage    restart and roll of real databases under writes, by Muster, a script and Ansible
 npm run bench -- gates     from a condition becoming true to the next command
 npm run bench -- table     all figures of docs/internals/performance.md, written into it
-npm run bench -- PART      some of them: console, decisions, events, memory, ok-to-stop, paths, scale, status, takeover
+npm run bench -- PART      some of them: console, decisions, events, limits, memory, ok-to-stop, paths, scale, status, takeover
 
 -o json prints one document instead of tables (the first two).`;
 

@@ -45,6 +45,7 @@ const benches = {
   decisions: "test/bench/decisions.ts",
   gates: "test/bench/gates/main.ts",
   journal: "test/bench/journal.ts",
+  limits: "test/bench/limits/main.ts",
   memory: "test/bench/controller-memory.ts",
   "ok-to-stop": "test/bench/ok-to-stop.ts",
   paths: "test/bench/paths.ts",

@@ -41,7 +41,7 @@ export function orderCalls(
 ): Pick<Answers, "PlanOrder" | "StartOrder" | "ListOrders" | "GetOrder" | "WatchOrder" | "AskOrder"> {
   const { orchestrator } = context;
   return {
-    PlanOrder: (request) => planInTurn(context, request),
+    PlanOrder: (request, hasLeft) => planInTurn(context, request, hasLeft),
     StartOrder: (request) => leading(orchestrator, () => start(context, request)),
     ListOrders: async ({ cluster, open }) => {
       const orders = open
@@ -67,7 +67,11 @@ export function orderCalls(
   };
 }
 
-async function planInTurn(context: ApiContext, request: OrderRequest): Promise<OrderPlanInput> {
+async function planInTurn(
+  context: ApiContext,
+  request: OrderRequest,
+  hasLeft?: () => boolean,
+): Promise<OrderPlanInput> {
   const { clock, stopping } = context;
   if (request.waitSeconds > LIMITS.planWaitSeconds)
     throw new MusterError("bad-input", `wait_seconds is at most ${LIMITS.planWaitSeconds}; call again to wait longer`);
@@ -80,6 +84,7 @@ async function planInTurn(context: ApiContext, request: OrderRequest): Promise<O
       if (!isOthersTurn(error)) throw error;
     }
     await clock.sleep(Math.max(0, Math.min(TURN_EVERY_MS, deadline - clock.now())), stopping).catch(() => undefined);
+    if (hasLeft?.()) throw new MusterError("controller-away", "the caller is gone");
   }
   return await planNow(context, request);
 }
@@ -128,7 +133,14 @@ async function start(context: ApiContext, request: StartOrder): Promise<StartOrd
 export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string[], all: boolean): readonly string[] {
   if (all && clusters.length > 0)
     throw new MusterError("bad-input", "the request names clusters and all of them: one or the other");
-  if (!all) return clusters;
+  if (!all) {
+    const names = [...new Set(clusters)];
+    const known = new Set(orchestrator.clusters().map(({ cluster }) => cluster.name));
+    const unknown = names.filter((name) => !known.has(name));
+    // Sorting clusters takes quadratic time, and comes before the error about an unknown one. This throws that error.
+    if (unknown.length > LIMITS.names) for (const name of unknown) orchestrator.cluster(name);
+    return names;
+  }
   // A cluster that cannot be planned refuses the order; it is never left out.
   const unusable = orchestrator.listUnusable().flatMap(({ cluster }) => cluster || []);
   return [...new Set([...orchestrator.clusters().map(({ cluster }) => cluster.name), ...unusable])];

@@ -1,6 +1,7 @@
 /** Handles plans and starts runs from them. */
 
 import { MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import { yieldIfLarge } from "../../../shared/slices.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
@@ -137,9 +138,10 @@ export function aboutPlan({ orchestrator, clock }: ApiContext, plan: Plan): Abou
   };
 }
 
-/** Keeps the refusal for `muster why`. */
+/** Keeps the refusal for `muster why`. Not with huge options, which a viewer could leave with every cluster. */
 function noteRefusal({ refusals, clock }: ApiContext, plan: Plan, options: PlanOptions, title: string): void {
-  if (plan.refused.length > 0) refusals.set(plan.cluster, { plan, options, title, atMs: clock.wall() });
+  if (plan.refused.length > 0 && JSON.stringify(options).length <= LIMITS.optionsCharacters)
+    refusals.set(plan.cluster, { plan, options, title, atMs: clock.wall() });
   else refusals.delete(plan.cluster);
 }
 

@@ -5,6 +5,7 @@ import { MusterError, tryOr } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { collectOptions, dropUnset, OPTION_ROWS, type OptionValues } from "../../../shared/plan-options.ts";
 import type { PlanOptions as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
+import { requireAtMost } from "../../../shared/wire/request-limits.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 
 export function encodePlanOptions(
@@ -22,14 +23,9 @@ export function encodePlanOptions(
  */
 export function decodePlanOptions(message: OptionsMessage | null, all = false): PlanOptions {
   if (!message) return { overrides: [], without: [], leader: null };
-  for (const [name, { choices }] of OPTION_ROWS) {
-    const values = [message[name]].flat();
-    checkCount(name, values.length, "entries", LIMITS.optionEntries);
-    for (const value of values)
-      checkCount(`a value of ${name}`, String(value).length, "characters", LIMITS.entryCharacters);
+  for (const [name, { choices }] of OPTION_ROWS)
     if (choices && message[name] && !choices.includes(String(message[name])))
       throw new MusterError("bad-input", `${name} must be one of: ${choices.join(", ")}`);
-  }
   const { overrides, without, leader, nodes, job, setJson } = message;
   if (job && (!/^\w[\w.:@/+-]{0,99}$/.test(job) || job === "patch"))
     throw new MusterError(
@@ -46,17 +42,12 @@ export function decodePlanOptions(message: OptionsMessage | null, all = false): 
 
 /** Options of a definition, from the request's `field`. Throws MusterError("bad-input"). */
 export function parseOptionValues(field: string, json: string): Readonly<Record<string, unknown>> {
-  checkCount(field, json.length, "characters", LIMITS.optionsCharacters);
   const value = tryOr(() => parseJson(json || "{}"), null);
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new MusterError(
       "bad-input",
       `${field} is ${JSON.stringify(json.slice(0, 100))}; write a JSON object of options`,
     );
-  checkCount(field, Object.keys(value).length, "options", LIMITS.names);
+  requireAtMost(field, Object.keys(value).length, "options", LIMITS.names);
   return value as Record<string, unknown>;
-}
-
-function checkCount(field: string, count: number, unit: string, most: number): void {
-  if (count > most) throw new MusterError("bad-input", `${field} has ${count} ${unit}, more than ${most}`);
 }

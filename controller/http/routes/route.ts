@@ -118,7 +118,7 @@ export function callRoute<
       is: "reply",
       reply: async (input, context) => {
         const asked = request?.(input as InputOf<Path, Query, Body>, context) ?? { ...input, who: context.who };
-        const message = await context.calls.call(rpc, asked as RequestOf<M>, context.caller);
+        const message = await context.calls.call(rpc, asked as RequestOf<M>, context.caller, context.signal);
         return { status, ...(reply?.(message) ?? { body: message }) };
       },
     },

@@ -242,8 +242,8 @@ export const listNodesOn = ({ nodes }: Cluster, hosts: readonly string[]): strin
   nodes.filter(({ host }) => hosts.includes(host)).map(({ name }) => name);
 
 function findNodes(cluster: Cluster, typed: readonly string[]): Cluster["nodes"] {
-  const names = typed.map((name) => resolveNodeName(cluster, name));
-  return cluster.nodes.filter(({ name }) => names.includes(name));
+  const names = new Set(typed.map((name) => resolveNodeName(cluster, name)));
+  return cluster.nodes.filter(({ name }) => names.has(name));
 }
 
 /** The hosts that a patch takes in the outage of a cluster. */

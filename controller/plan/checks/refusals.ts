@@ -3,6 +3,7 @@
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import { suggestNodes } from "../../../shared/cluster/names.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import type { RuleDefinition } from "../../../shared/definition/schema.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
@@ -127,10 +128,12 @@ function invalidNames(request: PlanRequest, phases: readonly PlannedPhase[]): Re
   const nodes = options.nodes ?? [];
   const procedure = procedureOf(definition, verb);
   const each = procedure && "phases" in procedure ? procedure.each : undefined;
-  const unknown = [
-    ...options.without.filter((name) => !declared(name)).map((name) => noSuchNode("--without", name, cluster)),
-    ...nodes.filter((name) => !declared(name)).map((name) => noSuchNode("--nodes", name, cluster)),
-  ];
+  // One is enough to refuse the plan, and a request may have thousands for each cluster of an order.
+  const refuseUnknown = (flag: string, names: readonly string[]): Refusal[] =>
+    [...new Set(names.filter((name) => !declared(name)))]
+      .slice(0, LIMITS.problems)
+      .map((name) => noSuchNode(flag, name, cluster));
+  const unknown = [...refuseUnknown("--without", options.without), ...refuseUnknown("--nodes", nodes)];
   if (nodes.length > 0 && !each) return [...unknown, noSelection(verb)];
   if (options.ifNeeded && (verb !== "roll" || !each)) return [...unknown, notConditional(verb)];
   const isRolled = (name: string) => options.ifNeeded || phases.some((phase) => touches(phase, name));

@@ -14,6 +14,7 @@ import { ConsoleAccess } from "../../../controller/http/sessions/console-access.
 import { rehearsalSigner } from "../../../controller/http/sessions/signer.ts";
 import { encodePlan } from "../../../controller/plan/journalled-plan.ts";
 import { systemClock } from "../../../shared/clock.ts";
+import { InputError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
@@ -173,4 +174,24 @@ test("ok-to-stop takes hosts separated by commas, and a no is a normal answer", 
   const body = { ok: false, reasons: [{ cluster: "pg", message: "a and b" }] };
   expect(await call("/v1/ok-to-stop?hosts=a,b")).toMatchObject({ status: 200, body });
   expect((await call("/v1/ok-to-stop?hosts=,")).status).toBe(400);
+});
+
+test("a text that a route leaves unbounded has the limit of its call", async () => {
+  const { status, body } = await call(`/v1/clusters/bi-prod/windows?from=${"x".repeat(600)}`);
+  expect([status, body.detail]).toEqual([400, "from has 600 characters, more than 512"]);
+});
+
+test("an error is short, whatever its handler says", async () => {
+  const long = "x".repeat(3000);
+  at.office.products = () => {
+    throw new InputError(Array(101).fill({ file: "a", line: 1, message: long, fix: long }));
+  };
+  const { body } = await call("/v1/products");
+  expect([body.detail.length, body.problems.length, body.problems[0].fix.length]).toEqual([2003, 100, 2003]);
+});
+
+test("an answer has no character that controls a terminal, and parses to the same text", async () => {
+  const { text, body } = await call(`/v1/clusters/${encodeURIComponent("a\u009b\u202e")}/file`);
+  expect(text).toContain(String.raw`a\u009b\u202e`);
+  expect(body.detail).toContain("a\u009b\u202e");
 });

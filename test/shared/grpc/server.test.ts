@@ -101,6 +101,13 @@ test("an error arrives unchanged", async () => {
   expect(await describeIt(from)).toMatchObject({ host: "h" });
 });
 
+test("a request beyond the limits is bad input, and is neither decoded nor admitted", async () => {
+  const { served, callers } = await begin();
+  const refusal = { code: "bad-input", message: expect.stringMatching(/^journal has 200000 characters, more than/) };
+  expect(await mustered(describeIt(client(served.address), "x".repeat(200_000)))).toMatchObject(refusal);
+  expect(callers).toEqual([]);
+});
+
 test("a stream sends its error after the earlier messages", async () => {
   const { served } = await begin();
   const call = client(served.address).watchCommand({});
