@@ -11,6 +11,8 @@ export interface DocumentLimits {
   readonly tokens: number;
   /** With its aliases resolved: the entries of any one list or map, and the values and characters of the whole. */
   readonly resolved?: { readonly entries: number; readonly values: number; readonly characters: number };
+  /** How much of it is parsed at a time. */
+  readonly batch?: DocumentLimits;
 }
 
 const CLUSTER_FILE = { bytes: 2 * MIB, tokens: 400_000 } as const;
@@ -67,7 +69,11 @@ export const LIMITS = {
   /** A cluster file. One of 5,000 nodes with all their keys has up to 1.5 MiB and 300,000 tokens. */
   clusterFile: CLUSTER_FILE,
   /** One that is applied. The largest real cluster has some hundred nodes, and a node with all its keys has seven values. */
-  appliedFile: { ...CLUSTER_FILE, resolved: { entries: 5000, values: 60_000, characters: 4 * MIB } },
+  appliedFile: {
+    ...CLUSTER_FILE,
+    resolved: { entries: 5000, values: 60_000, characters: 4 * MIB },
+    batch: { bytes: 512 * KIB, tokens: 5000 },
+  },
   /** Entries of `windows.open` and of `windows.closed`. A site has a few openings, and some twenty holidays a year. */
   openings: 32,
   freezes: 256,

@@ -11,7 +11,7 @@ export interface ParsedYaml {
 
 /** `failsafe`: every scalar stays text as written. */
 export function parseYaml(text: string, most: DocumentLimits, schema: "core" | "failsafe" = "core"): ParsedYaml {
-  const { documents, errors } = composeYaml(text, most, schema);
+  const { documents, errors } = composeYaml(text, most, schema, most.batch);
   const [first = { kind: "scalar", at: 0, value: null, source: "" }, second] = documents;
   if (second) errors.push({ at: second.at, code: "MULTIPLE_DOCS", message: "the file contains several documents" });
   const root = resolveReferences(first, most, errors);

@@ -3,8 +3,8 @@
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import { suggestNodes } from "../../../shared/cluster/names.ts";
-import { LIMITS } from "../../../shared/limits.ts";
 import type { RuleDefinition } from "../../../shared/definition/schema.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { awaitsElection } from "../bindings/binding-by-copies.ts";
