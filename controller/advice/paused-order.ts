@@ -39,10 +39,12 @@ export function rankOrderChoices(fleet: FleetState, order: Order, choices: Choic
   });
   const [usual] = choices;
   if (life.is !== "paused" || !usual) return choices;
-  if (isSuperseded(order, clusters)) return [end("its hosts have returned since", "no node is touched")];
+  if (isSuperseded(order, clusters))
+    return [{ ...end("its hosts have returned since", "no node is touched"), recommended: true }];
   const overtaken = explainOvertaken(fleet, order);
   const small = clusters.filter(({ cluster }) => !isLarge(cluster));
-  const step = !overtaken && life.rule !== "asked" && findPrerequisite(fleet, order, small, judges.createJudge(fleet));
+  const mayNeedStep = !overtaken && life.rule !== "asked";
+  const step = mayNeedStep ? findPrerequisite(fleet, order, small, judges.createJudge(fleet)) : undefined;
   const first = [...offerAnswer(fleet, order, order.steps[life.step ?? -1]), ...(step ? [offerPreparation(step)] : [])];
   const findObstacle = (): string | undefined =>
     overtaken ??
@@ -50,7 +52,12 @@ export function rankOrderChoices(fleet: FleetState, order: Order, choices: Choic
     (isRefusedAgain(order) ? "resuming it has not helped" : undefined);
   const candidates = [...first.map((way) => ({ way, findObstacle: () => undefined })), { way: usual, findObstacle }];
   const follows = "no node is touched; the abort suggests what to run next, and the job can be resumed later";
-  return rankChoices(choices, candidates, (why) => end(why, follows));
+  // The usual choice may only show something, and nothing is known about what follows a resume that has not helped.
+  const isAssured = (chosen: Choice): boolean => {
+    if (chosen.asks === "abort") return !isRefusedAgain(order);
+    return chosen === usual ? chosen.asks !== undefined : !step?.risk;
+  };
+  return rankChoices(choices, candidates, (why) => end(why, follows), isAssured);
 }
 
 /** Somebody else's paused run is in the way. */

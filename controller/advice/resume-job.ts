@@ -30,10 +30,12 @@ import { addAfterwards, continueRun, inheritOptions, listRepairStarts } from "./
 
 const isUndo = (work: Work): boolean => Boolean(isOrder(work) ? work.options.undo : work.isUndo);
 
-/** The job's last run or order in this cluster, apart from the starts that only brought nodes back for it. */
+/** The job's last run or order in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
 export function findLastWork(fleet: FleetState, now: ClusterNow, job: string): Work | undefined {
   const own = listWork(fleet, now).filter((work) => findJob(work) === job);
-  return own.find(({ verb }) => verb !== "start") ?? own[0];
+  const isOfRestart = own.some((work) => work.verb === "restart" && !isUndo(work));
+  const isTrial = (work: Work): boolean => isOfRestart && work.verb === "roll" && !isUndo(work);
+  return own.find((work) => work.verb !== "start" && !isTrial(work)) ?? own[0];
 }
 
 /** The requests that could continue the job now, best first. Empty if nothing is left. `now`: any of its clusters. */

@@ -6,6 +6,7 @@ import { hasTasks, type TaskMoment } from "../../shared/tasks.ts";
 import type { Verb } from "../../shared/verbs.ts";
 import { LEADERLESS } from "../autostart/leaderless-stop.ts";
 import { goalOf } from "../plan/node-states.ts";
+import { partsOf } from "../plan/phases/phases.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { hasHadTask, listApplied, listAttempts } from "../plan/unfinished/changes.ts";
 import { listTrials, listUnfinished } from "../plan/unfinished/unfinished.ts";
@@ -156,7 +157,7 @@ function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
     const isTooFew = isToolUntried ? down.length > 0 : options.canary && down.length > 1;
     const needsOthers = isTooFew && nodes.some((node) => readState(now, node) !== "stopped");
     const first = addAfterwards(starts, "the restart");
-    return needsOthers ? [...first, restart] : [restart, ...first];
+    return [...(needsOthers ? [...first, restart] : [restart, ...first]), ...listNewTrials(now, restrictions)];
   }
   const tasks = dropUnset({
     whileDown: isOwed("whileDown") ? left.options.whileDown : "",
@@ -173,6 +174,13 @@ function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
     options: { ...restrictions, ...tasks, ...keepParallel(left.options, tasks, isTried), leader },
   };
   return [start, ...listPartialStarts(now, start.options)];
+}
+
+/** A restart can try only one node again as its canary, and never the leader. A roll can try any. */
+function listNewTrials(now: ClusterNow, options: PlanOptions): Stage[] {
+  const nodes = Object.keys(listTrials(now));
+  if (nodes.length === 0 || partsOf(now.definition, "roll")[0] !== "roll") return [];
+  return [{ verb: "roll", clusters: [now.cluster.name], options: { ...options, nodes }, afterwards: "the restart" }];
 }
 
 /** The options with which a start first repeats the job's task on the stopped nodes where it is half done. */

@@ -69,9 +69,11 @@ export function mendsAlarm(fleet: FleetState, now: ClusterNow, job: string, stag
     facts.takenDown &&
     nodes.every(({ isNow }) => isNow !== "up") &&
     stages.some(({ options }) => options.outage?.includes(cluster.name));
-  // Such a task may well have succeeded, so a person checks it instead of repeating it.
-  const lost = listUnfinished(now, { kind: "half-changed" }).filter(({ attempt }) => isKnownOnlyToHost(attempt));
-  if (lost.some(isOfJob)) return false;
+  // A person checks such a task instead of repeating it: it may well have succeeded, or only its vendor knows whether it may run again.
+  const forPerson = listUnfinished(now, { kind: "half-changed" }).filter(
+    ({ attempt, change }) => isKnownOnlyToHost(attempt) || (change.moment === "byTask" && !change.isUndo),
+  );
+  if (forPerson.some(isOfJob)) return false;
   return (
     stages.every(onlyStarts) ||
     clusters.some((one) => listUnfinished(one).some(isOfJob) || (hasPatched && isLeftDown(one)))

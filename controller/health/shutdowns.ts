@@ -3,7 +3,7 @@ import { findLastDecisiveRun } from "../advice/fleet-state.ts";
 import { readIntent } from "../autostart/wanted-record.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
-import { isPower, type Order, type PowerStep } from "../orders/order.ts";
+import type { PowerSwitch } from "../orders/past-orders.ts";
 import type { DrainedHost } from "../plan/plan-types.ts";
 import type { ClusterView, Shutdown } from "./cluster-view.ts";
 
@@ -14,32 +14,21 @@ const EXPECTED_FOR_MS = 4 * 3_600_000;
 export const isExpectedDown = ({ state, atMs }: DrainedHost, wallMs: number): boolean =>
   state !== "incomplete" && wallMs - atMs < EXPECTED_FOR_MS;
 
-/** The hosts whose last switch was off, and whose agents have not reported from a new boot since. `orders`: newest first. */
+/** The hosts whose last switch was off, and whose agents have not reported from a new boot since. */
 export function findHostsOff(
-  orders: readonly Order[],
+  switches: ReadonlyMap<string, PowerSwitch>,
   observations: ObservationStore,
   now: number,
 ): Map<string, Shutdown> {
   const off = new Map<string, Shutdown>();
-  const decided = new Set<string>();
-  for (const order of orders)
-    for (const step of order.steps) {
-      if (!isPower(step) || decided.has(step.host) || !hasTakenEffect(order, step)) continue;
-      decided.add(step.host);
-      const presence = agentPresence(observations, step.host, now);
-      const boot = presence.is === "never-seen" ? undefined : presence.sighting.heartbeat.boot;
-      const hasBooted = Boolean(boot && step.boot && boot !== step.boot);
-      if (step.verb === "power-on" || presence.is === "present" || hasBooted) continue;
-      off.set(step.host, { who: order.who, job: order.id, sinceMs: step.work?.startedAtMs ?? order.lastAtMs });
-    }
+  for (const [host, { verb, boot: bootBefore, ...shutdown }] of switches) {
+    if (verb === "power-on") continue;
+    const presence = agentPresence(observations, host, now);
+    const boot = presence.is === "never-seen" ? undefined : presence.sighting.heartbeat.boot;
+    const hasBooted = Boolean(boot && bootBefore && boot !== bootBefore);
+    if (presence.is !== "present" && !hasBooted) off.set(host, shutdown);
+  }
   return off;
-}
-
-/** A host counts as off while the job that switches it on is still waiting for its boot. */
-function hasTakenEffect({ life }: Order, { verb, work, last }: PowerStep): boolean {
-  if (verb === "power-on") return work !== null && life.is !== "running";
-  // The host that runs Muster itself is told to shut down after the job has ended.
-  return work !== null || (Boolean(last) && life.is === "ended" && life.how === "done");
 }
 
 /** Set if no node is seen running, and somebody has stopped those that are seen, or all if none is. */

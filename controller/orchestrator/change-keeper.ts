@@ -134,7 +134,9 @@ export class ChangeKeeper {
     if (running) throw new MusterError("wrong-run-state", `${describeUnfinished(running)}; wait for its end`);
     await this.recordLostTasks(name);
     const hosts = own.flatMap((one) => (one.kind === "half-patched" ? one.patch.host : []));
-    await this.#write(name, { type: "change-accepted", atMs: clock.wall(), ignorable: true, job, hosts, who, reason });
+    const failedNodes = own.flatMap((one) => (one.kind === "failed-check" ? one.node : []));
+    const closed = { job, hosts, ...(failedNodes.length > 0 && { failedNodes }), who, reason };
+    await this.#write(name, { type: "change-accepted", atMs: clock.wall(), ignorable: true, ...closed });
     await endTaskHolds(this.#dependencies, name, job, { who, reason });
     return own.map((one) => ({ job, kind: one.kind, nodes: one.nodes, message: describeUnfinished(one) }));
   }

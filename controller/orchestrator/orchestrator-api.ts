@@ -21,6 +21,7 @@ import type { HeldStep } from "../orders/occupancy.ts";
 import type { StopVerdict } from "../orders/ok-to-stop.ts";
 import type { Order } from "../orders/order.ts";
 import type { OperatorOrderRequest } from "../orders/order-request.ts";
+import type { PowerSwitch } from "../orders/past-orders.ts";
 import type { PlannedOrder } from "../orders/plans/scope.ts";
 import type { DrainedHost, Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../plan/plan-types.ts";
 import type { HoldsChoice } from "../plan/unfinished/holds.ts";
@@ -71,7 +72,7 @@ export interface StartOrderRequest extends Omit<StartRunRequest, "cluster" | "or
 
 /** Plans, starts and reads orders, and accepts operator requests for them. */
 export interface OrderApi {
-  /** The open orders and the last that have ended, newest first. */
+  /** The open orders, the last that have ended, and those of unfinished jobs, newest first. */
   all(): readonly Order[];
   /** Only among `all`. */
   find(id: string): Order | undefined;
@@ -79,6 +80,8 @@ export interface OrderApi {
   read(id: string): Promise<Order>;
   /** The open orders of a cluster, or of all, and its newest ones. Newest first. Old ones lack their runs. */
   list(cluster: string | null): Promise<readonly Order[]>;
+  /** By host: how an order has last switched it, however long ago. */
+  listSwitches(): ReadonlyMap<string, PowerSwitch>;
   /** Whether the run of this step is being planned now. */
   isBeginning(step: OfOrder): boolean;
   /** Why such a step is being planned again; empty at its first attempt. */

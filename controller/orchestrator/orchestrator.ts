@@ -27,6 +27,7 @@ import type { NotifiedEvent } from "../store/notified.ts";
 import { mutesLog, notifiedLog, readWanted } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { isArmed, UPS_LOG, type UpsEvent } from "../ups/ups-state.ts";
+import { endRunPausedAtTask } from "./execution/end-paused-run.ts";
 import { prepareOverruling } from "./execution/overrule-gate.ts";
 import {
   listMissingClusters,
@@ -300,7 +301,10 @@ export class Orchestrator implements OrchestratorApi {
     return await this.run(run.id);
   }
 
-  acceptChange: OrchestratorApi["acceptChange"] = (...request) => this.#parts.changes.accept(...request);
+  acceptChange: OrchestratorApi["acceptChange"] = async (cluster, job, who, reason) => {
+    await endRunPausedAtTask(this, this.#dependencies.clock, { cluster, job, who, reason });
+    return await this.#parts.changes.accept(cluster, job, who, reason);
+  };
   listOfferedTasks: OrchestratorApi["listOfferedTasks"] = (hosts) => {
     this.#parts.leadership.mustLead();
     return askHosts(

@@ -4,8 +4,8 @@ import { LIMITS } from "../../shared/limits.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
 import { numberOf } from "../journal/chain.ts";
 import { median, RUNS_COUNTED } from "../run/earlier/typical-duration.ts";
-import type { HostCommand, Order, OrderStep, Unit } from "./order.ts";
-import { findCommand, isRun, pickSteps } from "./order.ts";
+import type { HostCommand, Order, OrderStep, PowerStep, Unit } from "./order.ts";
+import { findCommand, isPower, isRun, pickSteps } from "./order.ts";
 import type { StepVerb } from "./order-events.ts";
 
 /** A longer time between two steps was a pause, not planning. */
@@ -26,16 +26,26 @@ interface HostTrace {
   readonly switched: HostCommand | null;
 }
 
+/** An order has switched a host on or off. `boot`: the host's boot id when that was planned. */
+export interface PowerSwitch extends Pick<PowerStep, "verb" | "boot"> {
+  readonly who: string;
+  readonly job: string;
+  readonly sinceMs: number;
+}
+
 export interface PastOrders {
   /** By verb and clusters, newest first. */
   readonly samples: Map<string, readonly UnitSample[]>;
   readonly hosts: Map<string, HostTrace>;
+  /** By host: that of the newest order. */
+  readonly switches: Map<string, PowerSwitch>;
 }
 
 export const readOrderNumber = (id: string): number => numberOf(id).number ?? 0;
 
 /** Call it once, when the order has ended. */
-export function learnFromOrder({ samples, hosts }: PastOrders, order: Order): void {
+export function learnFromOrder({ samples, hosts, switches }: PastOrders, order: Order): void {
+  noteSwitches(switches, order);
   for (const [group, added] of [...measureUnits(order), ...sampleSteps(order)]) {
     const counts = new Map<string, number>();
     const kept = sortSamples([...added, ...(samples.get(group) ?? [])]).filter(({ unit }) => {
@@ -46,6 +56,31 @@ export function learnFromOrder({ samples, hosts }: PastOrders, order: Order): vo
   }
   for (const step of order.steps)
     if (step.kind !== "run" && step.work && !step.asks) hosts.set(step.host, traceStep(hosts.get(step.host), step));
+}
+
+/** By host: how all orders, open ones too, have last switched it. */
+export function listSwitches(past: PastOrders, openOrders: readonly Order[]): ReadonlyMap<string, PowerSwitch> {
+  const switches = new Map(past.switches);
+  for (const order of openOrders) noteSwitches(switches, order);
+  return switches;
+}
+
+function noteSwitches(switches: Map<string, PowerSwitch>, order: Order): void {
+  for (const step of order.steps) {
+    if (!isPower(step) || !hasTakenEffect(order, step)) continue;
+    const { host, verb, boot, work } = step;
+    const known = switches.get(host);
+    if (known && readOrderNumber(known.job) > readOrderNumber(order.id)) continue;
+    const sinceMs = work?.startedAtMs ?? order.lastAtMs;
+    switches.set(host, { verb, ...(boot && { boot }), who: order.who, job: order.id, sinceMs });
+  }
+}
+
+/** A host counts as off while the job that switches it on is still waiting for its boot. */
+function hasTakenEffect({ life }: Order, { verb, work, last }: PowerStep): boolean {
+  if (verb === "power-on") return work !== null && life.is !== "running";
+  // The host that runs Muster itself is told to shut down after the job has ended.
+  return work !== null || (Boolean(last) && life.is === "ended" && life.how === "done");
 }
 
 /** What all orders, open ones too, have last done to a host. */

@@ -1,6 +1,7 @@
 /** What differs between the kinds of steps: their names, when they are overdue, and what is known of a host's power. Pure. */
 
 import { inTwoUnits } from "../../shared/duration-text.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
 import { compareNewestFirst } from "../run/earlier/run-outline.ts";
 import { describeLimits, type LimitsFinding } from "../run/model/limits-report.ts";
 import { mergeLosses, summarizeLosses } from "../run/model/losses.ts";
@@ -45,14 +46,30 @@ export function listDue({ steps }: Order): OrderStep[] {
 export function describeWait(order: Order, step: OrderStep): string {
   if (step.waiting) return step.waiting.reason;
   const before = pickSteps(order, step.after);
-  if (step.unit)
-    return `Waiting for ${listed(before.filter(({ state }) => state !== "done").map(nameStep)) || "its turn"}`;
+  if (step.unit) return `Waiting for ${listed(listAwaited(order, step, before).map(nameAwaited)) || "its turn"}`;
   const first = before
     .filter((one) => !isSettled(one))
     .map((one) => (one.kind === "run" && one.state === "ahead" ? `the ${one.verb} of ${one.cluster}` : nameWork(one)));
   const many = listed(first) || "its turn";
   return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${nameSubject(step)} is touched`;
 }
+
+/** A step that has not begun is not named while an earlier one of its unit runs, or has failed. */
+function listAwaited(order: Order, { unit }: OrderStep, before: readonly OrderStep[]): readonly OrderStep[] {
+  const unfinished = before.filter(({ state }) => state !== "done");
+  const isFurtherAhead = unfinished.length > 0 && unfinished.every(({ state }) => state === "ahead");
+  return (isFurtherAhead && groupBegunSteps(order).get(unit)) || unfinished;
+}
+
+const groupBegunSteps = memoizeLast(({ steps }: Order) =>
+  Map.groupBy(
+    steps.filter(({ state }) => state === "open" || state === "broken"),
+    ({ unit }) => unit,
+  ),
+);
+
+const nameAwaited = (step: OrderStep): string =>
+  `${nameStep(step)}${step.state === "broken" ? ", which has failed" : ""}`;
 
 /** Wall time at which the command is overdue. */
 export const findTimeLimit = ({ resumedAtMs }: Order, { startedAtMs, withinMs }: HostCommand): number =>

@@ -20,12 +20,17 @@ export function chooseWay<Way>(candidates: Iterable<Candidate<Way>>, offerWayOut
   return offerWayOut(first ?? "");
 }
 
-/** The chosen one first, and then the other choices in their own sequence. */
-export function rankChoices<Choice extends { readonly command?: string }>(
+/**
+ * The chosen one first, and then the other choices in their own sequence. Only the chosen one can be recommended. `isAssured`: whether it is
+ * expected to work, and adds no risk.
+ */
+export function rankChoices<Choice extends { readonly command?: string; readonly recommended?: boolean }>(
   choices: readonly Choice[],
   candidates: Iterable<Candidate<Choice>>,
   offerWayOut: (obstacle: string) => Choice,
+  isAssured: (chosen: Choice) => boolean,
 ): Choice[] {
   const chosen = chooseWay(candidates, offerWayOut);
-  return [chosen, ...choices.filter(({ command }) => command !== chosen.command)];
+  const first = isAssured(chosen) ? { ...chosen, recommended: true } : chosen;
+  return [first, ...choices.filter(({ command }) => command !== chosen.command)];
 }

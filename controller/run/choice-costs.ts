@@ -2,7 +2,7 @@
 
 import type { Definition, RiskDefinition } from "../../shared/definition/schema.ts";
 import type { Verdict } from "../interlock/interlock.ts";
-import { listDefinedChecks } from "../plan/checks/identity.ts";
+import { listDefinedChecks, MOVES_DATA } from "../plan/checks/identity.ts";
 import { PROXY_RULE } from "../plan/proxies/proxy-steps.ts";
 import { TASK_STARTED_NODE } from "../plan/tasks/unit-holds.ts";
 import { VERSION_RULE } from "../plan/unfinished/job-fit.ts";
@@ -92,6 +92,13 @@ export function listAcceptCosts(run: Run, input: DecisionInput, pause: Paused): 
   if (rule === VERSION_RULE || rule === NODES_SKIPPED || rule === NEIGHBOUR_DOWN)
     return [{ says: refusal?.risk ?? "", codes: ["outage"] }];
   if ([LEFT_BEHIND, TASK_STARTED_NODE, NOT_HELD].includes(rule)) return [{ says: refusal?.risk ?? "", codes: [] }];
+  if (refusal?.override === MOVES_DATA)
+    return [
+      {
+        says: "a node loses the writes that its new folder lacks. All other checks stay in force",
+        codes: ["writes-lost"],
+      },
+    ];
   if (run.changedNodes?.[node ?? ""]?.finding?.rule === rule)
     return [{ says: `${node} runs as it is configured now, which can lose or split data`, codes: ["writes-lost"] }];
   // Muster's own rules bring their risk with them. They are about a proxy, or about the copy that starts first.

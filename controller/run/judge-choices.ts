@@ -12,9 +12,22 @@ import type { DecisionInput } from "./base/decision.ts";
 import type { Paused } from "./choice-costs.ts";
 import { isCausedBy } from "./model/pause-reasons.ts";
 import { currentPhase, isOver, type Run, type Step } from "./model/run.ts";
+import { hasUnansweredTask } from "./model/run-tasks.ts";
 import { listed } from "./model/truncate-evidence.ts";
 import { explainAbort } from "./preconditions/neighbours-precondition.ts";
 import { findStrayNodes, listNeededLeftOut, type StrayNodes } from "./stray-nodes.ts";
+
+interface DeadEnd {
+  /** The text of the abort. */
+  readonly does: string;
+  /** Otherwise it is only known that the usual choice fails. */
+  readonly hasWayOn: boolean;
+}
+
+export interface JudgedChoices {
+  readonly candidates: readonly Candidate<Choice>[];
+  readonly isAssured: (chosen: Choice) => boolean;
+}
 
 /** An obstacle is the text of the abort, which is the way out. It is empty where the abort needs no explanation. */
 export function judgeChoices(
@@ -22,26 +35,44 @@ export function judgeChoices(
   input: DecisionInput,
   choices: readonly Choice[],
   isRepair: boolean,
-): Candidate<Choice>[] {
+): JudgedChoices {
   const stray = findStrayNodes(run, input);
-  const deadEnd = isRepair ? null : explainDeadEnd(run, input, stray, choices[0]);
+  const deadEnd = isRepair ? null : findDeadEnd(run, input, stray, choices[0]);
   const unavoidable = choices.find(({ asks }) => asks === "abort")?.risks ?? [];
   const usual = choices.find(({ asks }) => asks);
   const judge = (choice: Choice): string | undefined => {
     const { asks, node, risks = [] } = choice;
     // Checking again neither starts a node that has gone down since, nor stops one that is back. A retry repeats only the last step.
     const mendsStray = asks === "retry" && stray.need === "start" && String(stray.nodes) === node;
-    if (deadEnd !== null) return mendsStray ? undefined : deadEnd;
-    // A retry is offered first only where nothing else can work.
-    if (choice === usual && asks === "retry") return undefined;
+    if (deadEnd !== null) return mendsStray ? undefined : deadEnd.does;
+    // A retry, or closing the job by hand, is offered first only where nothing else can work.
+    if (choice === usual && (asks === "retry" || asks === "accept-change")) return undefined;
     const givesUpNode = asks === "skip" || asks === "host-dead";
     return givesUpNode || risks.some((risk) => !unavoidable.includes(risk)) ? "" : undefined;
   };
-  return choices.map((way) => ({ way, findObstacle: () => judge(way) }));
+  const isAssured = ({ asks, accept = [], risks = [] }: Choice): boolean => {
+    if (asks === "abort") return deadEnd ? deadEnd.hasWayOn : usual?.asks === "abort";
+    // No probe shows what a task has done, so nobody knows what repeating it, or going on from it, would do.
+    if (asks === "retry") return currentPhase(run)?.phase.plan.kind !== "task";
+    return risks.length === 0 && accept.every((rule) => rule === "roles-changed");
+  };
+  return { candidates: choices.map((way) => ({ way, findObstacle: () => judge(way) })), isAssured };
 }
 
 /** Null if the usual first choice can work. */
-function explainDeadEnd(run: Run, input: DecisionInput, stray: StrayNodes, first: Choice | undefined): string | null {
+function findDeadEnd(run: Run, input: DecisionInput, stray: StrayNodes, first: Choice | undefined): DeadEnd | null {
+  const does = explainWayOn(run, input, stray, first);
+  // The resume would repeat the task that has just failed.
+  if (does !== null) return { does, hasWayOn: !hasUnansweredTask(run) };
+  const { life, lastPause } = run;
+  const hasNotHelped =
+    first?.asks === "resume" && life.is === "paused" && isCausedBy(life, "node", "cluster") && lastPause?.isRepeated;
+  return hasNotHelped ? { does: "end the run, because checking again has not helped", hasWayOn: false } : null;
+}
+
+/** Null unless it is seen that only another run can go on from here. */
+function explainWayOn(run: Run, input: DecisionInput, stray: StrayNodes, first: Choice | undefined): string | null {
+  if (first?.asks === "accept-change") return null;
   if (stray.nodes.length > 0) return `end the run; one resume then ${stray.need}s ${listed(stray.nodes)} again`;
   const ofLosses = explainAbort(run);
   if (ofLosses) return ofLosses;
@@ -59,9 +90,7 @@ function explainDeadEnd(run: Run, input: DecisionInput, stray: StrayNodes, first
   if (isStillDifferent(run, input, run.life))
     return "end the run: it keeps the cluster file that it began with, which still does not fit";
   const outOfTurn = run.life.rule === OUT_OF_TURN ? listOutOfTurn(run, input) : [];
-  if (outOfTurn.length > 1) return `end the run, because ${listed(outOfTurn)} have all changed state out of turn`;
-  const hasNotHelped = isCausedBy(run.life, "node", "cluster") && run.lastPause?.isRepeated;
-  return hasNotHelped ? "end the run, because checking again has not helped" : null;
+  return outOfTurn.length > 1 ? `end the run, because ${listed(outOfTurn)} have all changed state out of turn` : null;
 }
 
 /** A task that the run has yet to finish on a node, and that the node's agent would refuse, because its command has changed. */

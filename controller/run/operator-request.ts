@@ -9,6 +9,7 @@ import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { findSoak, SOAK } from "./model/evolve-rollout.ts";
 import { mayRepeatTurn } from "./model/evolve-trials.ts";
 import { isOver, type Run } from "./model/run.ts";
+import { listStartToRepeat } from "./model/unverified-start.ts";
 import { explainIneffective } from "./resume-overrides.ts";
 import { whyNotSkippable } from "./skippable.ts";
 
@@ -97,7 +98,7 @@ function onStep(
   definition: Definition,
 ): UnstampedEvent {
   if (run.life.is !== "paused") throw refused(run, "it is not paused; pause it first");
-  if (request.do === "retry" && mayRepeatTurn(run, request.node))
+  if (request.do === "retry" && (mayRepeatTurn(run, request.node) || listStartToRepeat(run, request.node).length > 0))
     return { type: "retry-asked", who: request.who, node: request.node };
   const step = run.phases.find((phase) => phase.state === "begun")?.steps.get(request.node);
   const needing = request.do === "skip" ? whyNotSkippable(run, request.node, definition) : null;
@@ -121,7 +122,7 @@ function onStep(
   if (step.is !== "ended")
     throw refused(
       run,
-      `${request.node} has no command that ended, so there is nothing to run again; resume checks again`,
+      `the current phase has run no command on ${request.node}, so there is nothing to run again; resume checks again`,
     );
   if (isOnDeadHost(run, request.node))
     throw refused(run, `its host was declared dead, so nothing is run on ${request.node}: skip it, or abort`);

@@ -4,6 +4,7 @@ import { findNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
+import { MOVES_DATA } from "../plan/checks/identity.ts";
 import { takesDown } from "../plan/checks/stop-checks.ts";
 import { rankChoices } from "../plan/chooser.ts";
 import { isSeenFalse } from "../plan/node-states.ts";
@@ -34,9 +35,11 @@ import { listed } from "./model/truncate-evidence.ts";
 import { evaluateNode } from "./nodes/evaluate-node.ts";
 import { offerNewTrial, offerRestartOfAll } from "./rollout/rollout-choices.ts";
 import { whyNotSkippable } from "./skippable.ts";
+import { offerClosing } from "./tasks/failed-tool.ts";
 import { offerStopAgain } from "./tasks/stop-again.ts";
 import { offerUndo } from "./tasks/undo.ts";
 import { readNodeState } from "./turns/replan-turns.ts";
+import { offerStartAgain } from "./turns/start-again.ts";
 
 /** The current observations, and the monotonic time of the fleet's clock. */
 type Sight = Pick<DecisionInput, "observations" | "now"> & Pick<Facts, "versionChanges">;
@@ -46,22 +49,28 @@ const NOTHING_SEEN: Sight = { observations: emptyObservations(), now: 0 };
 export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHING_SEEN): Choice[] {
   if (run.life.is !== "paused") return [];
   // The other choices would read what has just failed.
-  if (run.life.rule === "internal-error") return [abort(run, run.life)];
+  if (run.life.rule === "internal-error") return [{ ...abort(run, run.life), recommended: true }];
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
   const closed = findClosedHost(run, input);
   if (closed) {
     const does = `end the run: ${closed} has it on record as ended, and runs none of its commands`;
-    return [{ ...abort(run, run.life), does }];
+    return [{ ...abort(run, run.life), does, recommended: true }];
   }
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
   const isAsked = isCausedBy(run.life, "step", "controller", "roles");
   const usual = ownChoices(run, run.life, input);
   const again = offerStopAgain(run, run.life.node);
-  const own = again.length > 0 ? [...again, ...usual.filter(({ asks }) => asks !== "retry")] : usual;
-  const choices = [...own, ...offerUndo(run, input, sight.versionChanges), ...(isAsked ? [] : offerRestartOfAll(run))];
+  const first = [...again, ...offerStartAgain(run, input, run.life.node)];
+  const own = first.length > 0 ? [...first, ...usual.filter(({ asks }) => asks !== "retry")] : usual;
+  const choices = [
+    ...offerClosing(run),
+    ...own,
+    ...offerUndo(run, input, sight.versionChanges),
+    ...(isAsked ? [] : offerRestartOfAll(run)),
+  ];
   const end = abort(run, run.life);
-  const candidates = judgeChoices(run, input, choices, again.length > 0);
-  return rankChoices(choices, candidates, (does) => (does ? { ...end, does } : end)).map((choice) => {
+  const { candidates, isAssured } = judgeChoices(run, input, choices, again.length > 0);
+  return rankChoices(choices, candidates, (does) => (does ? { ...end, does } : end), isAssured).map((choice) => {
     if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
     const own = { says: choice.follows, codes: choice.risks ?? [] };
     return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
@@ -138,7 +147,7 @@ function offerWaysOn(run: Run, pause: Paused, input: DecisionInput): Choice[] {
 }
 
 /**
- * Checking again cannot help if only the exit code counts, if the node is down after its start or healthy after its stop, or if a failed
+ * Checking again cannot help if only the exit code counts, if the node or its service is down after its start or healthy after its stop, or if a failed
  * command or a reboot has left it at rest.
  */
 function needsCommand(run: Run, input: DecisionInput, node: string): boolean {
@@ -147,12 +156,22 @@ function needsCommand(run: Run, input: DecisionInput, node: string): boolean {
   const state = readNodeState(run, input, node, 0);
   const isOfStart = isStartAction(input.definition, plan.action, plan.until);
   if (isOfStart && (state === "stopped" || run.trials[node]?.is === "failed")) return true;
+  if (isSwitchedOff(run, input, node, plan.until)) return true;
   const wasCutOff = hasFailed(findStep(run, node)) || hasRebooted(run, input, node);
   const hasHadNoEffect = wasCutOff
     ? state === "up" || state === "stopped"
     : state === "up" && takesDown(input.definition, plan);
   return hasHadNoEffect && isSeenFalse(evaluateNode(run, input, node, plan.until, 0));
 }
+
+/** For a goal that restores what another action switches off, such as a loader beside the server: that action's own goal holds. */
+const isSwitchedOff = (run: Run, input: DecisionInput, node: string, goal: string): boolean =>
+  Object.values(input.definition.actions).some(
+    (action) =>
+      action.owes?.paidBy === goal &&
+      action.goal &&
+      evaluateNode(run, input, node, action.goal, 0).verdict.holds === "yes",
+  );
 
 /** At every pause, the holders that were listed can be ended. A check whose time has run out can also be given up. */
 function offerRemedies(run: Run, input: DecisionInput, pause: Paused): Choice[] {
@@ -190,7 +209,12 @@ const goOnOnce = (run: Run, { passesWhen }: RefusedNow): Choice => ({
 function accept(run: Run, input: DecisionInput, pause: Paused, override: string): Choice {
   const { follows, risks } = joinCosts(run, listAcceptCosts(run, input, pause));
   return {
-    does: pause.losses ? "accept that, and continue" : "continue anyway, for the rest of the run",
+    does:
+      override === MOVES_DATA
+        ? "accept a new data folder on every node, if the change is meant to move the data"
+        : pause.losses
+          ? "accept that, and continue"
+          : "continue anyway, for the rest of the run",
     ...askFor({ do: "resume", target: run.id, overrides: [override] }),
     follows: `${follows}; recorded with your name`,
     risks,

@@ -48,21 +48,22 @@ export const emptyOrders = (): StoredOrders => ({
   earlyRuns: new Map(),
   samples: new Map(),
   hosts: new Map(),
+  switches: new Map(),
 });
 
 export const findOrder = ({ open, ended }: StoredOrders, id: string): Order | undefined =>
   open.get(id) ?? ended.get(id);
 
-/** Returns the ids of the orders that are forgotten now. `outage`: the UPS decides by the orders that it has made for it. */
-export function applyOrderEvent(orders: StoredOrders, id: string, event: OrderEvent, outage: Outage | null): string[] {
+/** Returns whether the order has ended with this event. */
+export function applyOrderEvent(orders: StoredOrders, id: string, event: OrderEvent): boolean {
   const before = findOrder(orders, id) ?? null;
   const order = (orders.earlyRuns.get(id) ?? []).reduce(recordRun, evolveOrder(before, event));
   orders.earlyRuns.delete(id);
   if (!before) indexOrder(orders, order);
   keepOrder(orders, order);
-  if (event.type !== "order-ended" || before?.life.is === "ended") return [];
+  if (event.type !== "order-ended" || before?.life.is === "ended") return false;
   learnFromOrder(orders, order);
-  return forgetOldOrders(orders, outage);
+  return true;
 }
 
 /** Call it whenever the life of a run has changed. */
@@ -102,8 +103,11 @@ function indexOrder(orders: StoredOrders, { id, key, clusters }: Order): void {
   if (orders.keys.size > KEYS_REMEMBERED) orders.keys.delete(orders.keys.keys().next().value ?? "");
 }
 
-/** The newest order stays, because the next one names the hash of its last event; and so does the one that has just ended. */
-function forgetOldOrders(orders: StoredOrders, outage: Outage | null): string[] {
+/**
+ * Returns the ids of the orders that are forgotten now. The newest order stays, because the next one names the hash of its last event; and so
+ * does the one that has just ended. `outage`: the UPS decides by the orders that it has made for it.
+ */
+export function forgetOldOrders(orders: StoredOrders, outage: Outage | null, inUse: ReadonlySet<Order>): string[] {
   const forgotten: string[] = [];
   let steps = 0;
   for (const [age, order] of [...orders.ended.values()].reverse().entries()) {
@@ -111,7 +115,7 @@ function forgetOldOrders(orders: StoredOrders, outage: Outage | null): string[] 
     const number = readOrderNumber(order.id);
     const isNeeded =
       age === 0 || number === orders.newest[0] || (outage && isByUps(order) && number > outage.afterOrder);
-    if (isNeeded || (age < ORDERS_REMEMBERED && steps <= STEPS_REMEMBERED)) continue;
+    if (isNeeded || inUse.has(order) || (age < ORDERS_REMEMBERED && steps <= STEPS_REMEMBERED)) continue;
     orders.ended.delete(order.id);
     orders.forgotten = Math.max(orders.forgotten, number);
     forgotten.push(order.id);

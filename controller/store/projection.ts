@@ -44,10 +44,12 @@ import {
   applyRunChange,
   emptyOrders,
   findOrder,
+  forgetOldOrders,
   type StoredOrders,
   settleOrderCommand,
 } from "./order-projection.ts";
 import { countResult, type RunResults } from "./run-results.ts";
+import { listOrdersInUse } from "./unfinished-orders.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
 export type InventoryEvent = { readonly atMs: number; readonly who: string } & NodeEdits &
@@ -207,12 +209,14 @@ function applyUpsEvent(state: StoredState, event: UpsEvent): void {
 }
 
 function applyToOrder(state: StoredState, log: string, event: OrderEvent): void {
-  for (const id of applyOrderEvent(state.orders, log, event, state.ups.outage)) state.heads.delete(id);
+  const hasEnded = applyOrderEvent(state.orders, log, event);
   if ("steps" in event) approved(state, log, event);
   const order = findOrder(state.orders, log);
   if (!order) return;
   learnWantedFromOrder(state.wanted, order, event, state.ups);
   learnChangesFromOrder(state, order, event);
+  if (hasEnded)
+    for (const id of forgetOldOrders(state.orders, state.ups.outage, listOrdersInUse(state))) state.heads.delete(id);
 }
 
 /** The steps of an order carry its approval too. By then it has ended. */

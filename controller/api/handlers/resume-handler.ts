@@ -2,7 +2,7 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
-import { type FleetState, findJob, listWork, type Work } from "../../advice/fleet-state.ts";
+import { type FleetState, findJob, isOrder, listWork, type Work } from "../../advice/fleet-state.ts";
 import { describeStage } from "../../advice/judge-offers.ts";
 import type { Stage } from "../../advice/next-step.ts";
 import { listResumeStages } from "../../advice/resume-job.ts";
@@ -25,8 +25,7 @@ export function resumeCalls(context: ApiContext): Pick<Answers, "GetResume"> {
 async function findResume(context: ApiContext, name: string, overrides: readonly string[]): Promise<FollowUpInput> {
   const { orchestrator, clock } = context;
   requireFields({ run: name });
-  const { work, clusters } = await findWork(orchestrator, name);
-  const job = findJob(work);
+  const { id, job, clusters, work } = await findWork(orchestrator, name);
   const open = [
     ...orchestrator.orders.all().filter((order) => order.life.is !== "ended" && findJob(order) === job),
     ...clusters
@@ -39,11 +38,9 @@ async function findResume(context: ApiContext, name: string, overrides: readonly
   const [first, ...others] = stages.map(addOverrides);
   if (!first) {
     const [next] = adviseOn(orchestrator, clusters[0] ?? "", clock.wall());
-    const subject = isOrderId(name) || name === work.id ? job : `${job}, the latest work on ${name},`;
-    throw new MusterError(
-      "wrong-run-state",
-      `${subject} has nothing left to resume${next ? `. Next: ${next.command}` : ""}`,
-    );
+    const subject = isOrderId(name) || name === id ? job : `${job}, the latest work on ${name},`;
+    const why = work ? "has nothing left to resume" : "is too old to be resumed; type its command again";
+    throw new MusterError("wrong-run-state", `${subject} ${why}${next ? `. Next: ${next.command}` : ""}`);
   }
   const stage = await chooseStage(orchestrator, first, others);
   return {
@@ -51,8 +48,8 @@ async function findResume(context: ApiContext, name: string, overrides: readonly
     verb: stage.verb,
     clusters: [...stage.clusters],
     options: encodePlanOptions(stage.options),
-    ticket: work.ticket,
-    reason: work.reason,
+    ticket: work?.ticket ?? "",
+    reason: work?.reason ?? "",
     says: describeStage(stage),
     hasMore: stage.afterwards !== undefined,
   };
@@ -64,18 +61,25 @@ const listStages = (fleet: FleetState, clusters: readonly string[], job: string)
     .map((now) => listResumeStages(fleet, now, job))
     .find((stages) => stages.length > 0) ?? [];
 
-/** A cluster's name means the latest work that a person has asked of it. Throws not-found, wrong-run-state. */
-async function findWork(orchestrator: OrchestratorApi, name: string): Promise<{ work: Work; clusters: string[] }> {
+interface NamedWork {
+  readonly id: string;
+  readonly job: string;
+  readonly clusters: readonly string[];
+  /** Missing if it is no longer remembered. The records of its clusters may still say what is left of it. */
+  readonly work?: Work;
+}
+
+/** A cluster's name means the latest work that a person has asked of it. Throws not-found. */
+async function findWork(orchestrator: OrchestratorApi, name: string): Promise<NamedWork> {
   const fleet = readFleetState(orchestrator);
   const id = isOrderId(name) ? name : await findRunOrLatest(orchestrator, fleet, name);
   const work = isOrderId(id)
     ? orchestrator.orders.find(id)
     : orchestrator.runs(orchestrator.clusterOf(id)).find((run) => run.id === id);
-  if (!work) {
-    if (isOrderId(id)) await orchestrator.orders.read(id);
-    throw new MusterError("wrong-run-state", `${id} is too old to be resumed; type its command again`);
-  }
-  return { work, clusters: "steps" in work ? listOwnClusters(work) : [work.cluster] };
+  if (work) return { id, job: findJob(work), clusters: isOrder(work) ? listOwnClusters(work) : [work.cluster], work };
+  if (!isOrderId(id)) return { id, job: id, clusters: [(await orchestrator.run(id)).run.cluster.name] };
+  const old = await orchestrator.orders.read(id);
+  return { id, job: findJob(old), clusters: listOwnClusters(old) };
 }
 
 async function findRunOrLatest(orchestrator: OrchestratorApi, fleet: FleetState, name: string): Promise<string> {

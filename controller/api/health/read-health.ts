@@ -30,7 +30,7 @@ export function createHealthReader(
     ups: { isIdle: phase === "idle", reportsUnstarted: alarms.some(({ reason }) => reason === "ups-not-started") },
     findProduct: (name) => orchestrator.products().find(({ product }) => product === name),
   };
-  const hostsOff = findHostsOff(orchestrator.orders.all(), orchestrator.observations, orchestrator.now());
+  const hostsOff = findHostsOff(orchestrator.orders.listSwitches(), orchestrator.observations, orchestrator.now());
   return (current) => {
     const { known } = current;
     const view = buildView(orchestrator, current, hostsOff, wallMs);

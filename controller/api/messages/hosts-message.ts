@@ -22,7 +22,7 @@ import { wireAge } from "./age.ts";
 export function hostsView(
   orchestrator: Pick<
     OrchestratorApi,
-    "clusters" | "observations" | "now" | "name" | "epoch" | "isRemoved" | "drainedHosts"
+    "clusters" | "observations" | "now" | "name" | "epoch" | "isRemoved" | "drainedHosts" | "orders"
   >,
 ): HostInfoInput[] {
   const clusters = orchestrator.clusters();
@@ -34,7 +34,7 @@ export function hostsView(
     const drain = drained.get(host);
     const view = {
       ...hostView(orchestrator.observations, clusters, host, orchestrator.now()),
-      ...(drain && { drained: drainedHostView(drain) }),
+      ...(drain && { drained: drainedHostView(drain, orchestrator.orders) }),
     };
     if (orchestrator.isRemoved(host)) return { ...view, state: "REMOVED", degraded: "" };
     const ignored = ignoredEpoch(orchestrator.observations, host, controller);
@@ -104,12 +104,15 @@ function runnerOf(observations: ObservationStore, host: string): string {
   return "";
 }
 
-export function drainedHostView(drain: DrainedHost): DrainedHostInput {
+export function drainedHostView(drain: DrainedHost, orders: Pick<OrchestratorApi["orders"], "find">): DrainedHostInput {
   const { host, state, who, reason, job, atMs, by, clusters } = drain;
+  // A patch that has not finished returns its hosts itself, or says what is left. Before that, a host may be half patched.
+  const { verb, life } = orders.find(by) ?? {};
+  const isInPatch = verb === "patch" && !(life?.is === "ended" && life.how === "done");
   return {
     ...{ host, state, who, job, reason: sanitize(reason), sinceMs: atMs, order: by },
     clusters: Object.keys(clusters),
-    command: returnCommand(drain),
+    command: isInPatch ? `muster why ${by}` : returnCommand(drain),
   };
 }
 

@@ -78,7 +78,9 @@ const listHardOffChoices = (order: Order, { rule, step }: Pause): Choice[] =>
 
 function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): Choice[] {
   const isOpen = step && findCommand(step)?.life.is === "running";
+  const isHalfPatched = step?.verb === "patch" && step.state === "broken";
   const skip = {
+    ...(isHalfPatched && { risks: ["half-changed"] }),
     does: `continue without ${step?.host}`,
     ...askFor({ do: "skip", target: id, node: step?.host ?? "" }),
     follows:
@@ -90,14 +92,20 @@ function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): Choi
           ? "it is not patched, and its nodes keep running"
           : isOpen || step?.verb === "return"
             ? "it stays drained, and counts as down"
-            : "its nodes run again, without a further patch or reboot",
+            : isHalfPatched
+              ? "its nodes start on whatever the failed patch has left, so repair its packages by hand first"
+              : "its nodes run again, without a further patch or reboot",
   };
   const maySkip =
     step?.kind === "power" || (verb === "patch" && step?.host && !(isOpen && !step.asks && step.unit !== step.host));
   return [
     { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
     {
-      does: isOpen ? "wait again, with the same timeout" : "continue; a failed step is repeated",
+      does: isOpen
+        ? "wait again, with the same timeout"
+        : isHalfPatched
+          ? `repair ${step.host}, then patch it again and continue`
+          : "continue; a failed step is repeated",
       ...askFor({ do: "resume", target: id }),
       follows: "",
     },

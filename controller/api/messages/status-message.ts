@@ -56,7 +56,7 @@ export function statusView(
     muted: problems.filter(({ mute }) => mute),
     drained: [...drained.values()]
       .filter(({ clusters }) => selector === "" || known.some((one) => one.cluster.name in clusters))
-      .map(drainedHostView),
+      .map((drain) => drainedHostView(drain, orchestrator.orders)),
     controller: orchestrator.name,
     epoch: orchestrator.epoch(),
     degraded:

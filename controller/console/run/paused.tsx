@@ -82,7 +82,7 @@ function ChoiceRow({
           ask={{ ...target, does: asks, accept, node, host }}
           command={command}
           follows={follows}
-          kind={number === 1 && !isRisky(choice) ? "main" : "plain"}
+          kind={choice.recommended && !isRisky(choice) ? "main" : "plain"}
           keyName={String(number)}
         >
           {asks === "abort" ? "Abort" : capitalize(does)}

@@ -19,7 +19,7 @@ import type { HostCommand, Order } from "../../orders/order.ts";
 import { evolveOrder, isPower, isWanted, listRuns, recordRun } from "../../orders/order.ts";
 import type { OrderEvent } from "../../orders/order-events.ts";
 import { isOrderId, ORDER } from "../../orders/order-events.ts";
-import { readOrderNumber, traceHost } from "../../orders/past-orders.ts";
+import { listSwitches, readOrderNumber, traceHost } from "../../orders/past-orders.ts";
 import type { Situation } from "../../orders/policies/policy.ts";
 import { selectPolicy } from "../../orders/policies/select-policy.ts";
 import { readStateForStop } from "../../plan/node-states.ts";
@@ -65,7 +65,7 @@ export class OrderRegistry implements OpenWork {
 
   findOpenRun = (cluster: string): Run | null => findOpenRun(this.#dependencies.store.state, cluster);
 
-  /** The open orders and the last that have ended, newest first. */
+  /** The open orders, the last that have ended, and those of unfinished jobs, newest first. */
   all = (): readonly Order[] =>
     [...this.#orders.open.values(), ...this.#orders.ended.values()].sort(
       (a, b) => readOrderNumber(b.id) - readOrderNumber(a.id),
@@ -112,6 +112,8 @@ export class OrderRegistry implements OpenWork {
 
   /** What the orders have last done to a host. */
   traceHost = (host: string): ReturnType<typeof traceHost> => traceHost(this.#orders, this.openOrders, host);
+
+  listSwitches = (): ReturnType<typeof listSwitches> => listSwitches(this.#orders, this.openOrders);
 
   /** Those that an order has run a command on, or powered. */
   listTracedHosts = (): string[] => [

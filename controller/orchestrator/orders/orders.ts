@@ -76,6 +76,7 @@ export class Orders implements OrderApi {
   find: OrderApi["find"] = (id) => this.#dependencies.orderRegistry.find(id);
   read: OrderApi["read"] = (id) => this.#dependencies.orderRegistry.read(id);
   list: OrderApi["list"] = (cluster) => this.#dependencies.orderRegistry.list(cluster);
+  listSwitches: OrderApi["listSwitches"] = () => this.#dependencies.orderRegistry.listSwitches();
   holding: OrderApi["holding"] = (cluster) => findHolder(this.#dependencies.orderRegistry.openOrders, cluster);
   isBeginning: OrderApi["isBeginning"] = (step) => this.#dependencies.executor.isBeginning(step);
   whyRefused: OrderApi["whyRefused"] = (step) => this.#dependencies.executor.whyRefused(step);

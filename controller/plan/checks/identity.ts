@@ -17,7 +17,12 @@ const TITLES: Readonly<Record<IdentityPart, string>> = {
 };
 const PARTS = Object.keys(TITLES) as IdentityPart[];
 
+/** The override that lets every node of a run come back with another data folder. It waives no other check. */
+export const MOVES_DATA = "moves-data";
+
 type NamedCheck = readonly [name: string, check: CheckDefinition];
+
+export type RecordCheck = readonly [...NamedCheck, part: IdentityPart];
 
 const listParts = ({ identity = {} }: Definition): (readonly [IdentityPart, IdentityPartDefinition])[] =>
   PARTS.flatMap((part) => (identity[part] ? [[part, identity[part]] as const] : []));
@@ -49,11 +54,11 @@ export const listDefinedChecks = memoizeLast((definition: Definition): Readonly<
 });
 
 /** They compare with the record, which they read as `baseline.identity`. */
-export function listRecordChecks(definition: Definition, side: "is" | "next"): NamedCheck[] {
+export function listRecordChecks(definition: Definition, side: "is" | "next"): RecordCheck[] {
   const says = side === "is" ? "has come back with" : "would start with";
   return listParts(definition).flatMap(([part, written]) => {
     const now = written[side];
-    return now ? [buildCheck(part, written, { was: `baseline.identity.${part}`, now, says })] : [];
+    return now ? [[...buildCheck(part, written, { was: `baseline.identity.${part}`, now, says }), part] as const] : [];
   });
 }
 

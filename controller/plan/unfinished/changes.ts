@@ -89,6 +89,8 @@ export interface ChangedNode {
     readonly passesWhen: string;
     readonly override: string | null;
   };
+  /** A person has closed its finding. A start still checks it, but a server that runs is taken as it is. */
+  readonly isAccepted?: true;
 }
 
 export type ChangedNodes = Readonly<Record<string, ChangedNode>>;

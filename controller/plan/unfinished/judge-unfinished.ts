@@ -50,10 +50,7 @@ export function judgeUnfinished(
   const others = listUnfinished(request).filter(
     ({ job }) => job !== (options.undo || options.resumes) && !isAttended(request, job),
   );
-  const mentioned =
-    refused.length > 0
-      ? []
-      : others.filter((one) => one.kind === "command" || one.kind === "failed-check" || isAcceptable(one));
+  const mentioned = refused.length > 0 ? [] : others.filter((one) => one.kind === "command" || isAcceptable(one));
   return { refused, warnings: mentioned.map((one) => `${capitalize(describeUnfinished(one))}.`) };
 }
 

@@ -13,8 +13,9 @@ export function isBackAsItself(
   seen: ClusterSnapshot,
   facts: Facts,
   node: string,
-  { identity, finding }: ChangedNode,
+  { identity, finding, isAccepted }: ChangedNode,
 ): boolean {
+  if (isAccepted && !finding) return true;
   const { cluster, definition, readObservation } = seen;
   const snapshot = { ...seen, baseline: { ...seen.baseline, [node]: { ...seen.baseline[node], identity } } };
   const options = { overrides: [], without: [], leader: null };
@@ -28,10 +29,8 @@ export function isBackAsItself(
   const listOfIdentity = (side: "is" | "next") => listRecordChecks({ ...definition, identity: recorded }, side);
   if (listOfIdentity("is").some(([name, check]) => listBroken(name, toRule(check)).length > 0)) return false;
   if (!finding) return true;
-  const check =
-    new Map(listOfIdentity("next")).get(finding.rule) ??
-    new Map(listOfIdentity("is")).get(finding.rule) ??
-    definition.checks?.[finding.rule];
+  const findCheck = (side: "is" | "next") => listOfIdentity(side).findLast(([name]) => name === finding.rule)?.[1];
+  const check = findCheck("next") ?? findCheck("is") ?? definition.checks?.[finding.rule];
   const rule = check ? toRule(check) : definition.rules[finding.rule];
   // A rule about a bound node, such as the leader, cannot be evaluated here.
   const applies = rule !== undefined && ruleNodes(input, { ...rule, about: "acted" }).length > 0;

@@ -124,7 +124,8 @@ export const isUnfinishedChange = (
   one.kind === "half-changed" || one.kind === "half-patched" || one.kind === "incomplete";
 
 /** Whether a person can close it as it is. */
-export const isAcceptable = (one: Unfinished): boolean => isUnfinishedChange(one) || one.kind === "two-leaders";
+export const isAcceptable = (one: Unfinished): boolean =>
+  isUnfinishedChange(one) || one.kind === "failed-check" || one.kind === "two-leaders";
 
 /** Whether an open run or order is still doing or undoing this job. */
 export const isAttended = (known: ClusterFacts, job: string): boolean =>

@@ -8,6 +8,8 @@ export interface Choice {
   readonly follows: string;
   /** The codes of the harm that `follows` names. */
   readonly risks?: string[];
+  /** Only the first choice, if it works once the cause of the pause is removed, and adds no risk. */
+  readonly recommended?: boolean;
   /** What the command asks of the controller; absent if it does something else, such as a capture. */
   readonly asks?: SteeringRequest["do"];
   /** For resume. */

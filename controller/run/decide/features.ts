@@ -13,6 +13,7 @@ import { checkDoneNodesAtEnd } from "../rollout/done-nodes.ts";
 import { dropCanary } from "../rollout/rollout-choices.ts";
 import { replanStop } from "../tasks/stop-again.ts";
 import { replanTurns } from "../turns/replan-turns.ts";
+import { replanStart } from "../turns/start-again.ts";
 import { guardWriters, isGuarded } from "./guard-writers.ts";
 import { reverify } from "./reverify.ts";
 
@@ -26,6 +27,7 @@ export const INTERRUPTIONS: readonly Intervention[] = [
   (run, input) => (run.reverify ? reverify(run, input) : null),
   repeatTurn,
   (run, input) => (run.toStopAgain ? replanStop(run, input, run.toStopAgain) : null),
+  (run, input) => (run.toStartAgain ? replanStart(run, input, run.toStartAgain) : null),
 ];
 
 export const BEFORE_PHASE: readonly Intervention[] = [confirmIdentities, compareReleasesAfterTurn];

@@ -2,6 +2,7 @@
  * Applies what an operator asked for after a pause. Nothing is done before every node was probed again.
  */
 
+import { MOVES_DATA } from "../../plan/checks/identity.ts";
 import { parseOverride } from "../../plan/checks/overrides.ts";
 import { bindingOf, select } from "../../plan/phases/select.ts";
 import { isRolling } from "../../plan/phases/turns.ts";
@@ -15,6 +16,7 @@ import type { RunEvent } from "./run-events.ts";
 import { mayStopAgain } from "./run-tasks.ts";
 import { listRunTurns } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
+import { listStartToRepeat } from "./unverified-start.ts";
 import { withPhase, withStep } from "./update-run.ts";
 
 type EventOf<T extends RunEvent["type"]> = Extract<RunEvent, { type: T }>;
@@ -39,6 +41,7 @@ export function retryAsked(run: Run, { node, token, who }: EventOf<"retry-asked"
     const achieved = new Map([...run.achieved].filter(([name]) => name !== node));
     return reverifying({ ...run, achieved, toStopAgain: [...(run.toStopAgain ?? []), node] }, token);
   }
+  if (listStartToRepeat(run, node).length > 0) return reverifying({ ...run, toStartAgain: node }, token);
   const turn = mayRepeatTurn(run, node) ? listRunTurns(run).find(({ nodes }) => nodes.includes(node)) : undefined;
   if (turn) {
     const achieved = new Map([...run.achieved].filter(([name]) => !turn.nodes.includes(name)));
@@ -92,12 +95,17 @@ function chosen(run: Run, accepted: readonly string[]): Run {
   return { ...run, cluster: { ...run.cluster, options: { ...run.cluster.options, ...Object.fromEntries(set) } } };
 }
 
+/** The rule of a pause can be waived by its own name, also where the pause offers a narrower override. */
+const listOwnOverrides = ({ life }: Run): string[] =>
+  life.is === "paused" && life.refusal?.override === MOVES_DATA ? [life.rule, `${life.rule}:${life.node}`] : [];
+
 /** The requirements and rules that a resume may waive now, as they are typed. */
 export function listWaivable(run: Run): ReadonlySet<string> {
   const override = run.life.is === "paused" ? run.life.refusal?.override : undefined;
   return new Set([
     ...run.phases.flatMap((phase) => phase.plan.waivable ?? []),
     ...(override ? [override, parseOverride(override, true).rule] : []),
+    ...listOwnOverrides(run),
     ...(isInCanary(run) ? [CANARY] : []),
   ]);
 }

@@ -62,6 +62,8 @@ export type FactEvent =
       readonly ignorable: true;
       readonly job: string;
       readonly hosts: readonly string[];
+      /** Those that had failed their checks after the change. They stay marked, so their next start checks them again. */
+      readonly failedNodes?: readonly string[];
       readonly who: string;
       readonly reason: string;
     }
@@ -160,7 +162,9 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
     case "command-settled":
       return updateChanges(facts, (changes) => endAttempt(changes, event.id, judgeEnding(event.ended)));
     case "change-accepted":
-      return updateChanges(facts, (changes) => acceptJob(changes, event.job, event.who));
+      return updateChanges(closeFindings(facts, event.failedNodes), (changes) =>
+        acceptJob(changes, event.job, event.who),
+      );
     case "lost-tasks-found":
       return updateChanges(facts, (changes) =>
         event.tasks.reduce(addLostTask, event.hasForgottenRuns ? doubtUnfinishedJobs(changes) : changes),
@@ -244,6 +248,15 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
     default:
       return facts;
   }
+}
+
+function closeFindings(facts: Facts, nodes: readonly string[] | undefined): Facts {
+  if (!nodes) return facts;
+  const marks = Object.entries(facts.changedNodes ?? {}).map(([node, known]) => {
+    const { finding: _, ...mark } = known;
+    return [node, nodes.includes(node) ? { ...mark, isAccepted: true } : known];
+  });
+  return { ...facts, changedNodes: Object.fromEntries(marks) };
 }
 
 const trackChangedNodes = (facts: Facts, { changedNodes }: Run): Facts =>

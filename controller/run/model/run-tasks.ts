@@ -29,6 +29,14 @@ export function hasUnansweredTask(run: Run): boolean {
   );
 }
 
+/** Whether accepting its job ends the run: it only waits for a person's answer to a task that has not succeeded. */
+export function mayCloseByHand(run: Run): boolean {
+  const steps = [...(currentPhase(run)?.phase.steps.values() ?? [])];
+  const mayStillRun =
+    run.open.size > 0 || steps.some((step) => step.is === "ended" && step.ended.outcome === "unknown");
+  return run.life.is === "paused" && !run.order && !mayStillRun && hasUnansweredTask(run);
+}
+
 /** Of a pause in the phase of a task. */
 export const isAboutRunningNode = (rule: PauseRule): boolean => rule === TASK_STARTED_NODE || rule === "changed";
 

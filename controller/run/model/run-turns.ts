@@ -66,6 +66,7 @@ export function applyNewPlan(run: Run, event: Extract<RunEvent, { type: "turns-r
     ],
     floor: event.token,
     ...(run.toStopAgain && { toStopAgain: undefined }),
+    ...(run.toStartAgain && { toStartAgain: undefined }),
     ...(repeated && {
       repeatedTurn: undefined,
       achieved: new Map([...run.achieved].filter(([node]) => !repeated.nodes.includes(node))),

@@ -270,6 +270,8 @@ export interface Run {
   readonly repeatedTurn?: string | undefined;
   /** Nodes that have started during the tasks of an outage, and that a person wants to be stopped again. */
   readonly toStopAgain?: readonly string[] | undefined;
+  /** A node whose start has failed, and that a person wants to be started again. */
+  readonly toStartAgain?: string | undefined;
   /** Of a patch: the release series that nodes have changed to. */
   readonly newSeries?: readonly string[];
   /** What was observed instead of `bound` at a pause. */

@@ -3,11 +3,11 @@
  * configuration must keep its identity. After the start, the server must say the same. Pure.
  */
 
-import type { CheckDefinition, Definition, RuleDefinition } from "../../../shared/definition/schema.ts";
+import type { Definition, RuleDefinition } from "../../../shared/definition/schema.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { hasEnded } from "../../observations/observation-reader.ts";
 import type { RuleInput } from "../../plan/checks/evaluate-rule.ts";
-import { listRecordChecks } from "../../plan/checks/identity.ts";
+import { listRecordChecks, MOVES_DATA, type RecordCheck } from "../../plan/checks/identity.ts";
 import { evaluateCheck, listChecks, takesDown, toRule } from "../../plan/checks/stop-checks.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
@@ -32,6 +32,8 @@ interface Question {
   readonly name: string;
   readonly rule: RuleDefinition;
   readonly nodes: readonly string[];
+  /** It compares the data folder with the one that the node had. */
+  readonly isOfFolder?: boolean;
 }
 
 interface Occasion {
@@ -126,12 +128,10 @@ function findLastStart({ phases }: Run, definition: Definition, node: string): R
   return isBack ? last : undefined;
 }
 
-const askIdentity = (
-  checks: readonly (readonly [string, CheckDefinition])[],
-  verb: Verb,
-  nodes: readonly string[],
-): Question[] =>
-  checks.filter(([, { verbs }]) => verbs.includes(verb)).map(([name, check]) => ({ name, rule: toRule(check), nodes }));
+const askIdentity = (checks: readonly RecordCheck[], verb: Verb, nodes: readonly string[]): Question[] =>
+  checks
+    .filter(([, { verbs }]) => verbs.includes(verb))
+    .map(([name, check, part]) => ({ name, rule: toRule(check), nodes, isOfFolder: part === "data" }));
 
 function judgeNodes(run: Run, input: DecisionInput, occasion: Occasion): Decision {
   const { moment, nodes, questions, waitedMs } = occasion;
@@ -148,18 +148,7 @@ function judgeNodes(run: Run, input: DecisionInput, occasion: Occasion): Decisio
   });
   if (requests.length > 0)
     return { sentence: `Checking ${shortList(nodes)} after the change.`, timers, effects: requests };
-  const findings: Record<string, Refusal> = {};
-  const unchecked: UncheckedRule[] = [];
-  for (const { name, rule, about, nodes: own } of asked)
-    for (const broken of evaluateCheck(about, {
-      name,
-      rule: rule.unknown === "warn" ? { ...rule, unknown: "refuse" } : rule,
-    })) {
-      const node = broken.node ?? own[0] ?? "";
-      if (broken.refusal.override !== null && isOverridden(run, name, broken.node)) continue;
-      if (broken.known) findings[node] ??= broken.refusal;
-      else unchecked.push({ rule: name, node, why: broken.why ?? broken.refusal.message });
-    }
+  const { findings, unchecked } = collectFindings(run, asked);
   const event = { type: "change-checked", ignorable: true, moment, nodes, findings, unchecked } as const;
   const checked: Effect = { do: "append", event };
   const [first, ...others] = Object.entries(findings);
@@ -172,6 +161,27 @@ function judgeNodes(run: Run, input: DecisionInput, occasion: Occasion): Decisio
     override,
   });
   return { ...paused, effects: [checked, ...paused.effects] };
+}
+
+function collectFindings(
+  run: Run,
+  asked: readonly (Question & { readonly about: RuleInput })[],
+): { findings: Record<string, Refusal>; unchecked: UncheckedRule[] } {
+  const findings: Record<string, Refusal> = {};
+  const unchecked: UncheckedRule[] = [];
+  // A new folder may be meant, so any other finding is reported first.
+  const inOrder = asked.toSorted((a, b) => Number(a.isOfFolder ?? false) - Number(b.isOfFolder ?? false));
+  for (const { name, rule, about, nodes, isOfFolder } of inOrder) {
+    const strict = rule.unknown === "warn" ? { ...rule, unknown: "refuse" as const } : rule;
+    const waivers = isOfFolder ? [name, MOVES_DATA] : [name];
+    for (const { node: named, refusal, known, why } of evaluateCheck(about, { name, rule: strict })) {
+      const node = named ?? nodes[0] ?? "";
+      if (refusal.override !== null && waivers.some((waiver) => isOverridden(run, waiver, named))) continue;
+      if (known) findings[node] ??= isOfFolder ? { ...refusal, override: MOVES_DATA } : refusal;
+      else unchecked.push({ rule: name, node, why: why ?? refusal.message });
+    }
+  }
+  return { findings, unchecked };
 }
 
 /** As the plan of a start would have it, with the copies that the stop has recorded. */

@@ -183,6 +183,7 @@ export const noOrders: OrderApi = {
   ...{ all: () => [], holding: () => null, whyRefused: () => "", isBeginning: () => false },
   ...{
     find: () => undefined,
+    listSwitches: () => new Map(),
     read: unexpected,
     list: async () => [],
     plan: unexpected,

@@ -20,7 +20,7 @@ const inspectServers = (script: string) =>
 testTasks(database, SETTINGS, "ETCD_ELECTION_TIMEOUT=1");
 
 test("a roll moves the data folder, and its undo moves it back", LIMIT, async () => {
-  // Before a start, Muster looks for the data where it last saw them.
+  // With a link in the old place, the folder counts as the same.
   const move = (from: string, to: string) =>
     `rm -f ${to}; mv ${from} ${to}; ln -s ${to} ${from}; sed -i s,${from},${to}, ${SETTINGS}`;
   await installTask(

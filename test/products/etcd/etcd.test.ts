@@ -46,7 +46,7 @@ const STOPPED: Outputs = {
   ports: printJson({ ports: [{ port: 2379, state: "closed" }] }),
   processes: printJson({ visible: "all", processes: [] }),
 };
-const EMPTY = { ...STOPPED, wal: print("0\n") };
+const EMPTY = { ...STOPPED, wal: print("0\n"), founding: printJson({ isForced: false, hasLog: false }) };
 const OLD_CAPTURE: Outputs = { alarms: undefined, members: undefined, processes: undefined, wal: undefined };
 const repeat = (outputs: Outputs, count = 3) => Array.from({ length: count }, () => outputs);
 
@@ -170,9 +170,15 @@ test("a member without data is not started while another may have some", () => {
   expect(plan("start --without n0", [STOPPED, EMPTY, EMPTY]).refused).toMatch(/^data-missing: n1/);
 });
 
+test("a member whose configuration leads to its log in a new folder does not lack its data", () => {
+  const moved = { ...EMPTY, founding: printJson({ isForced: false, hasLog: true, walDir: "/srv/keys/member/wal" }) };
+  expect(plan("start", [STOPPED, STOPPED, moved]).refused).toBe("");
+});
+
 test("replacing a member is advised only where its log was seen to be missing", () => {
   expect(plan("start", [STOPPED, STOPPED, EMPTY]).text).toContain("member remove");
-  const { refused, text } = plan("start", repeat(STOPPED), { cannotAsk: "wal" });
+  const founding = printJson({ isForced: false, hasLog: true, walDir: "/srv/keys/member/wal" });
+  const { refused, text } = plan("start", repeat({ ...STOPPED, founding }), { cannotAsk: "wal" });
   expect(refused).toMatch(/^data-missing: n0 cannot be checked/);
   expect(text).not.toContain("member remove");
 });

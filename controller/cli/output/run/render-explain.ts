@@ -57,7 +57,7 @@ export function renderExplain(message: Run, wallMs: number, style: TextStyle): s
       ...renderConfirmations(run, width),
       ...outputLines(paused, style),
       ...renderNextCommands(paused),
-      ...pauseOptionLines(paused, style, "Choose (the first is recommended)"),
+      ...pauseOptionLines(paused, style),
     ].join("\n");
   return [
     ...runHeader(run, 0, style),

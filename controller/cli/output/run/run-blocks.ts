@@ -57,7 +57,8 @@ export const hindranceLines = ({ hindrances }: Run, style: TextStyle): string[] 
   hindrances.flatMap((text) => wrapInTone(style, "bad", "!  ", text));
 
 /** The options of a pause: numbered, each with its command and its consequences. */
-export function pauseOptionLines({ choices, goingOn }: Pause, style: TextStyle, title = "Choose"): string[] {
+export function pauseOptionLines({ choices, goingOn }: Pause, style: TextStyle): string[] {
+  const title = choices[0]?.recommended ? "Choose (the first is recommended)" : "Choose";
   const rows = choices.map(({ does, command }, i) => ({ lead: `  ${i + 1} ${does}   `, command }));
   const fits = (width: number, { command }: { readonly command: string }): boolean =>
     width + command.length <= style.width;

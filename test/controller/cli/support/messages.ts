@@ -184,5 +184,5 @@ export const pausedRun = (): Run =>
   });
 
 export function choiceOf(does: string, command: string, follows = ""): Choice {
-  return { does, command, follows, asks: "", accept: [], risks: [], node: "", host: "" };
+  return { does, command, follows, asks: "", accept: [], risks: [], node: "", host: "", recommended: false };
 }

@@ -89,7 +89,7 @@ test("a host that was left alone does not shorten the time that the next patch e
   const { desk } = await stageHosts(hosts);
   await desk.start(["db"]);
   await desk.settle();
-  const past = { samples: new Map(), hosts: new Map() };
+  const past = { samples: new Map(), hosts: new Map(), switches: new Map() };
   learnFromOrder(past, await desk.call((office) => office.orders.read("order.1")));
   const { samples } = past;
   expect(samples.get("patch db") ?? []).toEqual([]);

@@ -100,7 +100,9 @@ export class TaskJudge {
   /** Does what the advice asks before a change is accepted. Returns what that was. */
   finishByHand(screen: string): string | undefined {
     const asked = /task (\S+) of \S+ may be half done on [^.]+\. .*Finish or undo that by hand first/;
-    const task = asked.exec(screen.replace(/\s+/g, " "))?.[1];
+    const askedAtPause = /the (?:task|undo of) (\S+) (?:failed|was not seen to succeed) on .* 1 finish the change by/;
+    const text = screen.replace(/\s+/g, " ");
+    const task = (asked.exec(text) ?? askedAtPause.exec(text))?.[1];
     const halfDone = [...this.#halfChanged].filter(([, action]) => parseTaskAction(action)?.name === task);
     for (const [node] of halfDone) this.#halfChanged.delete(node);
     return halfDone.length > 0 ? "by hand: a task is finished" : undefined;

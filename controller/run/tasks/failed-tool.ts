@@ -1,0 +1,24 @@
+/** The first choice after a task that restarts the nodes itself has failed. Pure. */
+
+import { findTask } from "../../plan/phase-kinds.ts";
+import { askFor, type Choice } from "../base/choice.ts";
+import { judgeEnding, nameJob } from "../model/evolve-changes.ts";
+import { currentPhase, type Run } from "../model/run.ts";
+import { mayCloseByHand } from "../model/run-tasks.ts";
+
+/** Only its vendor knows whether such a tool may run again on a half upgraded cluster. */
+export function offerClosing(run: Run): Choice[] {
+  const phase = currentPhase(run)?.phase;
+  const hasBegun = phase?.steps
+    .values()
+    .some((step) => step.is === "ended" && judgeEnding(step.ended) !== "never-began");
+  if (findTask(phase?.plan)?.moment !== "byTask" || !hasBegun || !mayCloseByHand(run)) return [];
+  return [
+    {
+      does: "finish the change by the vendor's instructions, and then close the job",
+      ...askFor({ do: "accept-change", target: run.cluster.name, job: nameJob(run) }),
+      follows: "the run ends, and Muster may then start the nodes on whatever was left; recorded with your name",
+      risks: ["half-changed"],
+    },
+  ];
+}
