@@ -17,6 +17,7 @@ import type { ProductModel, ProductScene } from "../products/model.ts";
 import { describeEvent } from "./describe-event.ts";
 import { type Log, LogBook } from "./log-book.ts";
 import { findSubject, listEvidence, reliedOn } from "./relied.ts";
+import { restoreName, restoreNames } from "./renamed-nodes.ts";
 import { type Decided, ProbeHistory } from "./surprises.ts";
 import { Waivers } from "./waivers.ts";
 
@@ -125,7 +126,8 @@ export class Witness {
   }
 
   heard(life: string, observation: Observation): void {
-    const key = `${life} ${observation.node} ${observation.probe}`;
+    const node = restoreName(observation.node);
+    const key = `${life} ${node} ${observation.probe}`;
     this.#heardMs.set(key, this.#ports.clock.nowMs);
     const before = this.#heard.get(key) ?? [];
     const [newest] = before;
@@ -133,11 +135,12 @@ export class Witness {
     if (newest?.start === observation.start && newest.sequence >= observation.sequence) return;
     this.#heard.set(key, [observation, ...before].slice(0, REMEMBERED));
     const beganMs = this.#ports.lookBegan.get(observation.yields);
-    if (beganMs !== undefined) this.#probes.add(life, observation.node, beganMs, this.#ports.clock.nowMs);
+    if (beganMs !== undefined) this.#probes.add(life, node, beganMs, this.#ports.clock.nowMs);
   }
 
   /** A controller has decided to write this event. Writing may take long, so the age of its observations is judged now. */
-  decided(life: string, run: string, event: UnstampedEvent): void {
+  decided(life: string, run: string, written: UnstampedEvent): void {
+    const event = restoreNames(written);
     const { model, scene, clock } = this.#ports;
     if (event.type === "command-issued")
       this.#decided.set(event.id, this.#probes.describeDecision(life, clock.nowMs, this.logs.of(run).resultMs));
@@ -152,11 +155,12 @@ export class Witness {
 
   /** A controller sends a command, possibly again. */
   sent(id: string, isPausing = false): void {
-    this.#sent.set(id, { atMs: this.#ports.clock.nowMs, isPausing });
+    this.#sent.set(restoreName(id), { atMs: this.#ports.clock.nowMs, isPausing });
   }
 
   /** A person types a command, which Muster stands by for as long as it shows it. */
-  typed(id: string): void {
+  typed(shown: string): void {
+    const id = restoreName(shown);
     const log = this.logs.all().find(({ name }) => id.startsWith(`${name}/`));
     const performed = log?.performed;
     // Its effect is in the stream, but the screen cannot know that before the write is acknowledged.
@@ -174,7 +178,7 @@ export class Witness {
   }
 
   taken(_host: string, fence: FenceInput, id: string | null): void {
-    if (id !== null) this.#taken.set(id, fence);
+    if (id !== null) this.#taken.set(restoreName(id), fence);
   }
 
   answered(host: string, { epoch, controller }: FenceInput): void {
@@ -203,7 +207,7 @@ export class Witness {
       this.#takeOrderEvent(`${place.log}.${place.n}`, body);
       return;
     }
-    const typed = (JSON.parse(body) as { event: RunEvent }).event;
+    const typed = (JSON.parse(restoreName(body)) as { event: RunEvent }).event;
     // No node's state decides it.
     if (typed.type === "proxy-command-issued") this.#hostCommands.add(typed.id);
     const log = this.logs.of(place.log);
@@ -225,7 +229,7 @@ export class Witness {
     if (this.#ofOrders.has(body)) return;
     const log = place.slice(0, place.lastIndexOf("."));
     this.#ofOrders.set(body, log);
-    const { event } = JSON.parse(body) as { event: OrderEvent | UpsEvent };
+    const { event } = JSON.parse(restoreName(body)) as { event: OrderEvent | UpsEvent };
     this.#ports.tell(`${place} ${JSON.stringify({ ...event, steps: undefined, atMs: undefined })}`);
     if (event.type === "host-command-issued") this.#hostCommands.add(event.id);
     // A power device, not the host, carries out the others.
@@ -241,7 +245,8 @@ export class Witness {
   }
 
   /** A host started a command. */
-  started(host: string, id: string): void {
+  started(host: string, unit: string): void {
+    const id = restoreName(unit);
     const { clock, tell } = this.#ports;
     const fence = this.#taken.get(id);
     const epoch = Number(fence?.epoch ?? 0);

@@ -49,6 +49,8 @@ export interface ActiveFeature {
   readonly tick?: () => boolean;
   /** Does what this screen asks a person to do without Muster. Returns what that was. */
   readonly workByHand?: (screen: string) => Promise<string | undefined> | string | undefined;
+  /** Called when a person who follows the advice can only wait. It repairs what outlasts `calm`. */
+  readonly repair?: () => unknown;
   /** Ends its faults, and repairs what they have broken. */
   readonly calm?: () => unknown;
   /** Called when the work has paused or ended, and nobody has answered yet. */

@@ -6,8 +6,10 @@ import type { Feature } from "./feature.ts";
 import { approvals } from "./features/approvals.ts";
 import { attended } from "./features/attended.ts";
 import { autostart } from "./features/autostart.ts";
+import { deadHost } from "./features/dead-host.ts";
 import { deadlines } from "./features/deadlines.ts";
 import { controllerFaults, diskFaults, networkFaults, powerLosses, productFaults } from "./features/faults.ts";
+import { fileEdits } from "./features/file-edits.ts";
 import { jobs, steering } from "./features/jobs.ts";
 import { lostHolds } from "./features/lost-holds.ts";
 import { neglect } from "./features/neglect.ts";
@@ -46,6 +48,8 @@ const ALL = {
   "controller-faults": controllerFaults,
   neglect,
   "lost-holds": lostHolds,
+  "dead-host": deadHost,
+  "file-edits": fileEdits,
 };
 export type FeatureName = keyof typeof ALL;
 export const FEATURES: Readonly<Record<FeatureName, Feature>> = ALL;

@@ -21,7 +21,10 @@ const openDesk = (site: StormSite): Desk => ({
   read: (line) => site.read(line),
   type: (line, user) => site.type(line, user),
   settle: () => site.settle(),
-  pass: site.pass,
+  async pass(ms) {
+    for (const feature of site.features) await feature.repair?.();
+    await site.pass(ms);
+  },
   listRunning: () => site.world.listNodes().filter(site.world.isRunning),
   async workByHand(screen) {
     for (const feature of site.features) {

@@ -33,7 +33,7 @@ async function giveUp(site: StormSite): Promise<void> {
 }
 
 /** Whole weeks, so that the windows stay as they are. */
-function passDays(site: StormSite, dice: Dice): void {
+export function passDays(site: StormSite, dice: Dice): void {
   const days = 7 * dice.between(1, 4);
   site.say(`${days} days pass`);
   for (const one of [...site.stage.controllers, ...site.stage.hosts.values()]) one.wallOffsetMs += days * DAY_MS;

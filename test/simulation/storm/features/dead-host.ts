@@ -1,0 +1,42 @@
+/** A host dies, and stays dead through later jobs. It is repaired only when the advice has nothing left but to wait. */
+
+import type { SimHost } from "../../hosts/host.ts";
+import { type Feature, withoutSetup } from "../feature.ts";
+import { passDays } from "./neglect.ts";
+
+/** Until the product has given the node up, and Muster calls its agent silent. */
+const NOTICED_MS = 180_000;
+const BOOT_MS = 8_000;
+
+export const deadHost: Feature = {
+  chance: 0.3,
+  disturbs: true,
+  setUp: withoutSetup((site, noteActive) => {
+    let dead: SimHost | undefined;
+    return {
+      disturbances: {
+        async "a host dies"(dice) {
+          if (dead) return;
+          dead = site.stage.hosts.get(site.world.findHost(dice.pick(site.main.nodes)));
+          if (!dead) return;
+          site.say(`${dead.name} dies, and stays dead`);
+          noteActive();
+          site.calmSinceMs = Number.POSITIVE_INFINITY;
+          dead.switchOff();
+          dead.isBroken = true;
+          site.world.takeWrite();
+          await site.pass(dice.pick([0, NOTICED_MS]));
+          if (dice.chance(0.5) && !site.isMoving() && !site.stage.witness.findOpenRun()) passDays(site, dice);
+        },
+      },
+      async repair() {
+        if (!dead) return;
+        site.say(`${dead.name} is repaired`);
+        dead.isBroken = false;
+        dead.switchOn(BOOT_MS);
+        dead = undefined;
+        await site.pass(BOOT_MS);
+      },
+    };
+  }),
+};
