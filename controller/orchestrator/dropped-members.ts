@@ -10,13 +10,15 @@ import type { OrchestratorParts } from "./orchestrator-parts.ts";
 
 /** A node that entered the file after the stop, and that no agent has found, was a slip: the cluster has never counted on it. */
 export async function listDroppedRealMembers(
-  { clusters, runs, observations, clock }: OrchestratorParts,
+  { store, clusters, runs, observations, clock }: OrchestratorParts,
   next: KnownCluster,
 ): Promise<ListedMember[]> {
   const earlier = clusters.known.get(next.cluster.name);
   const dropped = listDroppedMembers(earlier?.cluster, next);
-  const last = runs.last(next.cluster.name);
-  if (!earlier || dropped.length === 0 || last?.verb !== "stop" || !last.stop) return dropped;
+  const { name } = next.cluster;
+  if (!earlier || dropped.length === 0 || !store.state.facts.get(name)?.takenDown) return dropped;
+  const last = runs.all(name).find(({ verb }) => verb === "stop" || verb === "restart");
+  if (!last) return dropped;
   const { cluster: atStop, plan } = (await runs.get(last.id)).run;
   if (plan.undeclared?.length) return dropped;
   const { cluster, definition } = earlier;

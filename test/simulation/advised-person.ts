@@ -83,7 +83,10 @@ function readCommandInWords(screen: string): string | undefined {
   if (!ofSide) return /Then see the plan \(muster ([^)]+)\)/.exec(text)?.[1];
   // In the model, every follower has the writes of both sides.
   const follower = /(\S+) would start first, and it is unknown which leader/.exec(REFUSAL.exec(text)?.[0] ?? "")?.[1];
-  return follower ? `${ofSide[1]} --override two-leaders:${follower}` : ofSide[1];
+  // Where copies are read only after the start, the plan asks to give up the other side by name.
+  const [, uncompared] = /--override (\w+-uncompared:\S+)/.exec(text) ?? [];
+  const overrides = [follower && `two-leaders:${follower}`, uncompared].filter(Boolean);
+  return [ofSide[1], ...overrides].join(" --override ");
 }
 
 /** The alarms that are about a job. Only their advice may take a node down, or change one. */

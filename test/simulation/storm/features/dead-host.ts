@@ -6,6 +6,7 @@ import { passDays } from "./neglect.ts";
 
 /** Until the product has given the node up, and Muster calls its agent silent. */
 const NOTICED_MS = 180_000;
+const SILENT_MS = 100_000;
 const BOOT_MS = 8_000;
 
 export const deadHost: Feature = {
@@ -29,6 +30,8 @@ export const deadHost: Feature = {
           if (dice.chance(0.5) && !site.isMoving() && !site.stage.witness.findOpenRun()) passDays(site, dice);
         },
       },
+      // Simulated agents send no pulses, so a new controller awaits a host for three heartbeats.
+      calm: () => dead && site.pass(SILENT_MS),
       async repair() {
         if (!dead) return;
         site.say(`${dead.name} is repaired`);

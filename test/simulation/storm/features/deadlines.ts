@@ -17,7 +17,7 @@ export const deadlines: Feature = {
       (event) => "steps" in event && event.deadline && !event.options.unattended && noteActive(),
     );
     const everything = world.clusters.map(({ name }) => name).join(" ");
-    const listOff = () => [...stage.hosts.values()].filter(({ isOff }) => isOff);
+    const listOff = () => [...stage.hosts.values()].filter(({ isOff, isBroken }) => isOff && !isBroken);
     return {
       jobs: { "power on": () => (listOff().length > 0 ? `start ${everything} --power-on` : undefined) },
       disturbances: {

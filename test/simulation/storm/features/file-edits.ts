@@ -52,6 +52,12 @@ export const fileEdits: Feature = {
       },
       calm: correct,
       repair: correct,
+      // A stopped SingleStore cannot tell that such a leaf never existed.
+      async workByHand(screen) {
+        if (!screen.includes("`retired: [ghost]`")) return undefined;
+        await site.operator.apply(`${readFile()}retired: [ghost]\n`);
+        return "by hand: the node that does not exist is retired";
+      },
     };
   }),
 };
