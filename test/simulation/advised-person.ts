@@ -79,7 +79,9 @@ export function readAdvice(screen: string): string | undefined {
 function readCommandInWords(screen: string): string | undefined {
   if (!/^(nodes|hosts)/.test(readAdvice(screen) ?? "")) return undefined;
   const text = screen.replaceAll(/\s+/g, " ");
-  const ofSide = / stopped 0\/|^START /.test(text) ? /start of yours: [^(]+\(muster ([^)]+)\)/.exec(text) : null;
+  const side = /start of yours: [^(]+\(muster (plan start (\S+)[^)]+)\)/.exec(text);
+  const isDown = text.startsWith("START ") || new RegExp(`^${side?.[2]} .* stopped +0/`, "m").test(screen);
+  const ofSide = isDown ? side : null;
   if (!ofSide) return /Then see the plan \(muster ([^)]+)\)/.exec(text)?.[1];
   // In the model, every follower has the writes of both sides.
   const follower = /(\S+) would start first, and it is unknown which leader/.exec(REFUSAL.exec(text)?.[0] ?? "")?.[1];
