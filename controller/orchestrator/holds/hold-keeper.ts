@@ -7,6 +7,7 @@ import { isBootHold } from "../../../shared/boot-holds.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { startsOutsideUnits } from "../../../shared/definition/boot-setup.ts";
+import { goalOf } from "../../../shared/definition/goals.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { readNodeCommand } from "../../../shared/node-command.ts";
@@ -110,7 +111,10 @@ export class HoldKeeper {
    */
   prepareCommand(host: string, { id, parameters }: CommandRequest): Promise<unknown> | null {
     const sources = this.#dependencies;
-    const { cluster, node } = readNodeCommand(id);
+    const { cluster, node, action } = readNodeCommand(id);
+    const definition = sources.clusters.known.get(cluster)?.definition;
+    // No hold is in the way of a stop, which may have a deadline.
+    if (definition && definition.actions[action]?.goal === goalOf(definition, "stop")) return null;
     const found = parameters?.hold === "no" ? this.#listAll() : listHoldsOn(sources, host);
     // After the command, no heartbeat may show such a hold any more.
     if (found.some(({ isRecorded }) => !isRecorded)) void this.review();

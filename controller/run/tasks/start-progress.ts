@@ -1,6 +1,7 @@
 /** Whether a run is starting a node, so that no hold may block its unit. Pure. */
 
 import { isFollowedByStart } from "../../../shared/definition/boot-setup.ts";
+import { goalOf } from "../../../shared/definition/goals.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
@@ -52,7 +53,8 @@ function readAction(
   isShown: boolean,
 ): StartProgress | null {
   if (!hasCommand(steps.get(node)) && !isShown) return null;
-  if (takesDown(definition, plan) || isFollowedByStart(definition, plan.action)) return "none";
+  const isStop = takesDown(definition, plan) && plan.until !== goalOf(definition, "start");
+  if (isStop || isFollowedByStart(definition, plan.action)) return "none";
   if (!isStartAction(definition, plan.action, plan.until)) return null;
   return steps.get(node)?.is === "seen" ? "seen" : "begun";
 }
