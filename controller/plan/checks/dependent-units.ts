@@ -10,7 +10,7 @@ import { isStartAction } from "../phases/turns.ts";
 import type { Plan, PlannedPhase, Refusal, UnitDependency } from "../plan-types.ts";
 import { applyOverrides } from "./overrides.ts";
 
-export const DEPENDENT_UNIT = "dependent-unit";
+const DEPENDENT_UNIT = "dependent-unit";
 
 const LINKS_CHARACTERS = 400;
 

@@ -42,6 +42,13 @@ test("an override at the pause accepts only the loss that it names", async () =>
   expect(listDown("db")).toHaveLength(2);
 });
 
+test("an override with the request switches the watch off, for the cluster that it names", async () => {
+  const { exits, linkUnits, listDown } = await open();
+  linkUnits([]);
+  await exits(0, "roll keys --override neighbour-down:db --yes");
+  expect(listDown("db")).toHaveLength(3);
+});
+
 test("after a repair the run goes on, also under another controller", async () => {
   const { exits, onCommand, world, listStops, listDown, stage, pass, resume } = await open();
   onCommand("stop", "keys", (host) => listStops("keys").length === 1 && world.stopByHand(`db-${host}`));
