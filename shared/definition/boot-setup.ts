@@ -54,7 +54,9 @@ export const hasOwnBootEntries = ({ boot, probes }: Definition): boolean =>
 /** Whether its start runs a server without systemd, so that the units which may start it at boot stay inactive. */
 export function startsOutsideUnits(definition: Definition): boolean {
   const { start } = definition.procedures;
-  const words = start && "phases" in start ? start.phases.flatMap((one) => definition.actions[one.do]?.run ?? []) : [];
+  // A phase that pays a debt may enable a unit, and starts none.
+  const phases = start && "phases" in start ? start.phases.filter(({ owing }) => !owing) : [];
+  const words = phases.flatMap((phase) => definition.actions[phase.do]?.run ?? []);
   return hasOwnBootEntries(definition) && !words.some((word) => word.includes("systemctl"));
 }
 
