@@ -67,7 +67,11 @@ export function localCalls(admit: Admission, lookup: HandlerLookup): LocalCalls 
     watch: async function* (method, request, caller, signal) {
       const call = new LocalStream(admitted(method, request as object, caller));
       try {
+        // A handler that fails at once does so before the loop below listens.
+        const errors: unknown[] = [];
+        call.once("error", (error) => errors.push(error));
         (handlerOf(method) as (call: object) => void)(call);
+        if (errors.length > 0) throw errors[0];
         for await (const message of addAbortSignal(signal, call)) {
           if (signal.aborted) return;
           yield received(method, message);

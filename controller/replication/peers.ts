@@ -2,6 +2,7 @@
 import { systemClock, trySleep } from "../../shared/clock.ts";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
 import { isLoopback } from "../../shared/config/endpoint.ts";
+import { MusterError } from "../../shared/errors.ts";
 import { channel, fromServiceError, isUnknownMethod } from "../../shared/grpc/channel.ts";
 import type { Certificates } from "../../shared/identity/certificates.ts";
 import { learnNatsServers } from "../../shared/identity/nats-servers.ts";
@@ -185,7 +186,9 @@ export class Peers {
   }
 
   #receive(report: ControllerReport): void {
-    const { group, addresses } = siteSchema.parse(report);
+    const { data } = siteSchema.safeParse(report);
+    if (!data) throw new MusterError("bad-input", "the report has an invalid NATS group or address");
+    const { group, addresses } = data;
     this.#reports.set(report.name, { report, atMs: systemClock.now() });
     const isNews = ([name]: [string, string]): boolean => name === report.name || !(name in this.record.addresses);
     this.learnAddresses(Object.fromEntries(Object.entries(addresses).filter(isNews)));

@@ -1,11 +1,13 @@
 /** Returns the log and the timeline of a run or an order, and the whole journal as it is stored. */
 
-import { MusterError } from "../../../shared/errors.ts";
+import { shorten } from "../../../shared/document/nearest.ts";
+import { MusterError, tryOr } from "../../../shared/errors.ts";
 import { keepLongest, type Span, sumSpans } from "../../../shared/timeline/spans.ts";
 import type { LogEntryInput as EntryMessage } from "../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 import type { LogPageInput } from "../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
 import type { TimelineInput } from "../../../shared/wire/generated/muster/controller/v1/Timeline.ts";
 import type { TimelineRequest } from "../../../shared/wire/generated/muster/controller/v1/TimelineRequest.ts";
+import { checkLogName } from "../../journal/journal-entry.ts";
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { listRuns, type Order } from "../../orders/order.ts";
 import { isOrderId, type OrderEvent } from "../../orders/order-events.ts";
@@ -40,7 +42,11 @@ export function logCalls(context: ApiContext): Pick<Answers, "GetLog" | "WatchLo
     },
     WatchLog: ({ run, after }, signal) => followLog(context, run, after, signal),
     GetTimeline: (request) => readTimeline(context, request),
-    ExportJournal: ({ cluster }) => orchestrator.stored(cluster || null),
+    ExportJournal: ({ cluster }) => {
+      if (cluster !== "" && !tryOr(() => checkLogName(cluster), null))
+        throw new MusterError("bad-input", `"${shorten(cluster)}" is not the name of a cluster or a job`);
+      return orchestrator.stored(cluster || null);
+    },
   };
 }
 

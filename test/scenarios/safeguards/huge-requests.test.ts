@@ -18,3 +18,8 @@ test("a plan refuses a hundred unknown nodes at most, and a node that is named t
   expect(refused.filter(({ rule }) => rule === "no-such-node")).toHaveLength(100);
   expect((await plan(Array(1000).fill("b"))).warnings).toEqual((await plan(["b"])).warnings);
 });
+
+test("the export of a name that no log can have is bad input, and no fault of the controller", async () => {
+  const { exits } = await openSite();
+  expect(await exits(2, `audit export ${"x".repeat(300)}`)).toContain("is not the name of a cluster or a job");
+});
