@@ -121,6 +121,7 @@ test("the web console is a client of the HTTP API: of the rest it has only types
   const allowed = (to: string) =>
     isGenerated(to) ||
     [
+      "shared/advice/format-approval.ts",
       "shared/advice/format-request.ts",
       "shared/duration-text.ts",
       "shared/order-need.ts",

@@ -78,11 +78,3 @@ export function warnOfUnusedOptions({ definition, verb, options }: PlanRequest):
     ...unused.map((name) => `The option ${name} changes no phase of a ${verb}.`),
   ];
 }
-
-/** The work has a deadline, or nobody is there to answer. The runs of such an order have `checks: "skip"` in place of both. */
-export const isHurried = ({ unattended, withinMs, checks }: Partial<PlanOptions>): boolean =>
-  Boolean(unattended) || withinMs !== undefined || checks === "skip";
-
-/** Whether a stop goes without the checks for the next start. No other safeguard depends on this. */
-export const skipsStartChecks = (options: Pick<PlanOptions, "checks"> | null | undefined): boolean =>
-  options?.checks === "skip" || options?.checks === "midway";

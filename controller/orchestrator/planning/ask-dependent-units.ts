@@ -15,7 +15,7 @@ import {
   refuseDependentUnits,
 } from "../../plan/checks/dependent-units.ts";
 import type { Plan, PlannedNode, PlanOptions, UnitDependency } from "../../plan/plan-types.ts";
-import { isHurried } from "../../plan/run-options.ts";
+import { isHurried } from "../../plan/urgency.ts";
 import { shortList } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import { needsAmong } from "./related-clusters.ts";

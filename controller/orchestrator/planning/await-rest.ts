@@ -2,7 +2,7 @@
 
 import type { Clock } from "../../../shared/clock.ts";
 import type { PlannedNode, PlanOptions } from "../../plan/plan-types.ts";
-import { isHurried } from "../../plan/run-options.ts";
+import { isHurried } from "../../plan/urgency.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 
 /** Counted from the abort. Most servers end sooner, and a client waits much longer for a plan. */

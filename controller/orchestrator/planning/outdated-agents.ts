@@ -3,7 +3,7 @@ import { listNames } from "../../../shared/document/nearest.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { isOutdated } from "../../observations/version-gap.ts";
 import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
-import { isHurried } from "../../plan/run-options.ts";
+import { isHurried } from "../../plan/urgency.ts";
 
 const RULE = "agent-outdated";
 

@@ -11,7 +11,7 @@ import type { ClusterSnapshot } from "../node-states.ts";
 import { type BoundNodes, bindingOf } from "../phases/select.ts";
 import { findProcedureOfPart } from "../phases/turns.ts";
 import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
-import { skipsStartChecks } from "../run-options.ts";
+import { skipsStartChecks } from "../urgency.ts";
 import { byCopies, checkCopies, copiesToGoBy, listPossiblyBound, markReadable } from "./binding-by-copies.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import { contradicted, notACandidate, refuseUndeclared, silentProbe, unconfirmed } from "./binding-refusals.ts";

@@ -10,7 +10,7 @@ import type { Reading } from "../../observations/observation-reader.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { isReboot } from "../reboots.ts";
 import { probesOf } from "../required-probes.ts";
-import { skipsStartChecks } from "../run-options.ts";
+import { skipsStartChecks } from "../urgency.ts";
 
 const ADVICE: Readonly<Record<BootCheck, Pick<Refusal, "passesWhen" | "risk">>> = {
   "mounted-at-boot": {

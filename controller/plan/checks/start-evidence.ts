@@ -14,7 +14,7 @@ import { goalOf as goalOfPhase } from "../phases/build-phase.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesOn, probesReadBy } from "../required-probes.ts";
-import { skipsStartChecks } from "../run-options.ts";
+import { skipsStartChecks } from "../urgency.ts";
 
 const RULE = "start-evidence";
 

@@ -11,7 +11,7 @@ import { shortenText } from "../../../shared/shorten-text.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedNode, PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesReadBy } from "../required-probes.ts";
-import { skipsStartChecks } from "../run-options.ts";
+import { skipsStartChecks } from "../urgency.ts";
 import { type BrokenRule, evaluateRule, type RuleInput } from "./evaluate-rule.ts";
 import { listDefinedChecks } from "./identity.ts";
 import { applyOverrides } from "./overrides.ts";

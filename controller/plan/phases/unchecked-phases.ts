@@ -7,7 +7,7 @@ import { hasEnded } from "../../observations/observation-reader.ts";
 import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
 import type { PlanRequest, Refusal } from "../plan-types.ts";
 import { probesOn } from "../required-probes.ts";
-import { isHurried } from "../run-options.ts";
+import { isHurried } from "../urgency.ts";
 import { partsOf } from "./phases.ts";
 import { type BoundNodes, select } from "./select.ts";
 

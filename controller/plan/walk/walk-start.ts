@@ -8,9 +8,9 @@ import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
 import { type ClusterSnapshot, moving } from "../node-states.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
-import { isHurried } from "../run-options.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
+import { isHurried } from "../urgency.ts";
 import { hasLeftCluster, readMemberState, wasReleased } from "./members.ts";
 import type { WalkStart } from "./walk-plan.ts";
 

@@ -15,8 +15,8 @@ import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
 import { buildPhases, partsOf } from "../phases/phases.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlannedBinding, PlannedNode, PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
-import { isHurried, skipsStartChecks } from "../run-options.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
+import { isHurried, skipsStartChecks } from "../urgency.ts";
 import { predictAfterStop } from "./after-stop.ts";
 
 export interface PlannedStop {

@@ -9,7 +9,7 @@ import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { Loss } from "../../plan/neighbour-types.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
-import { isHurried, skipsStartChecks } from "../../plan/run-options.ts";
+import { isHurried, skipsStartChecks } from "../../plan/urgency.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, NeighbourReport } from "../base/decision.ts";
 import { countHeldMs, holdBack } from "../base/holds.ts";

@@ -46,7 +46,7 @@ export const fileEdits: Feature = {
           return apply(dice, readFile().replace("nodes:\n", `$&${line}`), `a copy of ${name} does not exist`);
         },
         async "the cluster is removed"(dice) {
-          await site.type(`cluster remove ${site.main.name} --reason slip`);
+          await site.type(`cluster remove ${site.main.name} --reason slip --holds keep`);
           await leaveFor(dice);
         },
       },
