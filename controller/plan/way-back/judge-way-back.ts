@@ -94,7 +94,8 @@ function refuseStart(stop: PlannedStop, stopping: ReadonlySet<string>): Refusal[
   return [
     ...refuseStoppedCopies(stop, request.options.without),
     ...ofRestart.filter(isOfRestart),
-    ...ofStart.filter((one) => !isOfRestart(one)),
+    // A job stops a drained node that has come up, and leaves it out of its start.
+    ...ofStart.filter((one) => !isOfRestart(one) && !(request.options.checks && one.rule === "host-drained")),
   ];
 }
 

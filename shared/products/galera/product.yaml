@@ -584,7 +584,8 @@ health:
     work: [others-up]
     setup: [only-weight]
     step: [nobody-serves, weight-stays, left-out-runs]
-    nodes: [others-serve, starts-itself, outside-unit, may-have-diverged, missed-bootstrap, data-missing, volume-missing]
+    nodes:
+      [others-serve, starts-itself, outside-unit, may-have-diverged, missed-bootstrap, data-missing, volume-missing]
 
 identity:
   name: { is: '@variables.filter(r, r.variable_name == "wsrep_node_name")[0].value', next: paths.nodeName }

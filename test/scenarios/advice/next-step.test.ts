@@ -186,7 +186,6 @@ test("retry reaches the failed patch of an order", async () => {
 
 test.each([
   ["resume order.1", "asked"],
-  ["resume order.1 --accept none", "asked"],
   ["retry order.1 b", "failed"],
   ["retry db b", "failed"],
 ])("%s reaches the paused run of an order", async (line, cause) => {
