@@ -298,7 +298,8 @@ export const isCommaList = ({ flag = "" }: PlanOption): boolean => flag.endsWith
 export function typeOptions(values: SomeValues): string[] {
   const rows = OPTION_ROWS.toSorted(([, a], [, b]) => Number(a.kind === "switch") - Number(b.kind === "switch"));
   return rows.flatMap(([name, option]) => {
-    const value = name === "withinSeconds" && values[name] ? formatDuration(values[name] * 1000) : values[name];
+    const value =
+      name === "withinSeconds" && values[name] ? formatDuration(Math.round(values[name] * 1000)) : values[name];
     if (!value || !isSet(value) || !option.flag) return [];
     const flag = `--${nameFlag(option)}`;
     if (value === true) return [flag];

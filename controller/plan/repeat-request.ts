@@ -14,7 +14,7 @@ export const selectRunFlags = (options: PlanOptions): RequestOptions =>
 /** All options of a stored request, with its deadline as it was typed. */
 export const readRequestOptions = (options: PlanOptions): RequestOptions => ({
   ...options,
-  withinSeconds: Math.ceil((options.withinMs ?? 0) / 1000),
+  withinSeconds: (options.withinMs ?? 0) / 1000,
 });
 
 export const repeatRunRequest = (verb: Verb, cluster: string, options: PlanOptions): ChangeRequest => ({

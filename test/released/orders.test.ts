@@ -36,7 +36,10 @@ const dropUndoing = (text: string) =>
       /\. Since then: (started again by \w+\.\d+|\S+ is no longer drained|\S+ has started nodes on its hosts)/g,
       "",
     );
-const unpad = (screen = "") => dropUndoing(screen.replace(/\s+/g, " "));
+/** Of the options of a request, its log had only the deadline, the window and the overrides. */
+const dropOptions = (text: string) =>
+  text.replace(/;? (--(reboot \w+|job \w+|power-o(n|ff))|wholeSite=true)(?=[; ])/g, "");
+const unpad = (screen = "") => dropOptions(dropUndoing(screen.replace(/\s+/g, " ")));
 const parse = (json = "") => JSON.parse(dropUndoing(json));
 
 /** The simulated disk has written before its promise is returned, so agents find everything when they start. */
