@@ -1,5 +1,6 @@
 /** Records which silent nodes the product itself lists as down. The cluster has then reacted to their absence, so a start need not wait for them. */
 
+import { agentPresence } from "../../observations/agent-presence.ts";
 import { compareLayout } from "../../observations/layout/compare-layout.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../../plan/node-states.ts";
 import { noFacts } from "../../plan/plan-types.ts";
@@ -9,7 +10,7 @@ import { factsLog } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
 
 export async function recordAbsences(
-  { store, clock }: BindingRecorderDependencies,
+  { store, observations, clock }: BindingRecorderDependencies,
   snapshot: ClusterSnapshot,
 ): Promise<void> {
   const { cluster } = snapshot;
@@ -18,11 +19,11 @@ export async function recordAbsences(
   const changed = cluster.nodes.filter(({ name }) => running?.get(name) === ranWithout.includes(name));
   if (changed.length === 0) return;
   const order = arrangeCluster(snapshot);
-  const silent = changed.filter(
-    (node) => isNeededAtStart(order, node) && nodeStateNow(snapshot, node).isNow === "unknown",
+  const needed = changed.filter((node) => isNeededAtStart(order, node));
+  const back = needed.flatMap(({ name }) => (ranWithout.includes(name) ? name : []));
+  const down = needed.flatMap(({ name, host }) =>
+    !ranWithout.includes(name) && agentPresence(observations, host, clock.now()).is === "silent" ? name : [],
   );
-  const back = silent.flatMap(({ name }) => (ranWithout.includes(name) ? name : []));
-  const down = silent.flatMap(({ name }) => (ranWithout.includes(name) ? [] : name));
   const isProven =
     down.length > 0 && !takenDown && isEveryRoleUp(cluster.nodes.map((node) => nodeStateNow(snapshot, node)));
   if (back.length === 0 && !isProven) return;

@@ -89,6 +89,8 @@ test("the rest of a joint restart waits for the newer job of the cluster that ne
   site.failTask(site.tasks.begun.length + 1);
   await site.carryOut("roll db --while-down other");
   await site.exits(0, "abort db").then(site.settle);
+  // Until the node has reported since its task.
+  await site.pass(35_000);
   expect(readAdvice((await site.muster("status keys")).out)).toBe("resume db");
 });
 
@@ -297,21 +299,19 @@ test("the advice knows that an undo by a patch would need a neighbour's outage",
   expect(await site.exits(3, "patch keys --undo order.1 --yes")).toContain("cannot-roll");
 });
 
-test("no outage of a cluster that reads from it is advised for a failed tool, but the screen names that way", async () => {
+test("no outage of a cluster that reads from it is advised for a failed tool, which runs again only if a person resumes it", async () => {
   const site = await openSharedSite({ upgrade: { once: true } }, ["keys"]);
   site.failTask(1);
   await site.carryOut("restart keys --by-task upgrade --no-canary --override needed-by");
   await site.exits(0, "abort keys");
   await site.carryOut("stop keys --override needed-by");
   await site.pass(30_000);
-  const { out } = await site.muster("status keys");
-  expect([readAdvice(out), out]).toEqual([
-    expect.stringContaining("--accept"),
-    expect.stringMatching(/It cannot go on: .*db/),
-  ]);
+  expect(readAdvice((await site.muster("status keys")).out)).toContain("--accept");
+  expect(await site.exits(3, "resume keys.1 --yes")).toMatch(/needed-by +db/);
   await site.carryOut("stop db");
   await site.pass(30_000);
-  await site.carryOut(readAdvice((await site.muster("status keys")).out) ?? "");
+  expect(readAdvice((await site.muster("status keys")).out)).toContain("--accept");
+  await site.carryOut("resume keys.1");
   expect(site.tasks.begun).toHaveLength(2);
   expect(site.ran.filter((command) => command.startsWith("stop db-"))).toHaveLength(3);
 });

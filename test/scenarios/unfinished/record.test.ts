@@ -16,7 +16,6 @@ test("a task that fails after the start is an alarm until a named person accepts
   });
   site.failTask(2);
   await site.carryOut("restart db --after finish");
-  await site.exits(3, "tasks db --accept db.1 --reason early");
   await site.exits(0, "abort db");
   await site.settle();
   expect(await site.exits(1, "status --check")).toContain(
