@@ -49,7 +49,8 @@ test.each<[Product, string, string]>([
 
 test.each<[Product, string, string, RegExp]>([
   ["atscale", "e2:off e1:falls", "muster hosts", /no start without e2: e2 may have the newest data/],
-  ["singlestore", "l1:off m1:falls", "muster hosts", /no start without l1: .*can lose/],
+  ["singlestore", "m1:falls l1:off", "muster hosts", /no start without l1: .*can lose/],
+  ["singlestore", "l1:off m1:falls", "muster nodes db", /passes when the option redundancy is 2/],
   ["singlestore", "m1:off l2:falls", "muster hosts", /no other node comes online without m1/],
   ["ocient", "f1:off s1:falls", "muster nodes db", /needs every Foundation node.*muster plan start db --without f1\)$/],
 ])("%s, %s: the advice says what stands in the way", async (product, events, command, says) => {
