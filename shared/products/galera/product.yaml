@@ -115,6 +115,8 @@ probes:
   processes:
     processes: { named: [mariadbd, mysqld], containers: { data: ["{state}/.."], ports: ["{port}", "{galeraPort}"] } }
   saved: { run: [/usr/bin/cat, "{state}"], user: "{user}", format: grastate, within: 5s }
+  # A member without grastate.dat takes a full copy.
+  marker: { file: "{state}", beats: false, verbs: [start, restart, roll, return] }
   # After a crash grastate.dat says -1, and only InnoDB has the position. Not without grastate.dat: the server would create a database in an
   # empty mount point. The script splits its arguments into words; "loose" because it also passes them to my_print_defaults.
   recovered:
@@ -483,7 +485,7 @@ rules:
     passes:
       any:
         - "!node.missedBootstrap || !@down"
-        - has(node.failed.saved) && node.failed.saved.contains("grastate.dat is missing") || @nameless
+        - "!marker.exists || @nameless"
         - size(node.bootstrappedAt) > 0 && @hasPosition && @position <= node.bootstrappedAt[0]
     says:
       let:

@@ -392,7 +392,7 @@ conditions:
 
   fenced:
     says: read-only, unless it is in a group
-    state: read-only
+    state: closed to writes
     all:
       - that: "@shut || @own.fenced == 1 || !@outside || @own.joining > 0"
         else: '"it is in no group, and takes writes"'

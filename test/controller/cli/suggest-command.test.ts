@@ -8,7 +8,11 @@ import { HINTS } from "../../../controller/cli/suggest-command.ts";
 /** The advice for a wrong command line. */
 async function adviseOn(line: string): Promise<string> {
   const said: string[] = [];
-  const terminal = { env: {}, err: (text: string) => said.push(text) } as unknown as Terminal;
+  const terminal = {
+    env: {},
+    style: () => ({ colour: false }),
+    err: (text: string) => said.push(text),
+  } as unknown as Terminal;
   const exit = await runCommandLine(line.split(" "), terminal, () => Promise.reject(new Error("it was run")));
   expect(exit).toBe(2);
   return said.at(-1) ?? "";

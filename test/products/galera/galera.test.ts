@@ -75,6 +75,8 @@ class Galera extends ScriptedHosts {
         return this.ports(node, 3306, 4567);
       case "processes":
         return { processes: isUp ? [{ pid: 100, name: "mariadbd" }] : [] };
+      case "marker":
+        return { exists: true, sha256: "0" };
       case "saved":
         return this.#saved(node);
       case "recovered":

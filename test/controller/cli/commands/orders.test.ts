@@ -149,7 +149,7 @@ describe("stop of several clusters", () => {
     const held = order("paused", [step("bi-prod", "paused", { run: "bi-prod.42" })]);
     const ran = await stop(await controller({ ...showing(first, held), run: pausedRun }));
     expect(ran.exit).toBe(5);
-    expect(ran.stdout).toMatch(/^Choose .*\n.*muster retry bi-prod\.42 bi-04/m);
+    expect(ran.stdout).toMatch(/^Choose.*\n.*muster retry bi-prod\.42 bi-04/m);
   });
 
   it("with -o json prints one document on stdout", async () => {

@@ -10,16 +10,16 @@ test.for([
   [
     "roll",
     [
-      "stop: turn trials starting site checks layout rules requirements achieved order leader",
+      "stop: turn trials starting site neighbours checks layout rules requirements achieved order leader",
       "start: rivals checks rules requirements cluster-runs achieved order",
-      "hand-over: turn trials starting site checks layout rules requirements achieved order leader",
+      "hand-over: turn trials starting site neighbours checks layout rules requirements achieved order leader",
     ],
   ],
   [
     "restart",
     [
-      "take-checkpoint: trials site checks rules requirements achieved order",
-      "stop: trials site checks layout roles rules requirements achieved order leader",
+      "take-checkpoint: trials site neighbours checks rules requirements achieved order",
+      "stop: trials site neighbours checks layout roles rules requirements achieved order leader",
       "start: rivals rules requirements achieved order copies",
       "start: rivals rules requirements achieved order",
     ],

@@ -22,10 +22,9 @@ async function failRecovery(options: object) {
 test("the master does not start without a skipped leaf until the failover is accepted", async () => {
   const { fleet, begun, harms, why } = await failRecovery({ redundancy: 2 });
   expect(await why()).toMatch(/continue without l1.*fails its partitions over.*leave the master down/);
-  for (const request of [skip("l1"), accept("something-else")]) {
-    await fleet.ask(request);
-    expect((await fleet.settled()).life).toMatchObject({ rule: "failover", refusal: { override: "failover:l1" } });
-  }
+  await fleet.ask(skip("l1"));
+  expect((await fleet.settled()).life).toMatchObject({ rule: "failover", refusal: { override: "failover:l1" } });
+  await expect(fleet.ask(accept("something-else"))).rejects.toThrow("would have no effect");
   expect([begun().toSorted(), harms()]).toEqual([["l1 start-node", "l2 start-node"], []]);
   await fleet.ask(accept("failover:l1"));
   expect((await fleet.settled()).life).toMatchObject({ how: "done" });
@@ -35,10 +34,9 @@ test("the master does not start without a skipped leaf until the failover is acc
 test("a skip that a rule forbids is not offered, and no acceptance gets past that rule", async () => {
   const { fleet, begun, why } = await failRecovery({ redundancy: 1 });
   expect(await why()).not.toContain("muster skip");
-  for (const request of [skip("l1"), accept("leaf-without-copy")]) {
-    await fleet.ask(request);
-    expect((await fleet.settled()).life).toMatchObject({ rule: "leaf-without-copy", refusal: { override: null } });
-  }
+  await fleet.ask(skip("l1"));
+  expect((await fleet.settled()).life).toMatchObject({ rule: "leaf-without-copy", refusal: { override: null } });
+  await expect(fleet.ask(accept("leaf-without-copy"))).rejects.toThrow("would have no effect");
   expect(begun()).not.toContain("m start-node");
 });
 
