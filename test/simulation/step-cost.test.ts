@@ -36,7 +36,7 @@ test.each([
 // The generic model replaces the probes of these products, so their definitions are counted.
 test.each([
   ["etcd", 20, 12],
-  ["galera", 14, 7],
+  ["galera", 15, 7],
   ["mongodb", 18, 7],
   ["mysql", 11, 5],
   ["rabbitmq", 14, 7],
