@@ -101,8 +101,8 @@ function countRest(
 }
 
 /**
- * By node: whether any list has it as running. A silent node that is listed by its address cannot be told from others like it. Each of
- * them counts as running while one such member does.
+ * Returns whether the product lists each node as running. Silent nodes that are listed by IP address cannot be matched to their rows,
+ * so all of them count as running if any unmatched row does.
  */
 export function readRunning({ nodes }: Cluster, matchings: readonly Matching[]): Map<string, boolean> {
   const running = new Map<string, boolean>();
