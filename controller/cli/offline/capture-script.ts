@@ -1,6 +1,6 @@
 /**
  * Creates a POSIX shell script that captures a cluster over ssh, for hosts without agents. Pure, except for reading its
- * own parts and the released definitions.
+ * own parts.
  */
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
@@ -12,7 +12,6 @@ import { expectsAccess, httpRequestOf, type ProbeOf } from "../../../shared/defi
 import type { Definition, ProbeDefinition } from "../../../shared/definition/schema.ts";
 import { expandFields, expandWords, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { listReleasedDigests, readReleasedDefinition } from "../../../shared/products/released-definitions.ts";
 import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import type { CapturedNode } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
@@ -24,8 +23,7 @@ import { buildCurlArguments } from "../../plan/runbook/probe-lines.ts";
 const SPARE_SECONDS = 20;
 
 /** The script. It prints the capture as JSON. */
-export function captureScript(cluster: Cluster, current: Definition): string {
-  const definition = replaceInspections(current);
+export function captureScript(cluster: Cluster, definition: Definition): string {
   return [
     head(cluster, definition),
     `on_host() { cat <<'MUSTER_ON_HOST'\n${part("on-host.sh")}MUSTER_ON_HOST\n}\n`,
@@ -35,20 +33,6 @@ export function captureScript(cluster: Cluster, current: Definition): string {
     "end",
     "",
   ].join("\n");
-}
-
-/** An inspection with `capturedAs` also reads the output of the command that it replaced. If that fits on a line, it needs no agent. */
-function replaceInspections(definition: Definition): Definition {
-  const { product } = definition;
-  const released = listReleasedDigests(product).map((digest) => readReleasedDefinition(product, digest));
-  const probes = { ...definition.probes };
-  for (const [name, probe] of Object.entries(probes)) {
-    if (!("inspect" in probe)) continue;
-    const earlier = released.map((one) => one?.probes[name]).find((one) => one !== undefined && "run" in one);
-    if (earlier && earlier.format === probe.inspect.capturedAs && !earlier.run.join().includes("\n"))
-      probes[name] = earlier;
-  }
-  return { ...definition, probes };
 }
 
 function head(cluster: Cluster, { product, digest, title, options }: Definition): string {
@@ -147,7 +131,7 @@ const CALL_BY_KIND: ByProbeKind<CallContext, string> = {
   errors: needsAgent,
   sql: needsAgent,
   needs: needsAgent,
-  inspect: needsAgent,
+  inspect: inspectionCall,
 };
 
 function runCall(probe: ProbeOf<"run" | "unit">, { name, within, expand }: CallContext): string {
@@ -158,6 +142,13 @@ function runCall(probe: ProbeOf<"run" | "unit">, { name, within, expand }: CallC
   const argv = addVariables([program, ...rest], environment);
   const secrets = Object.entries(environment.secrets ?? {}).map((secret) => `with_secret ${words(name, ...secret)} `);
   return `${secrets.join("")}run ${words(name, within, expand(user), login ? "yes" : "no", ...argv)}`;
+}
+
+function inspectionCall(probe: ProbeOf<"inspect">, context: CallContext): string {
+  const { capturedBy, user = "" } = probe.inspect;
+  if (!capturedBy) return needsAgent(probe, context);
+  const { name, within, expand } = context;
+  return `run ${words(name, within, expand(user), "no", ...expandWords(capturedBy, expand))}`;
 }
 
 function httpCall(probe: ProbeOf<"http">, context: CallContext): string {

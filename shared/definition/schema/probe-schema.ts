@@ -269,8 +269,10 @@ const inspectProbe = z.strictObject({
     user: template.optional(),
     /** Its inputs. */
     with: z.record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), template).default({}),
-    /** The parser for a capture of an earlier release, in which this probe was a command. */
+    /** The parser for a capture in which this probe was a command: `capturedBy`, or that of an earlier release. */
     capturedAs: name.optional(),
+    /** The command that a capture over ssh runs in its place, as `user`. Without one, the probe needs an agent. */
+    capturedBy: z.array(template).min(1).optional(),
   }),
   within: durationSchema.prefault("20s"),
 });

@@ -161,7 +161,12 @@ probes:
     every: 1s
     rests: { probe: processes, while: size(processes.processes) == 0, is: '{"text": ""}' }
     byHand: { run: [grep, -o, "dnsname:[^,]*", "{root}/conf/atscale.yaml"], user: "{user}" }
-    inspect: { name: atscale/hosts, user: "{user}", with: { file: "{root}/conf/atscale.yaml" }, capturedAs: text }
+    inspect:
+      name: atscale/hosts
+      user: "{user}"
+      with: { file: "{root}/conf/atscale.yaml" }
+      capturedAs: text
+      capturedBy: [/bin/sed, -nE, 's/^[- ]*dnsname: *["'']?([A-Za-z0-9._-]+).*/\1/p', "{root}/conf/atscale.yaml"]
   controldata:
     on: [engine, database]
     beats: false

@@ -161,7 +161,12 @@ probes:
     every: 250ms
   data: { file: "{dbPath}/WiredTiger", beats: false }
   sharding:
-    inspect: { name: mongodb/sharding, user: "{user}", with: { config: "{config}" }, capturedAs: number }
+    inspect:
+      name: mongodb/sharding
+      user: "{user}"
+      with: { config: "{config}" }
+      capturedAs: number
+      capturedBy: [/bin/sh, -c, 'grep -sE "^[^#]*\b(clusterRole|configDB)\b" "$1" | wc -l', sh, "{config}"]
     beats: false
   # Since 8.1 it needs a login, which an arbiter cannot give.
   build: { on: [member, non-voting], endpoint: member, ask: { info: '{"buildInfo": 1}' }, every: 1s }

@@ -270,6 +270,14 @@ probes:
       user: "{user}"
       with: { config: "{sentinelConfig}", masterName: "{masterName}" }
       capturedAs: properties
+      capturedBy:
+        - /usr/bin/awk
+        - -v
+        - name={masterName}
+        - >-
+          tolower($1) == "sentinel" && $3 == name { is[tolower($2)] = $4 }
+          END { print "master=" is["monitor"]; print "epoch=" is["config-epoch"] + 0 }
+        - "{sentinelConfig}"
     byHand: { run: [grep, -E, "^sentinel (monitor|config-epoch) {masterName} ", "{sentinelConfig}"], user: "{user}" }
   replaced:
     replaced: { pids: "{pids}" }
