@@ -17,11 +17,10 @@ import { encodePlan } from "../../plan/journalled-plan.ts";
 import type { Facts, Plan } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import type { UnstampedEvent } from "../../run/base/decision.ts";
-import type { FactEvent } from "../../run/model/facts.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import { type EventStore, stampEvent } from "../../store/event-store.ts";
-import { factsLog, readWanted } from "../../store/projection.ts";
+import { readWanted } from "../../store/projection.ts";
 import { validateWindowOptions, WINDOW_RULE } from "../../windows/window-rule.ts";
 import type { ChangeKeeper } from "../change-keeper.ts";
 import type { Leadership } from "../leadership.ts";
@@ -197,13 +196,6 @@ export class RunStarter {
     const { debts, lastLostRun, lostTasks, hasForgottenRuns } = facts(cluster.name);
     if (lostTasks || hasForgottenRuns) await this.#dependencies.changes.recordLostTasks(cluster.name);
     const { id, ...gap } = runs.nextId(cluster.name, lastLostRun);
-    const { canary, soakMs, checks = [] } = plan.rollout ?? {};
-    const isGuarded = plan.rollout?.isTrial || canary || soakMs || checks.length > 0;
-    if (plan.mode || isGuarded || plan.tasks) {
-      const type = plan.tasks ? "changes-announced" : isGuarded ? "rollout-announced" : "attended-run-announced";
-      const event: FactEvent = { type, atMs: this.#dependencies.clock.wall(), run: id };
-      await store.write(factsLog(cluster.name), event);
-    }
     await this.#write(lease, id, {
       type: "run-created",
       run: id,

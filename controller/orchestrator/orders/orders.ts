@@ -4,7 +4,6 @@ import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { hasTasks } from "../../../shared/tasks.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
 import { noObservations } from "../../observations/observation-reader.ts";
@@ -138,19 +137,15 @@ export class Orders implements OrderApi {
     const { id, ...gap } = orderRegistry.nextId();
     const { verb, steps } = plan;
     await executor.write(id, {
-      ...(isHostOrder(verb)
-        ? { type: "host-order-created", clusters }
-        : { type: waits ? "window-order-created" : "order-created" }),
-      ...(steps.some(({ asks }) => asks) && { type: "asking-order-created" }),
-      ...((hasTasks(about.options) || (verb === "patch" && about.options.byGroup)) && { type: "task-order-created" }),
-      ...(switchesPower(about.options) && { type: "power-order-created" }),
+      type: "order-created",
+      ...(isHostOrder(verb) && { clusters }),
       ...((waits || (about.options.without.length > 0 && !plan.deadline)) && {
         digests: digestClusters(
           { verb, options: about.options, units: listUnits(readSteps(steps)) },
           orderRegistry.readSituation(),
         ),
       }),
-      ...(plan.deadline && { type: "deadline-order-created", deadline: { ...plan.deadline, atMs: deadlineMs } }),
+      ...(plan.deadline && { deadline: { ...plan.deadline, atMs: deadlineMs } }),
       order: id,
       ...gap,
       ...about,
