@@ -1,6 +1,6 @@
 /**
  * npm run -s simulate -- [--product P | --definition FILE] [--cluster FILE] [--PRESET ...] [--with FEATURE,... | --only FEATURE,...]
- *   --seeds A..B | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --excuses | --pace
+ *   --seeds A..B [--record FOLDER] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --excuses | --pace
  */
 
 import { resolve } from "node:path";
@@ -25,7 +25,7 @@ const TEXT = { type: "string" } as const;
 const { values } = parseArgs({
   options: {
     ...{ seeds: TEXT, seed: TEXT, product: TEXT, definition: TEXT, cluster: TEXT, with: TEXT, only: TEXT, bug: TEXT },
-    ...{ bugs: FLAG, excuses: FLAG, pace: FLAG, trace: FLAG },
+    ...{ bugs: FLAG, excuses: FLAG, pace: FLAG, trace: FLAG, record: TEXT },
     ...Object.fromEntries(Object.keys(PRESETS).map((name) => [name, FLAG])),
   },
 });
@@ -74,13 +74,14 @@ async function runStorms(models: readonly ProductModel[], seeds: readonly [numbe
     return BAD_USAGE;
   }
   const flags = Object.entries(values).flatMap(([name, value]) => {
-    if (!value || ["seed", "seeds", "trace"].includes(name)) return [];
+    if (!value || ["seed", "seeds", "trace", "record"].includes(name)) return [];
     return value === true ? `--${name}` : `--${name} ${value}`;
   });
   const { violations, runs } = await searchStorms({
     ...{ seeds, models, print, preset, flags },
     ...(bug && { flaws: bug.flaws }),
     ...(values.trace && { tell: print }),
+    ...(values.record && { record: locate(values.record) }),
   });
   const seconds = ((performance.now() - beganMs) / 1000).toFixed(1);
   console.log(`${seeds[1] - seeds[0] + 1} seeds, ${violations} violations, ${runs} runs, ${seconds} s`);
@@ -95,8 +96,6 @@ function listExcuses(): number {
 
 /** None for an unknown name. */
 async function selectProducts(): Promise<ProductModel[]> {
-  // npm has changed the directory.
-  const locate = (file: string) => resolve(process.env.INIT_CWD ?? "", file);
   const { definition, cluster, product = definition ? undefined : bug?.product } = values;
   if (product !== undefined && (definition !== undefined || !PRODUCTS.includes(product))) return [];
   if (definition === undefined && cluster === undefined)
@@ -118,6 +117,11 @@ async function pace(products: readonly ProductModel[]): Promise<number> {
     console.log(`${what} in ${seconds.toFixed(1)} s, ${aSecond.toFixed(0)} a second on one core`);
   }
   return 0;
+}
+
+/** npm has changed the directory. */
+function locate(path: string): string {
+  return resolve(process.env.INIT_CWD ?? "", path);
 }
 
 function print(line: string): void {

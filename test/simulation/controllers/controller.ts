@@ -106,6 +106,9 @@ export class SimController {
   restore: Restore | null = null;
   /** As with a standby that has not copied the last events. */
   loseJournalCopy = (): void => this.#disk.files.clear();
+  readJournalFiles = (): string =>
+    [...this.#disk.files].map(([log, text]) => `# ${log} of ${this.#ports.name}\n${text}\n`).join("");
+
   findUnrestored = (): string | null => findUnrestored(this.#disk.files, this.#ports.nats);
 
   /** Its process is dead: nothing that it started continues. */

@@ -26,6 +26,8 @@ export interface PlayedStorm {
   readonly reached: Reached;
   /** The rules that the advice had to override, and the work that had to be done by hand. */
   readonly helps: readonly string[];
+  /** The files of each controller's journal, as one text. */
+  readonly readJournals: () => string;
 }
 
 /** A refused request must not use up the history. */
@@ -41,7 +43,8 @@ export async function playStorm(script: Script, options: SiteOptions = {}): Prom
   await new Promise((resolve) => setImmediate(resolve));
   const { faults, excuses, logs } = stage.witness;
   const about = { seed: script.seed, product: script.model.name, runs: logs.all().length };
-  return { ...about, faults, excuses, story, reached: tracker.reached, helps: storm.helps };
+  const readJournals = () => stage.controllers.map((controller) => controller.readJournalFiles()).join("");
+  return { ...about, faults, excuses, story, reached: tracker.reached, helps: storm.helps, readJournals };
 }
 
 class Storm {

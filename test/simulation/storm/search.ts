@@ -8,6 +8,7 @@ import type { ProductModel } from "../products/model.ts";
 import { Coverage } from "./coverage.ts";
 import { ALWAYS_ON } from "./features.ts";
 import { type PlayedStorm, playStorm } from "./play-storm.ts";
+import { recordStorm } from "./recording.ts";
 import { drawScript, type Preset, type Script } from "./script.ts";
 import { shrinkStorm } from "./shrink.ts";
 import type { SiteOptions } from "./storm-site.ts";
@@ -18,6 +19,8 @@ export interface Search extends SiteOptions {
   readonly preset: Preset;
   /** The flags that repeat a seed of this search. */
   readonly flags: readonly string[];
+  /** The folder in which each storm is recorded. */
+  readonly record?: string;
   readonly print: (line: string) => void;
 }
 
@@ -28,13 +31,15 @@ const FUTILE_BUDGET = 3 / 1_000;
 
 /** Returns the number of violations, and of runs. With a deliberate bug it ends at the first violation. */
 export async function searchStorms(search: Search): Promise<{ violations: number; runs: number }> {
-  const { seeds, models, preset, print, flaws, tell } = search;
+  const { seeds, models, preset, print, flaws, tell, record } = search;
   const [tally, coverage] = [new ExcuseTally(), new Coverage(models)];
   const total = { violations: 0, runs: 0 };
   const futile: number[] = [];
   for (let seed = seeds[0]; seed <= seeds[1] && !(flaws && total.violations > 0); seed += 1) {
     const script = drawScript(seed, models, preset);
-    const played = await playStorm(script, { ...(flaws && { flaws }), ...(tell && { tell }) });
+    const played = await (record
+      ? recordStorm(script, record)
+      : playStorm(script, { ...(flaws && { flaws }), ...(tell && { tell }) }));
     tally.addStorm(played);
     coverage.add(played.reached);
     total.runs += played.runs;
@@ -42,7 +47,7 @@ export async function searchStorms(search: Search): Promise<{ violations: number
     total.violations += 1;
     if (played.faults.every((fault) => FUTILE.test(fault))) futile.push(seed);
     const play = (one: Script) => playStorm(one, flaws && { flaws });
-    const isShrunk = !tell && total.violations <= MOST_SHRUNK;
+    const isShrunk = !tell && !record && total.violations <= MOST_SHRUNK;
     const [smallest, { story, faults }] = isShrunk ? await shrinkStorm(script, played, play) : [script, played];
     const features = smallest.features.filter((name) => !ALWAYS_ON.includes(name));
     print(`seed ${seed} (${played.product}), with ${features.join(", ") || "no feature"}:`);
