@@ -41,7 +41,7 @@ export default defineConfig({
     coverage: {
       provider: "v8",
       include: ["{agent,controller,shared}/**/*.ts"],
-      exclude: ["**/generated/**", "**/*.d.ts", "controller/{console,simulator}/**"],
+      exclude: ["**/generated/**", "**/*.d.ts", "controller/{console,rehearsal/simulator}/**"],
       reporter: ["text-summary", "html"],
       reportOnFailure: true,
     },

@@ -7,10 +7,10 @@ import { daemonCommand, guarded } from "../shared/daemon-command.ts";
 import { MusterError } from "../shared/errors.ts";
 import { createLogger } from "../shared/log.ts";
 import { BUILD } from "../shared/version.ts";
-import { type RestoreOptions, restoreBackup } from "./backup/restore-backup.ts";
-import { joinAsController } from "./join.ts";
 import { checkJournalFormat } from "./journal/journal-format.ts";
-import { serve } from "./serve.ts";
+import { type RestoreOptions, restoreBackup } from "./runtime/backup/restore-backup.ts";
+import { joinAsController } from "./server/join.ts";
+import { serve } from "./server/serve.ts";
 
 const NAME = "muster-controller";
 const ABOUT = "Muster's controller: runs each step only after seeing what it waits for.";

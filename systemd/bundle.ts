@@ -81,12 +81,12 @@ function writeCheckedDefinitions(folder: string): void {
 function controllerPrograms(): Programs {
   const products = globSync("shared/products/*/", { cwd: ROOT }).map((folder) => basename(folder));
   const simulated = [...products.map((name) => `products/${name}`), "any-product"]
-    .map((folder) => join("controller/simulator", folder))
+    .map((folder) => join("controller/rehearsal/simulator", folder))
     .flatMap((folder) => ["main", "world/faults"].map((file) => join(folder, file)))
     .filter((file) => existsSync(join(ROOT, `${file}.ts`)));
   return {
     "controller/main": "controller/main.ts",
-    "controller/orchestrator/thread/main": "controller/orchestrator/thread/main.ts",
+    "controller/runtime/thread/main": "controller/runtime/thread/main.ts",
     "controller/rehearsal/agent/main": "agent/main.ts",
     ...Object.fromEntries(simulated.sort().map((file) => [file, `${file}.ts`])),
   };

@@ -1,8 +1,8 @@
 /** Rules that keep the code easy to find one's way in. Each failure lists the files to change. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { EVENT_RULES } from "../controller/cluster/run/model/event-rules.ts";
 import { PROBLEM_CODES } from "../controller/health/problems.ts";
-import { EVENT_RULES } from "../controller/run/model/event-rules.ts";
 import { PATCHING_KEYS } from "../shared/config/patching.ts";
 import { PROCEDURES } from "../shared/definition/procedures.ts";
 import { PLAN_OPTIONS } from "../shared/plan-options.ts";
@@ -49,7 +49,7 @@ const LAYERS = [
   "journal",
 ];
 
-/** The same for controller/run/. Files beside them, such as pause-options.ts, are above all. */
+/** The same for controller/cluster/run/. Files beside them, such as pause-options.ts, are above all. */
 const RUN_LAYERS = [
   "earlier",
   "decide",
@@ -106,8 +106,8 @@ test("imports between the controller's folders run downwards", () => {
   expect(told(inside.filter(({ from, to }) => layer(to) < layer(from)))).toEqual([]);
 });
 
-test("imports between the folders of controller/run/ run downwards", () => {
-  const isInside = (file: string) => file.startsWith("controller/run/");
+test("imports between the folders of controller/cluster/run/ run downwards", () => {
+  const isInside = (file: string) => file.startsWith("controller/cluster/run/");
   const folderOf = (file: string) => file.split("/").slice(2, -1).join("/");
   const layer = (file: string) => ["", ...RUN_LAYERS].indexOf(folderOf(file));
   expect(sources.filter((file) => isInside(file) && layer(file) < 0)).toEqual([]);
@@ -163,7 +163,7 @@ test("only the record's own module reads the fields behind what is unfinished", 
     new RegExp(`\\bfacts: \\{[^{}]*\\b(${fields})\\b`),
   ];
   const others = sources.filter(
-    (file) => file.startsWith("controller/") && !file.startsWith("controller/plan/unfinished/"),
+    (file) => file.startsWith("controller/") && !file.startsWith("controller/cluster/plan/unfinished/"),
   );
   expect(others.filter((file) => reads.some((pattern) => pattern.test(read(file))))).toEqual([]);
 });
@@ -196,7 +196,7 @@ test("only the decoder tells the kind of a planned phase from its other fields",
   ];
   // Clients get messages, whose phases have an action and no kind.
   const others = sources.filter(
-    (file) => /^controller\/(?!cli\/|console\/)/.test(file) && file !== "controller/plan/journalled-plan.ts",
+    (file) => /^controller\/(?!cli\/|console\/)/.test(file) && file !== "controller/cluster/plan/journalled-plan.ts",
   );
   expect(others.filter((file) => guesses.some((pattern) => pattern.test(read(file))))).toEqual([]);
 });
@@ -214,8 +214,8 @@ test("only the model of health decides that something is a problem, and how seve
 });
 
 test("the interlock knows no verb, option or plan", () => {
-  const own = sources.filter((file) => file.startsWith("controller/interlock/"));
-  expect(own).toContain("controller/interlock/interlock.ts");
+  const own = sources.filter((file) => file.startsWith("controller/cluster/interlock/"));
+  expect(own).toContain("controller/cluster/interlock/interlock.ts");
   const allowed = /^(controller\/interlock\/|shared\/definition\/|shared\/memoize-last\.ts$)/;
   expect(told(imports.filter(({ from, to }) => own.includes(from) && !allowed.test(to)))).toEqual([]);
   expect(own.filter((file) => /\b(verb|options|plan)\b/i.test(readWithoutComments(file)))).toEqual([]);
@@ -229,7 +229,7 @@ test("only the interlock reads the order from a definition's risks", () => {
   ];
   // The definition's own code only declares and validates them.
   const others = sources.filter((file) => !/^(controller\/interlock|shared\/definition)\//.test(file));
-  expect(reads.some((pattern) => pattern.test(read("controller/interlock/risks.ts")))).toBe(true);
+  expect(reads.some((pattern) => pattern.test(read("controller/cluster/interlock/risks.ts")))).toBe(true);
   expect(others.filter((file) => reads.some((pattern) => pattern.test(readWithoutComments(file))))).toEqual([]);
 });
 
@@ -239,18 +239,18 @@ test("only the chooser ranks the choices of a pause", () => {
     /\[[^[\];]+, \.\.\.[\w.]*\b(choices|offered)\b(\]|\.filter)/,
   ];
   const isRanking = (file: string) => ranks.some((pattern) => pattern.test(readWithoutComments(file)));
-  expect(sources.filter(isRanking)).toEqual(["controller/plan/chooser.ts"]);
-  expect(imports.flatMap(({ from, to }) => (to === "controller/plan/chooser.ts" ? from : []))).toEqual([
-    "controller/advice/judge-offers.ts",
-    "controller/advice/paused-order.ts",
-    "controller/run/judge-choices.ts",
-    "controller/run/pause-options.ts",
+  expect(sources.filter(isRanking)).toEqual(["controller/cluster/plan/chooser.ts"]);
+  expect(imports.flatMap(({ from, to }) => (to === "controller/cluster/plan/chooser.ts" ? from : []))).toEqual([
+    "controller/health/advice/judge-offers.ts",
+    "controller/health/advice/paused-order.ts",
+    "controller/cluster/run/judge-choices.ts",
+    "controller/cluster/run/pause-options.ts",
   ]);
 });
 
 test("the loop of a run and the step of a node name no feature", () => {
   const named = /autostart|canary|soak|task|prox(y|ies)|\/(attended|rollout|turns)\//gi;
-  const generic = ["decide-run", "step/node-step"].map((file) => `controller/run/decide/${file}.ts`);
+  const generic = ["decide-run", "step/node-step"].map((file) => `controller/cluster/run/decide/${file}.ts`);
   expect(generic.flatMap((file) => (read(file).match(named) ?? []).map((word) => `${file}: ${word}`))).toEqual([]);
 });
 
@@ -274,7 +274,8 @@ test("agent/ and shared/ hold nothing that only rehearsals or tests use", () => 
 });
 
 test("the decision and the executor of orders name no verb and no option", () => {
-  const options = /interface PlanOptions [^{]*\{(.*?)\n\}/s.exec(read("controller/plan/plan-types.ts"))?.[1] ?? "";
+  const options =
+    /interface PlanOptions [^{]*\{(.*?)\n\}/s.exec(read("controller/cluster/plan/plan-types.ts"))?.[1] ?? "";
   const internal = [...options.matchAll(/^ {2}readonly (?!set\b)(\w+)/gm)].map(([, name]) => name);
   expect(internal).toContain("unattended");
   // An order has steps of its own. The option of that name could only be reached through `options`.

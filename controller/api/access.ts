@@ -11,14 +11,14 @@ import { type Identity, identityUri } from "../../shared/identity/identity.ts";
 import { readVerb } from "../../shared/verbs.ts";
 import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
-import type { Approval } from "../approvals/approval.ts";
-import { mayAct, type Rights, ROLES, type Role } from "../identity/roles.ts";
-import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import { isHostOrder } from "../orders/order-events.ts";
-import { listNeighbours, type OrderScope, resolveScope } from "../orders/plans/scope.ts";
-import { listRebootNeighbours } from "../plan/reboots.ts";
-import { listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { mayAct, type Rights, ROLES, type Role } from "../access/roles.ts";
+import type { Approval } from "../cluster/approvals/approval.ts";
+import { listRebootNeighbours } from "../cluster/plan/reboots.ts";
+import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
+import { listNeighbours, type OrderScope, resolveScope } from "../jobs/engine/scope.ts";
+import { isHostOrder } from "../store/jobs/order-events.ts";
 import { decodePlanOptions } from "./messages/plan-options.ts";
+import type { OrchestratorApi } from "./orchestrator-api.ts";
 
 const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   ListClusters: "viewer",

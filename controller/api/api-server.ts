@@ -24,12 +24,11 @@ import type { DiagnoseRequest } from "../../shared/wire/generated/muster/control
 import type { JoiningHandlers } from "../../shared/wire/generated/muster/controller/v1/Joining.ts";
 import { JOINING_SERVICE, JoiningClient } from "../../shared/wire/joining-client.ts";
 import { PROTO_FOLDER } from "../../shared/wire/load-proto.ts";
+import type { FleetIdentity } from "../access/fleet-identity.ts";
+import { rightsOf, rightsOfActor } from "../access/members.ts";
+import type { Rights } from "../access/roles.ts";
 import type { Doctor } from "../doctor/doctor.ts";
-import type { FleetIdentity } from "../identity/fleet-identity.ts";
-import { rightsOf, rightsOfActor } from "../identity/members.ts";
-import type { Rights } from "../identity/roles.ts";
-import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import type { Peers } from "../replication/peers.ts";
+import type { Peers } from "../runtime/replication/peers.ts";
 import { fleetAdmission, rightsOfCaller } from "./access.ts";
 import { fleetHandlers } from "./fleet-service.ts";
 import { type ConsoleLink, consoleCalls, memberCalls } from "./handlers/member-handler.ts";
@@ -37,6 +36,7 @@ import { createReplicationCalls } from "./handlers/replication-handler.ts";
 import { keepMutes } from "./health/mute-keeper.ts";
 import { type LocalCalls, localCalls } from "./local-calls.ts";
 import { getNodeTable } from "./nodes/node-table.ts";
+import type { OrchestratorApi } from "./orchestrator-api.ts";
 
 export interface ApiOptions {
   /** address:port, where port 0 picks a free one; or unix:/PATH. */

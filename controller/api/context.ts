@@ -7,9 +7,9 @@ import { MusterError, NotLeaderError } from "../../shared/errors.ts";
 import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { StreamMethod } from "../../shared/wire/fleet-methods.ts";
 import type { FleetDefinition } from "../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import type { Plan, PlanOptions } from "../plan/plan-types.ts";
+import type { Plan, PlanOptions } from "../cluster/plan/plan-types.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
+import type { OrchestratorApi } from "./orchestrator-api.ts";
 
 /** A handler of each call. That of a stream must end when `signal` aborts. */
 export type Answers = {

@@ -9,7 +9,6 @@ import { MusterError } from "../../shared/errors.ts";
 import { streaming, unary } from "../../shared/grpc/handlers.ts";
 import type { Logger } from "../../shared/log.ts";
 import { FleetClient } from "../../shared/wire/fleet-client.ts";
-import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Answers, ApiContext } from "./context.ts";
 import { approvalCalls } from "./handlers/approval-handler.ts";
 import { eventCalls } from "./handlers/event-handler.ts";
@@ -26,6 +25,7 @@ import { resumeCalls } from "./handlers/resume-handler.ts";
 import { runCalls } from "./handlers/run-handler.ts";
 import { statusCalls, upsCalls } from "./handlers/status-handler.ts";
 import { taskCalls } from "./handlers/task-handler.ts";
+import type { OrchestratorApi } from "./orchestrator-api.ts";
 
 /** Answered also before there is an orchestrator. */
 type EarlyMethod = keyof ReturnType<typeof memberCalls> | keyof ReturnType<typeof consoleCalls>;

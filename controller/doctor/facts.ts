@@ -7,9 +7,9 @@ import type { DependentNodes } from "../../shared/wire/generated/muster/agent/v1
 import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
-import type { HostFacts } from "../agents/agents.ts";
-import type { Reading } from "../observations/observation-reader.ts";
-import type { PlannedNode } from "../plan/plan-types.ts";
+import type { Reading } from "../cluster/observations/observation-reader.ts";
+import type { PlannedNode } from "../cluster/plan/plan-types.ts";
+import type { HostFacts } from "../runtime/agents/agents.ts";
 
 /** `error` is text of other programs: it may hold anything. */
 export type Attempt<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };

@@ -3,13 +3,13 @@
 import { judgeNatsVersion } from "../../shared/bus/judge-nats-version.ts";
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
-import type { HostFacts } from "../agents/agents.ts";
-import type { UpsProblemCode } from "../health/ups-problems.ts";
-import { hasEnded } from "../observations/observation-reader.ts";
-import { workTogether } from "../observations/version-gap.ts";
-import { describeLinks } from "../plan/checks/dependent-units.ts";
-import { clusterState } from "../plan/node-states.ts";
-import { shortList } from "../run/model/truncate-evidence.ts";
+import { hasEnded } from "../cluster/observations/observation-reader.ts";
+import { workTogether } from "../cluster/observations/version-gap.ts";
+import { describeLinks } from "../cluster/plan/checks/dependent-units.ts";
+import { clusterState } from "../cluster/plan/node-states.ts";
+import { shortList } from "../cluster/run/model/truncate-evidence.ts";
+import type { UpsProblemCode } from "../jobs/power/ups/ups-problems.ts";
+import type { HostFacts } from "../runtime/agents/agents.ts";
 import type {
   CertificateFact,
   ClusterFact,

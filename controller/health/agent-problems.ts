@@ -3,12 +3,12 @@
 import { inOneUnit } from "../../shared/duration-text.ts";
 import { INVALID_DIGEST } from "../../shared/products/held-definitions.ts";
 import { VERSION } from "../../shared/version.ts";
-import { readIntent } from "../autostart/wanted-record.ts";
-import { listAgentFaults } from "../observations/agent-faults.ts";
-import type { AgentPresence } from "../observations/agent-presence.ts";
-import { holdsDefinition } from "../observations/held-by-host.ts";
-import { versionGaps } from "../observations/version-gap.ts";
-import { listHostDrains } from "../plan/unfinished/unfinished.ts";
+import { listAgentFaults } from "../cluster/observations/agent-faults.ts";
+import type { AgentPresence } from "../cluster/observations/agent-presence.ts";
+import { holdsDefinition } from "../cluster/observations/held-by-host.ts";
+import { versionGaps } from "../cluster/observations/version-gap.ts";
+import { listHostDrains } from "../cluster/plan/unfinished/unfinished.ts";
+import { readIntent } from "../store/desired-state/wanted-record.ts";
 import type { Serving } from "./availability.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
 import { describeLoss, isLeftDown } from "./node-problems.ts";

@@ -4,12 +4,12 @@ import { nodeNamed } from "../../shared/cluster/cluster.ts";
 import type { ServingDefinition } from "../../shared/definition/schema/health-schema.ts";
 import type { Definition, RequirementDefinition } from "../../shared/definition/schema.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
-import type { ConditionOnNode } from "../observations/node-evaluation.ts";
-import { assume, evaluateRequirement } from "../plan/checks/requirement.ts";
-import { evaluateForDisplay } from "../plan/checks/shown-notes.ts";
-import { type ClusterSnapshot, evaluateState, goalOf } from "../plan/node-states.ts";
-import { bindingOf, select } from "../plan/phases/select.ts";
-import type { PlannedNode } from "../plan/plan-types.ts";
+import type { ConditionOnNode } from "../cluster/observations/node-evaluation.ts";
+import { assume, evaluateRequirement } from "../cluster/plan/checks/requirement.ts";
+import { evaluateForDisplay } from "../cluster/plan/checks/shown-notes.ts";
+import { type ClusterSnapshot, evaluateState, goalOf } from "../cluster/plan/node-states.ts";
+import { bindingOf, select } from "../cluster/plan/phases/select.ts";
+import type { PlannedNode } from "../cluster/plan/plan-types.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { listDrainedNodes, listQuorums, listStoppingNodes, listTolerances } from "./quorums.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import type { Definition } from "../../shared/definition/schema.ts";
-import { listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import { type AgentSituation, listAgentProblems } from "./agent-problems.ts";
 import { countSpareNodes, evaluateServing, hasLeader, type Serving } from "./availability.ts";
 import type { ClusterView, Shutdown } from "./cluster-view.ts";

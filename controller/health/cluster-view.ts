@@ -1,18 +1,18 @@
 /** Everything that the model of health reads about one cluster. */
 import type { Definition } from "../../shared/definition/schema.ts";
-import type { AutostartDecision } from "../autostart/decide-autostart.ts";
-import type { WantedRecord } from "../autostart/wanted-record.ts";
-import type { AgentPresence } from "../observations/agent-presence.ts";
-import type { ObservedBinding } from "../observations/bindings.ts";
-import type { ObservationStore } from "../observations/observation-store.ts";
-import type { Order } from "../orders/order.ts";
-import type { RefusedLogin } from "../plan/checks/refused-logins.ts";
-import type { ClusterSnapshot, ClusterState } from "../plan/node-states.ts";
-import type { PendingRestart } from "../plan/pending-restart.ts";
-import type { PlannedNode } from "../plan/plan-types.ts";
-import type { ClusterFacts } from "../plan/unfinished/unfinished.ts";
-import type { RunOutline } from "../run/earlier/run-outline.ts";
-import type { Run } from "../run/model/run.ts";
+import type { AgentPresence } from "../cluster/observations/agent-presence.ts";
+import type { ObservedBinding } from "../cluster/observations/bindings.ts";
+import type { ObservationStore } from "../cluster/observations/observation-store.ts";
+import type { RefusedLogin } from "../cluster/plan/checks/refused-logins.ts";
+import type { ClusterSnapshot, ClusterState } from "../cluster/plan/node-states.ts";
+import type { PendingRestart } from "../cluster/plan/pending-restart.ts";
+import type { PlannedNode } from "../cluster/plan/plan-types.ts";
+import type { ClusterFacts } from "../cluster/plan/unfinished/unfinished.ts";
+import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import type { Run } from "../cluster/run/model/run.ts";
+import type { AutostartDecision } from "../jobs/power/autostart/decide-autostart.ts";
+import type { WantedRecord } from "../store/desired-state/wanted-record.ts";
+import type { Order } from "../store/jobs/order.ts";
 
 /** The one view of a node, which the status, the list of nodes and the metrics all show. */
 export interface CurrentNode extends PlannedNode {

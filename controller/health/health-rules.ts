@@ -6,9 +6,9 @@ import type { ProblemDefinition } from "../../shared/definition/schema/health-sc
 import type { Definition, PhaseDefinition } from "../../shared/definition/schema.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
 import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
-import { listDefinedChecks } from "../plan/checks/identity.ts";
-import { isReachedByRun } from "../plan/checks/requirement.ts";
-import { probesOn, probesReadBy } from "../plan/required-probes.ts";
+import { listDefinedChecks } from "../cluster/plan/checks/identity.ts";
+import { isReachedByRun } from "../cluster/plan/checks/requirement.ts";
+import { probesOn, probesReadBy } from "../cluster/plan/required-probes.ts";
 
 export interface HealthRule extends Omit<ProblemDefinition, "cost" | "remedy"> {
   readonly code: "unhealthy" | "would-not-start";

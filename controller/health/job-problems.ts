@@ -4,14 +4,19 @@ import { formatSteering } from "../../shared/advice/format-request.ts";
 import { findNode } from "../../shared/cluster/cluster.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { inOneUnit } from "../../shared/duration-text.ts";
-import type { Approval } from "../approvals/approval.ts";
-import { isLeftToAutostart, QUIET_FOR_MS } from "../autostart/decide-autostart.ts";
-import { describeDrain } from "../plan/drain/drained-nodes.ts";
-import { isRollHalf } from "../plan/drain/roll-halves.ts";
-import { isSeenRestored, nameOwedState } from "../plan/node-states.ts";
-import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
-import { isAttended, isUnfinishedChange, listHostDrains, listUnfinished } from "../plan/unfinished/unfinished.ts";
-import type { RunOutline } from "../run/earlier/run-outline.ts";
+import type { Approval } from "../cluster/approvals/approval.ts";
+import { describeDrain } from "../cluster/plan/drain/drained-nodes.ts";
+import { isRollHalf } from "../cluster/plan/drain/roll-halves.ts";
+import { isSeenRestored, nameOwedState } from "../cluster/plan/node-states.ts";
+import { describeUnfinished } from "../cluster/plan/unfinished/describe-unfinished.ts";
+import {
+  isAttended,
+  isUnfinishedChange,
+  listHostDrains,
+  listUnfinished,
+} from "../cluster/plan/unfinished/unfinished.ts";
+import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import { isLeftToAutostart, QUIET_FOR_MS } from "../jobs/power/autostart/decide-autostart.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
 import type { Problem } from "./problem.ts";
 import { isExpectedDown } from "./shutdowns.ts";

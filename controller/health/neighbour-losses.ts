@@ -3,16 +3,16 @@ import { type Cluster, type ClusterNode, findNode, listNodesOn } from "../../sha
 import { routeProbes } from "../../shared/definition/coordinator.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
-import { readIntent, type WantedRecord } from "../autostart/wanted-record.ts";
-import { resolveBinding } from "../observations/bindings.ts";
-import { hasEnded, type ObservationReader } from "../observations/observation-reader.ts";
-import type { Loss, NeighbourBaseline } from "../plan/neighbour-types.ts";
-import { type ClusterSnapshot, goalOf, nodeStateNow } from "../plan/node-states.ts";
-import type { Facts, PlannedNode } from "../plan/plan-types.ts";
-import { probesOn } from "../plan/required-probes.ts";
-import { listHostDrains } from "../plan/unfinished/unfinished.ts";
-import type { Run } from "../run/model/run.ts";
-import { truncateEvidence } from "../run/model/truncate-evidence.ts";
+import { resolveBinding } from "../cluster/observations/bindings.ts";
+import { hasEnded, type ObservationReader } from "../cluster/observations/observation-reader.ts";
+import type { Loss, NeighbourBaseline } from "../cluster/plan/neighbour-types.ts";
+import { type ClusterSnapshot, goalOf, nodeStateNow } from "../cluster/plan/node-states.ts";
+import type { Facts, PlannedNode } from "../cluster/plan/plan-types.ts";
+import { probesOn } from "../cluster/plan/required-probes.ts";
+import { listHostDrains } from "../cluster/plan/unfinished/unfinished.ts";
+import type { Run } from "../cluster/run/model/run.ts";
+import { truncateEvidence } from "../cluster/run/model/truncate-evidence.ts";
+import { readIntent, type WantedRecord } from "../store/desired-state/wanted-record.ts";
 import { evaluateServing, type Serving } from "./availability.ts";
 
 export interface Neighbour {

@@ -4,14 +4,14 @@ import { nodeNamed } from "../../shared/cluster/cluster.ts";
 import type { Definition, RequirementDefinition } from "../../shared/definition/schema.ts";
 import type { QuorumInput } from "../../shared/wire/generated/muster/controller/v1/Quorum.ts";
 import { describeSpare, nameQuorum } from "../../shared/wire/spare-nodes.ts";
-import { evaluateRequirement, type RequirementResult } from "../plan/checks/requirement.ts";
-import { takesDown } from "../plan/checks/stop-checks.ts";
-import { judgeTolerance } from "../plan/checks/tolerance.ts";
-import { type ClusterSnapshot, evaluateState } from "../plan/node-states.ts";
-import { bindingOf, select } from "../plan/phases/select.ts";
-import type { Facts, PlannedNode } from "../plan/plan-types.ts";
-import { listUnfinished } from "../plan/unfinished/unfinished.ts";
-import { currentPhase, type Run } from "../run/model/run.ts";
+import { evaluateRequirement, type RequirementResult } from "../cluster/plan/checks/requirement.ts";
+import { takesDown } from "../cluster/plan/checks/stop-checks.ts";
+import { judgeTolerance } from "../cluster/plan/checks/tolerance.ts";
+import { type ClusterSnapshot, evaluateState } from "../cluster/plan/node-states.ts";
+import { bindingOf, select } from "../cluster/plan/phases/select.ts";
+import type { Facts, PlannedNode } from "../cluster/plan/plan-types.ts";
+import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
+import { currentPhase, type Run } from "../cluster/run/model/run.ts";
 
 export const listDrainedNodes = ({ cluster }: ClusterSnapshot, facts: Facts): string[] =>
   listUnfinished({ cluster, facts }, { kind: "drain" }).flatMap(({ nodes }) => nodes);

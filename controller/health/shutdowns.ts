@@ -1,10 +1,11 @@
 /** What is down on purpose, and therefore not a problem: stopped clusters, drained hosts, and hosts that Muster has switched off. Pure. */
-import { findLastDecisiveRun } from "../advice/fleet-state.ts";
-import { readIntent } from "../autostart/wanted-record.ts";
-import { agentPresence } from "../observations/agent-presence.ts";
-import type { ObservationStore } from "../observations/observation-store.ts";
-import type { PowerSwitch } from "../orders/past-orders.ts";
-import type { DrainedHost } from "../plan/plan-types.ts";
+
+import { agentPresence } from "../cluster/observations/agent-presence.ts";
+import type { ObservationStore } from "../cluster/observations/observation-store.ts";
+import type { DrainedHost } from "../cluster/plan/plan-types.ts";
+import { readIntent } from "../store/desired-state/wanted-record.ts";
+import type { PowerSwitch } from "../store/jobs/past-orders.ts";
+import { findLastDecisiveRun } from "./advice/fleet-state.ts";
 import type { ClusterView, Shutdown } from "./cluster-view.ts";
 
 /** Longer than patching and rebooting take. A host that is drained for longer may have been forgotten. */

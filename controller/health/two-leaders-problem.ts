@@ -1,9 +1,9 @@
 /** The problems of a cluster that has or had more than one leader, or whose nodes disagree about who leads. Pure. */
 
-import { describeRivals, hasOutlastedHandOver, listRivalWriters } from "../plan/checks/two-leaders.ts";
-import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
-import { adviseOnRivalry } from "../plan/unfinished/judge-rivalry.ts";
-import { findRivalry } from "../plan/unfinished/unfinished.ts";
+import { describeRivals, hasOutlastedHandOver, listRivalWriters } from "../cluster/plan/checks/two-leaders.ts";
+import { describeUnfinished } from "../cluster/plan/unfinished/describe-unfinished.ts";
+import { adviseOnRivalry } from "../cluster/plan/unfinished/judge-rivalry.ts";
+import { findRivalry } from "../cluster/plan/unfinished/unfinished.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
 import type { Problem } from "./problem.ts";
 

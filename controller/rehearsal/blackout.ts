@@ -1,7 +1,7 @@
 /** Takes the power of a stage's hosts and of its controller, and gives it back. Only processes and files of the stage are touched. */
 import type { Cluster } from "../../shared/cluster/cluster.ts";
-import { HOST_FAULTS } from "../simulator/calls/host-commands.ts";
-import { parseFault } from "../simulator/world/faults.ts";
+import { HOST_FAULTS } from "./simulator/calls/host-commands.ts";
+import { parseFault } from "./simulator/world/faults.ts";
 import type { Stage } from "./stage.ts";
 import { bootHosts, DEAD_HOST, groupByHost, isHostDead, tellSimulator } from "./staged-faults.ts";
 

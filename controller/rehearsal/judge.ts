@@ -3,7 +3,7 @@
  */
 
 import { join } from "node:path";
-import { type CommandRecord, type HarmRecord, readCommands, readHarm, type Stamp } from "../simulator/records.ts";
+import { type CommandRecord, type HarmRecord, readCommands, readHarm, type Stamp } from "./simulator/records.ts";
 
 /** A vendor command that changes state, as the simulator recorded it. */
 export type RecordedCommand = Omit<CommandRecord, "argv" | "uid">;

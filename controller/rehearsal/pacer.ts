@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { tryOr } from "../../shared/errors.ts";
 import { computePassedMs, type Pace, readMachineMs } from "../../shared/paced-clock.ts";
-import { writeAtomically } from "../simulator/files.ts";
+import { writeAtomically } from "./simulator/files.ts";
 
 const TURN_MS = 250;
 /** Time passes at full rate while every daemon gets this much of a core whenever it wants one. */

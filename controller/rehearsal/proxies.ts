@@ -7,7 +7,7 @@ import { dirname } from "node:path";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { formatDuration } from "../../shared/duration-text.ts";
-import { definitionFile } from "../simulator/any-product/rehearsed-definition.ts";
+import { definitionFile } from "./simulator/any-product/rehearsed-definition.ts";
 
 /** Its arguments: the folder, the proxy, the action, and a list. A file stands for a drain, a pause, or a server that was told to lead. */
 const SCRIPT = `mkdir -p "$1/$2" && cd "$1/$2" || exit 1

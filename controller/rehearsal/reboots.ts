@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { watch } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { BOOT_ID_FILE } from "../../shared/proc-stat.ts";
-import { OFF_FILE } from "../simulator/calls/host-commands.ts";
+import { OFF_FILE } from "./simulator/calls/host-commands.ts";
 
 /** In a host's file tree: whoever writes it kills the host's agent, until the next boot. */
 export const HALT_FILE = join(dirname(BOOT_ID_FILE), "halt");

@@ -11,7 +11,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { expandWords, resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { listTaskVariables, parseTaskAction } from "../../shared/tasks.ts";
 import type { ManualCommand } from "../../shared/wire/generated/muster/controller/v1/ManualCommand.ts";
-import { definitionFile } from "../simulator/any-product/rehearsed-definition.ts";
+import { definitionFile } from "./simulator/any-product/rehearsed-definition.ts";
 import { hasOwnSimulator } from "./simulators.ts";
 import { productsIn, type Stage } from "./stage.ts";
 

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { candidates } from "../observations/bindings.ts";
-import { installHostCommands } from "../simulator/calls/host-commands.ts";
+import { candidates } from "../cluster/observations/bindings.ts";
 import { linkPaths } from "./paths.ts";
+import { installHostCommands } from "./simulator/calls/host-commands.ts";
 import { listHostFaults } from "./staged-faults.ts";
 
 /** One simulated cluster. */

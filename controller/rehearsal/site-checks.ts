@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tryOr } from "../../shared/errors.ts";
-import { readCommands } from "../simulator/records.ts";
+import { readCommands } from "./simulator/records.ts";
 import { listActive, listHostFaults, readFaults } from "./staged-faults.ts";
 
 export const SITE_FAULT = "site-check-fails";

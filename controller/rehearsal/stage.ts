@@ -10,9 +10,6 @@ import { basename, join } from "node:path";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
-import { definitionFile, writeRehearsedDefinition } from "../simulator/any-product/rehearsed-definition.ts";
-import { FENCE_AGENT, HOST_FAULTS, OFF_FILE } from "../simulator/calls/host-commands.ts";
-import { parseFault } from "../simulator/world/faults.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { type Judgement, judge } from "./judge.ts";
 import { type NatsServers, startNatsServers } from "./nats-servers.ts";
@@ -32,6 +29,9 @@ import {
   sysrootOf,
   treesOf,
 } from "./scenes.ts";
+import { definitionFile, writeRehearsedDefinition } from "./simulator/any-product/rehearsed-definition.ts";
+import { FENCE_AGENT, HOST_FAULTS, OFF_FILE } from "./simulator/calls/host-commands.ts";
+import { parseFault } from "./simulator/world/faults.ts";
 import { hasOwnSimulator, simulatorProgram } from "./simulators.ts";
 import { startWatchdog } from "./watchdog.ts";
 

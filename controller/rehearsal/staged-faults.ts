@@ -10,11 +10,11 @@ import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import { SIMULATED_COMMANDS } from "../../shared/config/patching.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { BOOT_ID_FILE } from "../../shared/proc-stat.ts";
-import { HOST_FAULTS, installHostCommands } from "../simulator/calls/host-commands.ts";
-import { files, sysroot, writeAtomically, writeBootId } from "../simulator/files.ts";
-import { readCommands } from "../simulator/records.ts";
-import { parseFault } from "../simulator/world/faults.ts";
 import { HALT_FILE } from "./reboots.ts";
+import { HOST_FAULTS, installHostCommands } from "./simulator/calls/host-commands.ts";
+import { files, sysroot, writeAtomically, writeBootId } from "./simulator/files.ts";
+import { readCommands } from "./simulator/records.ts";
+import { parseFault } from "./simulator/world/faults.ts";
 
 export const DEAD_HOST = "dead-host";
 const FAULTS_FILE = "faults.json";

@@ -10,7 +10,7 @@ import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { findCommonDigest, type HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { type Definitions, describeInvalid } from "../../shared/products/load-products.ts";
-import { getServedCluster } from "../plan/proxies/proxy-target.ts";
+import { getServedCluster } from "../cluster/plan/proxies/proxy-target.ts";
 
 export interface KnownCluster {
   readonly cluster: Cluster;

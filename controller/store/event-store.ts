@@ -6,15 +6,15 @@
 
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
+import type { UnstampedEvent } from "../cluster/run/base/decision.ts";
+import { copyOnce } from "../cluster/run/model/edit-maps.ts";
+import { takesToken } from "../cluster/run/model/event-rules.ts";
+import { fold } from "../cluster/run/model/evolve-run.ts";
+import type { Run } from "../cluster/run/model/run.ts";
+import type { RunEvent } from "../cluster/run/model/run-events.ts";
 import type { Journal, WholeJournal } from "../journal/journal-api.ts";
 import type { Snapshot } from "../journal/snapshots/snapshot.ts";
-import { isOrderId } from "../orders/order-events.ts";
-import type { UnstampedEvent } from "../run/base/decision.ts";
-import { copyOnce } from "../run/model/edit-maps.ts";
-import { takesToken } from "../run/model/event-rules.ts";
-import { fold } from "../run/model/evolve-run.ts";
-import type { Run } from "../run/model/run.ts";
-import type { RunEvent } from "../run/model/run-events.ts";
+import { isOrderId } from "./jobs/order-events.ts";
 import { newerType } from "./known-events.ts";
 import { applyEvent, emptyState, headOf, type StoredState } from "./projection.ts";
 

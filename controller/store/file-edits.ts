@@ -1,10 +1,10 @@
 /** Folds what an edit of a cluster file means for the records of its nodes. Pure. */
 
-import { type Facts, noFacts } from "../plan/plan-types.ts";
-import type { FormerNodes, Renaming } from "../plan/unfinished/changes.ts";
-import { applyRenames, readNewName } from "../plan/unfinished/renamed-nodes.ts";
-import type { Run } from "../run/model/run.ts";
-import type { HostChanges } from "./host-changes.ts";
+import { type Facts, noFacts } from "../cluster/plan/plan-types.ts";
+import type { FormerNodes, Renaming } from "../cluster/plan/unfinished/changes.ts";
+import { applyRenames, readNewName } from "../cluster/plan/unfinished/renamed-nodes.ts";
+import type { Run } from "../cluster/run/model/run.ts";
+import type { HostChanges } from "./jobs/host-changes.ts";
 
 type Records = HostChanges & { readonly facts: Map<string, Facts>; readonly runs: ReadonlyMap<string, Run> };
 

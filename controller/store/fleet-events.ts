@@ -1,5 +1,5 @@
 /** The events of the fleet's own log: what admins did. Their shapes never change. */
-import type { AuditEntry } from "../identity/audit-queue.ts";
+import type { AuditEntry } from "../access/audit-queue.ts";
 
 /** No cluster can have this name. */
 export const FLEET_LOG = "_fleet.audit";

@@ -2,15 +2,15 @@
  * Which events of the journal this version of Muster understands. A newer version may have written others: what they change is missing in
  * the folded state, so a controller that meets one must not lead. Pure.
  */
-import type { ApprovalEvent } from "../approvals/approval.ts";
-import type { BootEvent } from "../autostart/wanted-record.ts";
-import type { MuteEvent } from "../health/mutes.ts";
-import type { OrderEvent } from "../orders/order-events.ts";
-import type { FactEvent } from "../run/model/facts.ts";
-import type { RunEvent } from "../run/model/run-events.ts";
-import type { UpsEvent } from "../ups/ups-state.ts";
+import type { ApprovalEvent } from "../cluster/approvals/approval.ts";
+import type { FactEvent } from "../cluster/run/model/facts.ts";
+import type { RunEvent } from "../cluster/run/model/run-events.ts";
+import type { BootEvent } from "./desired-state/wanted-record.ts";
 import type { FleetEvent } from "./fleet-events.ts";
+import type { OrderEvent } from "./jobs/order-events.ts";
+import type { MuteEvent } from "./mutes.ts";
 import type { NotifiedEvent } from "./notified.ts";
+import type { UpsEvent } from "./ups-state.ts";
 
 const KNOWN: Readonly<
   Record<

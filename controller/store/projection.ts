@@ -12,33 +12,34 @@ import {
   endApproval,
   type GivenApproval,
   noteChangedFile,
-} from "../approvals/approval.ts";
-import { applyBootEvent, learnFromBoots } from "../autostart/boot-record.ts";
-import { learnWantedFromOrder, learnWantedFromRun, learnWantedFromUps } from "../autostart/learn-wanted.ts";
-import type { BootEvent, WantedRecord, WantedRecords } from "../autostart/wanted-record.ts";
-import { forgetRunning, NO_WANTED_RECORD } from "../autostart/wanted-record.ts";
-import { applyMuteEvent, type Mute, type MuteEvent } from "../health/mutes.ts";
+} from "../cluster/approvals/approval.ts";
+import type { ListedMember } from "../cluster/observations/layout/read-layout.ts";
+import { isRollHalf } from "../cluster/plan/drain/roll-halves.ts";
+import { type DrainRecord, type Facts, noFacts } from "../cluster/plan/plan-types.ts";
+import { applyHoldChanges, type HoldsByHost } from "../cluster/plan/unfinished/holds.ts";
+import { outlineOf, type RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import { RUNS_COUNTED } from "../cluster/run/earlier/typical-duration.ts";
+import { copyAlways, type EditMap } from "../cluster/run/model/edit-maps.ts";
+import { begin, evolve } from "../cluster/run/model/evolve-run.ts";
+import { applyFact, type FactEvent, learnFromRun } from "../cluster/run/model/facts.ts";
+import { updateRanWithout } from "../cluster/run/model/ran-without.ts";
+import type { Run } from "../cluster/run/model/run.ts";
+import type { RunEvent } from "../cluster/run/model/run-events.ts";
 import { numberOf } from "../journal/chain.ts";
-import type { ListedMember } from "../observations/layout/read-layout.ts";
-import { isOrderId, ORDER, type OrderEvent } from "../orders/order-events.ts";
-import { isRollHalf } from "../plan/drain/roll-halves.ts";
-import { type DrainRecord, type Facts, noFacts } from "../plan/plan-types.ts";
-import { applyHoldChanges, type HoldsByHost } from "../plan/unfinished/holds.ts";
-import { outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
-import { RUNS_COUNTED } from "../run/earlier/typical-duration.ts";
-import { copyAlways, type EditMap } from "../run/model/edit-maps.ts";
-import { begin, evolve } from "../run/model/evolve-run.ts";
-import { applyFact, type FactEvent, learnFromRun } from "../run/model/facts.ts";
-import { updateRanWithout } from "../run/model/ran-without.ts";
-import type { Run } from "../run/model/run.ts";
-import type { RunEvent } from "../run/model/run-events.ts";
-import { evolveUps, NO_UPS_STATE, UPS_LOG, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
-import { learnDrains } from "./drained-hosts.ts";
+import { applyBootEvent, learnFromBoots } from "./desired-state/boot-record.ts";
+import { learnWantedFromOrder, learnWantedFromRun, learnWantedFromUps } from "./desired-state/learn-wanted.ts";
+import type { BootEvent, WantedRecord, WantedRecords } from "./desired-state/wanted-record.ts";
+import { forgetRunning, NO_WANTED_RECORD } from "./desired-state/wanted-record.ts";
 import { finishRenames, learnFromEdit, type NodeEdits } from "./file-edits.ts";
 import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
-import { type HostChanges, learnChangesFromFact, learnChangesFromOrder, learnChangesFromRun } from "./host-changes.ts";
-import { isKnown, newerType } from "./known-events.ts";
-import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
+import { learnDrains } from "./jobs/drained-hosts.ts";
+import {
+  type HostChanges,
+  learnChangesFromFact,
+  learnChangesFromOrder,
+  learnChangesFromRun,
+} from "./jobs/host-changes.ts";
+import { isOrderId, ORDER, type OrderEvent } from "./jobs/order-events.ts";
 import {
   applyOrderEvent,
   applyRunChange,
@@ -47,9 +48,13 @@ import {
   forgetOldOrders,
   type StoredOrders,
   settleOrderCommand,
-} from "./order-projection.ts";
+} from "./jobs/order-projection.ts";
+import { listOrdersInUse } from "./jobs/unfinished-orders.ts";
+import { isKnown, newerType } from "./known-events.ts";
+import { applyMuteEvent, type Mute, type MuteEvent } from "./mutes.ts";
+import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
 import { countResult, type RunResults } from "./run-results.ts";
-import { listOrdersInUse } from "./unfinished-orders.ts";
+import { evolveUps, NO_UPS_STATE, UPS_LOG, type UpsEvent, type UpsState } from "./ups-state.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
 export type InventoryEvent = { readonly atMs: number; readonly who: string } & NodeEdits &

@@ -1,5 +1,5 @@
 /** How many runs of a cluster have ended, and how: for metrics, which count what lists no longer remember. Pure. */
-import type { RunOutline } from "../run/earlier/run-outline.ts";
+import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
 
 export type RunResult = "done" | "failed" | "aborted";
 

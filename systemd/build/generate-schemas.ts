@@ -6,8 +6,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
-import { alertRules } from "../../controller/metrics/monitoring/alerts.ts";
-import { dashboard } from "../../controller/metrics/monitoring/dashboard.ts";
+import { alertRules } from "../../controller/api/metrics/monitoring/alerts.ts";
+import { dashboard } from "../../controller/api/metrics/monitoring/dashboard.ts";
 import { clusterFileSchema } from "../../shared/cluster/schema.ts";
 import { shortSchema } from "../../shared/definition/schema/short-schema.ts";
 import { definitionSchema } from "../../shared/definition/schema.ts";

@@ -3,21 +3,21 @@
 import { readFileSync } from "node:fs";
 import protobuf from "protobufjs";
 import { z } from "zod";
+import type { Route } from "../../controller/api/http/routes/route.ts";
+import { sessionRoutes } from "../../controller/api/http/routes/session-routes.ts";
+import { ROUTES } from "../../controller/api/http/routes/table.ts";
+import { watchRoutes } from "../../controller/api/http/routes/watch-routes.ts";
 import type { OrderState, OrderStepState } from "../../controller/api/messages/order-message.ts";
 import type { RunState } from "../../controller/api/messages/run-message.ts";
 import type { RunStepState } from "../../controller/api/messages/step-message.ts";
-import type { ApprovalLife } from "../../controller/approvals/approval.ts";
-import type { AutostartDecision } from "../../controller/autostart/decide-autostart.ts";
-import type { Route } from "../../controller/http/routes/route.ts";
-import { sessionRoutes } from "../../controller/http/routes/session-routes.ts";
-import { ROUTES } from "../../controller/http/routes/table.ts";
-import { watchRoutes } from "../../controller/http/routes/watch-routes.ts";
-import type { Power } from "../../controller/orders/order-events.ts";
-import type { ClusterState } from "../../controller/plan/node-states.ts";
-import type { DrainedHost, PlannedNode } from "../../controller/plan/plan-types.ts";
-import type { RunPhase } from "../../controller/run/model/run.ts";
-import type { PowerSource } from "../../controller/ups/nut-protocol.ts";
-import type { UpsState } from "../../controller/ups/ups-state.ts";
+import type { ApprovalLife } from "../../controller/cluster/approvals/approval.ts";
+import type { ClusterState } from "../../controller/cluster/plan/node-states.ts";
+import type { DrainedHost, PlannedNode } from "../../controller/cluster/plan/plan-types.ts";
+import type { RunPhase } from "../../controller/cluster/run/model/run.ts";
+import type { AutostartDecision } from "../../controller/jobs/power/autostart/decide-autostart.ts";
+import type { PowerSource } from "../../controller/jobs/power/ups/nut-protocol.ts";
+import type { Power } from "../../controller/store/jobs/order-events.ts";
+import type { UpsState } from "../../controller/store/ups-state.ts";
 import { PROTO_FOLDER } from "../../shared/wire/load-proto.ts";
 
 /** Lists the values of a type; one that is missing or foreign does not compile. */
@@ -220,7 +220,7 @@ function fieldSchema({ parent, name, type, resolvedType }: protobuf.Field, refer
 }
 
 const text = (description: string) => ({ type: "string", description });
-/** As controller/http/problem.ts writes it. */
+/** As controller/api/http/problem.ts writes it. */
 const PROBLEM = {
   type: "object",
   description: "An error, as RFC 9457 describes it.",

@@ -1,6 +1,6 @@
 /** Stands in for the agents of AtScale clusters: they report, answer probes, and stop and start their nodes at once. */
 
-import { probesOf } from "../../controller/plan/required-probes.ts";
+import { probesOf } from "../../controller/cluster/plan/required-probes.ts";
 import type { Bus } from "../../shared/bus/bus.ts";
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import { encodeObservation, type Yield } from "../../shared/state/observation.ts";

@@ -7,7 +7,7 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { fileURLToPath } from "node:url";
 import { type Browser, chromium } from "playwright-core";
-import { readPages } from "../../controller/http/pages.ts";
+import { readPages } from "../../controller/api/http/pages.ts";
 import { sumSpans } from "../../shared/timeline/spans.ts";
 import { FLEET_TYPES, type FleetMethod } from "../../shared/wire/fleet-client.ts";
 import { normalizeMessage } from "../../shared/wire/load-proto.ts";

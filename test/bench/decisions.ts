@@ -3,19 +3,20 @@
  * scheduler and the observations are the real ones. Agents and journal answer from memory, after a time as on real hosts: what is measured is
  * deciding. Waiting takes no time, and working takes the CPU time that it needs: the result does not depend on what else the machine does.
  */
-import type { Agents, ProbeRequest, WireCommand } from "../../controller/agents/agents.ts";
-import { ProbeScheduler } from "../../controller/agents/probe-scheduler.ts";
-import { ROLL_CALL_PROBE } from "../../controller/observations/node-evaluation.ts";
+
+import { ROLL_CALL_PROBE } from "../../controller/cluster/observations/node-evaluation.ts";
 import {
   emptyObservations,
   freshObservations,
   recordObservation,
-} from "../../controller/observations/observation-store.ts";
-import { RunExecutor } from "../../controller/orchestrator/execution/run-executor.ts";
-import { plan } from "../../controller/plan/create-plan.ts";
-import { encodePlan } from "../../controller/plan/journalled-plan.ts";
-import { noFacts } from "../../controller/plan/plan-types.ts";
-import { begin } from "../../controller/run/model/evolve-run.ts";
+} from "../../controller/cluster/observations/observation-store.ts";
+import { plan } from "../../controller/cluster/plan/create-plan.ts";
+import { encodePlan } from "../../controller/cluster/plan/journalled-plan.ts";
+import { noFacts } from "../../controller/cluster/plan/plan-types.ts";
+import { begin } from "../../controller/cluster/run/model/evolve-run.ts";
+import type { Agents, ProbeRequest, WireCommand } from "../../controller/runtime/agents/agents.ts";
+import { ProbeScheduler } from "../../controller/runtime/agents/probe-scheduler.ts";
+import { RunExecutor } from "../../controller/runtime/execution/run-executor.ts";
 import type { Clock } from "../../shared/clock.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { readDefinition } from "../../shared/definition/load-definition.ts";

@@ -6,10 +6,10 @@ import {
   emptyObservations,
   freshObservations,
   recordObservation,
-} from "../../controller/observations/observation-store.ts";
-import { needsOf } from "../../controller/orders/needs.ts";
-import { decideOkToStop, findClustersOn } from "../../controller/orders/ok-to-stop.ts";
-import { noFacts } from "../../controller/plan/plan-types.ts";
+} from "../../controller/cluster/observations/observation-store.ts";
+import { noFacts } from "../../controller/cluster/plan/plan-types.ts";
+import { needsOf } from "../../controller/cluster/related/needs.ts";
+import { decideOkToStop, findClustersOn } from "../../controller/cluster/related/ok-to-stop.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";

@@ -1,7 +1,8 @@
 /** npm run bench -- paths: the CPU time in which a controller proves its paths to 5,000 hosts. One real agent answers for all, each time on a new TLS connection. */
-import { connectAgents } from "../../controller/agents/agents.ts";
-import { provePaths } from "../../controller/agents/prove-paths.ts";
-import { emptyObservations, recordHeartbeat } from "../../controller/observations/observation-store.ts";
+
+import { emptyObservations, recordHeartbeat } from "../../controller/cluster/observations/observation-store.ts";
+import { connectAgents } from "../../controller/runtime/agents/agents.ts";
+import { provePaths } from "../../controller/runtime/agents/prove-paths.ts";
 import { systemClock as clock } from "../../shared/clock.ts";
 import { Certificates } from "../../shared/identity/certificates.ts";
 import { TestFleet } from "../security/fleet.ts";

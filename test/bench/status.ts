@@ -4,10 +4,10 @@
  */
 
 import { statusView } from "../../controller/api/messages/status-message.ts";
-import { recordHeartbeat, recordObservation } from "../../controller/observations/observation-store.ts";
-import { OrderRegistry } from "../../controller/orchestrator/orders/order-registry.ts";
-import { Orders } from "../../controller/orchestrator/orders/orders.ts";
-import { RunRegistry } from "../../controller/orchestrator/run-registry.ts";
+import { recordHeartbeat, recordObservation } from "../../controller/cluster/observations/observation-store.ts";
+import { OrderRegistry } from "../../controller/jobs/engine/order-registry.ts";
+import { Orders } from "../../controller/jobs/engine/orders.ts";
+import { RunRegistry } from "../../controller/runtime/run-registry.ts";
 import { applyEvent, emptyState } from "../../controller/store/projection.ts";
 import { silentLogger } from "../../shared/log.ts";
 import { FakeOffice } from "../controller/api/fake-orchestrator.ts";

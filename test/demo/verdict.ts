@@ -2,7 +2,7 @@
  * Evaluates the demo from the simulator's own files alone; Muster's statements count only if these confirm them.
  */
 
-import type { WorldSummary } from "../../controller/simulator/products/atscale/world/summary.ts";
+import type { WorldSummary } from "../../controller/rehearsal/simulator/products/atscale/world/summary.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { MusterWay } from "./muster-way.ts";
 import { say, sayUnder } from "./screen.ts";

@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { type Evidence, saveEvidence } from "../../controller/cli/rehearsal/rehearsal-result.ts";
 import { freeNetwork } from "../../controller/rehearsal/network.ts";
-import type { WorldConfig } from "../../controller/simulator/products/atscale/config.ts";
-import { COMMANDS, installRoot } from "../../controller/simulator/products/atscale/paths.ts";
-import { startWorld } from "../../controller/simulator/products/atscale/start.ts";
-import type { WorldSummary } from "../../controller/simulator/products/atscale/world/summary.ts";
-import { readState } from "../../controller/simulator/records.ts";
+import type { WorldConfig } from "../../controller/rehearsal/simulator/products/atscale/config.ts";
+import { COMMANDS, installRoot } from "../../controller/rehearsal/simulator/products/atscale/paths.ts";
+import { startWorld } from "../../controller/rehearsal/simulator/products/atscale/start.ts";
+import type { WorldSummary } from "../../controller/rehearsal/simulator/products/atscale/world/summary.ts";
+import { readState } from "../../controller/rehearsal/simulator/records.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { say, sayUnder } from "./screen.ts";
 

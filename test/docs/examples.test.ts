@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import type { z } from "zod";
-import { connectSiteChecks } from "../../controller/orchestrator/site-checks/ask-site.ts";
+import { connectSiteChecks } from "../../controller/runtime/site-checks/ask-site.ts";
 import { clusterFileSchema } from "../../shared/cluster/schema.ts";
 import { agentConfigSchema } from "../../shared/config/agent.ts";
 import { controllerConfigSchema } from "../../shared/config/controller.ts";

@@ -16,7 +16,7 @@ test("every parser of output has a target", () => {
 test("every file that reads YAML has a target", () => {
   const reads = /\b(?:readDocument|inspectDocument|parseYaml)\(/;
   const readingYaml = sources.filter(
-    (file) => !/^(shared\/document|controller\/(rehearsal|simulator))\//.test(file) && reads.test(read(file)),
+    (file) => !/^(shared\/document|controller\/rehearsal)\//.test(file) && reads.test(read(file)),
   );
   expect(Object.keys(loaders)).toEqual(expect.arrayContaining(readingYaml));
 });

@@ -5,9 +5,9 @@
 
 import { appendFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { faults as ofAtscale } from "../../controller/simulator/products/atscale/world/faults.ts";
-import { faults as ofOcient } from "../../controller/simulator/products/ocient/world/faults.ts";
-import { faults as ofSingleStore } from "../../controller/simulator/products/singlestore/world/faults.ts";
+import { faults as ofAtscale } from "../../controller/rehearsal/simulator/products/atscale/world/faults.ts";
+import { faults as ofOcient } from "../../controller/rehearsal/simulator/products/ocient/world/faults.ts";
+import { faults as ofSingleStore } from "../../controller/rehearsal/simulator/products/singlestore/world/faults.ts";
 import { openHistorySite, PRODUCTS, type Product } from "../simulation/histories/history-site.ts";
 import { EXCEPTIONS, HARMLESS } from "./expectations.ts";
 import { modelServes } from "./model-serves.ts";

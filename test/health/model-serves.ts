@@ -1,8 +1,8 @@
 /** Whether a client could use all the data, by the simulator's own state. */
 
-import { dataAvailable, quorumReady } from "../../controller/simulator/products/ocient/world/availability.ts";
-import { isReady } from "../../controller/simulator/products/ocient/world/scene.ts";
-import { isRecovered } from "../../controller/simulator/products/singlestore/world/cluster.ts";
+import { dataAvailable, quorumReady } from "../../controller/rehearsal/simulator/products/ocient/world/availability.ts";
+import { isReady } from "../../controller/rehearsal/simulator/products/ocient/world/scene.ts";
+import { isRecovered } from "../../controller/rehearsal/simulator/products/singlestore/world/cluster.ts";
 import type { Product } from "../simulation/histories/history-site.ts";
 import type { AtscaleHosts } from "../simulation/products/atscale.ts";
 import type { ProductWorld } from "../simulation/products/model.ts";

@@ -5,8 +5,8 @@
 import { setTimeout as after } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { metricsText } from "../../controller/api/metrics/metrics-text.ts";
 import { PROBLEMS, type ProblemCode } from "../../controller/health/problems.ts";
-import { metricsText } from "../../controller/metrics/metrics-text.ts";
 import { ONE_ENGINE } from "../scenarios/atscale-clusters.ts";
 import { buildSite } from "../scenarios/unfinished/site.ts";
 import type { AnyHosts } from "../simulation/products/any-product.ts";

@@ -2,7 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import { expect, test } from "vitest";
-import { canDrain } from "../../controller/plan/drain/roll-halves.ts";
+import { canDrain } from "../../controller/cluster/plan/drain/roll-halves.ts";
 import { VERBS } from "../simulation/changes/changed-run.ts";
 import { CHANGES, drawRollout, playTable } from "../simulation/changes/table.ts";
 import { dice } from "../simulation/kernel/dice.ts";

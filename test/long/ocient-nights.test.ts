@@ -1,6 +1,6 @@
 /**
  * Less common cases of Ocient with the real controller, agents and processes: graceful stops, half-finished states, refusals. Judged by the
- * simulator's own logs of commands and harm; test/controller/run/ocient covers every branch with a virtual clock.
+ * simulator's own logs of commands and harm; test/controller/cluster/run/ocient covers every branch with a virtual clock.
  */
 import { expect, test } from "vitest";
 import { OC_FOUR } from "../scenarios/ocient-clusters.ts";

@@ -1,6 +1,6 @@
 /**
  * Starts, stops and rolls Ocient with the real controller and agents. Judged by the simulator's own logs of commands and harm.
- * Covers what needs real processes; test/controller/run/ocient covers every branch with a virtual clock.
+ * Covers what needs real processes; test/controller/cluster/run/ocient covers every branch with a virtual clock.
  */
 import { expect, test } from "vitest";
 import type { Run as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";

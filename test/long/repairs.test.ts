@@ -1,9 +1,9 @@
 /** What a rehearsal promises, for every fault of the products' simulators, in virtual time: clear it, continue, and the run ends well. */
 import { describe, expect, test } from "vitest";
-import { choicesOf } from "../../controller/run/pause-options.ts";
-import { faults as atscale } from "../../controller/simulator/products/atscale/world/faults.ts";
-import { faults as ocient } from "../../controller/simulator/products/ocient/world/faults.ts";
-import { faults as singlestore } from "../../controller/simulator/products/singlestore/world/faults.ts";
+import { choicesOf } from "../../controller/cluster/run/pause-options.ts";
+import { faults as atscale } from "../../controller/rehearsal/simulator/products/atscale/world/faults.ts";
+import { faults as ocient } from "../../controller/rehearsal/simulator/products/ocient/world/faults.ts";
+import { faults as singlestore } from "../../controller/rehearsal/simulator/products/singlestore/world/faults.ts";
 import type { Fleet } from "../simulation/cases/fleet.ts";
 import { atscaleScene, ocientScene, singlestoreScene } from "../simulation/cases/scenes.ts";
 import { writeCluster } from "../simulation/products/model.ts";

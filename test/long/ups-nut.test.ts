@@ -1,6 +1,6 @@
 /** Against the real Network UPS Tools from .tools/nut. */
 import { expect, onTestFinished, test } from "vitest";
-import { NutClient } from "../../controller/orchestrator/ups/nut-client.ts";
+import { NutClient } from "../../controller/jobs/power/ups/nut-client.ts";
 import { upsSchema } from "../../shared/config/ups.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { runMuster } from "../security/command-line.ts";

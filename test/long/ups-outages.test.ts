@@ -1,11 +1,11 @@
 /** Power cuts in which something else happens too, in virtual time. */
 import { expect, test } from "vitest";
-import { finishRestore } from "../../controller/orchestrator/orchestrator.ts";
+import { finishRestore } from "../../controller/server/orchestrator.ts";
 import { decodeState, type EventStore, encodeState } from "../../controller/store/event-store.ts";
 import { applyEvent, emptyState } from "../../controller/store/projection.ts";
-import { isArmed, UPS_LOG } from "../../controller/ups/ups-state.ts";
+import { isArmed, UPS_LOG } from "../../controller/store/ups-state.ts";
 import { silentLogger } from "../../shared/log.ts";
-import { NODES, openSite } from "../controller/ups/site.ts";
+import { NODES, openSite } from "../controller/jobs/power/ups/site.ts";
 
 test("without a runtime, flapping adds up to onBatteryFor and causes one stop and one start", async () => {
   const { upsd, hold, ran, running, reach } = await openSite({ settings: { onlineFor: "20s" } });

@@ -1,6 +1,6 @@
 /** The cases of the products' discovery that their labs do not have. */
 import { describe, expect, test } from "vitest";
-import { listDiscoveryProbes, probesOf } from "../../controller/plan/required-probes.ts";
+import { listDiscoveryProbes, probesOf } from "../../controller/cluster/plan/required-probes.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";
 import { ProbeError } from "../../shared/state/failure-code.ts";
 import { createServer, type SurveyedHost, surveySite } from "../support/surveyed-site.ts";

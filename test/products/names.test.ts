@@ -27,7 +27,8 @@ const NAMES: Readonly<Record<string, RegExp>> = {
 
 /** Its definition and parsers, and its simulator. */
 const isOwn = (file: string, product: string) =>
-  file.startsWith(`shared/products/${product}/`) || file.startsWith(`controller/simulator/products/${product}/`);
+  file.startsWith(`shared/products/${product}/`) ||
+  file.startsWith(`controller/rehearsal/simulator/products/${product}/`);
 
 /** Quotes expressions of released definitions, to recognise users' copies of them. */
 const MIGRATION = "shared/definition/validation/earlier-forms.ts";

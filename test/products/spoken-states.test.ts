@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { spokenState } from "../../controller/plan/node-states.ts";
+import { spokenState } from "../../controller/cluster/plan/node-states.ts";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
 

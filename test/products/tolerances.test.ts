@@ -1,8 +1,8 @@
 /** How many more nodes may fail, as the console words it, for the products without a plain majority. */
 import { expect, test } from "vitest";
+import { nodeStateNow } from "../../controller/cluster/plan/node-states.ts";
+import { probesReadBy } from "../../controller/cluster/plan/required-probes.ts";
 import { listQuorums, listTolerances } from "../../controller/health/quorums.ts";
-import { nodeStateNow } from "../../controller/plan/node-states.ts";
-import { probesReadBy } from "../../controller/plan/required-probes.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";

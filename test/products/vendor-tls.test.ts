@@ -5,7 +5,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { runProbe } from "../../agent/probes/run-probe.ts";
-import { sqlPort } from "../../controller/simulator/products/singlestore/sql-port.ts";
+import { sqlPort } from "../../controller/rehearsal/simulator/products/singlestore/sql-port.ts";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
 import type { Yield } from "../../shared/state/observation.ts";

@@ -23,7 +23,7 @@ proto.resolveAll();
 addProto(proto);
 await addPrograms();
 await addFiles();
-if (existsSync("controller/http")) await addRoutes();
+if (["controller/api/http", "controller/http"].some(existsSync)) await addRoutes();
 await addRehearsal();
 const { EXIT } = await load("controller/cli/context/exit-codes.ts", "controller/cli/shell/exit-codes.ts");
 add("exit codes", Object.values(EXIT).map(String));
@@ -86,7 +86,7 @@ async function addFiles(): Promise<void> {
     "agent.yaml": (await load("shared/config/agent.ts")).agentConfigSchema,
     "controller.yaml": (await load("shared/config/controller.ts")).controllerConfigSchema,
     "cluster file": (await load("shared/cluster/schema.ts")).clusterFileSchema,
-    capture: (await load("controller/plan/capture-file.ts")).captureSchema,
+    capture: (await load("controller/cluster/plan/capture-file.ts", "controller/plan/capture-file.ts")).captureSchema,
     definition: (await load("shared/definition/schema.ts", "shared/procedure/schema.ts")).definitionSchema,
   };
   for (const [file, schema] of Object.entries(schemas))

@@ -1,7 +1,7 @@
 /** The simulated cluster behind proxies whose journal a release has recorded. See test/fixtures/released/README.md. */
 import { join } from "node:path";
-import type { Orchestrator } from "../../controller/orchestrator/orchestrator.ts";
-import { encodePlan } from "../../controller/plan/journalled-plan.ts";
+import { encodePlan } from "../../controller/cluster/plan/journalled-plan.ts";
+import type { Orchestrator } from "../../controller/server/orchestrator.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { type Flaws, sound } from "../simulation/bugs/flaws.ts";
 import { PatchDesk } from "../simulation/cases/patch-desk.ts";

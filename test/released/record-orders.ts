@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { brotliCompressSync } from "node:zlib";
+import type { PlanOptions } from "../../controller/cluster/plan/plan-types.ts";
 import { JOURNAL_STREAM, SNAPSHOT_STREAM } from "../../controller/journal/streams.ts";
-import type { PlanOptions } from "../../controller/plan/plan-types.ts";
 import { writeSharedCluster } from "../simulation/cases/shared-hosts.ts";
 import { SimUpsd } from "../simulation/controllers/upsd.ts";
 import type { SimDisk } from "../simulation/hosts/disk.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { brotliCompressSync } from "node:zlib";
 import { JOURNAL_STREAM, SNAPSHOT_STREAM } from "../../controller/journal/streams.ts";
-import { rehearsedDefinition } from "../../controller/simulator/any-product/rehearsed-definition.ts";
+import { rehearsedDefinition } from "../../controller/rehearsal/simulator/any-product/rehearsed-definition.ts";
 import { readDefinition } from "../../shared/definition/load-definition.ts";
 import { dice } from "../simulation/kernel/dice.ts";
 import { Operator } from "../simulation/operator.ts";

@@ -12,8 +12,8 @@ import { offlinePlan } from "../../controller/cli/offline/offline-plan.ts";
 import { renderRunbook } from "../../controller/cli/output/plan/render-runbook.ts";
 import { judge } from "../../controller/rehearsal/judge.ts";
 import { freeNetwork } from "../../controller/rehearsal/network.ts";
-import { sysroot } from "../../controller/simulator/files.ts";
-import { startWorld } from "../../controller/simulator/products/atscale/start.ts";
+import { sysroot } from "../../controller/rehearsal/simulator/files.ts";
+import { startWorld } from "../../controller/rehearsal/simulator/products/atscale/start.ts";
 import { followRunbook, type Typed } from "../support/follow-runbook.ts";
 
 const ROLES = { c1: "coordinator", e1: "engine", e2: "engine", q1: "query-engine", q2: "query-engine" } as const;

@@ -1,10 +1,10 @@
 /** What people and programs read when a run of the three products meets a fault, and when it meets none. */
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { finishedNotices } from "../../controller/api/notifications/notices.ts";
 import { summaryLines } from "../../controller/cli/output/plan/plan-summary.ts";
-import { finishedNotices } from "../../controller/notifications/notices.ts";
-import { outlineOf } from "../../controller/run/earlier/run-outline.ts";
-import { openDesk } from "../controller/run/attended/desk.ts";
+import { outlineOf } from "../../controller/cluster/run/earlier/run-outline.ts";
+import { openDesk } from "../controller/cluster/run/attended/desk.ts";
 import { Fleet } from "../simulation/cases/fleet.ts";
 import { type Hosts, listRows, type Row, TABLES, type Table } from "../simulation/choices/rows.ts";
 import { AtscaleHosts } from "../simulation/products/atscale.ts";

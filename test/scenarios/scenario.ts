@@ -7,7 +7,7 @@ import { seen } from "../../agent/probes/probe-answer.ts";
 import { fleetHandlers } from "../../controller/api/fleet-service.ts";
 import { localCalls } from "../../controller/api/local-calls.ts";
 import { findRepeated, type RecordedCommand } from "../../controller/rehearsal/judge.ts";
-import { printConfig } from "../../controller/simulator/products/atscale/world/wanted.ts";
+import { printConfig } from "../../controller/rehearsal/simulator/products/atscale/world/wanted.ts";
 import type { ProbeDefinition } from "../../shared/definition/schema.ts";
 import { LOCAL } from "../../shared/identity/caller.ts";
 import { silentLogger } from "../../shared/log.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { PlanDocument } from "../../controller/cli/output/plan/plan-document.ts";
 import { renderExplain } from "../../controller/cli/output/run/render-explain.ts";
-import { latestObservations } from "../../controller/observations/observation-store.ts";
+import { latestObservations } from "../../controller/cluster/observations/observation-store.ts";
 import { ocientScene, singlestoreScene } from "../simulation/cases/scenes.ts";
 import { loadBundled, writeCluster } from "../simulation/products/model.ts";
 import { modelFleet, openCli } from "./drain/virtual-cli.ts";

@@ -1,6 +1,6 @@
 /** A real Prometheus judges the roll of a real controller. */
 import { expect, test } from "vitest";
-import { connectSiteChecks } from "../../controller/orchestrator/site-checks/ask-site.ts";
+import { connectSiteChecks } from "../../controller/runtime/site-checks/ask-site.ts";
 import { findTool } from "../support/monitoring-tools.ts";
 import { startPrometheus } from "../support/prometheus.ts";
 import { rehearsed } from "../support/rehearsed.ts";

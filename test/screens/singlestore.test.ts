@@ -7,7 +7,7 @@ import { renderExplain } from "../../controller/cli/output/run/render-explain.ts
 import { renderRunLine } from "../../controller/cli/output/run/run-line.ts";
 import { renderRunTree } from "../../controller/cli/output/run/run-tree.ts";
 import type { TextStyle } from "../../controller/cli/output/text/style.ts";
-import type { PlanOptions } from "../../controller/plan/plan-types.ts";
+import type { PlanOptions } from "../../controller/cluster/plan/plan-types.ts";
 import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { WH_PROD } from "../scenarios/singlestore-clusters.ts";

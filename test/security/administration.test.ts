@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { restoreBackup } from "../../controller/backup/restore-backup.ts";
+import { restoreBackup } from "../../controller/runtime/backup/restore-backup.ts";
 import { controllerConfigSchema } from "../../shared/config/controller.ts";
 import { logIn, makeToken, runMuster } from "./command-line.ts";
 import { PATIENTLY, TestFleet } from "./fleet.ts";

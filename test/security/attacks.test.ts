@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { ChannelCredentials } from "@grpc/grpc-js";
 import { connect, type NatsConnection } from "nats";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { FleetIdentity } from "../../controller/identity/fleet-identity.ts";
+import { FleetIdentity } from "../../controller/access/fleet-identity.ts";
 import { JOURNAL_STREAM } from "../../controller/journal/streams.ts";
 import { joinFleet } from "../../shared/identity/join-fleet.ts";
 import { encodeObservation, type Observation } from "../../shared/state/observation.ts";

@@ -1,7 +1,7 @@
 /** The HTTP API of a real fleet, over TLS: who gets in, with a certificate or a session, and what a standby answers. */
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { METRICS_CONTENT_TYPE } from "../../controller/metrics/exposition.ts";
+import { METRICS_CONTENT_TYPE } from "../../controller/api/metrics/exposition.ts";
 import { ask, cookieOf } from "../support/http-client.ts";
 import { findTool } from "../support/monitoring-tools.ts";
 import { PATIENTLY, TestFleet } from "./fleet.ts";

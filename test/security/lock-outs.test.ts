@@ -6,7 +6,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { FleetIdentity } from "../../controller/identity/fleet-identity.ts";
+import { FleetIdentity } from "../../controller/access/fleet-identity.ts";
 import { neededProgram } from "../../controller/rehearsal/programs.ts";
 import { joinFleet } from "../../shared/identity/join-fleet.ts";
 import { LIMITS } from "../../shared/limits.ts";

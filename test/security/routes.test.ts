@@ -7,7 +7,7 @@ import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { findNatsServer } from "../../controller/rehearsal/find-nats-server.ts";
-import { formatGroupSettings } from "../../controller/replication/local-nats.ts";
+import { formatGroupSettings } from "../../controller/runtime/replication/local-nats.ts";
 import { freePorts } from "../support/nats.ts";
 import { PATIENTLY, TestFleet } from "./fleet.ts";
 

@@ -8,9 +8,9 @@ import { join } from "node:path";
 /** Their long tests run in the second stage. Only `npm run long` runs the other long tests. */
 export const GUARANTEES = [
   // Crashes
-  "test/controller/run/behaviour/crash.test.ts",
-  "test/controller/run/ocient/halfway.test.ts",
-  "test/controller/run/singlestore/halfway.test.ts",
+  "test/controller/cluster/run/behaviour/crash.test.ts",
+  "test/controller/cluster/run/ocient/halfway.test.ts",
+  "test/controller/cluster/run/singlestore/halfway.test.ts",
   "test/simulation/crash-points.test.ts",
   "test/scenarios/atscale-crash.test.ts",
   "test/agent/api/agent.test.ts",
@@ -19,8 +19,8 @@ export const GUARANTEES = [
   // The order
   "test/states/sample.test.ts",
   // Pauses
-  "test/controller/run/behaviour/operator-requests.test.ts",
-  "test/controller/run/behaviour/checks.test.ts",
+  "test/controller/cluster/run/behaviour/operator-requests.test.ts",
+  "test/controller/cluster/run/behaviour/checks.test.ts",
   "test/scenarios/atscale-halfway.test.ts",
   // Access
   "test/security/lock-outs.test.ts",
@@ -45,10 +45,10 @@ export const DEFERRED = [
   "test/simulation/",
   "test/security/",
   "test/released/",
-  "test/controller/autostart/",
-  "test/controller/ups/",
-  "test/controller/run/ocient/halfway.test.ts",
-  "test/controller/run/singlestore/halfway.test.ts",
+  "test/controller/jobs/power/autostart/",
+  "test/controller/jobs/power/ups/",
+  "test/controller/cluster/run/ocient/halfway.test.ts",
+  "test/controller/cluster/run/singlestore/halfway.test.ts",
   "test/agent/api/agent.test.ts",
 ];
 

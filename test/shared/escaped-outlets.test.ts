@@ -5,10 +5,10 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { execa } from "execa";
 import { expect, test } from "vitest";
-import { callOutside } from "../../controller/agents/call-outside.ts";
 import { escapeOutput } from "../../controller/cli/context/escape-output.ts";
 import { processTerminal } from "../../controller/cli/context/terminal.ts";
 import { paint } from "../../controller/cli/output/text/style.ts";
+import { callOutside } from "../../controller/runtime/agents/call-outside.ts";
 
 const TYPED = "a\u009b\u202e";
 const SHOWN = String.raw`a\u009b\u202e`;

@@ -2,10 +2,10 @@
 import { Command } from "commander";
 import { execaSync } from "execa";
 import { expect, test } from "vitest";
+import { planOptions as optionsSchema } from "../../controller/api/http/routes/inputs.ts";
 import { decodePlanOptions, encodePlanOptions } from "../../controller/api/messages/plan-options.ts";
 import { addPlanFlags, planOptions } from "../../controller/cli/commands/plan-flags.ts";
 import { linkPlan, optionsIn } from "../../controller/console/plan/plan-options.ts";
-import { planOptions as optionsSchema } from "../../controller/http/routes/inputs.ts";
 import { collectOptions, OPTION_ROWS, typeOptions } from "../../shared/plan-options.ts";
 import { FLEET_TYPES } from "../../shared/wire/fleet-client.ts";
 

@@ -1,7 +1,7 @@
 /** The person beside a manual or stepwise run: types each shown command once, confirms it where asked, and gives each go-ahead. */
-import { mayFail, needsConfirmation, offerConfirmation } from "../../controller/run/attended/person-word.ts";
-import { listShown } from "../../controller/run/model/evolve-manual.ts";
-import { GO_AHEAD, getActingNode, type Run, type ShownCommand } from "../../controller/run/model/run.ts";
+import { mayFail, needsConfirmation, offerConfirmation } from "../../controller/cluster/run/attended/person-word.ts";
+import { listShown } from "../../controller/cluster/run/model/evolve-manual.ts";
+import { GO_AHEAD, getActingNode, type Run, type ShownCommand } from "../../controller/cluster/run/model/run.ts";
 import { splitTypedLine } from "../support/typed-commands.ts";
 import type { Dice } from "./kernel/dice.ts";
 import type { Stage } from "./stage.ts";

@@ -1,10 +1,10 @@
 /** Faults in the decisions of runs that storms found, each as a single case. */
 
 import { expect, test, vi } from "vitest";
-import { TRY_AGAIN_MS } from "../../controller/agents/command-delivery.ts";
+import { choicesOf } from "../../controller/cluster/run/pause-options.ts";
+import type { Lease } from "../../controller/journal/leadership/lease.ts";
 import { JOURNAL_STREAM } from "../../controller/journal/streams.ts";
-import type { Lease } from "../../controller/leadership/lease.ts";
-import { choicesOf } from "../../controller/run/pause-options.ts";
+import { TRY_AGAIN_MS } from "../../controller/runtime/agents/command-delivery.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { OC_SMALL } from "../scenarios/ocient-clusters.ts";
 import { done } from "./cases/checks.ts";

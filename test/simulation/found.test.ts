@@ -2,10 +2,10 @@
  * Bugs that the simulation found, each with the smallest run that shows it.
  */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { listAttempts } from "../../controller/cluster/plan/unfinished/changes.ts";
+import { choicesOf } from "../../controller/cluster/run/pause-options.ts";
 import { JOURNAL_STREAM } from "../../controller/journal/streams.ts";
-import { Leadership } from "../../controller/orchestrator/leadership.ts";
-import { listAttempts } from "../../controller/plan/unfinished/changes.ts";
-import { choicesOf } from "../../controller/run/pause-options.ts";
+import { Leadership } from "../../controller/runtime/leadership.ts";
 import { SiteTasks } from "./hosts/site-tasks.ts";
 import { dice } from "./kernel/dice.ts";
 import { Operator } from "./operator.ts";

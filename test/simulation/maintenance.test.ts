@@ -2,7 +2,7 @@
  * Patroni enters maintenance mode during a restart: the leader must not be stopped in it. Judged by the world's log of harm.
  */
 import { expect, test } from "vitest";
-import { decide } from "../../controller/run/decide/decide-run.ts";
+import { decide } from "../../controller/cluster/run/decide/decide-run.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { type Flaws, sound, soundController } from "./bugs/flaws.ts";
 import { dice } from "./kernel/dice.ts";

@@ -1,9 +1,9 @@
-import type { Orchestrator } from "../../controller/orchestrator/orchestrator.ts";
-import type { RunRecord } from "../../controller/orchestrator/orchestrator-api.ts";
-import type { Plan } from "../../controller/plan/plan-types.ts";
-import type { RunOutline } from "../../controller/run/earlier/run-outline.ts";
-import type { OperatorRequest } from "../../controller/run/operator-request.ts";
-import { choicesOf } from "../../controller/run/pause-options.ts";
+import type { RunRecord } from "../../controller/api/orchestrator-api.ts";
+import type { Plan } from "../../controller/cluster/plan/plan-types.ts";
+import type { RunOutline } from "../../controller/cluster/run/earlier/run-outline.ts";
+import type { OperatorRequest } from "../../controller/cluster/run/operator-request.ts";
+import { choicesOf } from "../../controller/cluster/run/pause-options.ts";
+import type { Orchestrator } from "../../controller/server/orchestrator.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { describeError } from "../../shared/text.ts";
 import { readVerb } from "../../shared/verbs.ts";

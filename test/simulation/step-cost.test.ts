@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { probesOf } from "../../controller/plan/required-probes.ts";
+import { probesOf } from "../../controller/cluster/plan/required-probes.ts";
 import type { Observation } from "../../shared/state/observation.ts";
 import { dice } from "./kernel/dice.ts";
 import { Operator } from "./operator.ts";

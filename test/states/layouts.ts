@@ -1,9 +1,9 @@
 /** The small cluster of each product in the table of states, and what its model says about serving and starting. */
 
-import { isUp } from "../../controller/simulator/products/atscale/world/scene.ts";
-import { dataAvailable, quorumReady } from "../../controller/simulator/products/ocient/world/availability.ts";
-import { isReady } from "../../controller/simulator/products/ocient/world/scene.ts";
-import { isRecovered } from "../../controller/simulator/products/singlestore/world/cluster.ts";
+import { isUp } from "../../controller/rehearsal/simulator/products/atscale/world/scene.ts";
+import { dataAvailable, quorumReady } from "../../controller/rehearsal/simulator/products/ocient/world/availability.ts";
+import { isReady } from "../../controller/rehearsal/simulator/products/ocient/world/scene.ts";
+import { isRecovered } from "../../controller/rehearsal/simulator/products/singlestore/world/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { AnyHosts } from "../simulation/products/any-product.ts";
 import type { AtscaleHosts } from "../simulation/products/atscale.ts";

@@ -1,6 +1,6 @@
 /** Opens a simulated cluster `db` on the real command line, and brings its nodes into a state of the table. */
 
-import { isRecovered } from "../../controller/simulator/products/singlestore/world/cluster.ts";
+import { isRecovered } from "../../controller/rehearsal/simulator/products/singlestore/world/cluster.ts";
 import { listBootUnits } from "../../shared/definition/boot-setup.ts";
 import { modelFleet } from "../scenarios/drain/virtual-cli.ts";
 import { attachSite } from "../scenarios/unfinished/site.ts";

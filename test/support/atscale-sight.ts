@@ -3,7 +3,7 @@
  * it.
  */
 import { fileURLToPath } from "node:url";
-import type { ObservationReader } from "../../controller/observations/observation-reader.ts";
+import type { ObservationReader } from "../../controller/cluster/observations/observation-reader.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";

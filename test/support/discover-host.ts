@@ -1,5 +1,5 @@
-import { readSightings } from "../../controller/discovery/read-sightings.ts";
-import type { ObservationReader } from "../../controller/observations/observation-reader.ts";
+import { readSightings } from "../../controller/cluster/discovery/read-sightings.ts";
+import type { ObservationReader } from "../../controller/cluster/observations/observation-reader.ts";
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 

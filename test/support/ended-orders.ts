@@ -1,6 +1,7 @@
 /** A long history of orders: each drains one host of a cluster in a run, and patches it. */
-import type { OrderEvent } from "../../controller/orders/order-events.ts";
-import type { RunEvent } from "../../controller/run/model/run-events.ts";
+
+import type { RunEvent } from "../../controller/cluster/run/model/run-events.ts";
+import type { OrderEvent } from "../../controller/store/jobs/order-events.ts";
 import { finishedRuns } from "./finished-runs.ts";
 
 type History = (order: number, cluster: string, run: number) => [log: string, event: OrderEvent | RunEvent][];

@@ -1,7 +1,8 @@
 /** Many finished runs for one journal: the same restart of three nodes again and again, under new names. */
+
+import type { RunEvent } from "../../controller/cluster/run/model/run-events.ts";
 import { chainEntries, hashOf } from "../../controller/journal/chain.ts";
 import type { Journal } from "../../controller/journal/journal-api.ts";
-import type { RunEvent } from "../../controller/run/model/run-events.ts";
 import type { EventStore } from "../../controller/store/event-store.ts";
 import type { Bus } from "../../shared/bus/bus.ts";
 import { journalSubject } from "../../shared/subjects.ts";

@@ -2,10 +2,10 @@
 import { basename } from "node:path";
 import { runInspection } from "../../agent/probes/kinds/inspect.ts";
 import { findOptions } from "../../agent/servers/found-options.ts";
-import type { Sighting } from "../../controller/discovery/discovered-site.ts";
-import { readSightings } from "../../controller/discovery/read-sightings.ts";
-import { ROLL_CALL_PROBE } from "../../controller/observations/node-evaluation.ts";
-import type { Reading } from "../../controller/observations/observation-reader.ts";
+import type { Sighting } from "../../controller/cluster/discovery/discovered-site.ts";
+import { readSightings } from "../../controller/cluster/discovery/read-sightings.ts";
+import { ROLL_CALL_PROBE } from "../../controller/cluster/observations/node-evaluation.ts";
+import type { Reading } from "../../controller/cluster/observations/observation-reader.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import type { OptionValues } from "../../shared/definition/options.ts";
 import type { Definition } from "../../shared/definition/schema.ts";

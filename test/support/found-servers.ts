@@ -1,10 +1,10 @@
 /** Takes described servers through a definition's `found` and `discovery`, as an agent and the controller would. */
 import { findOptions } from "../../agent/servers/found-options.ts";
-import { listSupplies, writeClusterFile } from "../../controller/discovery/cluster-file.ts";
-import { groupClusters, markUnsupported } from "../../controller/discovery/group-clusters.ts";
-import { readSightings } from "../../controller/discovery/read-sightings.ts";
-import { ROLL_CALL_PROBE } from "../../controller/observations/node-evaluation.ts";
-import type { ObservationReader } from "../../controller/observations/observation-reader.ts";
+import { listSupplies, writeClusterFile } from "../../controller/cluster/discovery/cluster-file.ts";
+import { groupClusters, markUnsupported } from "../../controller/cluster/discovery/group-clusters.ts";
+import { readSightings } from "../../controller/cluster/discovery/read-sightings.ts";
+import { ROLL_CALL_PROBE } from "../../controller/cluster/observations/node-evaluation.ts";
+import type { ObservationReader } from "../../controller/cluster/observations/observation-reader.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { ProbeError } from "../../shared/state/failure-code.ts";

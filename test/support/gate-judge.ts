@@ -3,7 +3,7 @@
  * own minimum token: an observation counts if its token is at least that of every result journalled before, the same controller received it
  * live, it is the newest of its probe and node, and it is young enough.
  */
-import type { RunEvent } from "../../controller/run/model/run-events.ts";
+import type { RunEvent } from "../../controller/cluster/run/model/run-events.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Delivered, Journalled } from "../simulation/cases/fleet.ts";
 

@@ -1,4 +1,4 @@
-import type { Plan } from "../../controller/plan/plan-types.ts";
+import type { Plan } from "../../controller/cluster/plan/plan-types.ts";
 
 /** The nodes that a roll would take, in their order. Empty if it is refused. */
 export const listPlannedTurns = ({ phases, refused }: Pick<Plan, "phases" | "refused">): string[] =>

@@ -1,7 +1,7 @@
 /**
- * In-memory locks of state directories, with the guarantees of controller/leadership/directory-lock.ts.
+ * In-memory locks of state directories, with the guarantees of controller/journal/leadership/directory-lock.ts.
  */
-import type { lockDirectory } from "../../controller/leadership/directory-lock.ts";
+import type { lockDirectory } from "../../controller/journal/leadership/directory-lock.ts";
 import { MusterError } from "../../shared/errors.ts";
 
 export function memoryLocks(): typeof lockDirectory {

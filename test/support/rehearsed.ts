@@ -7,8 +7,12 @@ import { join } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { Judgement } from "../../controller/rehearsal/judge.ts";
+import {
+  COMMANDS,
+  type CommandName,
+  installRoot,
+} from "../../controller/rehearsal/simulator/products/atscale/paths.ts";
 import { type Stage, setStage } from "../../controller/rehearsal/stage.ts";
-import { COMMANDS, type CommandName, installRoot } from "../../controller/simulator/products/atscale/paths.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { channel } from "../../shared/grpc/channel.ts";

@@ -1,8 +1,8 @@
 /** What a discovery makes of hosts whose probes show given values. */
-import { groupClusters } from "../../controller/discovery/group-clusters.ts";
-import { readSightings } from "../../controller/discovery/read-sightings.ts";
-import { ROLL_CALL_PROBE } from "../../controller/observations/node-evaluation.ts";
-import type { ObservationReader } from "../../controller/observations/observation-reader.ts";
+import { groupClusters } from "../../controller/cluster/discovery/group-clusters.ts";
+import { readSightings } from "../../controller/cluster/discovery/read-sightings.ts";
+import { ROLL_CALL_PROBE } from "../../controller/cluster/observations/node-evaluation.ts";
+import type { ObservationReader } from "../../controller/cluster/observations/observation-reader.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { ProbeError } from "../../shared/state/failure-code.ts";

@@ -1,6 +1,6 @@
 /** Lets the API find the history of an orchestrator, which itself knows nothing of it. */
-import type { History } from "../../history/history.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { History } from "../../runtime/history/history.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 const histories = new WeakMap<OrchestratorApi, History>();
 

@@ -3,19 +3,19 @@ import { hash, randomBytes } from "node:crypto";
 import { type Clock, trySleep } from "../../../shared/clock.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import { nameResult } from "../../../shared/wire/shown-states.ts";
+import { agentPresence } from "../../cluster/observations/agent-presence.ts";
+import { isNameShared, type ReceivedHeartbeat } from "../../cluster/observations/observation-store.ts";
+import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { EventTracker } from "../../health/history/event-tracker.ts";
 import type { FleetView, ViewedCluster, ViewedJob, ViewedProblem } from "../../health/history/fleet-view.ts";
 import type { ProblemCode } from "../../health/problems.ts";
-import type { History } from "../../history/history.ts";
-import { agentPresence } from "../../observations/agent-presence.ts";
-import { isNameShared, type ReceivedHeartbeat } from "../../observations/observation-store.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import type { Order } from "../../orders/order.ts";
-import { judgeOrderResult } from "../../orders/results.ts";
-import type { RunOutline } from "../../run/earlier/run-outline.ts";
+import type { History } from "../../runtime/history/history.ts";
+import type { Order } from "../../store/jobs/order.ts";
+import { judgeOrderResult } from "../../store/jobs/results.ts";
 import { stateOf } from "../messages/run-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 /** Between two looks, the recorder rests 200 times as long as a look took, within these bounds. */
 const REST_FACTOR = 200;

@@ -3,13 +3,13 @@
 import { MusterError } from "../../../shared/errors.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import type { AskApprovalRequest as AskApproval } from "../../../shared/wire/generated/muster/controller/v1/AskApprovalRequest.ts";
-import type { Approval, WantedChange } from "../../approvals/approval.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { isHostOrder } from "../../orders/order-events.ts";
-import { resolveScope } from "../../orders/plans/scope.ts";
+import type { Approval, WantedChange } from "../../cluster/approvals/approval.ts";
+import { resolveScope } from "../../jobs/engine/scope.ts";
+import { isHostOrder } from "../../store/jobs/order-events.ts";
 import { type Answers, type ApiContext, leading, requireFields, selectClusters } from "../context.ts";
 import { approvalView } from "../messages/approval-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { streamView } from "../stream-view.ts";
 import { namesOf } from "./order-handler.ts";
 import { onPauseOf } from "./plan-handler.ts";

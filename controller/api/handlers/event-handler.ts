@@ -7,11 +7,11 @@ import type { EventListInput } from "../../../shared/wire/generated/muster/contr
 import type { HistoryEventInput } from "../../../shared/wire/generated/muster/controller/v1/HistoryEvent.ts";
 import type { ListEventsRequest } from "../../../shared/wire/generated/muster/controller/v1/ListEventsRequest.ts";
 import { EVENT_SEVERITIES, type HistoryEvent } from "../../health/history/event.ts";
-import type { EventQuery, ListedEvent } from "../../history/event-index.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { EventQuery, ListedEvent } from "../../runtime/history/event-index.ts";
 import { type Answers, type ApiContext, requireChoices, selectClusters } from "../context.ts";
 import { decodeCursor, encodeCursor } from "../cursors.ts";
 import { findHistory } from "../events/attached-history.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { parseMoment } from "./list-history.ts";
 
 const EVENTS_LISTED = 50;

@@ -4,21 +4,21 @@ import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { needsOf } from "../../orders/needs.ts";
-import { isOrderId } from "../../orders/order-events.ts";
-import { sequenceClusters } from "../../orders/plans/sequence-clusters.ts";
-import { CANNOT_ROLL } from "../../plan/drain/roll-halves.ts";
-import { NOTHING_TO_UNDO } from "../../plan/tasks/add-tasks.ts";
-import { listUndoRequests, type PresentCluster, type UndoRequest } from "../../plan/tasks/choose-undo.ts";
-import { listUndoable } from "../../plan/unfinished/changes.ts";
-import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
-import { nameJob } from "../../run/model/evolve-changes.ts";
-import type { Run } from "../../run/model/run.ts";
+import { CANNOT_ROLL } from "../../cluster/plan/drain/roll-halves.ts";
+import { NOTHING_TO_UNDO } from "../../cluster/plan/tasks/add-tasks.ts";
+import { listUndoRequests, type PresentCluster, type UndoRequest } from "../../cluster/plan/tasks/choose-undo.ts";
+import { listUndoable } from "../../cluster/plan/unfinished/changes.ts";
+import { listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
+import { needsOf } from "../../cluster/related/needs.ts";
+import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import type { Run } from "../../cluster/run/model/run.ts";
+import { sequenceClusters } from "../../jobs/engine/sequence-clusters.ts";
+import { isOrderId } from "../../store/jobs/order-events.ts";
 import type { Answers } from "../context.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
 import { currentCluster } from "../messages/cluster-state.ts";
 import { encodePlanOptions } from "../messages/plan-options.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 export function followUpCalls({ orchestrator }: ApiContext): Pick<Answers, "GetUndo"> {
   return {

@@ -7,16 +7,16 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { DefinitionPlacesInput } from "../../../shared/wire/generated/muster/controller/v1/DefinitionPlaces.ts";
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import type { ProductInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
-import { holdsDefinition } from "../../observations/held-by-host.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { allNeedsOf, type Needs, needsOf, unknownNeeds } from "../../orders/needs.ts";
+import { holdsDefinition } from "../../cluster/observations/held-by-host.ts";
+import { allNeedsOf, type Needs, needsOf, unknownNeeds } from "../../cluster/related/needs.ts";
+import { warnOfRareWindows } from "../../cluster/windows/window-rule.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import { warnOfRareWindows } from "../../windows/window-rule.ts";
 import { type Answers, type ApiContext, leading, natsAway, requireFields, selectClusters } from "../context.ts";
 import { pageByName } from "../cursors.ts";
 import { clusterInfo } from "../messages/cluster-message.ts";
 import { addPendingWork, hostsView, joiningAdvice, unreachableAdvice } from "../messages/hosts-message.ts";
 import { windowsView } from "../messages/windows-message.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 export function inventoryCalls({
   orchestrator,

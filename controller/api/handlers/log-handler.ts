@@ -7,23 +7,23 @@ import type { LogEntryInput as EntryMessage } from "../../../shared/wire/generat
 import type { LogPageInput } from "../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
 import type { TimelineInput } from "../../../shared/wire/generated/muster/controller/v1/Timeline.ts";
 import type { TimelineRequest } from "../../../shared/wire/generated/muster/controller/v1/TimelineRequest.ts";
+import { withFound } from "../../cluster/plan/found-options.ts";
+import { findTask } from "../../cluster/plan/phase-kinds.ts";
+import { findTaskCommand } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { compareNewestFirst, type RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { LogEntry } from "../../cluster/run/log/log-entry.ts";
+import { runLog } from "../../cluster/run/log/run-log.ts";
+import { buildTimeline, type Timeline } from "../../cluster/run/log/timeline.ts";
+import type { RunEvent } from "../../cluster/run/model/run-events.ts";
+import { buildOrderLog, buildOrderTimeline, listOrderNews, type TimedRun } from "../../jobs/engine/order-history.ts";
 import { checkLogName } from "../../journal/journal-entry.ts";
-import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
-import { listRuns, type Order } from "../../orders/order.ts";
-import { isOrderId, type OrderEvent } from "../../orders/order-events.ts";
-import { buildOrderLog, buildOrderTimeline, listOrderNews, type TimedRun } from "../../orders/order-history.ts";
-import { withFound } from "../../plan/found-options.ts";
-import { findTask } from "../../plan/phase-kinds.ts";
-import { findTaskCommand } from "../../plan/tasks/wanted-tasks.ts";
-import { compareNewestFirst, type RunOutline } from "../../run/earlier/run-outline.ts";
-import type { LogEntry } from "../../run/log/log-entry.ts";
-import { runLog } from "../../run/log/run-log.ts";
-import { buildTimeline, type Timeline } from "../../run/log/timeline.ts";
-import type { RunEvent } from "../../run/model/run-events.ts";
+import { listRuns, type Order } from "../../store/jobs/order.ts";
+import { isOrderId, type OrderEvent } from "../../store/jobs/order-events.ts";
 import { type Answers, type ApiContext, requireFields } from "../context.ts";
 import { invoked } from "../messages/invocations.ts";
 import { logEntryView } from "../messages/log-message.ts";
 import { stateOf } from "../messages/run-message.ts";
+import type { OrchestratorApi, RunRecord } from "../orchestrator-api.ts";
 import { type StreamFrame, streamView } from "../stream-view.ts";
 
 /** Keeps a page well below the message size limit, even if every command failed and printed a lot. */

@@ -7,14 +7,14 @@ import { IDENTITY_KINDS, type IdentityKind } from "../../../shared/identity/iden
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { MemberInput as MemberMessage } from "../../../shared/wire/generated/muster/controller/v1/Member.ts";
 import type { TokenInput } from "../../../shared/wire/generated/muster/controller/v1/Token.ts";
-import { type Backing, findLostRights } from "../../approvals/lost-rights.ts";
-import { createBackup } from "../../backup/backup-file.ts";
-import type { FleetIdentity } from "../../identity/fleet-identity.ts";
-import { formatTokenId, type UnusedToken } from "../../identity/invitations.ts";
-import { type Member, type Members, rightsOfActor, rightsOfPerson } from "../../identity/members.ts";
-import { mayAct, type Rights, ROLES, type Role } from "../../identity/roles.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { FleetIdentity } from "../../access/fleet-identity.ts";
+import { formatTokenId, type UnusedToken } from "../../access/invitations.ts";
+import { type Member, type Members, rightsOfActor, rightsOfPerson } from "../../access/members.ts";
+import { mayAct, type Rights, ROLES, type Role } from "../../access/roles.ts";
+import { type Backing, findLostRights } from "../../cluster/approvals/lost-rights.ts";
+import { createBackup } from "../../runtime/backup/backup-file.ts";
 import { leading, requireFields } from "../context.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 /** `fleet` null: a rehearsal, which nobody can join. `reachedAt`: this controller's HOST:PORT for other hosts. */
 export function memberCalls(

@@ -2,7 +2,7 @@
 
 import { FLEET } from "../../../shared/config/notifications.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { isSameProblem, mergeExtents, type ProblemExtent } from "../../health/mutes.ts";
+import { isSameProblem, mergeExtents, type ProblemExtent } from "../../store/mutes.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import type { ProblemMessage } from "../health/problem-messages.ts";
 import { listProblemsOf } from "../messages/status-message.ts";

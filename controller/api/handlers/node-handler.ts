@@ -6,13 +6,13 @@ import type { NodeChangesInput } from "../../../shared/wire/generated/muster/con
 import type { NodeListInput } from "../../../shared/wire/generated/muster/controller/v1/NodeList.ts";
 import type { NodeRowInput } from "../../../shared/wire/generated/muster/controller/v1/NodeRow.ts";
 import type { NodesRequest } from "../../../shared/wire/generated/muster/controller/v1/NodesRequest.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { type Answers, type ApiContext, requireFields, selectClusters } from "../context.ts";
 import { decodeCursor, encodeCursor } from "../cursors.ts";
 import { addPendingWork, hostsView } from "../messages/hosts-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { buildNodeRow, createNodeFilter } from "../nodes/node-rows.ts";
 import { compareText, getNodeTable } from "../nodes/node-table.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { streamView } from "../stream-view.ts";
 import { refreshCluster } from "./status-handler.ts";
 

@@ -10,20 +10,20 @@ import type { OrderPlanInput } from "../../../shared/wire/generated/muster/contr
 import type { OrderRequest } from "../../../shared/wire/generated/muster/controller/v1/OrderRequest.ts";
 import type { StartOrderRequest as StartOrder } from "../../../shared/wire/generated/muster/controller/v1/StartOrderRequest.ts";
 import type { StartOrderResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
-import { needsApproval } from "../../approvals/second-person.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/occupancy.ts";
-import type { Order } from "../../orders/order.ts";
-import type { OperatorOrderRequest } from "../../orders/order-request.ts";
-import type { PlannedOrder } from "../../orders/plans/scope.ts";
-import { hasDeadline, resolveScope } from "../../orders/plans/scope.ts";
-import type { PlanOptions } from "../../plan/plan-types.ts";
+import { needsApproval } from "../../cluster/approvals/second-person.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import type { OperatorOrderRequest } from "../../jobs/engine/order-request.ts";
+import type { PlannedOrder } from "../../jobs/engine/scope.ts";
+import { hasDeadline, resolveScope } from "../../jobs/engine/scope.ts";
+import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../store/jobs/occupancy.ts";
+import type { Order } from "../../store/jobs/order.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { NO_AGE } from "../messages/age.ts";
 import { addOrderAdvice } from "../messages/order-choices.ts";
 import { findTimeLeft, orderInfo, orderView } from "../messages/order-message.ts";
 import { estimateView, planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { streamView } from "../stream-view.ts";
 import {
   aboutPlan,

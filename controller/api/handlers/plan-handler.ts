@@ -7,13 +7,12 @@ import { readVerb } from "../../../shared/verbs.ts";
 import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 import type { StartRunRequest } from "../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
 import type { StartRunResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
-import { warnOfRepeat } from "../../advice/choose-next.ts";
-import { freshObservations, GATE_MAX_AGE_MS } from "../../observations/observation-store.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
-import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
-import { runbookWork } from "../../plan/runbook/runbook-work.ts";
-import { isAttended } from "../../plan/unfinished/unfinished.ts";
+import { freshObservations, GATE_MAX_AGE_MS } from "../../cluster/observations/observation-store.ts";
+import type { Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
+import { runbookWork } from "../../cluster/plan/runbook/runbook-work.ts";
+import { isAttended } from "../../cluster/plan/unfinished/unfinished.ts";
+import { warnOfRepeat } from "../../health/advice/choose-next.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { adviseOn, readFleetState } from "../messages/next-steps.ts";
@@ -21,6 +20,7 @@ import { type AboutPlan, planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
 import { describeRunPower } from "../messages/power-message.ts";
 import { runView } from "../messages/run-message.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { describeUndo } from "./follow-up-handler.ts";
 
 export function planCalls(context: ApiContext): Pick<Answers, "MakePlan" | "StartRun"> {

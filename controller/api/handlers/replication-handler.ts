@@ -2,9 +2,9 @@
 import { MusterError } from "../../../shared/errors.ts";
 import { unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import type { Peers } from "../../replication/peers.ts";
-import { replicate } from "../../replication/replicate.ts";
+import type { Peers } from "../../runtime/replication/peers.ts";
+import { replicate } from "../../runtime/replication/replicate.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 export function createReplicationCalls(
   peers: Peers | null,

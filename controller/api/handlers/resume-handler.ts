@@ -2,19 +2,19 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
-import { type FleetState, findJob, isOrder, listWork, type Work } from "../../advice/fleet-state.ts";
-import { describeStage } from "../../advice/judge-offers.ts";
-import type { Stage } from "../../advice/next-step.ts";
-import { listResumeStages } from "../../advice/resume-job.ts";
-import { listOwnClusters } from "../../advice/resume-order.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { isOrderId } from "../../orders/order-events.ts";
-import { needsOrder, resolveScope } from "../../orders/plans/scope.ts";
-import type { PlannedNode, Refusal } from "../../plan/plan-types.ts";
-import { waiveOutdated } from "../../plan/unfinished/outdated-tasks.ts";
+import type { PlannedNode, Refusal } from "../../cluster/plan/plan-types.ts";
+import { waiveOutdated } from "../../cluster/plan/unfinished/outdated-tasks.ts";
+import { type FleetState, findJob, isOrder, listWork, type Work } from "../../health/advice/fleet-state.ts";
+import { describeStage } from "../../health/advice/judge-offers.ts";
+import type { Stage } from "../../health/advice/next-step.ts";
+import { listResumeStages } from "../../health/advice/resume-job.ts";
+import { listOwnClusters } from "../../health/advice/resume-order.ts";
+import { needsOrder, resolveScope } from "../../jobs/engine/scope.ts";
+import { isOrderId } from "../../store/jobs/order-events.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { adviseOn, readFleetState } from "../messages/next-steps.ts";
 import { encodePlanOptions } from "../messages/plan-options.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 export function resumeCalls(context: ApiContext): Pick<Answers, "GetResume"> {
   return {

@@ -5,11 +5,11 @@ import { NotLeaderError } from "../../../shared/errors.ts";
 import { yieldIfLarge } from "../../../shared/slices.ts";
 import type { ArmUpsRequest } from "../../../shared/wire/generated/muster/controller/v1/ArmUpsRequest.ts";
 import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { buildPicture } from "../messages/picture-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { streamView } from "../stream-view.ts";
 
 /** Callers of a large fleet share one summary. The table behind it changes no more often. */

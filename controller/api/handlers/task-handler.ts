@@ -6,19 +6,19 @@ import type { TaskInfoInput } from "../../../shared/wire/generated/muster/contro
 import type { TaskListInput } from "../../../shared/wire/generated/muster/controller/v1/TaskList.ts";
 import type { TaskOnNodeInput } from "../../../shared/wire/generated/muster/controller/v1/TaskOnNode.ts";
 import type { UnfinishedChangeInput } from "../../../shared/wire/generated/muster/controller/v1/UnfinishedChange.ts";
-import { agentPresence } from "../../observations/agent-presence.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { findLastAttempts, type NodeChange } from "../../plan/unfinished/changes.ts";
-import { describeAttempt, describeUnfinished } from "../../plan/unfinished/describe-unfinished.ts";
+import { agentPresence } from "../../cluster/observations/agent-presence.ts";
+import { findLastAttempts, type NodeChange } from "../../cluster/plan/unfinished/changes.ts";
+import { describeAttempt, describeUnfinished } from "../../cluster/plan/unfinished/describe-unfinished.ts";
 import {
   type ClusterFacts,
   isAcceptable,
   isAttended,
   listUnfinished,
   type Unfinished,
-} from "../../plan/unfinished/unfinished.ts";
+} from "../../cluster/plan/unfinished/unfinished.ts";
 import type { Answers } from "../context.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 export function taskCalls({ orchestrator }: ApiContext): Pick<Answers, "ListTasks" | "AcceptChange"> {
   return {

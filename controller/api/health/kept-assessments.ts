@@ -1,14 +1,14 @@
 /** Keeps the costly part of each cluster's health until something that it has read changes. */
 
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import { type ReadingOn, readAgain, recordReadings } from "../../cluster/observations/unchanged-node.ts";
+import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { type Assessment, assessCluster, isChanging } from "../../health/cluster-health.ts";
 import type { ClusterView } from "../../health/cluster-view.ts";
 import { listDrainedNodes } from "../../health/quorums.ts";
 import { readHealthObservations } from "../../health/rule-problems.ts";
-import type { ObservationReader } from "../../observations/observation-reader.ts";
-import { type ReadingOn, readAgain, recordReadings } from "../../observations/unchanged-node.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 /** In a large fleet some value changes every second. While no node changes its state, a cluster is assessed only as often as agents report. */
 const LARGE_FLEET_EVERY_MS = 30_000;

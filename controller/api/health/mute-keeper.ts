@@ -2,9 +2,9 @@
 
 import { type Clock, trySleep } from "../../../shared/clock.ts";
 import type { Logger } from "../../../shared/log.ts";
-import { hasGrown, isSameProblem, type Mute } from "../../health/mutes.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { hasGrown, isSameProblem, type Mute } from "../../store/mutes.ts";
 import { listProblemsOf } from "../messages/status-message.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 const TURN_MS = 5_000;
 /** Longer than a host that flaps stays back, and than a new leader needs to hear of every problem. */

@@ -6,13 +6,13 @@ import type { HealthInput } from "../../../shared/wire/generated/muster/controll
 import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 import { type ClusterHealth, compareHealth } from "../../health/cluster-health.ts";
 import { listFleetProblems } from "../../health/fleet-problems.ts";
-import { findMute } from "../../health/mutes.ts";
 import { type Problem, toAttention } from "../../health/problem.ts";
 import type { ProblemCode } from "../../health/problems.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { findMute } from "../../store/mutes.ts";
 import { findProblemStart } from "../events/attached-history.ts";
 import type { CurrentCluster } from "../messages/cluster-state.ts";
 import { findAdvice } from "../messages/next-steps.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 /** These problems get a start if one passes, also where a job has a next step of its own. */
 const MENDED_BY_START: readonly ProblemCode[] = ["not-serving", "node-differs", "debt"];

@@ -1,20 +1,20 @@
 /** Collects what the model of health reads from the orchestrator and the node table. It decides nothing. */
 
 import { listNodesOn } from "../../../shared/cluster/cluster.ts";
-import { isDone } from "../../advice/fleet-state.ts";
-import type { Approval } from "../../approvals/approval.ts";
+import type { Approval } from "../../cluster/approvals/approval.ts";
+import { type AgentPresence, agentPresence } from "../../cluster/observations/agent-presence.ts";
+import { isDone } from "../../health/advice/fleet-state.ts";
 import { type ClusterHealth, evaluateHealth, type FleetSituation } from "../../health/cluster-health.ts";
 import type { ClusterView, Shutdown } from "../../health/cluster-view.ts";
 import { findHostsOff } from "../../health/shutdowns.ts";
-import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { notNewest } from "../../orchestrator/planning/planner.ts";
+import { notNewest } from "../../runtime/planning/planner.ts";
 import { waitingFor } from "../messages/approval-message.ts";
 import { readBindings } from "../messages/bindings-message.ts";
 import type { CurrentCluster } from "../messages/cluster-state.ts";
 import { unreachableHosts } from "../messages/hosts-message.ts";
 import { foreseeRefusal } from "../messages/next-steps.ts";
 import { meanwhile, ongoingWorkNow } from "../messages/run-message.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { readAssessment } from "./kept-assessments.ts";
 
 /** Returns the function that reads one cluster's health at this moment. */

@@ -4,9 +4,9 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { capitalize } from "../../../shared/text.ts";
 import type { ApprovalInput as ApprovalMessage } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { type Approval, type ApprovalLife, lifeNow } from "../../approvals/approval.ts";
-import { howItEnded } from "../../approvals/second-person.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { type Approval, type ApprovalLife, lifeNow } from "../../cluster/approvals/approval.ts";
+import { howItEnded } from "../../cluster/approvals/second-person.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { NO_AGE } from "./age.ts";
 import { encodePlanOptions } from "./plan-options.ts";
 

@@ -4,13 +4,13 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { BindingStatusInput } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
-import { type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
-import type { ObservationReader } from "../../observations/observation-reader.ts";
-import { oldestMs, type ReadingOn, readAgain, recordReadings } from "../../observations/unchanged-node.ts";
-import type { ClusterSnapshot } from "../../plan/node-states.ts";
-import { isRolling } from "../../plan/phases/turns.ts";
-import type { BindingFact, PlannedBinding } from "../../plan/plan-types.ts";
-import type { Run } from "../../run/model/run.ts";
+import { type ObservedBinding, resolveBinding } from "../../cluster/observations/bindings.ts";
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import { oldestMs, type ReadingOn, readAgain, recordReadings } from "../../cluster/observations/unchanged-node.ts";
+import type { ClusterSnapshot } from "../../cluster/plan/node-states.ts";
+import { isRolling } from "../../cluster/plan/phases/turns.ts";
+import type { BindingFact, PlannedBinding } from "../../cluster/plan/plan-types.ts";
+import type { Run } from "../../cluster/run/model/run.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 
 export function plannedBindings(

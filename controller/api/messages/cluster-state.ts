@@ -3,15 +3,15 @@
  * all of it.
  */
 
-import type { AutostartDecision } from "../../autostart/decide-autostart.ts";
+import type { ObservationStore, ReceivedObservation } from "../../cluster/observations/observation-store.ts";
+import { type ClusterSnapshot, type ClusterState, clusterState } from "../../cluster/plan/node-states.ts";
+import { currentPhase, type Run } from "../../cluster/run/model/run.ts";
 import { type CurrentNode, isOnItsWayUp, type Starting } from "../../health/cluster-view.ts";
-import type { ObservationStore, ReceivedObservation } from "../../observations/observation-store.ts";
-import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
-import { type ClusterSnapshot, type ClusterState, clusterState } from "../../plan/node-states.ts";
-import { currentPhase, type Run } from "../../run/model/run.ts";
+import type { AutostartDecision } from "../../jobs/power/autostart/decide-autostart.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { findAgeMs } from "../nodes/node-entry.ts";
 import { getNodeTable, takeSnapshot } from "../nodes/node-table.ts";
+import type { OrchestratorApi, RunRecord } from "../orchestrator-api.ts";
 
 export interface CurrentCluster {
   readonly known: KnownCluster;

@@ -7,16 +7,16 @@ import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { DrainedHostInput } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
-import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
-import { ignoredEpoch } from "../../observations/highest-epoch.ts";
-import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
-import type { ObservationStore } from "../../observations/observation-store.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import type { Order } from "../../orders/order.ts";
-import { findPendingWork, type Pending } from "../../orders/pending-work.ts";
-import { returnCommand } from "../../plan/drain/drained-nodes.ts";
-import type { DrainedHost } from "../../plan/plan-types.ts";
+import { type AgentPresence, agentPresence } from "../../cluster/observations/agent-presence.ts";
+import { ignoredEpoch } from "../../cluster/observations/highest-epoch.ts";
+import { ROLL_CALL_PROBE } from "../../cluster/observations/node-evaluation.ts";
+import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
+import { returnCommand } from "../../cluster/plan/drain/drained-nodes.ts";
+import type { DrainedHost } from "../../cluster/plan/plan-types.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
+import type { Order } from "../../store/jobs/order.ts";
+import { findPendingWork, type Pending } from "../../store/jobs/pending-work.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { wireAge } from "./age.ts";
 
 export function hostsView(

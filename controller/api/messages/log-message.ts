@@ -6,8 +6,8 @@ import type { LogEntryInput as EntryMessage } from "../../../shared/wire/generat
 import type { LoggedCommandInput as CommandMessage } from "../../../shared/wire/generated/muster/controller/v1/LoggedCommand.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunNodeInput } from "../../../shared/wire/generated/muster/controller/v1/RunNode.ts";
-import type { LogEntry, LoggedCommand } from "../../run/log/log-entry.ts";
-import type { Run } from "../../run/model/run.ts";
+import type { LogEntry, LoggedCommand } from "../../cluster/run/log/log-entry.ts";
+import type { Run } from "../../cluster/run/model/run.ts";
 import { wireAge } from "./age.ts";
 
 export function logEntryView({ command, held = [], accepted = [], says, ...entry }: LogEntry): EntryMessage {

@@ -6,11 +6,11 @@ import {
   offerConfirmation,
   offerOverruling,
   type ShutGate,
-} from "../../run/attended/person-word.ts";
-import { freshTimers } from "../../run/base/timers.ts";
-import { listPending, listShown } from "../../run/model/evolve-manual.ts";
-import { findSoak } from "../../run/model/evolve-rollout.ts";
-import { offerSoakEnd } from "../../run/rollout/rollout-choices.ts";
+} from "../../cluster/run/attended/person-word.ts";
+import { freshTimers } from "../../cluster/run/base/timers.ts";
+import { listPending, listShown } from "../../cluster/run/model/evolve-manual.ts";
+import { findSoak } from "../../cluster/run/model/evolve-rollout.ts";
+import { offerSoakEnd } from "../../cluster/run/rollout/rollout-choices.ts";
 import type { StepViewInput } from "./step-message.ts";
 
 /** Most gates open sooner, and nobody should be invited past one that is about to. */

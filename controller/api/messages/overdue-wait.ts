@@ -2,14 +2,14 @@
 import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { inOneUnit } from "../../../shared/duration-text.ts";
 import { formatCount } from "../../../shared/text.ts";
-import type { ObservationReader } from "../../observations/observation-reader.ts";
-import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
-import { nodeStateNow } from "../../plan/node-states.ts";
-import { isRolling } from "../../plan/phases/turns.ts";
-import { listShown } from "../../run/model/evolve-manual.ts";
-import { findSoak, isInCanary } from "../../run/model/evolve-rollout.ts";
-import { currentPhase } from "../../run/model/run.ts";
-import { shortList } from "../../run/model/truncate-evidence.ts";
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import { nodeStateNow } from "../../cluster/plan/node-states.ts";
+import { isRolling } from "../../cluster/plan/phases/turns.ts";
+import { listShown } from "../../cluster/run/model/evolve-manual.ts";
+import { findSoak, isInCanary } from "../../cluster/run/model/evolve-rollout.ts";
+import { currentPhase } from "../../cluster/run/model/run.ts";
+import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
+import type { RunRecord } from "../orchestrator-api.ts";
 import { isActive } from "./step-message.ts";
 
 /** Report a phase that takes more than this many times its typical duration. */

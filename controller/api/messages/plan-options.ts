@@ -6,7 +6,7 @@ import { LIMITS } from "../../../shared/limits.ts";
 import { collectOptions, dropUnset, OPTION_ROWS, type OptionValues } from "../../../shared/plan-options.ts";
 import type { PlanOptions as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import { requireAtMost } from "../../../shared/wire/request-limits.ts";
-import type { PlanOptions } from "../../plan/plan-types.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 
 export function encodePlanOptions(
   options: PlanOptions | (Partial<OptionValues> & Pick<PlanOptions, "set">),

@@ -2,14 +2,14 @@
 import { listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
-import { readRunNumber } from "../../autostart/boot-record.ts";
-import { readIntent } from "../../autostart/wanted-record.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import type { Order } from "../../orders/order.ts";
-import { listRuns } from "../../orders/order.ts";
-import { judgeOrderResult, judgesHostPower, listOrderHosts } from "../../orders/results.ts";
-import { SAFE_TO_POWER_OFF } from "../../plan/hosts-down/host-power.ts";
-import type { RunOutline } from "../../run/earlier/run-outline.ts";
+import { SAFE_TO_POWER_OFF } from "../../cluster/plan/hosts-down/host-power.ts";
+import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import { readRunNumber } from "../../store/desired-state/boot-record.ts";
+import { readIntent } from "../../store/desired-state/wanted-record.ts";
+import type { Order } from "../../store/jobs/order.ts";
+import { listRuns } from "../../store/jobs/order.ts";
+import { judgeOrderResult, judgesHostPower, listOrderHosts } from "../../store/jobs/results.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 /** Replaces these fields of a message. */
 type PowerFields = Pick<RunInfoInput, "safeToPowerOff" | "powerObstacles" | "undone" | "sentence"> & {

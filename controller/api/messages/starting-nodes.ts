@@ -4,11 +4,15 @@
  */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { ActionDefinition, Definition } from "../../../shared/definition/schema.ts";
+import {
+  type ObservationStore,
+  type ObservedNode,
+  observationKey,
+} from "../../cluster/observations/observation-store.ts";
+import { type ClusterSnapshot, evaluateState, goalOf, moving, readNow } from "../../cluster/plan/node-states.ts";
+import type { PlannedNode } from "../../cluster/plan/plan-types.ts";
+import { probesOn } from "../../cluster/plan/required-probes.ts";
 import type { Starting } from "../../health/cluster-view.ts";
-import { type ObservationStore, type ObservedNode, observationKey } from "../../observations/observation-store.ts";
-import { type ClusterSnapshot, evaluateState, goalOf, moving, readNow } from "../../plan/node-states.ts";
-import type { PlannedNode } from "../../plan/plan-types.ts";
-import { probesOn } from "../../plan/required-probes.ts";
 
 /** What was last seen of a node. */
 interface LastSeen {

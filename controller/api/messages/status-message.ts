@@ -3,7 +3,6 @@
 import { FLEET } from "../../../shared/config/notifications.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { natsAway, selectClusters } from "../context.ts";
 import {
   listClusterAttention,
@@ -13,6 +12,7 @@ import {
   toHealthMessage,
 } from "../health/problem-messages.ts";
 import { createHealthReader } from "../health/read-health.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { clusterView } from "./cluster-message.ts";
 import { currentCluster, lastSeenMs } from "./cluster-state.ts";
 import { drainedHostView } from "./hosts-message.ts";

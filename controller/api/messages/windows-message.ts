@@ -3,8 +3,8 @@ import { Temporal } from "temporal-polyfill";
 import { shorten } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { WindowList } from "../../../shared/wire/generated/muster/controller/v1/WindowList.ts";
-import { listWindows } from "../../windows/calendar.ts";
-import type { WindowedCluster } from "../../windows/window-rule.ts";
+import { listWindows } from "../../cluster/windows/calendar.ts";
+import type { WindowedCluster } from "../../cluster/windows/window-rule.ts";
 
 const LISTED = 5;
 

@@ -2,15 +2,21 @@
 
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { sameValue } from "../../../shared/state/same-value.ts";
+import type { Baseline } from "../../cluster/observations/condition-input.ts";
+import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
+import type { ReadingOn, UnchangedNode } from "../../cluster/observations/unchanged-node.ts";
+import {
+  isUnchanged,
+  oldestMs,
+  readAgain,
+  recordReadings,
+  rememberNode,
+} from "../../cluster/observations/unchanged-node.ts";
+import { findRefusedLogins } from "../../cluster/plan/checks/refused-logins.ts";
+import { type ClusterSnapshot, judgeNode, readNow } from "../../cluster/plan/node-states.ts";
+import { findPendingRestart } from "../../cluster/plan/pending-restart.ts";
+import { probesOn } from "../../cluster/plan/required-probes.ts";
 import type { CurrentNode } from "../../health/cluster-view.ts";
-import type { Baseline } from "../../observations/condition-input.ts";
-import type { ObservationStore } from "../../observations/observation-store.ts";
-import type { ReadingOn, UnchangedNode } from "../../observations/unchanged-node.ts";
-import { isUnchanged, oldestMs, readAgain, recordReadings, rememberNode } from "../../observations/unchanged-node.ts";
-import { findRefusedLogins } from "../../plan/checks/refused-logins.ts";
-import { type ClusterSnapshot, judgeNode, readNow } from "../../plan/node-states.ts";
-import { findPendingRestart } from "../../plan/pending-restart.ts";
-import { probesOn } from "../../plan/required-probes.ts";
 import { mayComeUp } from "../messages/starting-nodes.ts";
 
 const UNIT_FAILED = 'unit.active == "failed"';

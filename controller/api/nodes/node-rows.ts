@@ -4,12 +4,12 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { NodeRowInput } from "../../../shared/wire/generated/muster/controller/v1/NodeRow.ts";
 import type { NodesRequest } from "../../../shared/wire/generated/muster/controller/v1/NodesRequest.ts";
+import { describeNeed } from "../../cluster/plan/pending-restart.ts";
 import type { CurrentNode } from "../../health/cluster-view.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { describeNeed } from "../../plan/pending-restart.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { requireChoices } from "../context.ts";
 import { wireAge } from "../messages/age.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import type { NodeEntry } from "./node-entry.ts";
 import { findAgeMs } from "./node-entry.ts";
 

@@ -10,15 +10,15 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
+import { latestObservations } from "../../cluster/observations/observation-store.ts";
+import { listRivalWriters } from "../../cluster/plan/checks/two-leaders.ts";
+import type { ClusterSnapshot } from "../../cluster/plan/node-states.ts";
 import { findLeader } from "../../health/availability.ts";
 import type { Starting } from "../../health/cluster-view.ts";
-import { latestObservations } from "../../observations/observation-store.ts";
-import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { listRivalWriters } from "../../plan/checks/two-leaders.ts";
-import type { ClusterSnapshot } from "../../plan/node-states.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { readBindings } from "../messages/bindings-message.ts";
 import { findStartingNodes } from "../messages/starting-nodes.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { createEntry, type NodeEntry, updateEntry } from "./node-entry.ts";
 
 /** Between two passes over all nodes. */

@@ -2,7 +2,7 @@
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition, ProbeDefinition } from "../../../shared/definition/schema.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";
-import { readRaw } from "../../plan/capture-reader.ts";
+import { readRaw } from "../../cluster/plan/capture-reader.ts";
 import type { Aliases } from "./aliases.ts";
 import { disguiseOutput, joinWords } from "./disguise-text.ts";
 

@@ -1,6 +1,6 @@
 /** Takes the number of a choice from the person who confirmed a job, when that job pauses. */
 import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import { isOrderId } from "../../orders/order-events.ts";
+import { isOrderId } from "../../store/jobs/order-events.ts";
 import type { CliContext, RunCommandLine } from "../context/cli-context.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
 import type { FleetSession } from "./session.ts";

@@ -2,7 +2,7 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { ResponseOf } from "../../../shared/wire/fleet-methods.ts";
-import { isOrderId } from "../../orders/order-events.ts";
+import { isOrderId } from "../../store/jobs/order-events.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";

@@ -1,5 +1,5 @@
 /** The states of a run or an order, by its name: only here does it matter which of the two it is. */
-import { isOrderId } from "../../orders/order-events.ts";
+import { isOrderId } from "../../store/jobs/order-events.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
 import { shownOrder } from "../output/run/shown-order.ts";
 import { shownRun } from "../output/run/shown-run.ts";

@@ -25,7 +25,7 @@ export function addBackup(program: MusterCommand): void {
 }
 
 async function saveBackup(context: CliContext, file: string): Promise<number> {
-  const { readBackup } = await import("../../backup/backup-file.ts");
+  const { readBackup } = await import("../../runtime/backup/backup-file.ts");
   if (file === "-" || (await lstat(file).catch(() => null))?.isFile() === false)
     throw new UsageError(`${file} is not a regular file`, "name the file to write");
   const draft = `${file}.${randomUUID()}.part`;

@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { InputError } from "../../../shared/errors.ts";
 import type { CapturedNode } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
-import type { Capture } from "../../plan/capture-file.ts";
+import type { Capture } from "../../cluster/plan/capture-file.ts";
 import type { CliContext, MusterCommand } from "../context/cli-context.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";
 

@@ -11,7 +11,7 @@ import {
 } from "../../../shared/plan-options.ts";
 import { capitalize } from "../../../shared/text.ts";
 import { isHonoured } from "../../../shared/verbs.ts";
-import type { PlanOptions } from "../../plan/plan-types.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import { suggestCommand } from "../suggest-command.ts";
 

@@ -8,7 +8,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
 import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { encodePlanOptions } from "../../api/messages/plan-options.ts";
-import { isPowerStep } from "../../orders/order-events.ts";
+import { isPowerStep } from "../../store/jobs/order-events.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
 import { UsageError } from "../context/exit-codes.ts";

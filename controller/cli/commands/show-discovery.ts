@@ -8,7 +8,7 @@ import { describeError } from "../../../shared/text.ts";
 import type { DiscoveredCluster } from "../../../shared/wire/generated/muster/controller/v1/DiscoveredCluster.ts";
 import type { DiscoverResponse } from "../../../shared/wire/generated/muster/controller/v1/DiscoverResponse.ts";
 import type { Supply } from "../../../shared/wire/generated/muster/controller/v1/Supply.ts";
-import { type FileExtras, writeClusterFile } from "../../discovery/cluster-file.ts";
+import { type FileExtras, writeClusterFile } from "../../cluster/discovery/cluster-file.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { EXIT } from "../context/exit-codes.ts";
 

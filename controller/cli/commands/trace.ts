@@ -13,8 +13,8 @@ export function addTrace(program: MusterCommand): void {
     .requiredOption("--otlp <url>", "the collector; without a path, /v1/traces is added")
     .examples([["muster trace bi-prod.42 --otlp http://localhost:4318", "Jaeger and Tempo take it too"]])
     .perform(async (context, run: string, { otlp }: { readonly otlp: string }) => {
-      const { runTrace } = await import("../../metrics/trace/run-spans.ts");
-      const { sendTrace } = await import("../../metrics/trace/send-trace.ts");
+      const { runTrace } = await import("../../api/metrics/trace/run-spans.ts");
+      const { sendTrace } = await import("../../api/metrics/trace/send-trace.ts");
       const { wholeLog } = await import("../client/whole-log.ts");
       const log = await wholeLog(await context.fleet(), run);
       const trace = runTrace(log);

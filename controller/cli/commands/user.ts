@@ -1,7 +1,7 @@
 /** `muster user add|role|remove NAME`: who may use the controller, and for what. */
 import { Argument, Option } from "commander";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import { ROLES } from "../../identity/roles.ts";
+import { ROLES } from "../../access/roles.ts";
 import { type CliContext, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT } from "../context/exit-codes.ts";

@@ -5,7 +5,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import { nameNodeState } from "../../../shared/wire/shown-states.ts";
-import { shortList } from "../../run/model/truncate-evidence.ts";
+import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { printResult } from "../context/cli-context.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";

@@ -1,7 +1,8 @@
 /** Writes the reference of alerts and metrics from their catalogues. Pure. */
+
+import { METRICS } from "../../api/metrics/catalogue.ts";
+import { ALERTS } from "../../api/metrics/monitoring/alerts.ts";
 import { PROBLEMS } from "../../health/problems.ts";
-import { METRICS } from "../../metrics/catalogue.ts";
-import { ALERTS } from "../../metrics/monitoring/alerts.ts";
 import { formatCode, formatSection, formatTable, joinParagraphs } from "./markdown.ts";
 
 export function writeMonitoringReference(): string {

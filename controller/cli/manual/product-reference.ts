@@ -1,9 +1,9 @@
 /** Writes a product's reference from its definition, so that the two cannot differ. Pure. */
 import type { CheckDefinition, Definition, OptionDefinition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
-import { IDLE_HEARTBEAT_MS, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
-import { listDefinedChecks } from "../../plan/checks/identity.ts";
-import { quoted } from "../../plan/runbook/typed-command.ts";
+import { listDefinedChecks } from "../../cluster/plan/checks/identity.ts";
+import { quoted } from "../../cluster/plan/runbook/typed-command.ts";
+import { IDLE_HEARTBEAT_MS, RUN_HEARTBEAT_MS } from "../../runtime/agents/probe-scheduler.ts";
 import { describeAction, describeInspection, describeProbe, fillDefaults } from "./describe-commands.ts";
 import { formatBlock, formatCode, formatSection, formatTable, joinParagraphs, listCode } from "./markdown.ts";
 import type { TracedCommands } from "./traced-commands.ts";

@@ -1,7 +1,7 @@
 /** Writes the reference of the rules, pauses and problems that all products share. Pure. */
 import { formatDuration } from "../../../shared/duration-text.ts";
+import type { PAUSE_REASONS } from "../../cluster/run/model/pause-reasons.ts";
 import { PROBLEM_CODES, PROBLEMS, type ProblemCode } from "../../health/problems.ts";
-import type { PAUSE_REASONS } from "../../run/model/pause-reasons.ts";
 import { formatCode, formatSection, formatTable, joinParagraphs } from "./markdown.ts";
 import { ROLE_RULES, SHARED_RULES } from "./shared-rules.ts";
 

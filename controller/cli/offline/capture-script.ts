@@ -15,9 +15,9 @@ import { MusterError } from "../../../shared/errors.ts";
 import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import type { CapturedNode } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
-import type { Capture } from "../../plan/capture-file.ts";
-import { probesOf } from "../../plan/required-probes.ts";
-import { buildCurlArguments } from "../../plan/runbook/probe-lines.ts";
+import type { Capture } from "../../cluster/plan/capture-file.ts";
+import { probesOf } from "../../cluster/plan/required-probes.ts";
+import { buildCurlArguments } from "../../cluster/plan/runbook/probe-lines.ts";
 
 /** Added to the deadlines of all probes of a node: time to log in and start shells on a loaded host. */
 const SPARE_SECONDS = 20;

@@ -16,9 +16,9 @@ import { readText } from "../../../shared/document/read-text.ts";
 import { InputError, tryOr } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { formatCount } from "../../../shared/text.ts";
-import { type Needs, needsOf, needsProblems } from "../../orders/needs.ts";
-import { select } from "../../plan/phases/select.ts";
-import { warnOfRareWindows } from "../../windows/window-rule.ts";
+import { select } from "../../cluster/plan/phases/select.ts";
+import { type Needs, needsOf, needsProblems } from "../../cluster/related/needs.ts";
+import { warnOfRareWindows } from "../../cluster/windows/window-rule.ts";
 import { DOCUMENT_NAME, type GivenFiles } from "./given-files.ts";
 import { knownProducts } from "./known-products.ts";
 

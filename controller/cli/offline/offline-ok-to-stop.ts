@@ -1,12 +1,17 @@
 /** Answers `muster ok-to-stop` from cluster files and captures, without controller and agents. */
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
-import { noObservations } from "../../observations/observation-reader.ts";
-import { needsOf } from "../../orders/needs.ts";
-import { decideOkToStop, findClustersOn, type ObservedCluster, type StopVerdict } from "../../orders/ok-to-stop.ts";
-import { loadCapture } from "../../plan/capture-file.ts";
-import { captureReader } from "../../plan/capture-reader.ts";
-import { noFacts } from "../../plan/plan-types.ts";
-import { probesOf } from "../../plan/required-probes.ts";
+import { noObservations } from "../../cluster/observations/observation-reader.ts";
+import { loadCapture } from "../../cluster/plan/capture-file.ts";
+import { captureReader } from "../../cluster/plan/capture-reader.ts";
+import { noFacts } from "../../cluster/plan/plan-types.ts";
+import { probesOf } from "../../cluster/plan/required-probes.ts";
+import { needsOf } from "../../cluster/related/needs.ts";
+import {
+  decideOkToStop,
+  findClustersOn,
+  type ObservedCluster,
+  type StopVerdict,
+} from "../../cluster/related/ok-to-stop.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import { knownProducts } from "./known-products.ts";
 

@@ -2,11 +2,11 @@
 import { type Cluster, findNode } from "../../../shared/cluster/cluster.ts";
 import type { ConditionResult } from "../../../shared/definition/conditions/condition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
-import { evaluateOnNode } from "../../observations/node-evaluation.ts";
-import type { Capture } from "../../plan/capture-file.ts";
-import { captureReader } from "../../plan/capture-reader.ts";
-import { spokenState } from "../../plan/node-states.ts";
-import { probesOn } from "../../plan/required-probes.ts";
+import { evaluateOnNode } from "../../cluster/observations/node-evaluation.ts";
+import type { Capture } from "../../cluster/plan/capture-file.ts";
+import { captureReader } from "../../cluster/plan/capture-reader.ts";
+import { spokenState } from "../../cluster/plan/node-states.ts";
+import { probesOn } from "../../cluster/plan/required-probes.ts";
 
 interface Replayed {
   readonly holds: ConditionResult["holds"];

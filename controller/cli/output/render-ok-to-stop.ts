@@ -1,6 +1,6 @@
 /** The answer of `muster ok-to-stop`. */
 import { listNames } from "../../../shared/document/nearest.ts";
-import type { StopVerdict } from "../../orders/ok-to-stop.ts";
+import type { StopVerdict } from "../../cluster/related/ok-to-stop.ts";
 import type { TextStyle } from "./text/style.ts";
 import { wrapInTone, wrapUnder } from "./text/wrap.ts";
 

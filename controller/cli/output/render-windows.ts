@@ -1,7 +1,7 @@
 /** A cluster's next maintenance windows, as a table and as JSON. */
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import type { WindowList } from "../../../shared/wire/generated/muster/controller/v1/WindowList.ts";
-import { formatLocal } from "../../windows/calendar.ts";
+import { formatLocal } from "../../cluster/windows/calendar.ts";
 import { columns } from "./text/columns.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";
 import type { TextStyle } from "./text/style.ts";

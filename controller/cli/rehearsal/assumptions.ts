@@ -1,8 +1,8 @@
 /** The flags that a rehearsal adds to the rehearsed command, each with its reason: it adds none in silence. */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
-import { listNodesOn } from "../../orders/plans/scope.ts";
-import { canDrain } from "../../plan/drain/roll-halves.ts";
+import { canDrain } from "../../cluster/plan/drain/roll-halves.ts";
+import { listNodesOn } from "../../jobs/engine/scope.ts";
 import { type PlanFlags, planOptions } from "../commands/plan-flags.ts";
 import { offlinePlan } from "../offline/offline-plan.ts";
 import { BLACKOUT, type RehearseOptions } from "./rehearsal-options.ts";

@@ -1,6 +1,6 @@
 /** Three things to try on a simulated site. */
 import { formatChange, formatSteering } from "../../../shared/advice/format-request.ts";
-import { parseOverride } from "../../plan/checks/overrides.ts";
+import { parseOverride } from "../../cluster/plan/checks/overrides.ts";
 import { firstOn } from "../../rehearsal/scenes.ts";
 import type { FleetSession } from "../client/session.ts";
 import { planOptions } from "../commands/plan-flags.ts";

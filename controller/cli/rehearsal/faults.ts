@@ -3,10 +3,10 @@
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import type { Problem } from "../../../shared/errors.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
+import { HOST_FAULTS } from "../../rehearsal/simulator/calls/host-commands.ts";
 import { ANY_PRODUCT, hasOwnSimulator, type Simulator, simulatorOf } from "../../rehearsal/simulators.ts";
 import { SITE_FAULT } from "../../rehearsal/site-checks.ts";
 import type { PlacedNode } from "../../rehearsal/staged-faults.ts";
-import { HOST_FAULTS } from "../../simulator/calls/host-commands.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";
 import type { Settings } from "../context/settings.ts";
 import type { Terminal } from "../context/terminal.ts";

@@ -4,8 +4,8 @@
  */
 import { type Clock, trySleep } from "../../../shared/clock.ts";
 import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import { isOrderId } from "../../orders/order-events.ts";
 import { readFaults } from "../../rehearsal/staged-faults.ts";
+import { isOrderId } from "../../store/jobs/order-events.ts";
 import { runChosen, splitCommand } from "../client/choose-at-pause.ts";
 import type { FleetSession } from "../client/session.ts";
 import { watch } from "../client/watch.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { type Judgement, judge, type RecordedCommand } from "../../rehearsal/judge.ts";
 import type { Scene } from "../../rehearsal/scenes.ts";
-import { type CommandRecord, type HarmRecord, readCommands, readHarm } from "../../simulator/records.ts";
+import { type CommandRecord, type HarmRecord, readCommands, readHarm } from "../../rehearsal/simulator/records.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { paint, type TextStyle } from "../output/text/style.ts";

@@ -6,13 +6,13 @@ import { type Evaluated, evaluate, freeNames, type Scope } from "../../../shared
 import type { ConditionDefinition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { RawOutput, Yield } from "../../../shared/state/observation.ts";
-import { nodeMessage } from "../../agents/node-message.ts";
-import { listingScope } from "../../observations/listed-rows.ts";
-import { nodeScope, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
-import type { ObservationReader } from "../../observations/observation-reader.ts";
-import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../../plan/node-states.ts";
-import { probesOf } from "../../plan/required-probes.ts";
+import { listingScope } from "../../cluster/observations/listed-rows.ts";
+import { nodeScope, ROLL_CALL_PROBE } from "../../cluster/observations/node-evaluation.ts";
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../../cluster/plan/node-states.ts";
+import { probesOf } from "../../cluster/plan/required-probes.ts";
 import { neededProgram } from "../../rehearsal/programs.ts";
+import { nodeMessage } from "../../runtime/agents/node-message.ts";
 import type { Subject } from "./subject.ts";
 
 /** `line`: of the definition. */

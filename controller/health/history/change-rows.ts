@@ -2,7 +2,7 @@
  * Finds changes of leader, version and boot. Each is a value that differs from its mark, the value that was seen last. Marks are stored with
  * the history, so a change is also found if no controller ran when it happened. Pure.
  */
-import { listed } from "../../run/model/truncate-evidence.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import {
   changeEvent,
   createEvent,

@@ -2,7 +2,7 @@
  * Follows problems from one view of the fleet to the next. A row is one problem of the subjects that got it together, so a host that has
  * been dead for a week does not hide the one that failed last night. A problem ends only when Muster could have seen it. Pure.
  */
-import { listed } from "../../run/model/truncate-evidence.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import type { ProblemCode } from "../problems.ts";
 import {
   changeEvent,

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { encodeCommand } from "../../../agent/probes/kinds/op-msg.ts";
 import { explainTlsFailure } from "../../../agent/probes/kinds/tls.ts";
 import { runProbe } from "../../../agent/probes/run-probe.ts";
-import { readingOf } from "../../../controller/observations/observation-store.ts";
+import { readingOf } from "../../../controller/cluster/observations/observation-store.ts";
 import { decodeObservation, encodeObservation } from "../../../shared/state/observation.ts";
 import { calm, definition, node, ports } from "./support.ts";
 

@@ -1,10 +1,10 @@
 /** The largest requests of every RPC and route, from the proto files and the table of routes. */
 import type { MethodDefinition } from "@grpc/grpc-js";
 import type protobuf from "protobufjs";
-import type { Route } from "../../../controller/http/routes/route.ts";
-import { sessionRoutes } from "../../../controller/http/routes/session-routes.ts";
-import { ROUTES } from "../../../controller/http/routes/table.ts";
-import { watchRoutes } from "../../../controller/http/routes/watch-routes.ts";
+import type { Route } from "../../../controller/api/http/routes/route.ts";
+import { sessionRoutes } from "../../../controller/api/http/routes/session-routes.ts";
+import { ROUTES } from "../../../controller/api/http/routes/table.ts";
+import { watchRoutes } from "../../../controller/api/http/routes/watch-routes.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { loadProto, serviceDefinition } from "../../../shared/wire/load-proto.ts";
 import type { HttpRequest } from "./clients.ts";

@@ -1,12 +1,13 @@
 /** An in-memory fleet of clusters with three hosts each. Its patches have the planner's steps, and advance as far as a test says. */
-import type { HostFacts } from "../../../controller/agents/agents.ts";
-import { findHolder } from "../../../controller/orders/occupancy.ts";
-import { evolveOrder, type Order, recordRun } from "../../../controller/orders/order.ts";
-import type { OrderEvent, OrderEventBody, PlannedStep } from "../../../controller/orders/order-events.ts";
-import { resolveScope } from "../../../controller/orders/plans/scope.ts";
-import { sequencePatch } from "../../../controller/orders/plans/sequence-hosts.ts";
-import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
-import { outlineOf } from "../../../controller/run/earlier/run-outline.ts";
+
+import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
+import { outlineOf } from "../../../controller/cluster/run/earlier/run-outline.ts";
+import { resolveScope } from "../../../controller/jobs/engine/scope.ts";
+import { sequencePatch } from "../../../controller/jobs/patch/sequence-patch.ts";
+import type { HostFacts } from "../../../controller/runtime/agents/agents.ts";
+import { findHolder } from "../../../controller/store/jobs/occupancy.ts";
+import { evolveOrder, type Order, recordRun } from "../../../controller/store/jobs/order.ts";
+import type { OrderEvent, OrderEventBody, PlannedStep } from "../../../controller/store/jobs/order-events.ts";
 import { isHostAction } from "../../../shared/config/patching.ts";
 import { FakeOffice, fleetOf, noOrders, planned, runOf } from "../../controller/api/fake-orchestrator.ts";
 import { atscale, clusterOf, leader, listing, replica, upNode } from "../../support/atscale-sight.ts";

@@ -1,5 +1,5 @@
 /** An in-memory AtScale cluster of any size, whose stop advances as far as a test says. */
-import type { RunEventBody } from "../../../controller/run/model/run-events.ts";
+import type { RunEventBody } from "../../../controller/cluster/run/model/run-events.ts";
 import { FakeOffice, fleetOf, planned, record, runOf } from "../../controller/api/fake-orchestrator.ts";
 import { atscale, clusterOf, FIVE_NODES, Unseen, upNode, upWorld, type World } from "../../support/atscale-sight.ts";
 

@@ -2,17 +2,6 @@
  * An in-memory orchestrator for tests of the API: no journal, no bus, no agents. Its observations are those that probes would yield.
  */
 
-import { NO_WANTED_RECORD } from "../../../controller/autostart/wanted-record.ts";
-import { applyMuteEvent, type Mute } from "../../../controller/health/mutes.ts";
-import { Durations } from "../../../controller/journal/append-times.ts";
-import type { StoredEvent } from "../../../controller/journal/journal-entry.ts";
-import {
-  emptyObservations,
-  type ObservationStore,
-  recordHeartbeat,
-  recordObservation,
-} from "../../../controller/observations/observation-store.ts";
-import { declareHostDead } from "../../../controller/orchestrator/orchestrator.ts";
 import type {
   ApprovalApi,
   HostDeadRequest,
@@ -20,22 +9,33 @@ import type {
   OrderApi,
   RunRecord,
   StartRunRequest,
-} from "../../../controller/orchestrator/orchestrator-api.ts";
-import { refuseByRun } from "../../../controller/orders/occupancy.ts";
-import { plan } from "../../../controller/plan/create-plan.ts";
-import { encodePlan } from "../../../controller/plan/journalled-plan.ts";
-import { type Facts, noFacts, type Plan, type PlanOptions } from "../../../controller/plan/plan-types.ts";
-import type { RunSearch } from "../../../controller/run/earlier/run-outline.ts";
-import { outlineOf } from "../../../controller/run/earlier/run-outline.ts";
-import { evolve, fold } from "../../../controller/run/model/evolve-run.ts";
-import type { Run } from "../../../controller/run/model/run.ts";
-import type { RunEvent, RunEventBody } from "../../../controller/run/model/run-events.ts";
-import { type OperatorRequest, validateRequest } from "../../../controller/run/operator-request.ts";
+} from "../../../controller/api/orchestrator-api.ts";
+import {
+  emptyObservations,
+  type ObservationStore,
+  recordHeartbeat,
+  recordObservation,
+} from "../../../controller/cluster/observations/observation-store.ts";
+import { plan } from "../../../controller/cluster/plan/create-plan.ts";
+import { encodePlan } from "../../../controller/cluster/plan/journalled-plan.ts";
+import { type Facts, noFacts, type Plan, type PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
+import type { RunSearch } from "../../../controller/cluster/run/earlier/run-outline.ts";
+import { outlineOf } from "../../../controller/cluster/run/earlier/run-outline.ts";
+import { evolve, fold } from "../../../controller/cluster/run/model/evolve-run.ts";
+import type { Run } from "../../../controller/cluster/run/model/run.ts";
+import type { RunEvent, RunEventBody } from "../../../controller/cluster/run/model/run-events.ts";
+import { type OperatorRequest, validateRequest } from "../../../controller/cluster/run/operator-request.ts";
+import { describeMissingUps } from "../../../controller/jobs/power/ups/describe-ups.ts";
+import { Durations } from "../../../controller/journal/append-times.ts";
+import type { StoredEvent } from "../../../controller/journal/journal-entry.ts";
+import { declareHostDead } from "../../../controller/server/orchestrator.ts";
 import type { KnownCluster } from "../../../controller/store/cluster-registry.ts";
+import { NO_WANTED_RECORD } from "../../../controller/store/desired-state/wanted-record.ts";
+import { refuseByRun } from "../../../controller/store/jobs/occupancy.ts";
+import { applyMuteEvent, type Mute } from "../../../controller/store/mutes.ts";
 import { applyNotified, type Notified } from "../../../controller/store/notified.ts";
 import type { RunResults } from "../../../controller/store/run-results.ts";
-import { describeMissingUps } from "../../../controller/ups/describe-ups.ts";
-import { NO_UPS_STATE } from "../../../controller/ups/ups-state.ts";
+import { NO_UPS_STATE } from "../../../controller/store/ups-state.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";

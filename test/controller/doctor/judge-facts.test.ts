@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { HostFacts } from "../../../controller/agents/agents.ts";
 import { renderDiagnosis } from "../../../controller/cli/output/render-diagnosis.ts";
 import { buildBundle } from "../../../controller/doctor/bundle.ts";
 import type { ClusterFact, Facts, HostFact, JournalFact, NodeFact } from "../../../controller/doctor/facts.ts";
 import { judgeFacts } from "../../../controller/doctor/judge-facts.ts";
+import type { HostFacts } from "../../../controller/runtime/agents/agents.ts";
 
 const GB = 1024 ** 3;
 const DAY_MS = 86_400_000;

@@ -1,5 +1,5 @@
 /** Follows the calls of a function through the source, and lists every command and statement that it can reach. */
-import { quoted } from "../../../controller/plan/runbook/typed-command.ts";
+import { quoted } from "../../../controller/cluster/plan/runbook/typed-command.ts";
 import { read } from "../../architecture/source-files.ts";
 import {
   bindArguments,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { readBackup } from "../../../controller/backup/backup-file.ts";
+import { readBackup } from "../../../controller/runtime/backup/backup-file.ts";
 import { InputError } from "../../../shared/errors.ts";
 import { hostileTexts } from "../hostile-text.ts";
 import type { Target } from "../target.ts";

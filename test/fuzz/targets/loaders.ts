@@ -9,10 +9,10 @@ import { expandCommandLine, parseEnvironmentFile } from "../../../agent/systemd/
 import { anonymizeCapture } from "../../../controller/cli/anonymize/anonymize-capture.ts";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
 import { GivenFiles } from "../../../controller/cli/offline/given-files.ts";
+import { readCapture } from "../../../controller/cluster/plan/capture-file.ts";
+import { needsProblems } from "../../../controller/cluster/related/needs.ts";
+import { judgeWindow } from "../../../controller/cluster/windows/window-rule.ts";
 import { checkJournalFormat } from "../../../controller/journal/journal-format.ts";
-import { needsProblems } from "../../../controller/orders/needs.ts";
-import { readCapture } from "../../../controller/plan/capture-file.ts";
-import { judgeWindow } from "../../../controller/windows/window-rule.ts";
 import { inspectClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
@@ -85,7 +85,7 @@ export const loaders: Targets = {
     expandCommandLine(["$A", "$B", text], { ...parseEnvironmentFile(text, 252), B: text }),
   ),
   "shared/parsers/patronictl.ts": of(MEMBERS, (text) => readMachineRows(text.split("\n"))),
-  "controller/plan/capture-file.ts": of(CAPTURE, (text) => readCapture("f", text, clusterOf(), atscale)),
+  "controller/cluster/plan/capture-file.ts": of(CAPTURE, (text) => readCapture("f", text, clusterOf(), atscale)),
   "controller/cli/anonymize/anonymize-capture.ts": of('{"a":"10.1.2.3 fd00::1 update b set c"}\n', (stdout) => {
     const clusterFile = "cluster: a\nproduct: atscale\nnodes:\n  b: { roles: [coordinator, engine] }\n";
     const nodes = { b: { services: { exit: 0, stdout, stderr: "" } } };
@@ -96,7 +96,9 @@ export const loaders: Targets = {
       randomInt,
     );
   }),
-  "controller/orders/needs.ts": of(CLUSTER, (text) => needsProblems("f", text, { name: "a", needs: ["a"] }, new Map())),
+  "controller/cluster/related/needs.ts": of(CLUSTER, (text) =>
+    needsProblems("f", text, { name: "a", needs: ["a"] }, new Map()),
+  ),
   "controller/journal/journal-format.ts": of(
     "1\n",
     inFile((file) => checkJournalFormat(join(file, "..")), "format"),

@@ -2,16 +2,16 @@
  * All messages over NATS, by the second word of their subject. The bus drops a message whose handler throws, so an error is a right answer.
  */
 import { gzipSync } from "node:zlib";
-import { decodeBatch } from "../../../controller/history/history-batch.ts";
-import { memberSchema } from "../../../controller/identity/member-list.ts";
-import { decodeBody, parseSubject } from "../../../controller/journal/journal-entry.ts";
-import { parseSnapshot } from "../../../controller/journal/snapshots/snapshot.ts";
+import { memberSchema } from "../../../controller/access/member-list.ts";
 import {
   emptyObservations,
   recordHeartbeat,
   recordObservation,
   recordPulse,
-} from "../../../controller/observations/observation-store.ts";
+} from "../../../controller/cluster/observations/observation-store.ts";
+import { decodeBody, parseSubject } from "../../../controller/journal/journal-entry.ts";
+import { parseSnapshot } from "../../../controller/journal/snapshots/snapshot.ts";
+import { decodeBatch } from "../../../controller/runtime/history/history-batch.ts";
 import { decodeObservation } from "../../../shared/state/observation.ts";
 import { pulsingHost } from "../../../shared/subjects.ts";
 import { agentHeartbeatCodec, controllerHeartbeatCodec } from "../../../shared/wire/codecs.ts";

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { convertToJson, encodeCommand, readReply } from "../../../agent/probes/kinds/op-msg.ts";
-import { findComplaint } from "../../../controller/agents/power-devices.ts";
-import { parseError, parseReading, parseVariable } from "../../../controller/ups/nut-protocol.ts";
+import { parseError, parseReading, parseVariable } from "../../../controller/jobs/power/ups/nut-protocol.ts";
+import { findComplaint } from "../../../controller/runtime/agents/power-devices.ts";
 import { formatSet, parseRangeSet, subtractSet } from "../../../shared/definition/conditions/range-set.ts";
 import { tryOr } from "../../../shared/errors.ts";
 import { confirmMembers, confirmServices } from "../../../shared/parsers/confirm-listing.ts";

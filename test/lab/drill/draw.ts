@@ -2,7 +2,7 @@
  * Which hosts lose their power or their network in a drill, and when: the same seed draws the same.
  */
 import type { PlanDocument } from "../../../controller/cli/output/plan/plan-document.ts";
-import { chance } from "../../../controller/simulator/world/chance.ts";
+import { chance } from "../../../controller/rehearsal/simulator/world/chance.ts";
 import { isCheckAction } from "../../../shared/definition/procedures.ts";
 import { BLOWS, type Blow } from "../report/results.ts";
 

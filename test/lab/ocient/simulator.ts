@@ -4,19 +4,19 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { runMain } from "../../../controller/simulator/main.ts";
-import { acceptingServer } from "../../../controller/simulator/ports.ts";
-import { logPath } from "../../../controller/simulator/products/ocient/paths.ts";
+import { runMain } from "../../../controller/rehearsal/simulator/main.ts";
+import { acceptingServer } from "../../../controller/rehearsal/simulator/ports.ts";
+import { logPath } from "../../../controller/rehearsal/simulator/products/ocient/paths.ts";
 import {
   createStatisticsServer,
   latServer,
   performLog,
   simulator as rehearsed,
-} from "../../../controller/simulator/products/ocient/start.ts";
-import type { LogEffect } from "../../../controller/simulator/products/ocient/world/scene.ts";
-import type { UnitName, World } from "../../../controller/simulator/products/ocient/world/state.ts";
-import { wanted } from "../../../controller/simulator/products/ocient/world/wanted.ts";
-import type { Machine, ProcessNews, Simulator } from "../../../controller/simulator/simulator.ts";
+} from "../../../controller/rehearsal/simulator/products/ocient/start.ts";
+import type { LogEffect } from "../../../controller/rehearsal/simulator/products/ocient/world/scene.ts";
+import type { UnitName, World } from "../../../controller/rehearsal/simulator/products/ocient/world/state.ts";
+import { wanted } from "../../../controller/rehearsal/simulator/products/ocient/world/wanted.ts";
+import type { Machine, ProcessNews, Simulator } from "../../../controller/rehearsal/simulator/simulator.ts";
 import { acceptParts, type Part } from "../stand-in/parts.ts";
 import { hearingFaults, realEvents } from "../stand-in/real-events.ts";
 import { HOST, listen } from "../stand-in/real-hosts.ts";

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { connectPower } from "../../../controller/agents/power-devices.ts";
+import { connectPower } from "../../../controller/runtime/agents/power-devices.ts";
 import { powerSchema } from "../../../shared/config/power.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 import { hostsAt } from "../hosts.ts";

@@ -2,10 +2,10 @@
  * SingleStore's simulator for real hosts: the vendor's tools there ask it, and memsqld is a real process with a port.
  * `node test/lab/singlestore/simulator.ts --config FILE`, on a host of its own.
  */
-import { runMain } from "../../../controller/simulator/main.ts";
-import { setupOf, worldSchema } from "../../../controller/simulator/products/singlestore/config.ts";
-import { settingsPath } from "../../../controller/simulator/products/singlestore/paths.ts";
-import { programArguments, simulatorOn } from "../../../controller/simulator/products/singlestore/start.ts";
+import { runMain } from "../../../controller/rehearsal/simulator/main.ts";
+import { setupOf, worldSchema } from "../../../controller/rehearsal/simulator/products/singlestore/config.ts";
+import { settingsPath } from "../../../controller/rehearsal/simulator/products/singlestore/paths.ts";
+import { programArguments, simulatorOn } from "../../../controller/rehearsal/simulator/products/singlestore/start.ts";
 import { SHARED } from "../stand-in/begin.ts";
 import { hearingFaults } from "../stand-in/real-events.ts";
 import { keepRealHosts } from "../stand-in/real-hosts.ts";

@@ -1,11 +1,11 @@
 /**
  * Lets a simulated cluster live on real hosts: what happens to them becomes faults and commands of the pure model, which judges them.
  */
-import type { AnyConfig } from "../../../controller/simulator/config.ts";
-import type { WorldEvent } from "../../../controller/simulator/model.ts";
-import type { AnyEffect, ProcessNews, Simulator } from "../../../controller/simulator/simulator.ts";
-import { parseFault } from "../../../controller/simulator/world/faults.ts";
-import type { AnyWorld } from "../../../controller/simulator/world/state.ts";
+import type { AnyConfig } from "../../../controller/rehearsal/simulator/config.ts";
+import type { WorldEvent } from "../../../controller/rehearsal/simulator/model.ts";
+import type { AnyEffect, ProcessNews, Simulator } from "../../../controller/rehearsal/simulator/simulator.ts";
+import { parseFault } from "../../../controller/rehearsal/simulator/world/faults.ts";
+import type { AnyWorld } from "../../../controller/rehearsal/simulator/world/state.ts";
 
 const FAULT = "(a fault of the host)";
 

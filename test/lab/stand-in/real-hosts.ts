@@ -5,9 +5,9 @@
 import { chmodSync, rmSync } from "node:fs";
 import type { Server } from "node:net";
 import { join } from "node:path";
-import type { keepHosts } from "../../../controller/simulator/hosts.ts";
-import type { AnyPort } from "../../../controller/simulator/ports.ts";
-import type { AnyProcess } from "../../../controller/simulator/processes.ts";
+import type { keepHosts } from "../../../controller/rehearsal/simulator/hosts.ts";
+import type { AnyPort } from "../../../controller/rehearsal/simulator/ports.ts";
+import type { AnyProcess } from "../../../controller/rehearsal/simulator/processes.ts";
 import { acceptParts, type Part } from "./parts.ts";
 import { realEvents } from "./real-events.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { evaluateOnNode } from "../../../controller/observations/node-evaluation.ts";
+import { evaluateOnNode } from "../../../controller/cluster/observations/node-evaluation.ts";
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { readSupervisorctl } from "../../../shared/parsers/supervisorctl.ts";

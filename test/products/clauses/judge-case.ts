@@ -1,9 +1,9 @@
 /** Judges one condition, rule or check on what a simulated cluster's probes yield, after a few of those values were changed. */
-import { evaluateOnNode } from "../../../controller/observations/node-evaluation.ts";
-import { evaluateRule } from "../../../controller/plan/checks/evaluate-rule.ts";
-import { listChecks } from "../../../controller/plan/checks/stop-checks.ts";
-import { noFacts, type PlanRequest } from "../../../controller/plan/plan-types.ts";
-import { probesOf } from "../../../controller/plan/required-probes.ts";
+import { evaluateOnNode } from "../../../controller/cluster/observations/node-evaluation.ts";
+import { evaluateRule } from "../../../controller/cluster/plan/checks/evaluate-rule.ts";
+import { listChecks } from "../../../controller/cluster/plan/checks/stop-checks.ts";
+import { noFacts, type PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
+import { probesOf } from "../../../controller/cluster/plan/required-probes.ts";
 import { type Cluster, type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Yield } from "../../../shared/state/observation.ts";

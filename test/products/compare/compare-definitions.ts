@@ -1,9 +1,9 @@
 /** Finds where two versions of a product's definition differ in what they run, decide or say. */
 import { isDeepStrictEqual } from "node:util";
-import type { Reading } from "../../../controller/observations/observation-reader.ts";
-import { ruleScope } from "../../../controller/plan/checks/rule-scope.ts";
-import { plan } from "../../../controller/plan/create-plan.ts";
-import type { PlanRequest } from "../../../controller/plan/plan-types.ts";
+import type { Reading } from "../../../controller/cluster/observations/observation-reader.ts";
+import { ruleScope } from "../../../controller/cluster/plan/checks/rule-scope.ts";
+import { plan } from "../../../controller/cluster/plan/create-plan.ts";
+import type { PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
 import { evaluate, freeNames, type Scope, syntaxTree } from "../../../shared/definition/conditions/expression.ts";
 import { withFeatureFlags } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";

@@ -5,7 +5,7 @@
 import { appendFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { serialize } from "node:v8";
-import type { PlanRequest } from "../../../controller/plan/plan-types.ts";
+import type { PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
 
 /** Of one process. */
 const MOST_STATES = 5_000;

@@ -3,9 +3,9 @@
  */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { captureReader } from "../../../controller/plan/capture-reader.ts";
-import { plan as createPlan } from "../../../controller/plan/create-plan.ts";
-import { noFacts } from "../../../controller/plan/plan-types.ts";
+import { captureReader } from "../../../controller/cluster/plan/capture-reader.ts";
+import { plan as createPlan } from "../../../controller/cluster/plan/create-plan.ts";
+import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { evaluate } from "../../../shared/definition/conditions/expression.ts";

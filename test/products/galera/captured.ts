@@ -1,8 +1,8 @@
 /** Plans of a Galera cluster from outputs in the form that MariaDB 10.11 prints them. */
 import { fileURLToPath } from "node:url";
-import { captureReader } from "../../../controller/plan/capture-reader.ts";
-import { plan } from "../../../controller/plan/create-plan.ts";
-import { noFacts, type Plan } from "../../../controller/plan/plan-types.ts";
+import { captureReader } from "../../../controller/cluster/plan/capture-reader.ts";
+import { plan } from "../../../controller/cluster/plan/create-plan.ts";
+import { noFacts, type Plan } from "../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";

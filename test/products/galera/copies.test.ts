@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { seen, unknown } from "../../../agent/probes/probe-answer.ts";
 import { whyNotProbed } from "../../../agent/probes/run-probe.ts";
-import { captureReader } from "../../../controller/plan/capture-reader.ts";
+import { captureReader } from "../../../controller/cluster/plan/capture-reader.ts";
 import {
   captureCrashed,
   captureRunning,

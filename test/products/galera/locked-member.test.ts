@@ -1,6 +1,6 @@
 /** A member under a backup's lock keeps its old list of members. test/lab/galera/locked-member.test.ts locks a real one. */
 import { expect, test } from "vitest";
-import { listRivalWriters } from "../../../controller/plan/checks/two-leaders.ts";
+import { listRivalWriters } from "../../../controller/cluster/plan/checks/two-leaders.ts";
 import { Recorded } from "../recorded.ts";
 import { captureRunning, formatRefusals, type Outputs, planFrom } from "./captured.ts";
 

@@ -2,9 +2,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
-import { noObservations } from "../../../controller/observations/observation-reader.ts";
-import { plan } from "../../../controller/plan/create-plan.ts";
-import { noFacts } from "../../../controller/plan/plan-types.ts";
+import { noObservations } from "../../../controller/cluster/observations/observation-reader.ts";
+import { plan } from "../../../controller/cluster/plan/create-plan.ts";
+import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
 import { findLayoutProblems } from "../../../shared/cluster/layout.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { tryOr } from "../../../shared/errors.ts";

@@ -1,6 +1,6 @@
 /** Whole runs of MySQL's definition in virtual time, judged by the commands that the hosts got. */
 import { expect, test } from "vitest";
-import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
+import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
 import type { Fleet } from "../../simulation/cases/fleet.ts";
 import { GROUP_WIDE, idOf, openGroup } from "./group.ts";
 

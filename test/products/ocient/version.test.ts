@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Reading } from "../../../controller/observations/observation-reader.ts";
-import { readRelease } from "../../../controller/plan/pending-restart.ts";
+import type { Reading } from "../../../controller/cluster/observations/observation-reader.ts";
+import { readRelease } from "../../../controller/cluster/plan/pending-restart.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 
 const definition = loadBundled("ocient");

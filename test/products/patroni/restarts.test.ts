@@ -1,7 +1,7 @@
 /** What a roll takes and achieves, on members that load limits as PostgreSQL does. test/lab/patroni/restarts.test.ts has real ones. */
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
+import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { ProcessActivity } from "../../../shared/state/process-activity.ts";

@@ -1,7 +1,7 @@
 /** Every node is up, and yet a link or a replica is missing. The outputs are real ones with these lists changed. */
 import { expect, test } from "vitest";
+import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
 import { listRuleProblems } from "../../../controller/health/rule-problems.ts";
-import { noFacts } from "../../../controller/plan/plan-types.ts";
 import { listRefusals, makePlan, type Outputs, print, readFixture, readSnapshot, showRunning } from "./support.ts";
 
 const HEALTHY = JSON.parse(readFixture("4.2.5-healthy.out").stdout);

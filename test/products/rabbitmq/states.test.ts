@@ -1,7 +1,7 @@
 /** When a RabbitMQ node is up or stopped, from real outputs. */
 import { expect, test } from "vitest";
 import { whyNotProbed } from "../../../agent/probes/run-probe.ts";
-import type { Plan } from "../../../controller/plan/plan-types.ts";
+import type { Plan } from "../../../controller/cluster/plan/plan-types.ts";
 import { readStatus } from "../../../shared/products/rabbitmq/parsers/status.ts";
 import { node } from "../../agent/probes/support.ts";
 import { listPlannedTurns } from "../../support/list-turns.ts";

@@ -1,10 +1,10 @@
 /** Plans of a RabbitMQ cluster from what its hosts print. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { captureReader } from "../../../controller/plan/capture-reader.ts";
-import { plan } from "../../../controller/plan/create-plan.ts";
-import type { ClusterSnapshot } from "../../../controller/plan/node-states.ts";
-import { type Facts, noFacts, type Plan } from "../../../controller/plan/plan-types.ts";
+import { captureReader } from "../../../controller/cluster/plan/capture-reader.ts";
+import { plan } from "../../../controller/cluster/plan/create-plan.ts";
+import type { ClusterSnapshot } from "../../../controller/cluster/plan/node-states.ts";
+import { type Facts, noFacts, type Plan } from "../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";

@@ -2,12 +2,12 @@
 import { readFileSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
-import { copiesOf } from "../../../controller/observations/furthest.ts";
-import { matchRow } from "../../../controller/observations/match-member.ts";
-import { ROLL_CALL_PROBE } from "../../../controller/observations/node-evaluation.ts";
-import type { ObservationReader } from "../../../controller/observations/observation-reader.ts";
-import { plan } from "../../../controller/plan/create-plan.ts";
-import { noFacts, type PlanRequest } from "../../../controller/plan/plan-types.ts";
+import { copiesOf } from "../../../controller/cluster/observations/furthest.ts";
+import { matchRow } from "../../../controller/cluster/observations/match-member.ts";
+import { ROLL_CALL_PROBE } from "../../../controller/cluster/observations/node-evaluation.ts";
+import type { ObservationReader } from "../../../controller/cluster/observations/observation-reader.ts";
+import { plan } from "../../../controller/cluster/plan/create-plan.ts";
+import { noFacts, type PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { countErrors } from "../../../shared/parsers/error-lines.ts";
 import type { Parser } from "../../../shared/parsers/parser.ts";

@@ -1,8 +1,8 @@
 /** What the definition makes of a site: a tarball installation, units that start at boot, and the status. */
 import { expect, test } from "vitest";
 import { renderStatus } from "../../../controller/cli/output/render-status.ts";
-import type { ObservationReader } from "../../../controller/observations/observation-reader.ts";
-import { readNotes } from "../../../controller/plan/checks/shown-notes.ts";
+import type { ObservationReader } from "../../../controller/cluster/observations/observation-reader.ts";
+import { readNotes } from "../../../controller/cluster/plan/checks/shown-notes.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { WH_ONE } from "../../scenarios/singlestore-clusters.ts";

@@ -1,7 +1,7 @@
 /** A master that has just started lists a leaf as online, as before its stop, and then as attaching. */
 
 import { expect, test } from "vitest";
-import { setLeaf } from "../../../controller/simulator/products/singlestore/world/cluster.ts";
+import { setLeaf } from "../../../controller/rehearsal/simulator/products/singlestore/world/cluster.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts";
 

@@ -1,8 +1,8 @@
 /** Something else happens at the worst moment of a job. */
 
 import { expect, test } from "vitest";
-import { judgeRequest } from "../../../controller/advice/judge-request.ts";
 import { adviseOn, readFleetState } from "../../../controller/api/messages/next-steps.ts";
+import { judgeRequest } from "../../../controller/health/advice/judge-request.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import type { OcientHosts } from "../../simulation/products/ocient.ts";

@@ -1,9 +1,9 @@
 /** SingleStore's master would fail over from a leaf that the cluster file or the plan lacks. */
 
 import { expect, test } from "vitest";
-import { compareLayout, listUndeclared } from "../../../controller/observations/layout/compare-layout.ts";
-import type { ListedMember } from "../../../controller/observations/layout/read-layout.ts";
-import { listDroppedMembers } from "../../../controller/plan/walk/members.ts";
+import { compareLayout, listUndeclared } from "../../../controller/cluster/observations/layout/compare-layout.ts";
+import type { ListedMember } from "../../../controller/cluster/observations/layout/read-layout.ts";
+import { listDroppedMembers } from "../../../controller/cluster/plan/walk/members.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts";

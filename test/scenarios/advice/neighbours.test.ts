@@ -1,9 +1,9 @@
 /** Two clusters on the same hosts, where the way on for one leads through the other. */
 
 import { expect, test } from "vitest";
-import { NO_OPTIONS } from "../../../controller/advice/fleet-state.ts";
-import { judgeRequest } from "../../../controller/advice/judge-request.ts";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
+import { NO_OPTIONS } from "../../../controller/health/advice/fleet-state.ts";
+import { judgeRequest } from "../../../controller/health/advice/judge-request.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { dice } from "../../simulation/kernel/dice.ts";

@@ -1,9 +1,9 @@
 /** The first advice on the screen is accepted, and leads on. */
 
 import { expect, test } from "vitest";
-import { NO_OPTIONS } from "../../../controller/advice/fleet-state.ts";
-import { judgeRequest } from "../../../controller/advice/judge-request.ts";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
+import { NO_OPTIONS } from "../../../controller/health/advice/fleet-state.ts";
+import { judgeRequest } from "../../../controller/health/advice/judge-request.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { recoverSite } from "../../simulation/histories/history-desk.ts";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";

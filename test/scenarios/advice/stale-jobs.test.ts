@@ -1,9 +1,9 @@
 /** Time passes, or somebody edits a file or works by hand, after a job has ended unfinished. */
 
 import { expect, test } from "vitest";
-import { NO_OPTIONS } from "../../../controller/advice/fleet-state.ts";
 import { fleetAdmission } from "../../../controller/api/access.ts";
 import { encodePlanOptions } from "../../../controller/api/messages/plan-options.ts";
+import { NO_OPTIONS } from "../../../controller/health/advice/fleet-state.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import type { OcientHosts } from "../../simulation/products/ocient.ts";

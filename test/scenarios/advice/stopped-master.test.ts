@@ -1,8 +1,8 @@
 /** Work on SingleStore goes on while its master is stopped. No other node comes online without it, and it reports what a roll needs. */
 
 import { expect, test } from "vitest";
-import { listStarts } from "../../../controller/advice/bring-back.ts";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
+import { listStarts } from "../../../controller/health/advice/bring-back.ts";
 import { completeAdvice, readAdvice } from "../../simulation/advised-person.ts";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
 

@@ -1,8 +1,8 @@
 /** SingleStore's master shares its host with a leaf, which only the master can detach and attach. */
 
 import { expect, test } from "vitest";
-import { listStarts } from "../../../controller/advice/bring-back.ts";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
+import { listStarts } from "../../../controller/health/advice/bring-back.ts";
 import { completeAdvice, readAdvice } from "../../simulation/advised-person.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 

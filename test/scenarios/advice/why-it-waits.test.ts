@@ -1,7 +1,7 @@
 /** What the screens say while work is held up. */
 
 import { expect, test } from "vitest";
-import { describeRefusals, refuse } from "../../../controller/orchestrator/orders/begin-step.ts";
+import { describeRefusals, refuse } from "../../../controller/jobs/engine/begin-step.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { openSite } from "../unfinished/site.ts";

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { statusView } from "../../../controller/api/messages/status-message.ts";
-import { metricsText } from "../../../controller/metrics/metrics-text.ts";
+import { metricsText } from "../../../controller/api/metrics/metrics-text.ts";
 import { decodeState, encodeState } from "../../../controller/store/event-store.ts";
 import { applyEvent, emptyState } from "../../../controller/store/projection.ts";
 import { silentLogger } from "../../../shared/log.ts";

@@ -2,8 +2,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import { attachHistory, findProblemStart } from "../../../controller/api/events/attached-history.ts";
 import { HistoryRecorder } from "../../../controller/api/events/history-recorder.ts";
-import { EventIndex } from "../../../controller/history/event-index.ts";
-import { History } from "../../../controller/history/history.ts";
+import { EventIndex } from "../../../controller/runtime/history/event-index.ts";
+import { History } from "../../../controller/runtime/history/history.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import type { EventList } from "../../../shared/wire/generated/muster/controller/v1/EventList.ts";
 import { away, type Faults, MemoryNats } from "../../support/memory-bus.ts";

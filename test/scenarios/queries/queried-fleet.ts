@@ -1,8 +1,8 @@
 /** A simulated Ocient with labels, behind the real command line and a real HTTP server. */
 import { onTestFinished } from "vitest";
-import { openHttp } from "../../../controller/http/http-server.ts";
-import { ConsoleAccess } from "../../../controller/http/sessions/console-access.ts";
-import { rehearsalSigner } from "../../../controller/http/sessions/signer.ts";
+import { openHttp } from "../../../controller/api/http/http-server.ts";
+import { ConsoleAccess } from "../../../controller/api/http/sessions/console-access.ts";
+import { rehearsalSigner } from "../../../controller/api/http/sessions/signer.ts";
 import { systemClock } from "../../../shared/clock.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { Fleet } from "../../simulation/cases/fleet.ts";

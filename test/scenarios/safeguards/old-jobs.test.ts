@@ -1,6 +1,6 @@
 /** What a job has left stays known, and its advice is accepted, however many other jobs have followed. */
 import { expect, test } from "vitest";
-import { ORDERS_REMEMBERED } from "../../../controller/store/order-projection.ts";
+import { ORDERS_REMEMBERED } from "../../../controller/store/jobs/order-projection.ts";
 import { RUNS_REMEMBERED } from "../../../controller/store/projection.ts";
 import { stageSharedHosts } from "../../simulation/cases/patch-desk.ts";
 import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";

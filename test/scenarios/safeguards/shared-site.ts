@@ -1,7 +1,7 @@
 /** Clusters on shared hosts, whose units may depend on each other as under systemd. */
 import { expect, onTestFinished } from "vitest";
 import type { LinkedUnit, UnitLink } from "../../../agent/systemd/read-dependents.ts";
-import { rehearsedDefinition } from "../../../controller/simulator/any-product/rehearsed-definition.ts";
+import { rehearsedDefinition } from "../../../controller/rehearsal/simulator/any-product/rehearsed-definition.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { stageSharedHosts } from "../../simulation/cases/patch-desk.ts";

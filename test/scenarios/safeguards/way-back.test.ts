@@ -1,6 +1,6 @@
 /** Nothing is stopped that Muster would refuse to start. */
 import { expect, test } from "vitest";
-import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
+import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
 import { openHistorySite, PRODUCTS } from "../../simulation/histories/history-site.ts";
 import type { AnyHosts } from "../../simulation/products/any-product.ts";
 import { buildSite, openSharedSite, openSite } from "../unfinished/site.ts";

@@ -1,7 +1,7 @@
 /** A reboot or a power-off by Muster starts nothing by itself. The simulated hosts keep the drop-ins, and their models the record of harm. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { listShown } from "../../../controller/run/model/evolve-manual.ts";
+import { listShown } from "../../../controller/cluster/run/model/evolve-manual.ts";
 import { recoverSite } from "../../simulation/histories/history-desk.ts";
 import { countAtOnce } from "../../simulation/outages/judge-outage.ts";
 import { BOOT_MS, type OutageSetup, type OutageSite, openOutageSite } from "../../simulation/outages/outage-site.ts";

@@ -1,13 +1,13 @@
 /** A change stays on record until it is done, undone or accepted. */
 
 import { expect, test } from "vitest";
-import { listNextSteps } from "../../../controller/advice/choose-next.ts";
-import type { ClusterNow } from "../../../controller/advice/fleet-state.ts";
-import { judgeRequest } from "../../../controller/advice/judge-request.ts";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
-import { addLostRuns } from "../../../controller/orchestrator/run-registry.ts";
-import { noFacts } from "../../../controller/plan/plan-types.ts";
-import { listUnfinished } from "../../../controller/plan/unfinished/unfinished.ts";
+import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
+import { listUnfinished } from "../../../controller/cluster/plan/unfinished/unfinished.ts";
+import { listNextSteps } from "../../../controller/health/advice/choose-next.ts";
+import type { ClusterNow } from "../../../controller/health/advice/fleet-state.ts";
+import { judgeRequest } from "../../../controller/health/advice/judge-request.ts";
+import { addLostRuns } from "../../../controller/runtime/run-registry.ts";
 import { buildSite, hang, openSharedSite, openSite } from "./site.ts";
 
 test("a task that fails after the start is an alarm until a named person accepts it", async () => {

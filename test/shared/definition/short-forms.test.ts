@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { afterAll, expect, test } from "vitest";
-import { resolvePlanOptions } from "../../../controller/plan/run-options.ts";
+import { resolvePlanOptions } from "../../../controller/cluster/plan/run-options.ts";
 import { ClusterRegistry } from "../../../controller/store/cluster-registry.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { evaluate } from "../../../shared/definition/conditions/expression.ts";

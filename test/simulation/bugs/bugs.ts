@@ -4,11 +4,11 @@
 
 import type { Fence } from "../../../agent/commands/fence.ts";
 import type { SeenProcess } from "../../../agent/probes/process-summary.ts";
-import type { Agents, WireCommand } from "../../../controller/agents/agents.ts";
-import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
-import type { Decision, Effect, UnstampedEvent } from "../../../controller/run/base/decision.ts";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
-import type { Run } from "../../../controller/run/model/run.ts";
+import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
+import type { Decision, Effect, UnstampedEvent } from "../../../controller/cluster/run/base/decision.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
+import type { Run } from "../../../controller/cluster/run/model/run.ts";
+import type { Agents, WireCommand } from "../../../controller/runtime/agents/agents.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Observation } from "../../../shared/state/observation.ts";
 import { type AgentFlaws, type ControllerFlaws, type Flaws, sound, soundController } from "./flaws.ts";

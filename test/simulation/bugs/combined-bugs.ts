@@ -1,11 +1,11 @@
 /** Deliberate bugs that show only where two features meet, or after work was left unfinished. Muster once had each of them. */
 
-import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
-import { SAFE_TO_POWER_OFF } from "../../../controller/plan/hosts-down/host-power.ts";
-import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
-import type { TaskChange } from "../../../controller/plan/unfinished/changes.ts";
-import type { Effect } from "../../../controller/run/base/decision.ts";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
+import { SAFE_TO_POWER_OFF } from "../../../controller/cluster/plan/hosts-down/host-power.ts";
+import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
+import type { TaskChange } from "../../../controller/cluster/plan/unfinished/changes.ts";
+import type { Effect } from "../../../controller/cluster/run/base/decision.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
+import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import { inController, patched } from "./bugs.ts";

@@ -4,11 +4,11 @@
 
 import type { Fence } from "../../../agent/commands/fence.ts";
 import type { Ledger } from "../../../agent/commands/ledger/ledger.ts";
-import type { Agents } from "../../../controller/agents/agents.ts";
 import type { Journal } from "../../../controller/journal/journal-api.ts";
-import type { Lease } from "../../../controller/leadership/lease.ts";
-import type { RunExecutorDependencies } from "../../../controller/orchestrator/execution/run-executor.ts";
-import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import type { Lease } from "../../../controller/journal/leadership/lease.ts";
+import type { Agents } from "../../../controller/runtime/agents/agents.ts";
+import type { RunExecutorDependencies } from "../../../controller/runtime/execution/run-executor.ts";
+import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Observation } from "../../../shared/state/observation.ts";
 

@@ -1,8 +1,9 @@
 /** The deliberate bugs that only power cuts show. */
-import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
-import type { UnstampedEvent } from "../../../controller/run/base/decision.ts";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
-import type { Run } from "../../../controller/run/model/run.ts";
+
+import type { UnstampedEvent } from "../../../controller/cluster/run/base/decision.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
+import type { Run } from "../../../controller/cluster/run/model/run.ts";
+import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import { type Flaws, sound, soundController } from "./flaws.ts";
 
 const changeOffice = (change: (office: Orchestrator) => void): Flaws => ({

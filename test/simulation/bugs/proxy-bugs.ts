@@ -1,8 +1,8 @@
 /** The deliberate bugs that only a cluster behind proxies shows. */
 
-import type { DecisionInput } from "../../../controller/run/base/decision.ts";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
-import type { Run } from "../../../controller/run/model/run.ts";
+import type { DecisionInput } from "../../../controller/cluster/run/base/decision.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
+import type { Run } from "../../../controller/cluster/run/model/run.ts";
 import { type Flaws, sound, soundController } from "./flaws.ts";
 
 const misled = (change: (run: Run, input: DecisionInput) => [Run, DecisionInput]): Flaws => ({

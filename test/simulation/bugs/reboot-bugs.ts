@@ -1,7 +1,7 @@
 /** The deliberate bugs that only reboots with autostart show. */
 import { unknown } from "../../../agent/probes/probe-answer.ts";
 import type { Journal } from "../../../controller/journal/journal-api.ts";
-import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import type { ControlData } from "../../../shared/parsers/controldata.ts";
 import { type ControllerFlaws, type Flaws, sound, soundController } from "./flaws.ts";
 

@@ -1,7 +1,7 @@
 /** Deliberate bugs that drop a safeguard of a rollout. */
-import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
-import { currentPhase, type Run } from "../../../controller/run/model/run.ts";
+import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
+import { currentPhase, type Run } from "../../../controller/cluster/run/model/run.ts";
 import { type ControllerFlaws, type Flaws, sound, soundController } from "./flaws.ts";
 
 const withFlaw = (flaw: Partial<ControllerFlaws>): Flaws => ({

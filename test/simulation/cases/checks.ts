@@ -2,8 +2,8 @@
  * Runs procedures to a certain point, and judges them by the simulated hosts' own record.
  */
 import { expect } from "vitest";
-import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import type { Case, Scene } from "./scenes.ts";
 
 type Options = Partial<PlanOptions>;

@@ -1,13 +1,14 @@
 /** Single cases on the simulation's stage: one controller, and only the faults that the test causes. The witness judges them too. */
-import type { Agents, WireCommand } from "../../../controller/agents/agents.ts";
-import type { ObservationStore } from "../../../controller/observations/observation-store.ts";
-import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
-import type { Facts, Plan, PlanOptions } from "../../../controller/plan/plan-types.ts";
-import type { RunOutline } from "../../../controller/run/earlier/run-outline.ts";
-import { evolve, fold } from "../../../controller/run/model/evolve-run.ts";
-import type { Run } from "../../../controller/run/model/run.ts";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
-import type { OperatorRequest } from "../../../controller/run/operator-request.ts";
+
+import type { ObservationStore } from "../../../controller/cluster/observations/observation-store.ts";
+import type { Facts, Plan, PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
+import type { RunOutline } from "../../../controller/cluster/run/earlier/run-outline.ts";
+import { evolve, fold } from "../../../controller/cluster/run/model/evolve-run.ts";
+import type { Run } from "../../../controller/cluster/run/model/run.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
+import type { OperatorRequest } from "../../../controller/cluster/run/operator-request.ts";
+import type { Agents, WireCommand } from "../../../controller/runtime/agents/agents.ts";
+import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { withFeatureFlags } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";

@@ -1,7 +1,7 @@
 /** Clusters of the modelled products for single cases, at their real speed. */
 
-import type { Setup as OcientSetup } from "../../../controller/simulator/products/ocient/world/state.ts";
-import type { Setup as SingleStoreSetup } from "../../../controller/simulator/products/singlestore/world/state.ts";
+import type { Setup as OcientSetup } from "../../../controller/rehearsal/simulator/products/ocient/world/state.ts";
+import type { Setup as SingleStoreSetup } from "../../../controller/rehearsal/simulator/products/singlestore/world/state.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { AtscaleHosts, product as atscale, FIVE, type Nodes } from "../products/atscale.ts";
 import { type ProductWorld, writeCluster } from "../products/model.ts";

@@ -1,10 +1,10 @@
 /** One roll, drain, patch or restart of a cluster with autostart, which changes at a chosen point. Nobody answers a pause. */
 
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
-import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
-import type { OrderEvent } from "../../../controller/orders/order-events.ts";
-import { goalOf } from "../../../controller/plan/node-states.ts";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import { goalOf } from "../../../controller/cluster/plan/node-states.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
+import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
+import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
 import { PatchDesk } from "../cases/patch-desk.ts";
 import { findSubject } from "../judge/relied.ts";
 import { dice } from "../kernel/dice.ts";

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { adviseAfterWork } from "../../../controller/api/messages/next-steps.ts";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
 import { sound, soundController } from "../bugs/flaws.ts";
 import { loadProduct } from "../products/all.ts";
 import type { AnyHosts } from "../products/any-product.ts";

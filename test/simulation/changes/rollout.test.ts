@@ -1,7 +1,7 @@
 /** Canaries and soaks on Patroni's model, judged by the commands that the hosts have run. */
 
 import { expect, test } from "vitest";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
 import { sound, soundController } from "../bugs/flaws.ts";
 import { loadProduct } from "../products/all.ts";
 import type { AnyHosts } from "../products/any-product.ts";

@@ -1,8 +1,8 @@
 /** The rows of the table of bad nights: each fault of a product's simulator, on each kind of node, in each procedure. */
 
-import { faults as atscaleFaults } from "../../../controller/simulator/products/atscale/world/faults.ts";
-import { faults as ocientFaults } from "../../../controller/simulator/products/ocient/world/faults.ts";
-import { faults as singlestoreFaults } from "../../../controller/simulator/products/singlestore/world/faults.ts";
+import { faults as atscaleFaults } from "../../../controller/rehearsal/simulator/products/atscale/world/faults.ts";
+import { faults as ocientFaults } from "../../../controller/rehearsal/simulator/products/ocient/world/faults.ts";
+import { faults as singlestoreFaults } from "../../../controller/rehearsal/simulator/products/singlestore/world/faults.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { AtscaleHosts, product as atscale, THREE } from "../products/atscale.ts";
 import { type Site, writeCluster } from "../products/model.ts";

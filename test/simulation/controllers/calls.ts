@@ -9,7 +9,7 @@ import {
   ENDS_WITHIN_MS,
   type HostFacts,
   type WireCommand,
-} from "../../../controller/agents/agents.ts";
+} from "../../../controller/runtime/agents/agents.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { fromServiceError, KEEPALIVE_TIME_MS, KEEPALIVE_TIMEOUT_MS } from "../../../shared/grpc/channel.ts";
 import type { DescribeResponse } from "../../../shared/wire/generated/muster/agent/v1/DescribeResponse.ts";

@@ -2,26 +2,26 @@
  * A simulated controller: the real journal, lease and orchestrator, connected as in the real program. systemd restarts it when it ends.
  */
 
-import type { Agents } from "../../../controller/agents/agents.ts";
-import { nodeMessage } from "../../../controller/agents/node-message.ts";
-import type { PowerSetup } from "../../../controller/agents/power-devices.ts";
-import { ProbeScheduler } from "../../../controller/agents/probe-scheduler.ts";
-import type { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
-import { openJournal } from "../../../controller/journal/journal.ts";
-import type { Journal } from "../../../controller/journal/journal-api.ts";
-import { type Lease, takeLease } from "../../../controller/leadership/lease.ts";
-import { highestEpoch } from "../../../controller/observations/highest-epoch.ts";
+import type { FleetIdentity } from "../../../controller/access/fleet-identity.ts";
+import { highestEpoch } from "../../../controller/cluster/observations/highest-epoch.ts";
 import {
   emptyObservations,
   type ObservationStore,
   recordHeartbeat,
   recordObservation,
-} from "../../../controller/observations/observation-store.ts";
-import { assignNodesOnRestart } from "../../../controller/orchestrator/node-assignment.ts";
-import { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
-import type { AskSite } from "../../../controller/orchestrator/site-checks/ask-site.ts";
-import type { UpsSetup } from "../../../controller/orchestrator/ups/ups-monitor.ts";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
+} from "../../../controller/cluster/observations/observation-store.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
+import type { UpsSetup } from "../../../controller/jobs/power/ups/ups-monitor.ts";
+import { openJournal } from "../../../controller/journal/journal.ts";
+import type { Journal } from "../../../controller/journal/journal-api.ts";
+import { type Lease, takeLease } from "../../../controller/journal/leadership/lease.ts";
+import type { Agents } from "../../../controller/runtime/agents/agents.ts";
+import { nodeMessage } from "../../../controller/runtime/agents/node-message.ts";
+import type { PowerSetup } from "../../../controller/runtime/agents/power-devices.ts";
+import { ProbeScheduler } from "../../../controller/runtime/agents/probe-scheduler.ts";
+import { assignNodesOnRestart } from "../../../controller/runtime/node-assignment.ts";
+import type { AskSite } from "../../../controller/runtime/site-checks/ask-site.ts";
+import { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import type { Restore } from "../../../controller/store/fleet-events.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -289,7 +289,7 @@ export class SimController {
     throw new TypeError(`no node ${name}`);
   }
 
-  /** Like controller/agents/subscriptions.ts: retained observations first, only for people; then all live ones. */
+  /** Like controller/runtime/agents/subscriptions.ts: retained observations first, only for people; then all live ones. */
   #listen(
     process: SimProcess,
     life: string,

@@ -5,7 +5,7 @@
 
 import type { JournalStore } from "../../../controller/journal/journal.ts";
 import { type Entry, encodeLine } from "../../../controller/journal/journal-entry.ts";
-import type { lockDirectory } from "../../../controller/leadership/directory-lock.ts";
+import type { lockDirectory } from "../../../controller/journal/leadership/directory-lock.ts";
 import type { Dice } from "../kernel/dice.ts";
 import type { SimProcess } from "../kernel/process.ts";
 

@@ -1,5 +1,5 @@
 /** NUT's upsd for simulated controllers. A login ends with its process. */
-import { parseReading } from "../../../controller/ups/nut-protocol.ts";
+import { parseReading } from "../../../controller/jobs/power/ups/nut-protocol.ts";
 import { upsSchema } from "../../../shared/config/ups.ts";
 import type { SimProcess } from "../kernel/process.ts";
 import type { SimController } from "./controller.ts";

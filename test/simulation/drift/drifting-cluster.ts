@@ -1,7 +1,7 @@
 /** A simulated cluster whose members change under an unchanged cluster file. */
-import { beginWorld as beginAtscale } from "../../../controller/simulator/products/atscale/world/begin.ts";
-import { beginWorld as beginOcient } from "../../../controller/simulator/products/ocient/world/begin.ts";
-import { beginWorld as beginSingleStore } from "../../../controller/simulator/products/singlestore/world/begin.ts";
+import { beginWorld as beginAtscale } from "../../../controller/rehearsal/simulator/products/atscale/world/begin.ts";
+import { beginWorld as beginOcient } from "../../../controller/rehearsal/simulator/products/ocient/world/begin.ts";
+import { beginWorld as beginSingleStore } from "../../../controller/rehearsal/simulator/products/singlestore/world/begin.ts";
 import { AtscaleHosts, FIVE } from "../products/atscale.ts";
 import { loadBundled, type ProductWorld, type Site } from "../products/model.ts";
 import { OcientHosts } from "../products/ocient.ts";

@@ -1,7 +1,7 @@
 /** Each cause excuses its own harm, and a deliberately wrong command right beside it is still a violation. */
 import { expect, test } from "vitest";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import { bugs } from "../bugs/bugs.ts";
 import { type Flaws, sound, soundController } from "../bugs/flaws.ts";
 import { dice } from "../kernel/dice.ts";

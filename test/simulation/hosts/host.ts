@@ -10,7 +10,7 @@ import { ROLL_CALL } from "../../../agent/probes/kinds/roll-call.ts";
 import { seen } from "../../../agent/probes/probe-answer.ts";
 import { Outbox } from "../../../agent/report/outbox.ts";
 import type { UnitGraph } from "../../../agent/systemd/read-dependents.ts";
-import type { HostFacts } from "../../../controller/agents/agents.ts";
+import type { HostFacts } from "../../../controller/runtime/agents/agents.ts";
 import type { AgentConfig } from "../../../shared/config/agent.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";

@@ -1,5 +1,5 @@
 /** The BMCs of simulated hosts, as fence agents report them. Create it before time passes. */
-import type { PowerReading } from "../../../controller/agents/power-devices.ts";
+import type { PowerReading } from "../../../controller/runtime/agents/power-devices.ts";
 import type { Stage } from "../stage.ts";
 
 const CALL_MS = 700;

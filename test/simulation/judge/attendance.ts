@@ -1,5 +1,5 @@
 /** In a manual run no host starts a command, and in a stepwise run none starts before a person has answered for its phase. */
-import type { IssuedCommand, RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { IssuedCommand, RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import type { Log } from "./log-book.ts";
 import type { Witness } from "./witness.ts";
 

@@ -3,10 +3,10 @@
  * results it could not learn, and in the end whether an alarm is raised.
  */
 
-import type { OrderEvent } from "../../../controller/orders/order-events.ts";
-import { AUTOSTART_ACTOR } from "../../../controller/run/model/run.ts";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
-import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
+import { AUTOSTART_ACTOR } from "../../../controller/cluster/run/model/run.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
+import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
+import { UPS_ACTOR } from "../../../controller/store/ups-state.ts";
 import { LostBoots } from "../reboots/lost-boots.ts";
 import { findLackingRole, findLoss, findObstacle, isInBootLoop, type Obstacle } from "../reboots/obstacles.ts";
 import type { ClusterStage } from "../stage.ts";

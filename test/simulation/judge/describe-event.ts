@@ -1,7 +1,7 @@
 /** An event of a run in a few words, for the trace. */
 
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
-import { describeNewPlan } from "../../../controller/run/model/run-turns.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
+import { describeNewPlan } from "../../../controller/cluster/run/model/run-turns.ts";
 
 export function describeEvent(event: RunEvent): string {
   switch (event.type) {

@@ -1,10 +1,11 @@
 /**
  * The runs' logs as they are in the stream, and what a judge needs from each. Events that the stream loses are removed here too.
  */
+
+import type { JournalledPlan } from "../../../controller/cluster/plan/journalled-plan.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import { hashOf } from "../../../controller/journal/chain.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
-import type { JournalledPlan } from "../../../controller/plan/journalled-plan.ts";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import type { SimClock } from "../kernel/clock.ts";
 
 interface Noted {

@@ -1,6 +1,6 @@
 /** What has happened to each node in a power cut that Muster cannot prevent. A cause ends when Muster has had its chance to make up for it. */
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
-import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
+import type { UpsEvent } from "../../../controller/store/ups-state.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
 import type { Stage } from "../stage.ts";
 

@@ -1,6 +1,6 @@
 /** Judges power cuts by what hosts really ran and by the journal's events. It knows nothing of the controller's state. */
-import type { OrderEvent } from "../../../controller/orders/order-events.ts";
-import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
+import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
+import type { UpsEvent } from "../../../controller/store/ups-state.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
 import { type HostRecord, PowerCauses } from "./power-causes.ts";
 

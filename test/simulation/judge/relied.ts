@@ -1,7 +1,7 @@
 /**
  * What a run's event claims was seen, node by node. From the vendor's documentation alone, neither from the definition nor from the model.
  */
-import type { UnstampedEvent } from "../../../controller/run/base/decision.ts";
+import type { UnstampedEvent } from "../../../controller/cluster/run/base/decision.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
 import type { Log } from "./log-book.ts";
 

@@ -1,6 +1,6 @@
 /** A skip or an override excuses only the harm that follows from it. */
 import { expect, test } from "vitest";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import { Waivers } from "./waivers.ts";
 
 const late = { harm: "out-of-order", node: "n2", message: "start began on n2 before n1 was up", atMs: 15 };

@@ -1,5 +1,5 @@
 /** Which harm a person has chosen with a skip, a retry or an override: only in that run, from that moment on, and about that node. */
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
 import type { Harm } from "../products/model.ts";
 import type { Witness } from "./witness.ts";

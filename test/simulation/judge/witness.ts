@@ -3,11 +3,11 @@
  * Checks, while it happens, what docs/internals/architecture.md promises.
  */
 
+import type { UnstampedEvent } from "../../../controller/cluster/run/base/decision.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
-import type { OrderEvent } from "../../../controller/orders/order-events.ts";
-import type { UnstampedEvent } from "../../../controller/run/base/decision.ts";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
-import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
+import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
+import type { UpsEvent } from "../../../controller/store/ups-state.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
 import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { ExcuseName, GrantedExcuse } from "../excuses/catalogue.ts";

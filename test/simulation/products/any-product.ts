@@ -1,12 +1,12 @@
 /** Any definition in the simulation, on the model that rehearsals make of it. */
 
 import { unknown } from "../../../agent/probes/probe-answer.ts";
-import { rehearsedDefinition } from "../../../controller/simulator/any-product/rehearsed-definition.ts";
-import { candidatesOf, takeOver } from "../../../controller/simulator/any-product/world/bindings.ts";
-import { faults } from "../../../controller/simulator/any-product/world/faults.ts";
-import { holds, isUp } from "../../../controller/simulator/any-product/world/shows.ts";
-import { beginWorld, summarize, type World } from "../../../controller/simulator/any-product/world/state.ts";
-import { ELECTS_MS, replicateWrite, step } from "../../../controller/simulator/any-product/world/step.ts";
+import { rehearsedDefinition } from "../../../controller/rehearsal/simulator/any-product/rehearsed-definition.ts";
+import { candidatesOf, takeOver } from "../../../controller/rehearsal/simulator/any-product/world/bindings.ts";
+import { faults } from "../../../controller/rehearsal/simulator/any-product/world/faults.ts";
+import { holds, isUp } from "../../../controller/rehearsal/simulator/any-product/world/shows.ts";
+import { beginWorld, summarize, type World } from "../../../controller/rehearsal/simulator/any-product/world/state.ts";
+import { ELECTS_MS, replicateWrite, step } from "../../../controller/rehearsal/simulator/any-product/world/step.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Yield } from "../../../shared/state/observation.ts";

@@ -1,17 +1,17 @@
 /** AtScale in the simulation: the clusters and faults that storms try, and the probes that run no command. */
 
 import { cannotAsk, seen, unknown } from "../../../agent/probes/probe-answer.ts";
-import { beginWorld } from "../../../controller/simulator/products/atscale/world/begin.ts";
-import { answerRequest } from "../../../controller/simulator/products/atscale/world/endpoints.ts";
-import { faults, hasFault } from "../../../controller/simulator/products/atscale/world/faults.ts";
-import { askCopy } from "../../../controller/simulator/products/atscale/world/postgres.ts";
-import { aliveOn, hostOf, postgresOf } from "../../../controller/simulator/products/atscale/world/scene.ts";
-import type { Role, Setup, World } from "../../../controller/simulator/products/atscale/world/state.ts";
-import { step } from "../../../controller/simulator/products/atscale/world/step.ts";
-import { summarize } from "../../../controller/simulator/products/atscale/world/summary.ts";
-import { ELECTION_MS, TTL_MS } from "../../../controller/simulator/products/atscale/world/timings.ts";
-import { postgresNodes } from "../../../controller/simulator/products/atscale/world/topology.ts";
-import { portsOf, processesOf } from "../../../controller/simulator/products/atscale/world/wanted.ts";
+import { beginWorld } from "../../../controller/rehearsal/simulator/products/atscale/world/begin.ts";
+import { answerRequest } from "../../../controller/rehearsal/simulator/products/atscale/world/endpoints.ts";
+import { faults, hasFault } from "../../../controller/rehearsal/simulator/products/atscale/world/faults.ts";
+import { askCopy } from "../../../controller/rehearsal/simulator/products/atscale/world/postgres.ts";
+import { aliveOn, hostOf, postgresOf } from "../../../controller/rehearsal/simulator/products/atscale/world/scene.ts";
+import type { Role, Setup, World } from "../../../controller/rehearsal/simulator/products/atscale/world/state.ts";
+import { step } from "../../../controller/rehearsal/simulator/products/atscale/world/step.ts";
+import { summarize } from "../../../controller/rehearsal/simulator/products/atscale/world/summary.ts";
+import { ELECTION_MS, TTL_MS } from "../../../controller/rehearsal/simulator/products/atscale/world/timings.ts";
+import { postgresNodes } from "../../../controller/rehearsal/simulator/products/atscale/world/topology.ts";
+import { portsOf, processesOf } from "../../../controller/rehearsal/simulator/products/atscale/world/wanted.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
 import { httpBody } from "../../../shared/state/http-body.ts";
 import type { Yield } from "../../../shared/state/observation.ts";

@@ -3,7 +3,7 @@ import { ROLL_CALL } from "../../../agent/probes/kinds/roll-call.ts";
 import { seen, unknown } from "../../../agent/probes/probe-answer.ts";
 import { ProbeCache } from "../../../agent/probes/probe-cache.ts";
 import { givenBy, type ProbeInputs, whyNotProbed } from "../../../agent/probes/run-probe.ts";
-import { hasFault } from "../../../controller/simulator/world/faults.ts";
+import { hasFault } from "../../../controller/rehearsal/simulator/world/faults.ts";
 import { probeCommand } from "../../../shared/definition/probe-kind.ts";
 import type { ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";

@@ -1,22 +1,22 @@
 /** Ocient in the simulation: the systems and faults that storms try, and the probes that run no command. */
 
 import { seen } from "../../../agent/probes/probe-answer.ts";
-import { setupOf, worldSchema } from "../../../controller/simulator/products/ocient/config.ts";
-import { beginWorld } from "../../../controller/simulator/products/ocient/world/begin.ts";
-import { faults } from "../../../controller/simulator/products/ocient/world/faults.ts";
-import { firstLog } from "../../../controller/simulator/products/ocient/world/log.ts";
+import { setupOf, worldSchema } from "../../../controller/rehearsal/simulator/products/ocient/config.ts";
+import { beginWorld } from "../../../controller/rehearsal/simulator/products/ocient/world/begin.ts";
+import { faults } from "../../../controller/rehearsal/simulator/products/ocient/world/faults.ts";
+import { firstLog } from "../../../controller/rehearsal/simulator/products/ocient/world/log.ts";
 import {
   hostOf,
   isAlive,
   isQuiescing,
   type LogEffect,
   nodesWith,
-} from "../../../controller/simulator/products/ocient/world/scene.ts";
-import type { Pipeline, Setup, World } from "../../../controller/simulator/products/ocient/world/state.ts";
-import { answerStatistics } from "../../../controller/simulator/products/ocient/world/statistics.ts";
-import { step } from "../../../controller/simulator/products/ocient/world/step.ts";
-import { summarize } from "../../../controller/simulator/products/ocient/world/summary.ts";
-import { portsOf, processesOf } from "../../../controller/simulator/products/ocient/world/wanted.ts";
+} from "../../../controller/rehearsal/simulator/products/ocient/world/scene.ts";
+import type { Pipeline, Setup, World } from "../../../controller/rehearsal/simulator/products/ocient/world/state.ts";
+import { answerStatistics } from "../../../controller/rehearsal/simulator/products/ocient/world/statistics.ts";
+import { step } from "../../../controller/rehearsal/simulator/products/ocient/world/step.ts";
+import { summarize } from "../../../controller/rehearsal/simulator/products/ocient/world/summary.ts";
+import { portsOf, processesOf } from "../../../controller/rehearsal/simulator/products/ocient/world/wanted.ts";
 import { parseDuration } from "../../../shared/definition/duration.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
 import { httpBody } from "../../../shared/state/http-body.ts";

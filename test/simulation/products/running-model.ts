@@ -1,7 +1,7 @@
-/** Runs a model of controller/simulator on the simulation's clock, and records its commands and its harm. */
-import type { Effect, WorldEvent } from "../../../controller/simulator/model.ts";
-import { hasFault, parseFault } from "../../../controller/simulator/world/faults.ts";
-import { type AnyWorld, nextDueMs } from "../../../controller/simulator/world/state.ts";
+/** Runs a model of controller/rehearsal/simulator on the simulation's clock, and records its commands and its harm. */
+import type { Effect, WorldEvent } from "../../../controller/rehearsal/simulator/model.ts";
+import { hasFault, parseFault } from "../../../controller/rehearsal/simulator/world/faults.ts";
+import { type AnyWorld, nextDueMs } from "../../../controller/rehearsal/simulator/world/state.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
 import { explainBySurprise, type Surprise } from "../judge/surprises.ts";
 import type { Witness } from "../judge/witness.ts";

@@ -4,17 +4,21 @@ import { askStatements } from "../../../agent/probes/kinds/sql.ts";
 import { Refused } from "../../../agent/probes/kinds/sql-connection.ts";
 import { seen, unknown } from "../../../agent/probes/probe-answer.ts";
 import { seenProcess } from "../../../agent/probes/process-summary.ts";
-import { keepsServing, setupOf, worldSchema } from "../../../controller/simulator/products/singlestore/config.ts";
-import { programArguments } from "../../../controller/simulator/products/singlestore/start.ts";
-import { beginWorld } from "../../../controller/simulator/products/singlestore/world/begin.ts";
-import { SQL_PORT } from "../../../controller/simulator/products/singlestore/world/calls.ts";
-import { faults } from "../../../controller/simulator/products/singlestore/world/faults.ts";
-import { nodeOf, type OwnEffect } from "../../../controller/simulator/products/singlestore/world/scene.ts";
-import type { SqlAnswer } from "../../../controller/simulator/products/singlestore/world/sql/answer.ts";
-import type { Setup, World } from "../../../controller/simulator/products/singlestore/world/state.ts";
-import { step } from "../../../controller/simulator/products/singlestore/world/step.ts";
-import { summarize } from "../../../controller/simulator/products/singlestore/world/summary.ts";
-import { portsOf, processesOf } from "../../../controller/simulator/products/singlestore/world/wanted.ts";
+import {
+  keepsServing,
+  setupOf,
+  worldSchema,
+} from "../../../controller/rehearsal/simulator/products/singlestore/config.ts";
+import { programArguments } from "../../../controller/rehearsal/simulator/products/singlestore/start.ts";
+import { beginWorld } from "../../../controller/rehearsal/simulator/products/singlestore/world/begin.ts";
+import { SQL_PORT } from "../../../controller/rehearsal/simulator/products/singlestore/world/calls.ts";
+import { faults } from "../../../controller/rehearsal/simulator/products/singlestore/world/faults.ts";
+import { nodeOf, type OwnEffect } from "../../../controller/rehearsal/simulator/products/singlestore/world/scene.ts";
+import type { SqlAnswer } from "../../../controller/rehearsal/simulator/products/singlestore/world/sql/answer.ts";
+import type { Setup, World } from "../../../controller/rehearsal/simulator/products/singlestore/world/state.ts";
+import { step } from "../../../controller/rehearsal/simulator/products/singlestore/world/step.ts";
+import { summarize } from "../../../controller/rehearsal/simulator/products/singlestore/world/summary.ts";
+import { portsOf, processesOf } from "../../../controller/rehearsal/simulator/products/singlestore/world/wanted.ts";
 import type { SqlQuestion } from "../../../shared/definition/schema/probe-schema.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
 import type { Yield } from "../../../shared/state/observation.ts";

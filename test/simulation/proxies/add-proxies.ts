@@ -1,5 +1,5 @@
 /** Puts HAProxy, and for Patroni PgBouncer, in front of a simulated cluster. */
-import { takesDown } from "../../../controller/plan/checks/stop-checks.ts";
+import { takesDown } from "../../../controller/cluster/plan/checks/stop-checks.ts";
 import { AnyHosts } from "../products/any-product.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
 import { PROXY_HOST, ProxyWorld } from "./proxy-world.ts";

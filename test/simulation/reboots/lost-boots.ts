@@ -1,7 +1,8 @@
 /** Tells which nodes a leader cannot know to have run, because NATS has lost acknowledged events. */
-import { bootsLog } from "../../../controller/autostart/boot-record.ts";
-import type { BootEvent } from "../../../controller/autostart/wanted-record.ts";
+
 import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
+import { bootsLog } from "../../../controller/store/desired-state/boot-record.ts";
+import type { BootEvent } from "../../../controller/store/desired-state/wanted-record.ts";
 import { logSubject } from "../../../shared/subjects.ts";
 import type { ClusterStage } from "../stage.ts";
 

@@ -1,7 +1,7 @@
 /** Finds why a start of a node could lose data or cannot work. It reads the product's model alone, and nothing of Muster's. */
-import { candidatesOf } from "../../../controller/simulator/any-product/world/bindings.ts";
-import { asOf } from "../../../controller/simulator/products/atscale/world/copies.ts";
-import { postgresNodes } from "../../../controller/simulator/products/atscale/world/topology.ts";
+import { candidatesOf } from "../../../controller/rehearsal/simulator/any-product/world/bindings.ts";
+import { asOf } from "../../../controller/rehearsal/simulator/products/atscale/world/copies.ts";
+import { postgresNodes } from "../../../controller/rehearsal/simulator/products/atscale/world/topology.ts";
 import type { REBOOT_EXCUSES } from "../excuses/reboot-excuses.ts";
 import { AnyHosts } from "../products/any-product.ts";
 import { AtscaleHosts } from "../products/atscale.ts";

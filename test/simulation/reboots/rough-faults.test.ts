@@ -1,6 +1,6 @@
 /** A rough fault that has passed is no reason for a node to stay down. */
 import { expect, test } from "vitest";
-import { decide } from "../../../controller/run/decide/decide-run.ts";
+import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
 import { sound, soundController } from "../bugs/flaws.ts";
 import { PatchDesk } from "../cases/patch-desk.ts";
 import { AutostartJudge } from "../judge/autostart.ts";

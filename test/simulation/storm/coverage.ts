@@ -2,8 +2,8 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { PAUSE_REASONS } from "../../../controller/cluster/run/model/pause-reasons.ts";
 import { PROBLEM_CODES } from "../../../controller/health/problems.ts";
-import { PAUSE_REASONS } from "../../../controller/run/model/pause-reasons.ts";
 import type { Witness } from "../judge/witness.ts";
 import type { ProductModel } from "../products/model.ts";
 import { ALWAYS_ON, FEATURES, type FeatureName } from "./features.ts";

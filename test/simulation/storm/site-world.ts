@@ -1,8 +1,8 @@
 /** The hosts of a storm: each cluster on its own product's model, with patches and reboots. It records what really runs. */
 
-import { takesDown } from "../../../controller/plan/checks/stop-checks.ts";
-import { goalOf } from "../../../controller/plan/node-states.ts";
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import { takesDown } from "../../../controller/cluster/plan/checks/stop-checks.ts";
+import { goalOf } from "../../../controller/cluster/plan/node-states.ts";
+import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { parseTaskAction } from "../../../shared/tasks.ts";
 import { findSubject } from "../judge/relied.ts";

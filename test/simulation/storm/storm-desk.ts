@@ -1,6 +1,6 @@
 /** Seats the person who follows the advice at the site of a storm, whose clock, windows and faults can overtake a screen. */
 
-import { isRecovered } from "../../../controller/simulator/products/singlestore/world/cluster.ts";
+import { isRecovered } from "../../../controller/rehearsal/simulator/products/singlestore/world/cluster.ts";
 import { type Desk, followAdvice, REFUSED, WAIT_MS } from "../advised-person.ts";
 import { SingleStoreHosts } from "../products/singlestore.ts";
 import type { StormSite } from "./storm-site.ts";

@@ -1,8 +1,8 @@
 /** The site of one storm, with the real command line in front of it. */
 
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
-import type { Order } from "../../../controller/orders/order.ts";
-import { GO_AHEAD } from "../../../controller/run/model/run.ts";
+import { GO_AHEAD } from "../../../controller/cluster/run/model/run.ts";
+import type { Order } from "../../../controller/store/jobs/order.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import { openCli } from "../../scenarios/drain/virtual-cli.ts";
 import type { Typed } from "../advised-person.ts";

@@ -6,8 +6,8 @@
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { LogEntry as Entry } from "../../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 import type { LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
-import { isOrderId } from "../../../orders/order-events.ts";
-import type { EntryType } from "../../../run/log/log-entry.ts";
+import type { EntryType } from "../../../cluster/run/log/log-entry.ts";
+import { isOrderId } from "../../../store/jobs/order-events.ts";
 
 /** All pages of the log. */
 export type Log = LogPage;

@@ -1,7 +1,7 @@
 /** A run's log for the terminal: one line per event, in order. */
 import { took } from "../../../../shared/duration-text.ts";
 import { readVerb } from "../../../../shared/verbs.ts";
-import { isHostOrder } from "../../../orders/order-events.ts";
+import { isHostOrder } from "../../../store/jobs/order-events.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";

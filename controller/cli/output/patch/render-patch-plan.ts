@@ -3,7 +3,7 @@
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import { formatCount } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
-import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { bindingLines, LABEL } from "../plan/binding-lines.ts";
 import { renderOrderEstimate } from "../plan/plan-summary.ts";

@@ -4,7 +4,7 @@ import { formatNumbers, nameWithoutTurn, SOAK_ACTION } from "../../../../shared/
 import { groupNeighbours } from "../../../../shared/text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
-import { listed, shortList } from "../../../run/model/truncate-evidence.ts";
+import { listed, shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { maskName } from "../text/alike.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { type Numbered, numbered } from "../text/phase-number.ts";

@@ -9,7 +9,7 @@ import { formatCount } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
-import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
 import { wrapInTone } from "../text/wrap.ts";

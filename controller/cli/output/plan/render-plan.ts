@@ -7,9 +7,9 @@ import { describePlaces, explainArguments } from "../../../../shared/plan-text.t
 import { formatArgv, formatCount } from "../../../../shared/text.ts";
 import { readVerb } from "../../../../shared/verbs.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { PlanOptions } from "../../../plan/plan-types.ts";
-import { repeatRunRequest, selectRunFlags } from "../../../plan/repeat-request.ts";
-import { shortList } from "../../../run/model/truncate-evidence.ts";
+import type { PlanOptions } from "../../../cluster/plan/plan-types.ts";
+import { repeatRunRequest, selectRunFlags } from "../../../cluster/plan/repeat-request.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { alike, mergeFindings } from "../text/alike.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";

@@ -7,7 +7,7 @@ import type { Run } from "../../../../shared/wire/generated/muster/controller/v1
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { hasReachedGoal } from "../../../../shared/wire/step-states.ts";
-import { listed } from "../../../run/model/truncate-evidence.ts";
+import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
 import { MOST_ROWS } from "../text/alike.ts";
 import { numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";

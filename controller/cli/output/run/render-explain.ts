@@ -9,7 +9,7 @@ import type { Pause } from "../../../../shared/wire/generated/muster/controller/
 import type { RolesChanged } from "../../../../shared/wire/generated/muster/controller/v1/RolesChanged.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { Status } from "../../../../shared/wire/generated/muster/controller/v1/Status.ts";
-import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { bindingLines } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";

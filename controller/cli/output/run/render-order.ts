@@ -7,7 +7,7 @@ import type { Order } from "../../../../shared/wire/generated/muster/controller/
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { nameResult, showSteps } from "../../../../shared/wire/shown-states.ts";
-import { isPowerStep, nameStep } from "../../../orders/order-events.ts";
+import { isPowerStep, nameStep } from "../../../store/jobs/order-events.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { condensePatch, describeBegin } from "../patch/patch-steps.ts";
 import { renderOrderEstimate } from "../plan/plan-summary.ts";

@@ -6,7 +6,7 @@ import type { Pause } from "../../../../shared/wire/generated/muster/controller/
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import { nameVerdictState } from "../../../../shared/wire/shown-states.ts";
-import { listed, shortList } from "../../../run/model/truncate-evidence.ts";
+import { listed, shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { LABEL } from "../plan/binding-lines.ts";
 import type { TextStyle } from "../text/style.ts";
 import { toneOf } from "../text/style.ts";

@@ -7,7 +7,7 @@ import type { Run } from "../../../../shared/wire/generated/muster/controller/v1
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { describeProgress, hasReachedGoal, isVerified } from "../../../../shared/wire/step-states.ts";
-import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { LABEL } from "../plan/binding-lines.ts";
 import { type Numbered, namesItsNodes, numbered } from "../text/phase-number.ts";
 import type { TextStyle } from "../text/style.ts";

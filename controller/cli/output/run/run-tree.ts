@@ -11,7 +11,7 @@ import { groupNeighbours } from "../../../../shared/text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import { hasReachedGoal } from "../../../../shared/wire/step-states.ts";
-import { listed, shortList } from "../../../run/model/truncate-evidence.ts";
+import { listed, shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { type Numbered, namesItsNodes, numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";

@@ -2,7 +2,7 @@
 
 import { capitalize } from "../../../../shared/text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { GO_AHEAD } from "../../../run/model/run.ts";
+import { GO_AHEAD } from "../../../cluster/run/model/run.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";

@@ -3,7 +3,7 @@
 import { age } from "../../../../shared/duration-text.ts";
 import { shortenText } from "../../../../shared/shorten-text.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
-import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { type TextStyle, toneOf } from "../text/style.ts";
 import { textWidth } from "../text/text-width.ts";
 import { joinParts, padTo, wrapInTone } from "../text/wrap.ts";

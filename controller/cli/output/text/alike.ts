@@ -2,7 +2,7 @@
  * Big clusters on a screen: nodes that say the same share a row, and exceptions keep their own. `-o json` has every node.
  */
 
-import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 
 /** A longer table is not read row by row. */
 export const MOST_ROWS = 40;

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { orderView, waitingView } from "../../../../controller/api/messages/order-message.ts";
 import { statusView } from "../../../../controller/api/messages/status-message.ts";
-import { findHolder } from "../../../../controller/orders/occupancy.ts";
-import { evolveOrder, type Order, recordRun } from "../../../../controller/orders/order.ts";
-import { outlineOf } from "../../../../controller/run/earlier/run-outline.ts";
+import { outlineOf } from "../../../../controller/cluster/run/earlier/run-outline.ts";
+import { findHolder } from "../../../../controller/store/jobs/occupancy.ts";
+import { evolveOrder, type Order, recordRun } from "../../../../controller/store/jobs/order.ts";
 import { FakeOffice, noOrders, planned, record, runOf, WALL } from "../fake-orchestrator.ts";
 
 const ORDER = evolveOrder(null, {

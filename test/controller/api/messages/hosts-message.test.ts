@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { hostsView } from "../../../../controller/api/messages/hosts-message.ts";
-import { agentPresence } from "../../../../controller/observations/agent-presence.ts";
+import { agentPresence } from "../../../../controller/cluster/observations/agent-presence.ts";
 import { VERSION } from "../../../../shared/version.ts";
 import { upWorld } from "../../../support/atscale-sight.ts";
 import { FakeOffice, fleetOf, NOW } from "../fake-orchestrator.ts";

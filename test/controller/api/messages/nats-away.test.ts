@@ -2,7 +2,7 @@
  * Without NATS no agent can be heard, so everything reports that NATS is unreachable, not that agents are silent.
  */
 import { expect, test } from "vitest";
-import { recordHeartbeat } from "../../../../controller/observations/observation-store.ts";
+import { recordHeartbeat } from "../../../../controller/cluster/observations/observation-store.ts";
 import { WALL } from "../fake-orchestrator.ts";
 import { openRun, refusal, servedEach } from "../served.ts";
 

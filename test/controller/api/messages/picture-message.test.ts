@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { buildPicture } from "../../../../controller/api/messages/picture-message.ts";
-import { findQuotedError } from "../../../../controller/run/model/quoted-error.ts";
+import { findQuotedError } from "../../../../controller/cluster/run/model/quoted-error.ts";
 import { loadCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../../shared/config/parts.ts";
 import { loadProducts } from "../../../../shared/products/load-products.ts";

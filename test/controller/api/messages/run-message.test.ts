@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { runInfo, runView } from "../../../../controller/api/messages/run-message.ts";
-import { outlineOf } from "../../../../controller/run/earlier/run-outline.ts";
-import type { RunEventBody } from "../../../../controller/run/model/run-events.ts";
+import { outlineOf } from "../../../../controller/cluster/run/earlier/run-outline.ts";
+import type { RunEventBody } from "../../../../controller/cluster/run/model/run-events.ts";
 import type { RunPhaseInput } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import {
   service,

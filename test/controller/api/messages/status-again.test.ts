@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { statusView } from "../../../../controller/api/messages/status-message.ts";
 import { getNodeTable } from "../../../../controller/api/nodes/node-table.ts";
-import { observationKey, recordObservation } from "../../../../controller/observations/observation-store.ts";
+import { observationKey, recordObservation } from "../../../../controller/cluster/observations/observation-store.ts";
 import { silentLogger } from "../../../../shared/log.ts";
 import {
   atscale,

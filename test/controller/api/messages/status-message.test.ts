@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { statusView } from "../../../../controller/api/messages/status-message.ts";
-import { changeNodes } from "../../../../controller/autostart/wanted-record.ts";
-import { emptyObservations } from "../../../../controller/observations/observation-store.ts";
-import { clusterState } from "../../../../controller/plan/node-states.ts";
-import { type BindingFact, noFacts } from "../../../../controller/plan/plan-types.ts";
-import type { RunEventBody } from "../../../../controller/run/model/run-events.ts";
+import { emptyObservations } from "../../../../controller/cluster/observations/observation-store.ts";
+import { clusterState } from "../../../../controller/cluster/plan/node-states.ts";
+import { type BindingFact, noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import type { RunEventBody } from "../../../../controller/cluster/run/model/run-events.ts";
+import { changeNodes } from "../../../../controller/store/desired-state/wanted-record.ts";
 import {
   clusterOf,
   FIVE_NODES,

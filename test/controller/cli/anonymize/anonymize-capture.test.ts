@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { anonymizeCapture } from "../../../../controller/cli/anonymize/anonymize-capture.ts";
-import type { Capture } from "../../../../controller/plan/capture-file.ts";
+import type { Capture } from "../../../../controller/cluster/plan/capture-file.ts";
 import { TABLES } from "../../../simulation/choices/rows.ts";
 import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
-import { openDesk } from "../../run/attended/desk.ts";
+import { openDesk } from "../../cluster/run/attended/desk.ts";
 import { EXAMPLE, raw, upCapture } from "../support/captures.ts";
 
 const definitions = new Map(Object.entries(TABLES).map(([product, { definition }]) => [product, definition]));

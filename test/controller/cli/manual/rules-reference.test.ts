@@ -6,7 +6,7 @@ import { BOOT_CHECKS } from "../../../../shared/state/boot-needs.ts";
 import { read, sources } from "../../../architecture/source-files.ts";
 
 const text = sources
-  .filter((file) => /^controller\/(?!cli|console|simulator)/.test(file))
+  .filter((file) => /^controller\/(?!cli|console|rehearsal\/simulator)/.test(file))
   .map(read)
   .join("\n");
 const constants = new Map([...text.matchAll(/const ([A-Z_]+) = "([a-z-]+)"/g)].map(([, name, value]) => [name, value]));

@@ -11,11 +11,11 @@ import { type Answers, answersOf, wordsOf } from "../../../../controller/cli/new
 import { complete } from "../../../../controller/cli/new-product/new-product.ts";
 import type { Typed } from "../../../../controller/cli/new-product/questions.ts";
 import { writeProduct } from "../../../../controller/cli/new-product/write-product.ts";
-import { resolveBinding } from "../../../../controller/observations/bindings.ts";
-import { evaluateOnNode } from "../../../../controller/observations/node-evaluation.ts";
-import type { ObservationReader } from "../../../../controller/observations/observation-reader.ts";
-import { plan } from "../../../../controller/plan/create-plan.ts";
-import { noFacts } from "../../../../controller/plan/plan-types.ts";
+import { resolveBinding } from "../../../../controller/cluster/observations/bindings.ts";
+import { evaluateOnNode } from "../../../../controller/cluster/observations/node-evaluation.ts";
+import type { ObservationReader } from "../../../../controller/cluster/observations/observation-reader.ts";
+import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
+import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { loadCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../../shared/cluster/missing-keys.ts";

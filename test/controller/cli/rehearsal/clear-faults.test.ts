@@ -6,15 +6,15 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Terminal } from "../../../../controller/cli/context/terminal.ts";
 import { clearFaults, listRepairs } from "../../../../controller/cli/rehearsal/clear-faults.ts";
 import { giveFaults } from "../../../../controller/cli/rehearsal/give-faults.ts";
-import { listHostFaults, readFaults, recordFaults } from "../../../../controller/rehearsal/staged-faults.ts";
 import {
   definitionFile,
   writeRehearsedDefinition,
-} from "../../../../controller/simulator/any-product/rehearsed-definition.ts";
-import { simulator } from "../../../../controller/simulator/any-product/start.ts";
-import { FENCE_AGENT, installHostCommands } from "../../../../controller/simulator/calls/host-commands.ts";
-import { createStarter } from "../../../../controller/simulator/shell.ts";
-import { faultText } from "../../../../controller/simulator/world/faults.ts";
+} from "../../../../controller/rehearsal/simulator/any-product/rehearsed-definition.ts";
+import { simulator } from "../../../../controller/rehearsal/simulator/any-product/start.ts";
+import { FENCE_AGENT, installHostCommands } from "../../../../controller/rehearsal/simulator/calls/host-commands.ts";
+import { createStarter } from "../../../../controller/rehearsal/simulator/shell.ts";
+import { faultText } from "../../../../controller/rehearsal/simulator/world/faults.ts";
+import { listHostFaults, readFaults, recordFaults } from "../../../../controller/rehearsal/staged-faults.ts";
 import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../../shared/config/parts.ts";
 import { SIMULATED_COMMANDS } from "../../../../shared/config/patching.ts";

@@ -1,6 +1,6 @@
 /** Patches, drains and returns of hosts. */
 
-import { canDrain } from "../../../../controller/plan/drain/roll-halves.ts";
+import { canDrain } from "../../../../controller/cluster/plan/drain/roll-halves.ts";
 import { REBOOT_POLICIES } from "../../../../shared/plan-options.ts";
 import type { Dice } from "../../kernel/dice.ts";
 import { AnyHosts } from "../../products/any-product.ts";

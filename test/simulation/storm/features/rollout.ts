@@ -1,6 +1,6 @@
 /** Canaries, soaks and a site check, with a change that makes the site fail. */
 
-import { canDrain } from "../../../../controller/plan/drain/roll-halves.ts";
+import { canDrain } from "../../../../controller/cluster/plan/drain/roll-halves.ts";
 import { AnyHosts } from "../../products/any-product.ts";
 import { BadChangeEpisode } from "../episodes/bad-change.ts";
 import { addToClusterFile, type Feature } from "../feature.ts";

@@ -1,6 +1,6 @@
 /** Daily maintenance windows around a clock change. */
 
-import type { Run } from "../../../../controller/run/model/run.ts";
+import type { Run } from "../../../../controller/cluster/run/model/run.ts";
 import { addToClusterFile, type Feature } from "../feature.ts";
 import { forgetLostOrders } from "../judges/reused-ids.ts";
 import { judgeRestBetweenWindows } from "../judges/windows.ts";

@@ -1,7 +1,7 @@
 /** Judges the harm that the products' models record, and the state in which a green status leaves the site. */
 
-import type { OrderEvent } from "../../../../controller/orders/order-events.ts";
-import type { Ended, RunEvent } from "../../../../controller/run/model/run-events.ts";
+import type { Ended, RunEvent } from "../../../../controller/cluster/run/model/run-events.ts";
+import type { OrderEvent } from "../../../../controller/store/jobs/order-events.ts";
 import type { ExcuseName } from "../../excuses/catalogue.ts";
 import { readToldCosts, type ToldCost, wasTold } from "../../judge/told-costs.ts";
 import { isAbout } from "../../judge/waivers.ts";

@@ -1,8 +1,8 @@
 /** Judges promise 13 by what the hosts ran: nothing unfinished is forgotten, and no server starts on half-changed data. */
 
-import type { PlannedStep } from "../../../../controller/orders/order-events.ts";
-import type { PlannedTask } from "../../../../controller/plan/tasks/task-types.ts";
-import { AUTOSTART_ACTOR } from "../../../../controller/run/model/run.ts";
+import type { PlannedTask } from "../../../../controller/cluster/plan/tasks/task-types.ts";
+import { AUTOSTART_ACTOR } from "../../../../controller/cluster/run/model/run.ts";
+import type { PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
 import { readNodeCommand } from "../../../../shared/node-command.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { Dice } from "../../kernel/dice.ts";

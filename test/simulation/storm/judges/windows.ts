@@ -1,6 +1,6 @@
 /** An order finishes each piece that it has begun: no node that it has stopped waits for the next window. */
 
-import type { PlannedStep } from "../../../../controller/orders/order-events.ts";
+import type { PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
 import type { StormSite } from "../storm-site.ts";
 import { forgetLostOrders } from "./reused-ids.ts";
 

@@ -1,0 +1,135 @@
+/**
+ * Tells receivers what people want to know without looking. Each notice is sent at least once: the journal holds what a receiver has
+ * acknowledged, so the next leader sends the rest.
+ * It must never hold up a run: it only reads its state, and waits for nobody but the receivers.
+ */
+
+import type { Clock } from "../../../shared/clock.ts";
+import type { NotificationsConfig } from "../../../shared/config/notifications.ts";
+import type { Logger } from "../../../shared/log.ts";
+import { PROBLEMS } from "../../health/problems.ts";
+import type { RunResults } from "../../store/run-results.ts";
+import { adviseOn } from "../messages/next-steps.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
+import type { Situation } from "./due-notices.ts";
+import { guardSource } from "./guard-source.ts";
+import { LastingProblems } from "./lasting-problems.ts";
+import type { Notice } from "./notice.ts";
+import {
+  approvalNotices,
+  autostartNotices,
+  finishedNotices,
+  finishedPatchNotices,
+  pausedNotices,
+  powerCutNotices,
+  TOLD_WITHIN_MS,
+} from "./notices.ts";
+import { muteNotices, type Problems } from "./problem-notices.ts";
+import { Receiver } from "./receiver.ts";
+
+/** Soon enough for a power cut. The status of 5,000 nodes then takes a hundredth of a core. */
+const STATUS_EVERY_MS = 5_000;
+/** A new leader has to check every node first. Until then, a problem that is missing may only not have been seen, or not have lasted. */
+const SETTLED_AFTER_MS = 2 * Math.max(...Object.values(PROBLEMS).map(({ afterMs }) => afterMs));
+
+type FromStatus = Pick<Situation, "notices" | "mutes">;
+
+interface NotifierDependencies {
+  readonly orchestrator: OrchestratorApi;
+  /** The problems of the whole fleet, as the status has them. */
+  readonly readProblems: () => Problems;
+  readonly config: NotificationsConfig;
+  /** Where people open the web console, without a slash at its end. */
+  readonly console: string;
+  /** Real time, also in a rehearsal. */
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export class Notifier {
+  readonly #dependencies: NotifierDependencies;
+  readonly #receivers: readonly Receiver[];
+  readonly #sources: readonly (() => readonly Notice[])[];
+  readonly #readStatus: () => FromStatus;
+  readonly #problems = new LastingProblems();
+  /** By cluster: as it was when its ended runs were last read. */
+  readonly #results = new Map<string, RunResults>();
+  #finished: readonly Notice[] = [];
+  /** The ids of recent patches. */
+  #patches: ReadonlySet<string> = new Set();
+  #fromStatus: FromStatus = { notices: [], mutes: new Map() };
+  #beganAt: number | null = null;
+  #lookedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: NotifierDependencies, signal: AbortSignal) {
+    this.#dependencies = dependencies;
+    const { orchestrator, config, clock, log } = dependencies;
+    const linkOf = (page: string) => `${dependencies.console}${page}`;
+    this.#receivers = Object.entries(config.receivers).map(
+      ([name, receiver]) => new Receiver(name, receiver, { orchestrator, clock, log, linkOf, signal }),
+    );
+    this.#sources = [
+      () => powerCutNotices(orchestrator.ups.describe(), clock.wall()),
+      () => pausedNotices(orchestrator),
+      () => approvalNotices(orchestrator, clock.wall()),
+      () => autostartNotices(orchestrator, clock.wall()),
+      () => this.#ended(clock.wall()),
+    ].map((read) => guardSource<readonly Notice[]>(read, [], log));
+    this.#readStatus = guardSource(() => this.#followProblems(), this.#fromStatus, log);
+  }
+
+  /** Sends what is new. Resolves when receivers have answered; another turn may begin before. */
+  async turn(): Promise<void> {
+    const { orchestrator, clock } = this.#dependencies;
+    if (!orchestrator.leading().leads || this.#receivers.length === 0) return;
+    const now = clock.now();
+    this.#beganAt ??= now;
+    if (now - this.#lookedAt >= STATUS_EVERY_MS) {
+      this.#lookedAt = now;
+      this.#fromStatus = this.#readStatus();
+    }
+    const situation: Situation = {
+      notices: [...this.#sources.flatMap((read) => read()), ...this.#fromStatus.notices],
+      mutes: this.#fromStatus.mutes,
+      isSettled: now - this.#beganAt >= SETTLED_AFTER_MS,
+      wallMs: clock.wall(),
+    };
+    await Promise.all(this.#receivers.map((receiver) => receiver.tell(situation)));
+  }
+
+  /** Reads the runs of a cluster only after one has ended. */
+  #ended(wallMs: number): readonly Notice[] {
+    const { orchestrator } = this.#dependencies;
+    const orders = orchestrator.orders.all();
+    // An order may be forgotten before its end was told.
+    const patches = new Set(orders.flatMap(({ id, verb }) => (verb === "patch" ? id : [])));
+    for (const { run } of this.#finished) if (run && this.#patches.has(run)) patches.add(run);
+    this.#patches = patches;
+    const fresh = orchestrator.clusters().flatMap(({ cluster: { name } }) => {
+      const results = orchestrator.results(name);
+      if (this.#results.get(name) === results) return [];
+      this.#results.set(name, results);
+      // A patch is told once, not twice for each host.
+      const runs = orchestrator.runs(name).filter(({ order }) => !order || !patches.has(order.id));
+      const isUnfinished = ({ run }: Notice): boolean => run === runs[0]?.id && runs[0].left !== undefined;
+      return finishedNotices(runs, wallMs).map((notice) => {
+        const [next] = isUnfinished(notice) ? adviseOn(orchestrator, name, wallMs) : [];
+        return next?.command ? { ...notice, command: next.command } : notice;
+      });
+    });
+    const known = new Map(
+      [...finishedPatchNotices(orders, wallMs, orchestrator.clusters()), ...this.#finished, ...fresh].map((notice) => [
+        notice.id,
+        notice,
+      ]),
+    );
+    this.#finished = [...known.values()].filter(({ atMs }) => wallMs - atMs <= TOLD_WITHIN_MS);
+    return this.#finished;
+  }
+
+  #followProblems(): FromStatus {
+    const { readProblems, clock } = this.#dependencies;
+    const status = readProblems();
+    return { notices: this.#problems.update(status, clock.now()), mutes: muteNotices(status) };
+  }
+}

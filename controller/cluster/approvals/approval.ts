@@ -1,0 +1,124 @@
+/** A second person's approval of one plan: asked for, and then given, declined or overtaken. Folded from the journal. Pure. */
+
+import type { Verb } from "../../../shared/verbs.ts";
+import type { PlanOptions } from "../plan/plan-types.ts";
+
+/** Somebody on call may need half an hour to answer, and whoever asked should still be there when it starts. */
+export const APPROVAL_WITHIN_MS = 60 * 60_000;
+/** So many that are over are remembered, for those who still wait for the answer and for the list. */
+const OVER_REMEMBERED = 100;
+
+export interface Approval {
+  /** Of the plan, or of the planned order: it counts for nothing else. */
+  readonly id: string;
+  readonly wants: WantedChange;
+  readonly askedAtMs: number;
+  readonly untilMs: number;
+  readonly life: ApprovalLife;
+  /** A cluster whose file has changed since the request. The id of a plan covers that file. */
+  readonly changedCluster?: string;
+}
+
+export type ApprovalLife =
+  | { readonly is: "waiting" }
+  /** `run`: what it has become, a run or an order. */
+  | { readonly is: "approved"; readonly who: string; readonly atMs: number; readonly run: string }
+  | { readonly is: "declined"; readonly who: string; readonly atMs: number; readonly reason: string }
+  /** The plan has changed since. */
+  | { readonly is: "outdated"; readonly atMs: number }
+  /** The same person has asked for another plan of the same clusters. */
+  | { readonly is: "replaced"; readonly atMs: number }
+  /** Not in the journal: nobody has answered in time. */
+  | { readonly is: "expired"; readonly atMs: number };
+
+export const approvalsLog = ({ kind, clusters }: Pick<WantedChange, "kind" | "clusters">): string =>
+  `${kind === "order" ? "order" : clusters[0]}.approvals`;
+
+export function lifeNow({ life, untilMs }: Approval, wallMs: number): ApprovalLife {
+  return life.is === "waiting" && wallMs >= untilMs ? { is: "expired", atMs: untilMs } : life;
+}
+
+/** Oldest first, as they were asked for. */
+export function applyApprovalEvent(approvals: Map<string, Approval>, event: ApprovalEvent): void {
+  const { id, atMs } = event;
+  switch (event.type) {
+    case "approval-asked": {
+      const { wants, untilMs } = event;
+      for (const other of approvals.values())
+        if (isSameWish(other.wants, wants)) endApproval(approvals, other.id, { is: "replaced", atMs });
+      approvals.delete(id);
+      approvals.set(id, { id, wants, askedAtMs: atMs, untilMs, life: { is: "waiting" } });
+      forget(approvals, atMs);
+      return;
+    }
+    case "approval-declined":
+      endApproval(approvals, id, { is: "declined", who: event.who, reason: event.reason, atMs });
+      return;
+    case "approval-outdated":
+      endApproval(approvals, id, { is: "outdated", atMs });
+  }
+}
+
+export function noteChangedFile(approvals: Map<string, Approval>, cluster: string): void {
+  for (const approval of approvals.values())
+    if (approval.life.is === "waiting" && approval.wants.clusters.includes(cluster))
+      approvals.set(approval.id, { ...approval, changedCluster: cluster });
+}
+
+/** Only what still waits can end. */
+export function endApproval(approvals: Map<string, Approval>, id: string, life: ApprovalLife): void {
+  const approval = approvals.get(id);
+  if (approval?.life.is === "waiting") approvals.set(id, { ...approval, life });
+}
+
+/** One person wants one thing of a cluster at a time. */
+const isSameWish = (a: WantedChange, b: WantedChange) =>
+  a.who === b.who && a.kind === b.kind && String([...a.clusters].sort()) === String([...b.clusters].sort());
+
+function forget(approvals: Map<string, Approval>, atMs: number): void {
+  const over = [...approvals.values()].filter((approval) => lifeNow(approval, atMs).is !== "waiting");
+  for (const { id } of over.slice(0, Math.max(0, over.length - OVER_REMEMBERED))) approvals.delete(id);
+}
+
+// The events of CLUSTER.approvals, and of order.approvals: who asks for a second person's approval, and how it ended without one. That somebody
+// approved is part of `run-created` or `order-created`, so that no crash can separate the two. Event shapes never change.
+
+/** What starts as soon as it is approved. */
+export interface WantedChange {
+  readonly kind: "run" | "order";
+  readonly clusters: readonly string[];
+  readonly verb: Verb;
+  readonly options: PlanOptions;
+  readonly who: string;
+  readonly reason: string;
+  readonly ticket: string;
+  readonly onPause: "ask" | "abort";
+}
+
+/** `ignorable`: versions of Muster that know no approvals can still lead. */
+export type ApprovalEvent = { readonly atMs: number; readonly ignorable: true } & ApprovalEventBody;
+
+/** `id`: of the plan, or of the planned order. */
+export type ApprovalEventBody =
+  | {
+      readonly type: "approval-asked";
+      readonly id: string;
+      readonly wants: WantedChange;
+      readonly untilMs: number;
+    }
+  | { readonly type: "approval-declined"; readonly id: string; readonly who: string; readonly reason: string }
+  /** Somebody wanted to approve it, and the plan was another one by then. */
+  | { readonly type: "approval-outdated"; readonly id: string };
+
+/** Part of `run-created` and `order-created` where a cluster needs a second person. `without`: root went past it. */
+export type GivenApproval =
+  | { readonly is: "given"; readonly id: string; readonly who: string }
+  /** The UPS acts, and this admin has armed it. */
+  | { readonly is: "armed"; readonly who: string }
+  /** Autostart acts, and this admin has applied the cluster file. */
+  | { readonly is: "autostart"; readonly who: string }
+  | { readonly is: "without" };
+
+/** Whether Muster acts by itself, on what an admin has approved once. */
+export const isStanding = (approval: GivenApproval | null | undefined): boolean =>
+  approval?.is === "armed" || approval?.is === "autostart";

@@ -1,0 +1,34 @@
+/** Whether the people behind an order may still have it carried out. It may begin days after they asked and approved. Pure. */
+import { mayAct, type Rights, type Role } from "../../access/roles.ts";
+import { type GivenApproval, isStanding } from "./approval.ts";
+import { isSamePerson } from "./second-person.ts";
+
+export const RIGHTS_LOST = "rights-lost";
+
+export interface Backing {
+  readonly who: string;
+  readonly approval?: GivenApproval;
+  /** Those who resumed it from a pause by the rule `rights-lost`, and so answer for it. */
+  readonly adoptedBy?: readonly string[];
+}
+
+/** Why it needs a person, and which; null if it does not. `rightsOf`: by a name in the journal, null for nobody. */
+export function findLostRights(
+  { who, approval, adoptedBy = [] }: Backing,
+  clusters: readonly string[],
+  rightsOf: (who: string) => Rights | null,
+): string | null {
+  // The UPS and autostart act for the site, whoever has turned them on.
+  if (isStanding(approval)) return null;
+  const holds = (name: string, role: Role): boolean => {
+    const rights = rightsOf(name);
+    return rights !== null && clusters.every((cluster) => mayAct(rights, role, cluster));
+  };
+  const where = clusters.join(", ");
+  const [first, ...others] = [who, ...adoptedBy].filter((name) => holds(name, "operator"));
+  if (first === undefined)
+    return `${who}, who asked for it, is no operator of ${where} any more. An operator who still wants it may resume it`;
+  if (approval?.is !== "given" || holds(approval.who, "approver")) return null;
+  if (others.some((name) => !isSamePerson(name, first))) return null;
+  return `${approval.who}, who approved it, is no approver of ${where} any more. An operator other than ${first} may resume it`;
+}

@@ -1,0 +1,212 @@
+/** Sorts the nodes that were seen into clusters, names them, and finds which needs which. Pure. */
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { adviseBootSetup } from "../../../shared/definition/boot-setup.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { isAt } from "../observations/is-at.ts";
+import { attachProxies } from "./attach-proxies.ts";
+import type { DiscoveredCluster, ProxySighting, Sighting } from "./discovered-site.ts";
+
+export interface ProductSightings {
+  readonly definition: Definition;
+  readonly sightings: readonly Sighting[];
+}
+
+interface Group {
+  readonly definition: Definition;
+  readonly nodes: readonly Sighting[];
+}
+
+/** `managed`: the clusters that have a file already. Each in the result comes after those that it needs. */
+export function groupClusters(
+  products: readonly ProductSightings[],
+  managed: readonly Cluster[],
+  proxies: readonly ProxySighting[] = [],
+): DiscoveredCluster[] {
+  const groups = products.flatMap(({ definition, sightings }) =>
+    groupNodes(definition, sightings).map((nodes): Group => ({ definition, nodes })),
+  );
+  const taken = new Set(managed.map(({ name }) => name));
+  const named = groups.map((group) => {
+    const known = managed.find((cluster) => isDeclaredBy(cluster, group));
+    return { ...group, known, name: known?.name ?? chooseName(group, taken) };
+  });
+  const clusters = named.map(({ definition, nodes, name, known }): DiscoveredCluster => {
+    const uses = nodes.flatMap((from) =>
+      from.uses.map((endpoint) => ({
+        endpoint,
+        serving: named.filter(
+          (other) => other.name !== name && other.nodes.some((to) => to.ports.length > 0 && isAt(to, endpoint, from)),
+        ),
+      })),
+    );
+    const needs = [...new Set(uses.flatMap(({ serving }) => serving.map((other) => other.name)))];
+    const unserved = [...new Set(uses.flatMap(({ endpoint, serving }) => (serving.length > 0 ? [] : [endpoint])))];
+    const undeclared = nodes.filter(({ host }) => known && !known.nodes.some((node) => node.host === host));
+    const merged = borrowOptions(definition, mergeOnHosts(definition, nodes));
+    const inFront = attachProxies(merged, proxies, Object.keys(definition.bindings).length > 0);
+    return {
+      name,
+      product: definition.product,
+      nodes: merged,
+      ...(inFront.length > 0 && { proxies: inFront }),
+      needs,
+      problems: [
+        ...listStrangers(nodes).map(
+          (member) =>
+            `${member} is a member, and was not seen running on a host with an agent: start it, or add its host (muster host add)`,
+        ),
+        ...undeclared.map(({ host }) => `${host} is a member, and its cluster file lacks it`),
+      ],
+      notes: [
+        ...(needs.length === 0 && unserved.length > 0
+          ? [`It uses ${unserved.join(", ")}, where no cluster was found. If Muster manages that, add it to needs.`]
+          : []),
+        ...proposeBootSetup(definition, nodes),
+      ],
+      isManaged: known !== undefined,
+    };
+  });
+  return sortByNeeds(clusters, ({ name }) => name);
+}
+
+/** Marks the nodes of each cluster that lacks a role that the definition requires. A node whose roles are unknown may have it. */
+export function markUnsupported(definition: Definition, sightings: readonly Sighting[]): Sighting[] {
+  const required = Object.entries(definition.discovery?.requires ?? {});
+  const groups = required.length > 0 ? groupNodes(definition, sightings) : [];
+  return sightings.map((one) => {
+    const group = groups.find((nodes) => nodes.includes(one)) ?? [];
+    const [, why = ""] =
+      required.find(([role]) => group.every(({ roles }) => roles.length > 0 && !roles.includes(role))) ?? [];
+    return { ...one, unsupported: one.unsupported || why };
+  });
+}
+
+/** A host that is asked for a secret then decides the options that go with it, so it must pin them too. */
+function borrowOptions({ options: declared }: Definition, nodes: readonly Sighting[]): Sighting[] {
+  const lent = nodes.find(({ lends }) => lends)?.lends ?? {};
+  const forFile = Object.fromEntries(Object.entries(lent).filter(([name]) => !declared[name]?.decidedBy));
+  return nodes.map((node) => {
+    if (node.lends) return node;
+    const asks = node.asks.map((ask) => ({ ...ask, pins: { ...lent, ...ask.pins } }));
+    return { ...node, options: { ...forFile, ...node.options }, asks };
+  });
+}
+
+/** Only a proposal: applying `autostart` lets Muster act without a person. */
+function proposeBootSetup(definition: Definition, nodes: readonly Sighting[]): string[] {
+  const units = nodes.flatMap(({ host, units: own }) =>
+    own.map(({ unit, enabled }) => ({ node: host, unit, state: enabled ? "enabled" : "disabled" })),
+  );
+  const { autostart, disable, risk } = adviseBootSetup(definition, units);
+  const commands = [...Map.groupBy(disable, ({ unit }) => unit)].map(
+    ([unit, on]) => `On ${[...new Set(on.map(({ node }) => node))].join(", ")}: systemctl disable ${unit}`,
+  );
+  return [
+    ...(autostart ? ["To have it come back after a reboot, add to its file: autostart: true"] : []),
+    ...(commands.length > 0 ? [`It starts at boot now, which is not safe: ${risk}. ${commands.join(". ")}`] : []),
+  ];
+}
+
+/** Each after those that it needs; otherwise as given. Those in a circle keep their order. */
+export function sortByNeeds<T extends { readonly needs: readonly string[] }>(
+  all: readonly T[],
+  nameOf: (one: T) => string,
+): T[] {
+  const sorted: T[] = [];
+  const visited = new Set<T>();
+  const visit = (one: T): void => {
+    if (visited.has(one)) return;
+    visited.add(one);
+    for (const other of all) if (one.needs.includes(nameOf(other))) visit(other);
+    sorted.push(one);
+  };
+  for (const one of all) visit(one);
+  return sorted;
+}
+
+/** Two identities never share a cluster, whatever the nodes list: one may be a copy of the other, or a new member not yet joined. */
+function groupNodes({ discovery, servers }: Definition, sightings: readonly Sighting[]): Sighting[][] {
+  if (!discovery?.identity && !discovery?.members) return sightings.length > 0 ? [[...sightings]] : [];
+  const groups = [...Map.groupBy(sightings, (one) => one.identity || one).values()];
+  const lists = (from: Sighting, to: Sighting): boolean => from.members.some((entry) => isAt(to, entry, from));
+  const isLinked = (a: Sighting, b: Sighting): boolean => lists(a, b) || lists(b, a);
+  // Nodes that say nothing yet, as before a login exists, get one incomplete file. Hosts of a product without
+  // servers that name nobody are one cluster too: the limits of its roles show where they are not.
+  const isMute = ({ identity, members, unknown }: Sighting): boolean =>
+    identity === "" && members.length === 0 && (unknown.length > 0 || !servers);
+  const belongTogether = (a: readonly Sighting[], b: readonly Sighting[]): boolean =>
+    (!a.some(({ identity }) => identity) || !b.some(({ identity }) => identity)) &&
+    (a.some((one) => b.some((other) => isLinked(one, other))) || [...a, ...b].every(isMute));
+  const merged: Sighting[][] = [];
+  for (const group of groups) {
+    for (let at = 0; at < merged.length; at += 1) {
+      if (!belongTogether(group, merged[at] ?? [])) continue;
+      group.push(...merged.splice(at, 1).flat());
+      at = -1;
+    }
+    merged.push(group);
+  }
+  return merged.map((group) => group.toSorted((a, b) => sightings.indexOf(a) - sightings.indexOf(b)));
+}
+
+function listStrangers(nodes: readonly Sighting[]): string[] {
+  const strangers = nodes.flatMap((from) => from.members.filter((entry) => !nodes.some((to) => isAt(to, entry, from))));
+  return [...new Set(strangers)];
+}
+
+/** Servers of different kinds on one host are one node with the roles of all. */
+function mergeOnHosts({ roles: declared, servers = {} }: Definition, nodes: readonly Sighting[]): Sighting[] {
+  const merged: Sighting[] = [];
+  for (const node of nodes) {
+    const isOtherKind = (other: Sighting): boolean =>
+      other.host === node.host && other.id === node.id && !other.roles.some((role) => node.roles.includes(role));
+    const at = Object.keys(servers).length > 1 ? merged.findIndex(isOtherKind) : -1;
+    const other = merged[at];
+    if (!other) merged.push(node);
+    else
+      merged[at] = {
+        ...node,
+        ...other,
+        roles: Object.keys(declared).filter((role) => other.roles.includes(role) || node.roles.includes(role)),
+        member: other.member ?? node.member,
+        options: { ...node.options, ...other.options },
+        says: [...new Set([...other.says, ...node.says])],
+        unknown: [...new Set([...other.unknown, ...node.unknown])],
+        asks: [...other.asks, ...node.asks],
+        units: [...other.units, ...node.units],
+      };
+  }
+  return merged;
+}
+
+/** On a host with several servers of the product, only the unit tells which one a file means. */
+function isDeclaredBy(cluster: Cluster, { definition, nodes }: Group): boolean {
+  if (cluster.product !== definition.product) return false;
+  const unitOptions = Object.values(definition.servers ?? {}).map(({ unit }) => unit);
+  return nodes.some(({ host, options, units }) =>
+    cluster.nodes.some((node) => {
+      const stated = { ...cluster.options, ...node.options };
+      const isNamed = unitOptions.some((name) => units.some(({ unit }) => unit === stated[name]));
+      const isUnnamed = unitOptions.every(
+        (name) => !(name in options) && stated[name] === definition.options[name]?.default,
+      );
+      return node.host === host && (isNamed || isUnnamed);
+    }),
+  );
+}
+
+const NAME_CHARACTERS = 56;
+
+/** Adds it to `taken`. */
+function chooseName({ definition: { product }, nodes }: Group, taken: Set<string>): string {
+  const own = (nodes.find(({ name }) => name !== "")?.name ?? "")
+    .toLowerCase()
+    .slice(0, NAME_CHARACTERS)
+    .replaceAll(/[^a-z0-9]+/g, "-")
+    .replaceAll(/^-|-$/g, "");
+  const wanted = own === "" || own === "order" ? product : own;
+  let name = wanted;
+  for (let n = 2; taken.has(name); n += 1) name = `${wanted}-${n}`;
+  taken.add(name);
+  return name;
+}

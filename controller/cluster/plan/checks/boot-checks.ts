@@ -1,0 +1,86 @@
+/** The checks before a reboot, for every product: whether the boot brings back the paths of a node's `needs` probes. Pure. */
+
+import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
+import { isEnabled } from "../../../../shared/definition/feature-flags.ts";
+import type { Definition } from "../../../../shared/definition/schema.ts";
+import { sanitize } from "../../../../shared/parsers/sanitize.ts";
+import { BOOT_CHECKS, type BootCheck, type BootFinding, type BootNeeds } from "../../../../shared/state/boot-needs.ts";
+import type { Verb } from "../../../../shared/verbs.ts";
+import type { Reading } from "../../observations/observation-reader.ts";
+import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import { isReboot } from "../reboots.ts";
+import { probesOf } from "../required-probes.ts";
+import { skipsStartChecks } from "../urgency.ts";
+
+const ADVICE: Readonly<Record<BootCheck, Pick<Refusal, "passesWhen" | "risk">>> = {
+  "mounted-at-boot": {
+    passesWhen:
+      "/etc/fstab or an enabled mount unit mounts at boot what is mounted there now, and no line without nofail would fail",
+    risk: "may leave the node without its data, and a unit that is enabled starts at boot all the same",
+  },
+  "created-at-boot": {
+    passesWhen: "a line in /etc/tmpfiles.d, or RuntimeDirectory= in its unit, creates the folder for the server's user",
+  },
+};
+
+export const isBootCheck = (name: string): boolean => Object.hasOwn(ADVICE, name);
+
+export const listNeedsProbes = (definition: Definition, node: ClusterNode): string[] =>
+  probesOf(definition, node).filter((name) => "needs" in (definition.probes[name] ?? {}));
+
+export function listBootFindings(
+  { cluster, definition, readObservation }: Pick<PlanRequest, "cluster" | "definition" | "readObservation">,
+  node: ClusterNode,
+): BootFinding[] {
+  const findings = listNeedsProbes(definition, node)
+    .filter((probe) => isEnabled(definition, definition.probes[probe]?.when, cluster.options))
+    .flatMap((probe) => readFindings(readObservation(node.name, probe)))
+    .map((finding) => ({ ...finding, says: sanitize(String(finding.says)).replaceAll(/\s+/g, " ") }));
+  return [...new Map(findings.map((finding) => [`${finding.check} ${finding.says}`, finding])).values()];
+}
+
+function readFindings(reading: Reading): readonly BootFinding[] {
+  const unchecked = (says: string) => BOOT_CHECKS.map((check) => ({ check, known: false, says }));
+  if (!reading.seen) return reading.why === "not-asked" ? [] : unchecked(reading.reason);
+  const boot = (reading.value as BootNeeds | null)?.boot;
+  if (!Array.isArray(boot)) return unchecked("its agent is of an earlier version");
+  return boot.filter((finding) => isBootCheck(finding?.check));
+}
+
+/** A fault refuses where Muster may reboot the host. It warns where the host is left to a person or switched off. */
+export function judgeBootChecks(
+  request: PlanRequest,
+  phases: readonly PlannedPhase[],
+): { readonly refused: Refusal[]; readonly warnings: string[] } {
+  const { cluster, definition, options, probing } = request;
+  const rebooted = new Set([
+    ...(options.rebooted ?? []),
+    ...phases.flatMap(({ action, nodes }) => (isReboot(definition, action) ? nodes : [])),
+  ]);
+  const isWarned = (name: string) => options.warnsOfBoot && (!options.nodes?.length || options.nodes.includes(name));
+  const findings = (probing === "live" && judgesBoot(request) ? cluster.nodes : [])
+    .filter(({ name }) => (rebooted.has(name) || isWarned(name)) && !options.without.includes(name))
+    .flatMap((node) => listBootFindings(request, node).map((finding) => ({ ...finding, node: node.name })));
+  const refused: Refusal[] = [];
+  const warnings: string[] = [];
+  for (const { node, check, says } of findings.filter(({ known }) => known)) {
+    const message = `${node} would lack what its start needs after a reboot: ${says}`;
+    if (rebooted.has(node)) refused.push({ rule: check, message, override: `${check}:${node}`, ...ADVICE[check] });
+    else warnings.push(`${message}.`);
+  }
+  const doubts = findings.filter(({ known }) => !known);
+  for (const [says, same] of Map.groupBy(doubts, (doubt) => doubt.says)) {
+    const list = (key: "check" | "node") => [...new Set(same.map((doubt) => doubt[key]))].join(", ");
+    warnings.push(`Not checked: ${list("check")} on ${list("node")}: ${says}`);
+  }
+  return { refused, warnings };
+}
+
+/** A stop with a deadline must not wait for any check. */
+export const judgesBoot = ({
+  verb,
+  options,
+}: {
+  readonly verb: Verb;
+  readonly options: Pick<PlanRequest["options"], "checks">;
+}): boolean => !skipsStartChecks(options) && verb !== "start" && verb !== "return";

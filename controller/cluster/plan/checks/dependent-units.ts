@@ -1,0 +1,96 @@
+/** A node that systemd stops along with another counts as stopped by that step, so the job must have stopped it properly before. Pure. */
+import { formatVerb } from "../../../../shared/advice/format-request.ts";
+import { isStopAction } from "../../../../shared/definition/goals.ts";
+import type { Definition } from "../../../../shared/definition/schema.ts";
+import { sanitize } from "../../../../shared/parsers/sanitize.ts";
+import { shortenText } from "../../../../shared/shorten-text.ts";
+import type { DependentNode } from "../../../../shared/wire/generated/muster/agent/v1/DependentNode.ts";
+import { runsAction } from "../phase-kinds.ts";
+import { isStartAction } from "../phases/turns.ts";
+import type { Plan, PlannedPhase, Refusal, UnitDependency } from "../plan-types.ts";
+import { applyOverrides } from "./overrides.ts";
+
+const DEPENDENT_UNIT = "dependent-unit";
+
+const LINKS_CHARACTERS = 400;
+
+/** "patroni.service has Requires=etcd.service". */
+export function describeLinks({ links }: Pick<DependentNode, "links">): string {
+  const settings = links.map(({ stopped, dependent, setting }) =>
+    setting === "PropagatesStopTo"
+      ? `${stopped} has ${setting}=${dependent} (or the latter StopPropagatedFrom=)`
+      : `${dependent} has ${setting}=${stopped}`,
+  );
+  return shortenText(sanitize(settings.join(", and ")).replaceAll(/\s+/g, " "), LINKS_CHARACTERS);
+}
+
+/** A restart of the server through the product's own tool leaves its unit running. */
+function stopsUnit(definition: Definition, phase: PlannedPhase): boolean {
+  const action = definition.actions[phase.action];
+  if (!runsAction(phase) || !isStopAction(definition, phase.action, phase.until)) return false;
+  return !action?.takesDown || action.run.some((word) => word.includes("systemctl"));
+}
+
+/** The nodes whose units the plan stops. */
+export const listStoppedNodes = (definition: Definition, { phases }: Plan): Set<string> =>
+  new Set(phases.flatMap((phase) => (stopsUnit(definition, phase) ? phase.nodes : [])));
+
+/**
+ * Leaves out a node of the plan's own cluster that an earlier step has stopped. `takesWholeHosts`: the plan stands for drains, which
+ * start no node of a host before all are down.
+ */
+export function omitStoppedInTurn(
+  definition: Definition,
+  plan: Plan,
+  found: readonly UnitDependency[],
+  takesWholeHosts: boolean,
+): UnitDependency[] {
+  const byStopped = Map.groupBy(found, ({ stoppedNode }) => stoppedNode);
+  const unprepared = new Set<UnitDependency>();
+  const down = new Set<string>();
+  const stop = (node: string): void => {
+    down.add(node);
+    for (const one of byStopped.get(node) ?? [])
+      if (one.cluster !== plan.cluster || !down.has(one.node)) unprepared.add(one);
+  };
+  for (const phase of plan.phases) {
+    const starts = !takesWholeHosts && runsAction(phase) && isStartAction(definition, phase.action, phase.until);
+    if (stopsUnit(definition, phase)) {
+      for (const node of phase.mode === "parallel" ? phase.nodes : []) down.add(node);
+      for (const node of phase.nodes) stop(node);
+    } else for (const node of starts ? phase.nodes : []) down.delete(node);
+  }
+  return [...unprepared];
+}
+
+/** One refusal for each cluster that would lose nodes. */
+export function refuseDependentUnits(plan: Plan, found: readonly UnitDependency[], overrides: readonly string[]): Plan {
+  if (found.length === 0) return plan;
+  const refusals = [...Map.groupBy(found, ({ cluster }) => cluster)].flatMap(
+    ([cluster, [first, ...more]]): Refusal[] => {
+      if (!first) return [];
+      const likewise = more.length > 0 ? `. The same holds for ${more.length} more of its nodes` : "";
+      const removed =
+        "that dependency is removed from the unit (Wants= with After= keeps the order of a boot), and systemctl daemon-reload has run there";
+      const declared = first.isDeclared ? "" : `${cluster} has needs: [${plan.cluster}] in its file, and `;
+      const together =
+        plan.verb === "stop" || plan.verb === "restart"
+          ? formatVerb(plan.verb, [cluster, plan.cluster])
+          : `${formatVerb("drain", [], { hosts: [first.host] })}, or a patch`;
+      return [
+        {
+          rule: DEPENDENT_UNIT,
+          message: `the stop of ${first.stoppedNode} would also stop ${first.node} of ${cluster}, because on ${first.host} ${first.because}${likewise}`,
+          passesWhen:
+            cluster === plan.cluster
+              ? removed
+              : `${removed}; or ${declared}the job stops those nodes first: ${together}`,
+          override: `${DEPENDENT_UNIT}:${cluster}`,
+          risk: `stops nodes of ${cluster} without its checks or a hand-over, and may leave them stopped`,
+        },
+      ];
+    },
+  );
+  const { refused, overridden } = applyOverrides(refusals, overrides);
+  return { ...plan, refused: [...plan.refused, ...refused], overridden: [...plan.overridden, ...overridden] };
+}

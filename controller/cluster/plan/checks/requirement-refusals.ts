@@ -1,0 +1,206 @@
+/**
+ * Refusals caused by requirements: each requirement of a step must hold before the first command, and no gate may need
+ * more nodes than are left.
+ */
+
+import { formatVerb } from "../../../../shared/advice/format-request.ts";
+import { findNode, nodeNamed } from "../../../../shared/cluster/cluster.ts";
+import { isEnabledHere } from "../../../../shared/definition/feature-flags.ts";
+import type { RequirementDefinition } from "../../../../shared/definition/schema.ts";
+import { memoizeLast } from "../../../../shared/memoize-last.ts";
+import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
+import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
+import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
+import { partsOf } from "../phases/phases.ts";
+import { type BoundNodes, select } from "../phases/select.ts";
+import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import { parseOverride } from "./overrides.ts";
+import {
+  assume,
+  evaluateRequirement,
+  isBrokenByStop,
+  isReachedByRun,
+  listGoingTogether,
+  neverHolds,
+} from "./requirement.ts";
+
+/** A longer list of names would hide the refusal. */
+const MOST_NODES_OFFERED = 24;
+
+export function requirementRefusals(
+  request: PlanRequest,
+  snapshot: ClusterSnapshot,
+  phases: readonly PlannedPhase[],
+  boundNodes: BoundNodes,
+): Refusal[] {
+  const gates = new Set(phases.flatMap((phase) => phase.enough ?? []));
+  const counted = [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
+  const returns = findReturns(request, snapshot, phases);
+  const { undo, resumes } = request.options;
+  const mayRepair = (name: string, index: number): boolean => {
+    if (returns.size > 0) return Boolean(undo || resumes);
+    // If no node is brought back, a condition that only later phases wait for will be as it is now.
+    const { show } = request.definition.requirements[name] ?? {};
+    return Boolean(undo) && (request.verb !== "roll" || phases.findIndex(({ until }) => until === show) < index);
+  };
+  const guards = phases.flatMap((phase, index) =>
+    (phase.requires ?? [])
+      .filter((name) => !isReachedByRun(request.definition, name) && !request.definition.requirements[name]?.crossedIf)
+      // A stop that continues an earlier one asks at the same point as that one did.
+      .filter((name) => !(phase.part === "stop" && request.facts.takenDown && isBrokenByStop(request.definition, name)))
+      .flatMap((name) => {
+        const isRepair = mayRepair(name, index);
+        const step = { phase, boundNodes, isRepair, isBack: (node: string) => (returns.get(node) ?? index) < index };
+        return phase.nodes.flatMap((node) => guardRefusal(request, snapshot, name, node, step));
+      }),
+  );
+  const once = new Map([...counted, ...guards].map((refusal) => [`${refusal.rule} ${refusal.message}`, refusal]));
+  return offerOtherNodes(request, [...once.values()]);
+}
+
+/** A roll can still take the nodes that the cluster can spare. */
+function offerOtherNodes({ cluster, verb, options }: PlanRequest, refused: readonly Refusal[]): Refusal[] {
+  if (verb !== "roll" || options.ofHost || options.nodes?.length) return [...refused];
+  const irreplaceable = refused.flatMap(({ isPermanent, override }) =>
+    isPermanent && override ? parseOverride(override, true).node : [],
+  );
+  const nodes = cluster.nodes.flatMap(({ name }) =>
+    irreplaceable.includes(name) || options.without.includes(name) ? [] : name,
+  );
+  const isPossible =
+    nodes.length > 0 &&
+    nodes.length <= MOST_NODES_OFFERED &&
+    refused.every(({ isPermanent, override }) => !isPermanent || override);
+  if (!isPossible) return [...refused];
+  const offer = `. To roll only the other nodes: ${formatVerb("roll", cluster.name, { nodes })}`;
+  return refused.map((one) => (one.isPermanent ? { ...one, passesWhen: `${one.passesWhen}${offer}` } : one));
+}
+
+/** A plan has no phase whose nodes are all left out, but the later phases of a start still depend on its gate. */
+export function refuseGatesOfLeftOutPhases(request: PlanRequest, boundNodes: BoundNodes): Refusal[] {
+  const { cluster, definition, verb, options } = request;
+  const { start } = definition.procedures;
+  if (!start || !("phases" in start) || !partsOf(definition, verb).includes("start")) return [];
+  const leftOut = start.phases.filter((phase) => {
+    const nodes = isEnabledHere(definition, phase, cluster.options) ? select(cluster, phase.on, boundNodes) : [];
+    return nodes.length > 0 && nodes.every(({ name }) => options.without.includes(name));
+  });
+  const gates = new Set(leftOut.flatMap((phase) => phase.enough ?? []));
+  return [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
+}
+
+/** By node that is stopped or unhealthy now: the last phase of the turn that brings it back. */
+function findReturns(
+  { verb }: PlanRequest,
+  snapshot: ClusterSnapshot,
+  phases: readonly PlannedPhase[],
+): Map<string, number> {
+  const ends = new Map(phases.flatMap(({ turn }, index) => (turn && verb === "roll" ? [[turn, index] as const] : [])));
+  const isDown = (name: string): boolean => {
+    const node = findNode(snapshot.cluster, name);
+    return node !== undefined && ["stopped", "partial"].includes(nodeStateNow(snapshot, node).isNow);
+  };
+  return new Map([...ends].filter(([name]) => isDown(name)));
+}
+
+interface GuardedStep {
+  readonly phase: PlannedPhase;
+  readonly boundNodes: BoundNodes;
+  /** The plan may meet the requirement by undoing a change, or by bringing back a node that an earlier run has left down. */
+  readonly isRepair: boolean;
+  /** An earlier turn brings this node back, so its present state does not count. The run checks it before the command. */
+  readonly isBack: (node: string) => boolean;
+}
+
+/** Refuses a gate that can never open before anything is changed. */
+function gateRefusal(request: PlanRequest, name: string, boundNodes: BoundNodes): Refusal[] {
+  const requirement = request.definition.requirements[name];
+  if (!requirement) return [];
+  const question = { ...common(request, name, boundNodes), self: null };
+  const never = neverHolds(question, requirement);
+  if (never === null) return [];
+  const relaxes = requirement.allBut !== undefined && neverHolds({ ...question, relaxed: true }, requirement) === null;
+  return [refusal(name, requirement, `the plan needs ${requirement.says}: ${never}`, relaxes ? name : null)];
+}
+
+function guardRefusal(
+  request: PlanRequest,
+  snapshot: ClusterSnapshot,
+  name: string,
+  self: string,
+  { phase, boundNodes, isRepair, isBack }: GuardedStep,
+): Refusal[] {
+  const requirement = request.definition.requirements[name];
+  if (!requirement) return [];
+  const question = {
+    ...common(request, name, boundNodes),
+    self,
+    down: [...listDrainedNodes(request), ...listGoingTogether(requirement, phase)].filter((node) => node !== self),
+  };
+  const never = neverHolds(question, requirement);
+  const refuse = (why: string, isUnknown = false): Refusal[] => {
+    const message = `${self} needs ${requirement.says}${isUnknown ? ", which Muster cannot confirm" : ""}: ${why}`;
+    const override = requirement.overridable ? `${name}:${self}` : null;
+    const risk = override && describeRisk(request, name, phase, self);
+    const refused = {
+      ...refusal(name, requirement, message, override),
+      ...(risk && { risk }),
+      ...(isUnknown && { isUnknown }),
+    };
+    return [never === null ? refused : { ...refused, passesWhen: declaredMore(request), isPermanent: true }];
+  };
+  // The failed node may be what spoils the cluster's health. The run checks that before each command.
+  const isDeferred = isRepair && requirement.overridable && requirement.self !== "down";
+  // The cluster file alone decides this, without probes.
+  if (request.probing === "none" || isDeferred) return never === null ? [] : refuse(never);
+  const evaluate = (node: string, condition: string): ConditionOnNode =>
+    isBack(node) ? assume(requirement.enough === "none" ? "no" : "yes") : createEvaluator(snapshot)(node, condition);
+  const verdict = evaluateRequirement({ ...question, evaluate }, requirement);
+  if (verdict.holds === "yes") return [];
+  return refuse(verdict.evidence, verdict.holds === "unknown");
+}
+
+/** Evaluates each condition once on a node: the requirements of every step may ask about all the other nodes. */
+const createEvaluator = memoizeLast((snapshot: ClusterSnapshot) => {
+  const results = new Map(
+    Object.keys(snapshot.definition.conditions).map((name) => [name, new Map<string, ConditionOnNode>()]),
+  );
+  return (node: string, condition: string): ConditionOnNode => {
+    const known = results.get(condition)?.get(node);
+    if (known) return known;
+    const result = evaluateState(snapshot, nodeNamed(snapshot.cluster, node), condition);
+    results.get(condition)?.set(node, result);
+    return result;
+  };
+});
+
+/** What the definition says it costs to go on without the requirement. Empty if it says nothing. */
+function describeRisk({ definition }: PlanRequest, name: string, { part }: PlannedPhase, node: string): string {
+  const risks = Object.values(definition.risks ?? {}).filter(
+    ({ accepting, during }) => accepting.includes(name) && during.includes(part),
+  );
+  return risks.map(({ says }) => `means that ${says.replaceAll("{node}", node)}`).join(", and ");
+}
+
+/** Waiting does not help: what is missing is not declared, or was left out. */
+function declaredMore({ cluster, definition, options }: PlanRequest): string {
+  const { restart } = definition.procedures;
+  const way = options.job === PATCH_JOB ? `add --outage ${cluster.name}` : `use ${formatVerb("restart", cluster.name)}`;
+  const whole = restart && !("refused" in restart) ? `. If an outage is acceptable, ${way}` : "";
+  return `the cluster has enough such nodes, and the plan leaves none of them out${whole}`;
+}
+
+const common = ({ cluster, definition, options }: PlanRequest, name: string, boundNodes: BoundNodes) => ({
+  cluster,
+  definition,
+  boundNodes,
+  without: options.without,
+  relaxed: options.overrides.includes(name),
+});
+
+const refusal = (
+  rule: string,
+  { passesWhen }: RequirementDefinition,
+  message: string,
+  override: string | null,
+): Refusal => ({ rule, message, passesWhen, override });

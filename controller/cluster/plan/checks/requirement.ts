@@ -1,0 +1,215 @@
+/**
+ * Evaluates a requirement over several nodes, such as "a majority of the declared administrators is ready". Pure and
+ * three-valued. An unknown node does not count as meeting the condition, except where no node may meet it: there it
+ * counts.
+ */
+import type { Cluster, ClusterNode } from "../../../../shared/cluster/cluster.ts";
+import type { Definition, PhaseDefinition, RequirementDefinition } from "../../../../shared/definition/schema.ts";
+import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
+import { type BoundNodes, select } from "../phases/select.ts";
+import type { PlannedPhase } from "../plan-types.ts";
+
+export interface RequirementInput {
+  readonly cluster: Cluster;
+  readonly definition: Definition;
+  /** The node about to be acted on. Null if the requirement ends a phase. */
+  readonly self: string | null;
+  /** Nodes that the plan treats as down. */
+  readonly without: readonly string[];
+  /**
+   * Nodes that a person skipped during the run: they count as down for a majority, and are not waited for with `all`.
+   */
+  readonly waived?: readonly string[];
+  /** Nodes that may go down at any moment, such as drained ones: they never help a requirement to hold. */
+  readonly down?: readonly string[];
+  /** A person allowed what the requirement's `allBut` describes: for any nodes, or only for those in `without`. */
+  readonly relaxed: boolean | "for-left-out";
+  readonly boundNodes: BoundNodes;
+  readonly evaluate: (node: string, condition: string) => ConditionOnNode;
+}
+
+export interface RequirementResult {
+  readonly holds: "yes" | "no" | "unknown";
+  /** For display: "2 of 3 administrator, needed 2". */
+  readonly evidence: string;
+  /** The part of it about the first node that speaks against it. */
+  readonly detail: string;
+  /** Nodes that need further observations before the result is known. */
+  readonly unseen: readonly string[];
+  /** Nodes that meet the condition. */
+  readonly showing: readonly string[];
+  readonly members: number;
+  /** How many must meet it, null if the requirement is not a count. */
+  readonly needed: number | null;
+}
+
+type Shows = "yes" | "no" | "unknown";
+
+export function evaluateRequirement(question: RequirementInput, requirement: RequirementDefinition): RequirementResult {
+  const shown = membersOf(question, requirement).map((node) => {
+    const result = shows(question, requirement, node);
+    return { node: node.name, shows: result.shows, says: result.says };
+  });
+  const of = (what: Shows) => shown.filter((one) => one.shows === what).map((one) => one.node);
+  const tally: Tally = { yes: of("yes"), no: of("no"), unknown: of("unknown") };
+  const { holds, needed, counted } = decided(
+    requirement,
+    tally,
+    shown.map(({ node }) => node),
+    question,
+  );
+  const opposing = shown.filter(
+    (one) => one.shows === (requirement.enough === "none" ? "yes" : "no") && one.says !== "",
+  );
+  // A person knows which nodes they have skipped.
+  const against = opposing.find(({ node }) => !question.waived?.includes(node)) ?? opposing[0];
+  const unknown = shown.find((one) => one.shows === "unknown" && one.says !== "");
+  const cause = holds === "yes" ? undefined : (against ?? unknown);
+  const isOwn = requirement.self === "only" && cause?.node === question.self;
+  // A node that tells about the whole cluster is not the one at fault.
+  const link = requirement.enough === "told" && cause === against ? " reports" : ":";
+  const detail = cause ? `${isOwn ? "" : `${cause.node}${link} `}${cause.says}` : "";
+  // Where one node decides, its own words say more than the count.
+  const omitsCount = requirement.self === "only" || (shown.length === 1 && cause !== undefined);
+  const evidence = [omitsCount ? "" : counted, detail].filter((part) => part !== "").join("; ");
+  return { holds, evidence, detail, unseen: tally.unknown, showing: tally.yes, members: shown.length, needed };
+}
+
+/** A whole stop goes below a floor with `crossedIf` if that other requirement holds. Once it is below, nothing is left to protect. */
+export function judgeCrossing(
+  question: RequirementInput,
+  requirement: RequirementDefinition,
+  result: RequirementResult,
+): RequirementResult {
+  const other = question.definition.requirements[requirement.crossedIf ?? ""];
+  if (!other || result.holds === "yes") return result;
+  const before = evaluateRequirement(question, { ...requirement, self: "counted" }).holds;
+  if (before === "no") return { ...result, holds: "yes" };
+  const { holds, detail } = evaluateRequirement(question, other);
+  const left = `stopping ${question.self} leaves ${result.showing.length + result.unseen.length} of ${result.members}`;
+  const isOpen = holds === "no" && (before === "unknown" || result.holds === "unknown");
+  return { ...result, holds: isOpen ? "unknown" : holds, evidence: `${left}; ${detail}` };
+}
+
+/** Why it can never hold: too few nodes are declared without those left out and the one acted on. Null if it can. */
+export function neverHolds(
+  question: Omit<RequirementInput, "evaluate">,
+  requirement: RequirementDefinition,
+): string | null {
+  const { enough } = requirement;
+  if (enough === "told" || enough === "none") return null;
+  const members = membersOf(question, requirement).map(({ name }) => name);
+  const isDown = (name: string) =>
+    question.without.includes(name) || (requirement.self === "down" && name === question.self);
+  const able = members.filter((name) => !isDown(name)).length;
+  const needed = countNeeded(requirement, members, question);
+  return able >= needed ? null : `only ${able} of ${members.length} would be left, ${needed} needed`;
+}
+
+interface Tally {
+  readonly yes: readonly string[];
+  readonly no: readonly string[];
+  readonly unknown: readonly string[];
+}
+
+export function membersOf(
+  { cluster, self, boundNodes, waived = [] }: Omit<RequirementInput, "evaluate">,
+  requirement: RequirementDefinition,
+): ClusterNode[] {
+  return select(cluster, requirement.of, boundNodes)
+    .filter((node) => requirement.self !== "only" || self === null || node.name === self)
+    .filter((node) => requirement.self !== "out" || node.name !== self)
+    .filter((node) => requirement.enough !== "all" || !waived.includes(node.name));
+}
+
+function shows(
+  question: RequirementInput,
+  requirement: RequirementDefinition,
+  node: ClusterNode,
+): { readonly shows: Shows; readonly says: string } {
+  if (question.without.includes(node.name) || question.waived?.includes(node.name))
+    return { shows: "no", says: "left out, counted as down" };
+  if (requirement.self === "down" && node.name === question.self) return { shows: "no", says: "" };
+  if (question.down?.includes(node.name) && requirement.enough !== "none") {
+    // Where nodes report on the whole cluster, it is no witness either way.
+    return { shows: requirement.enough === "told" ? "unknown" : "no", says: "drained, counted as down" };
+  }
+  const { verdict } = question.evaluate(node.name, requirement.show);
+  return { shows: verdict.holds === "hopeless" ? "no" : verdict.holds, says: verdict.evidence.join(", ") };
+}
+
+function decided(
+  requirement: RequirementDefinition,
+  { yes, no, unknown }: Tally,
+  members: readonly string[],
+  question: RequirementInput,
+): { readonly holds: Shows; readonly needed: number | null; readonly counted: string } {
+  switch (requirement.enough) {
+    case "none":
+      return { holds: yes.length > 0 ? "no" : unknown.length > 0 ? "unknown" : "yes", needed: null, counted: "" };
+    case "told":
+      return { holds: no.length > 0 ? "no" : yes.length > 0 ? "yes" : "unknown", needed: null, counted: "" };
+    default: {
+      const needed = countNeeded(requirement, members, question);
+      const holds = yes.length >= needed ? "yes" : yes.length + unknown.length < needed ? "no" : "unknown";
+      const count = holds === "no" && unknown.length > 0 ? `at most ${yes.length + unknown.length}` : yes.length;
+      return { holds, needed, counted: `${count} of ${members.length} qualify, ${needed} needed` };
+    }
+  }
+}
+
+export function countNeeded(
+  { enough, allBut, lessBy }: RequirementDefinition,
+  members: readonly string[],
+  { cluster, relaxed, without, waived = [] }: Omit<RequirementInput, "evaluate">,
+): number {
+  if (typeof enough === "number") return enough;
+  if (enough === "majority") return Math.floor(members.length / 2) + 1;
+  // Skipped nodes are not waited for. Nodes that the plan leaves out still count, unless the planned ones are enough.
+  const gone = members.filter((name) => waived.includes(name) || (enough === "planned" && without.includes(name)));
+  const width = (option: string | undefined) => (option === undefined ? 0 : Number(cluster.options[option] ?? 0));
+  const spared = relaxed === "for-left-out" ? members.filter((name) => without.includes(name)) : members;
+  const missing = width(lessBy) + (relaxed ? Math.min(width(allBut), spared.length) : 0);
+  return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
+}
+
+/** Whether a stop of the whole cluster breaks it sooner or later, by the nodes that it has stopped itself. The run then asks a person. */
+export function isBrokenByStop({ requirements }: Definition, name: string): boolean {
+  const requirement = requirements[name];
+  return requirement?.overridable === true && requirement.self === "down";
+}
+
+/**
+ * Whether it only asks that a node still shows the goal of its `before` or of an earlier phase of its roll, or that all nodes of a start
+ * still show the goal of an earlier phase. No plan can see that yet.
+ */
+export function isReachedByRun({ requirements, procedures, actions }: Definition, name: string): boolean {
+  const requirement = requirements[name];
+  if (!requirement) return false;
+  const reaches = (action = ""): boolean => actions[action]?.goal === requirement.show;
+  const needs = (phase: PhaseDefinition): boolean =>
+    [...phase.requires, ...(actions[phase.do]?.requires ?? [])].includes(name);
+  return Object.entries(procedures).some(([verb, procedure]) => {
+    const phases = procedure && "phases" in procedure ? procedure.phases : [];
+    const first = phases.findIndex(needs);
+    const earlier = phases.slice(0, Math.max(first, 0));
+    if (requirement.self === "only")
+      return reaches(phases[first]?.before) || (verb === "roll" && earlier.some((phase) => reaches(phase.do)));
+    const isOfAll = verb === "start" && requirement.enough === "planned";
+    return isOfAll && earlier.some(({ on, until }) => on === "all" && until === requirement.show);
+  });
+}
+
+/** The result of a condition that is taken as given, in place of an observation. */
+export const assume = (holds: "yes" | "no" | "unknown", ...evidence: string[]): ConditionOnNode => ({
+  verdict: holds === "yes" ? { holds, evidence, unasked: [], same: "", forMs: 0 } : { holds, evidence },
+  movement: { progress: null, untold: null, still: [], flap: null },
+  readingIds: "",
+  ageMs: null,
+});
+
+/** A floor that counts the node of a command as down counts its whole group as down. */
+export const listGoingTogether = (
+  { self }: RequirementDefinition,
+  phase: PlannedPhase | undefined,
+): readonly string[] => (self === "down" && phase?.turn !== undefined ? phase.nodes : []);

@@ -1,0 +1,32 @@
+/** What would refuse the drain of some hosts for the state of the cluster, so that `muster ok-to-stop` says no to them too. Pure. */
+
+import { isLarge } from "../../../../shared/cluster/cluster.ts";
+import { listChecks } from "../checks/stop-checks.ts";
+import { refuseTwoLeaders } from "../checks/two-leaders.ts";
+import { plan } from "../create-plan.ts";
+import type { PlanRequest, Refusal } from "../plan-types.ts";
+import { PROXY_RULE } from "../proxies/proxy-steps.ts";
+import type { StopRequest } from "./stop-refusals.ts";
+
+/** These ask whether Muster could stop the nodes, and start them again. Every other rule counts, also one that is added later. */
+const OF_MUSTERS_OWN_WORK: readonly string[] = [
+  ...["agent-silent", "roll-call", "unseen", "no-procedure"],
+  ...["drained-by-other", "start-evidence", PROXY_RULE],
+];
+
+export function listDrainRefusals(known: Omit<StopRequest, "verb">, hosts: ReadonlySet<string>): Refusal[] {
+  const { cluster, definition, facts, probing } = known;
+  if (probing === "none") return [];
+  const nodes = cluster.nodes.flatMap(({ name, host }) => (hosts.has(host) ? name : []));
+  const options = { overrides: [], without: [], leader: null, nodes, ofHost: true } as const;
+  const request: PlanRequest = { ...known, verb: "drain", options };
+  // One plan of such a cluster would hold up every other call.
+  if (isLarge(cluster)) return refuseTwoLeaders(request, { ...known, baseline: facts.baseline });
+  // The checks are about the next start, and `findStopRefusals` judges the definition's rules for hosts that go down together.
+  const ignored = [
+    ...OF_MUSTERS_OWN_WORK,
+    ...listChecks(request).map(({ name }) => name),
+    ...Object.keys(definition.rules),
+  ];
+  return plan(request).refused.filter(({ rule }) => !ignored.includes(rule));
+}

@@ -1,0 +1,162 @@
+/** The one decision whether a host may lose power, and the words of the verdict. Pure. */
+import { formatVerb } from "../../../../shared/advice/format-request.ts";
+import { listNames } from "../../../../shared/document/nearest.ts";
+import { sanitize } from "../../../../shared/parsers/sanitize.ts";
+import { shortenText } from "../../../../shared/shorten-text.ts";
+import type { RunningServers } from "../../../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
+import { splitEntry } from "../../observations/is-at.ts";
+import { UNDECLARED_NODE } from "../../observations/layout/differences.ts";
+import type { ListedMember } from "../../observations/layout/read-layout.ts";
+import type { PlannedNode } from "../plan-types.ts";
+import { describeUnfinished, nameCommand } from "../unfinished/describe-unfinished.ts";
+import type { Unfinished } from "../unfinished/unfinished.ts";
+
+export const SAFE_TO_POWER_OFF = "SAFE TO POWER OFF";
+
+export interface HostedNode {
+  readonly cluster: string;
+  /** Its product, and those that are a part of it. */
+  readonly products: readonly string[];
+  /** `to-be-stopped`: the plan that asks will stop it first. */
+  readonly state: PlannedNode["isNow"] | "to-be-stopped";
+}
+
+export interface HostEvidence {
+  readonly host: string;
+  /** Of every cluster. */
+  readonly nodes: readonly HostedNode[];
+  readonly servers: RunningServers;
+  /** Clusters whose files cannot be read, so their hosts are unknown. */
+  readonly unread: readonly string[];
+  /** What forbids a power-off, in each cluster on it. */
+  readonly unfinished: readonly (Unfinished & { readonly cluster: string })[];
+  /** The ids of the commands that its agent is running. The journal may have lost one. */
+  readonly commands: readonly string[];
+}
+
+export interface PowerObstacle {
+  readonly host: string;
+  readonly rule:
+    | "not-stopped"
+    | "undeclared-server"
+    | "host-unsearched"
+    | "cluster-unread"
+    | "host-busy"
+    | "run-open"
+    | typeof UNDECLARED_NODE;
+  /** Empty if it is about none. */
+  readonly cluster: string;
+  /** "on HOST" follows it. */
+  readonly what: string;
+  /** The command that makes the host safe, or shows how. */
+  readonly remedy: string;
+}
+
+/** Empty if the host may lose power: every node on it was seen stopped, no work goes on there, and its agent finds no other server. */
+export function judgeHostPower(evidence: HostEvidence): PowerObstacle[] {
+  const { host, nodes, servers, unread } = evidence;
+  const unstopped = nodes.filter(({ state }) => state !== "stopped");
+  const ofNodes = unstopped.flatMap(({ cluster, state }): PowerObstacle[] => {
+    if (state === "to-be-stopped") return [];
+    const what = state === "unknown" ? `${cluster} was not seen stopped` : `${cluster} runs`;
+    return [{ host, rule: "not-stopped", cluster, what, remedy: formatVerb("stop", cluster) }];
+  });
+  // A server that may be such a node's is judged once that node has stopped.
+  const explained = new Set(unstopped.flatMap(({ products }) => products));
+  const ofServers = servers.found
+    .filter(({ products }) => !products.some((product) => explained.has(product)))
+    .map(({ program, unit, pid }): PowerObstacle => {
+      const remedy = unit ? `systemctl stop ${sanitize(unit)}` : `stop the process ${pid} with its own tool`;
+      return { host, rule: "undeclared-server", cluster: "", what: `an undeclared ${sanitize(program)} runs`, remedy };
+    });
+  const unsearched: PowerObstacle = {
+    host,
+    rule: "host-unsearched",
+    cluster: "",
+    what: `other servers could not be searched for (${shortenText(sanitize(servers.error), 120)})`,
+    remedy: "muster doctor",
+  };
+  return [
+    ...listOngoingWork(evidence),
+    ...ofNodes,
+    ...ofServers,
+    ...(servers.error !== "" && ofNodes.length === 0 ? [unsearched] : []),
+    ...unread.map(
+      (cluster): PowerObstacle => ({
+        host,
+        rule: "cluster-unread",
+        cluster,
+        what: `${cluster}, whose file cannot be read, may run`,
+        remedy: "muster status",
+      }),
+    ),
+  ];
+}
+
+export function listOngoingWork({
+  host,
+  unfinished,
+  commands,
+}: Pick<HostEvidence, "host" | "unfinished" | "commands">): PowerObstacle[] {
+  // A host that was told to go down needs no protection from a power-off.
+  const recorded = unfinished.flatMap((one) =>
+    one.kind === "command" && one.command.boot === undefined ? one.command.id : [],
+  );
+  const running = [...new Set([...recorded, ...commands])].flatMap((id): PowerObstacle[] => {
+    const [job = "", , , action = ""] = sanitize(id).split("/");
+    if (action === "power-off") return [];
+    return [
+      {
+        host,
+        rule: "host-busy",
+        cluster: "",
+        what: `${nameCommand({ job, action })} is still at work`,
+        remedy: "wait for its end",
+      },
+    ];
+  });
+  const open = unfinished.flatMap((one): PowerObstacle[] => {
+    if (one.kind !== "open-work" || one.work.isIdle) return [];
+    return [
+      {
+        host,
+        rule: "run-open",
+        cluster: one.cluster,
+        what: describeUnfinished(one),
+        remedy: `muster why ${one.work.id}`,
+      },
+    ];
+  });
+  return [...running, ...open];
+}
+
+/** No stop of its cluster has reached such a member. */
+export const describeUndeclaredMember = (cluster: string, { name, host = name }: ListedMember): PowerObstacle => ({
+  host: sanitize(splitEntry(host).host),
+  rule: UNDECLARED_NODE,
+  cluster,
+  what: `an undeclared member of ${cluster} may run`,
+  remedy: `add it to the cluster file, apply that, and run ${formatVerb("stop", cluster)}`,
+});
+
+/** After a stop by which autostart or the UPS only clears the way. */
+export const describeComingStart = (cluster: string, host: string): PowerObstacle => ({
+  host,
+  rule: "run-open",
+  cluster,
+  what: `${cluster} is about to be started`,
+  remedy: `muster status ${cluster}`,
+});
+
+export const describeObstacle = ({ what, host }: PowerObstacle): string => `${what} on ${host}`;
+
+const MAX_CAUSES_SHOWN = 5;
+
+/** "Do not power off: pg-store runs on pg-1, pg-2 (muster stop pg-store)" */
+export function warnOfObstacles(obstacles: readonly PowerObstacle[]): string {
+  const causes = [...Map.groupBy(obstacles, ({ what, remedy }) => `${what} ${remedy}`).values()].map(
+    (same) => `${same[0]?.what} on ${listNames([...new Set(same.map(({ host }) => host))])} (${same[0]?.remedy})`,
+  );
+  const more = causes.length > MAX_CAUSES_SHOWN ? [`${causes.length - MAX_CAUSES_SHOWN} more causes`] : [];
+  return `Do not power off: ${[...causes.slice(0, MAX_CAUSES_SHOWN), ...more].join("; ")}`;
+}

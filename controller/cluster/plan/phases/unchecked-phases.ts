@@ -1,0 +1,64 @@
+/** The phases with `firstWith` that are left out although no node has said that they are not needed. Pure. */
+
+import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
+import { isEnabledHere } from "../../../../shared/definition/feature-flags.ts";
+import { isCheckAction } from "../../../../shared/definition/procedures.ts";
+import { hasEnded } from "../../observations/observation-reader.ts";
+import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
+import type { PlanRequest, Refusal } from "../plan-types.ts";
+import { probesOn } from "../required-probes.ts";
+import { isHurried } from "../urgency.ts";
+import { partsOf } from "./phases.ts";
+import { type BoundNodes, select } from "./select.ts";
+
+interface Judgement {
+  readonly warnings: string[];
+  readonly refused: Refusal[];
+}
+
+/**
+ * A node that fails to answer must not prevent a stop, so that is only a warning. If its answer has not arrived, the next plan may well get
+ * it. A phase that switches something off is then not given up, unless the stop is in a hurry.
+ */
+export function judgeUncheckedPhases(snapshot: ClusterSnapshot, request: PlanRequest, bound: BoundNodes): Judgement {
+  const { definition, cluster } = snapshot;
+  const { verb, options, probing } = request;
+  const judgement: Judgement = { warnings: [], refused: [] };
+  if (probing === "none") return judgement;
+  const phases = partsOf(definition, verb).flatMap((part) => {
+    const procedure = definition.procedures[part];
+    return procedure && "phases" in procedure ? procedure.phases : [];
+  });
+  for (const { firstWith, ...phase } of phases) {
+    if (firstWith === undefined || isCheckAction(phase.do)) continue;
+    if (!isEnabledHere(definition, phase, cluster.options)) continue;
+    const answers = select(cluster, phase.on, bound)
+      .filter((node) => !options.without.includes(node.name))
+      .filter((node) => nodeStateNow(snapshot, node).isNow !== "stopped")
+      .map((node) => ({ node, ...evaluateState(snapshot, node, firstWith).verdict }));
+    const [first] = answers;
+    if (!first || answers.some(({ holds }) => holds !== "unknown")) continue;
+    const question = `whether ${definition.conditions[firstWith]?.says}`;
+    judgement.warnings.push(
+      `The phase "${phase.phase}" is left out: it is unknown ${question}. ${first.node.name}: ${first.evidence.join(", ")}`,
+    );
+    const awaited = answers.find(({ node }) => isAwaited(snapshot, node, firstWith));
+    if (awaited && probing === "live" && !isHurried(options) && definition.actions[phase.do]?.owes)
+      judgement.refused.push({
+        rule: "unseen",
+        message: `unknown ${question}: ${awaited.evidence.join("; ")}`,
+        passesWhen: "it can be checked",
+        override: `unseen:${awaited.node.name}`,
+        risk: `leaves out the phase "${phase.phase}"`,
+      });
+  }
+  return judgement;
+}
+
+/** The node is up, and a probe of the condition has not ended. */
+function isAwaited(snapshot: ClusterSnapshot, node: ClusterNode, name: string): boolean {
+  const { definition, readObservation } = snapshot;
+  const condition = definition.conditions[name];
+  if (!condition || nodeStateNow(snapshot, node).isNow !== "up") return false;
+  return probesOn(definition, node, condition).some((probe) => !hasEnded(readObservation(node.name, probe)));
+}

@@ -1,0 +1,414 @@
+/**
+ * A plan: the phases of a procedure for a cluster in its current state. Only data; a run stores it whole in the
+ * journal.
+ */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { Definition, HeldDefinition, SelectorDefinition } from "../../../shared/definition/schema.ts";
+import type { OptionValues, RebootPolicy } from "../../../shared/plan-options.ts";
+import type { LimitsByNode } from "../../../shared/state/process-limits.ts";
+import type { NodeDetails } from "../../../shared/tasks.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import type { Baseline } from "../observations/condition-input.ts";
+import type { Copy } from "../observations/furthest.ts";
+import type { ListedMember } from "../observations/layout/read-layout.ts";
+import type { ObservationReader } from "../observations/observation-reader.ts";
+import type { Debt } from "./debt.ts";
+import type { NeighbourBaseline } from "./neighbour-types.ts";
+import type { ObservedProxy } from "./proxies/proxy-state.ts";
+import type { PlannedProxy, ProxyDuty } from "./proxies/proxy-types.ts";
+import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-types.ts";
+import type { PlannedTask, TaskJob } from "./tasks/task-types.ts";
+import type {
+  ChangedNodes,
+  FormerNodes,
+  Identity,
+  OpenJob,
+  PatchChange,
+  Renaming,
+  RunningCommand,
+  TaskChanges,
+} from "./unfinished/changes.ts";
+import type { RecordedNode, Rivalry } from "./unfinished/rivalry.ts";
+import type { LostTask } from "./unfinished/update-changes.ts";
+import type { VersionChange } from "./unfinished/version-changes.ts";
+
+export type Part = "stop" | "start" | "roll";
+
+export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "withinSeconds">> {
+  readonly overrides: readonly string[];
+  readonly without: readonly string[];
+  readonly leader: string | null;
+  readonly reboot?: RebootPolicy;
+  /** Of an order: its deadline, counted from the request. */
+  readonly withinMs?: number;
+  /** With `withinMs`: nobody is there to answer. Only the controller sets it. */
+  readonly unattended?: true;
+  /** With `unattended`: the status shows the refusals of this plan to a person. */
+  readonly isShown?: true;
+  /** Set by the controller for the steps of a drain, return or patch. */
+  readonly ofHost?: true;
+  /** Set by the controller for the steps of an order that restarts. */
+  readonly ofRestart?: true;
+  /**
+   * Set by the controller for an order's stop. `refuse`: a start follows, as in a restart. `skip`: it has a deadline.
+   * `midway`: the cluster is out of service already, so checks for its next start are not repeated.
+   */
+  readonly checks?: "refuse" | "skip" | "midway";
+  /** Set by the controller for the runs of a patch: the nodes whose hosts it may reboot. */
+  readonly rebooted?: readonly string[];
+  /** Set by the controller for a drain, and for a stop before a power-off: the plan says what a boot would not bring back. */
+  readonly warnsOfBoot?: true;
+  /** Set by the controller for the later runs of an order: what its last run of this cluster has found. */
+  readonly earlierTurns?: RolloutMemory;
+  /** Of an unattended stop: the hosts of left-out nodes whose power device has just said "off". */
+  readonly seenOff?: readonly string[];
+  /** Set by the controller for the runs of an order with tasks. */
+  readonly taskJob?: TaskJob;
+  /** Options of the definition, set for this run only. */
+  readonly set?: Readonly<Record<string, unknown>>;
+}
+
+/** A binding that is remembered beyond a run. */
+export interface BindingFact {
+  readonly binding: string;
+  readonly node: string;
+  readonly identity: string | null;
+  readonly detail: string;
+  /** Wall time, for display. */
+  readonly atMs: number;
+  /** `confirmed-at-stop`: recorded by a finished stop, and no node has been up since. */
+  readonly standing: "seen" | "confirmed-at-stop";
+  readonly run: string | null;
+  /** The copies as a stop left them. Kept until a node is seen bound again. */
+  readonly copies?: readonly Copy[];
+}
+
+/** A node whose copy a bootstrap has not taken into account, and that has not been seen up since. */
+export interface MissedBootstrap {
+  readonly node: RecordedNode;
+  /** The `by` of the copy that was bootstrapped. Empty if it is not known. */
+  readonly at: readonly number[];
+}
+
+/** Ask `listUnfinished` about its trials, drains, patches, commands, open jobs and rivalry. */
+export interface Facts {
+  readonly bindings: Readonly<Record<string, BindingFact>>;
+  /** The bindings of which a copy could be read before the last stop. That counts if the stop was interrupted before its record. */
+  readonly readableBindings?: readonly string[];
+  /** By node: what the last stop found there. */
+  readonly baseline: Readonly<Record<string, Baseline>>;
+  /** The resource limits that nodes had before a run stopped them, until a run has compared them. */
+  readonly limits?: LimitsByNode;
+  /** The members that the product last listed, and that the cluster file lacked then. */
+  readonly undeclared?: readonly ListedMember[];
+  /** The trials that have failed, or that a run has left unfinished. */
+  readonly trials?: Trials;
+  readonly changes?: TaskChanges;
+  readonly versionChanges?: readonly VersionChange[];
+  readonly changedNodes?: ChangedNodes;
+  readonly rivalry?: Rivalry;
+  readonly former?: FormerNodes;
+  /** Those since the open run began, oldest first. Until it ends, the stored facts have the names of that run. */
+  readonly renames?: readonly Renaming[];
+  /** These three are stored apart from the facts. */
+  readonly patches?: readonly PatchChange[];
+  readonly commands?: readonly RunningCommand[];
+  readonly openJobs?: readonly OpenJob[];
+  /** Those of `changes` that only the hosts know. Never stored. */
+  readonly lostTasks?: readonly LostTask[];
+  /** Hosts know of closed runs that the journal lacks, so unfinished `changes` are in doubt. Never stored. */
+  readonly hasForgottenRuns?: true;
+  /** By host and action: the digests of the tasks in agent.yaml, while a change is on record. Never stored. */
+  readonly taskDigests?: ReadonlyMap<string, Readonly<Record<string, string>>>;
+  /** What runs switched off and have not yet restored. */
+  readonly debts: readonly Debt[];
+  /** A stop has begun, and no start has finished since: the current state is not the normal one. */
+  readonly takenDown: boolean;
+  /** Since that stop, an unfinished start has seen the node up that must start first of all copies. */
+  readonly isFirstBack?: true;
+  /** The nodes that the cluster was seen to run without, and that have not run since. */
+  readonly ranWithout?: readonly string[];
+  readonly missedBootstraps?: readonly MissedBootstrap[];
+  /** The number of the newest run that hosts know, if the journal ends before it. Never stored. */
+  readonly lastLostRun?: number;
+  /** The cluster's drained hosts, if there are any. Stored apart from the facts. */
+  readonly drained?: ReadonlyMap<string, DrainedHost>;
+}
+
+/** What the journal says about a drained host. */
+export interface DrainRecord {
+  readonly who: string;
+  readonly reason: string;
+  /** Empty if none was named. */
+  readonly job: string;
+  readonly atMs: number;
+  /** What was last begun there, and the order that did it. */
+  readonly verb: "drain" | "return";
+  readonly by: string;
+  /**
+   * Those that have not returned. `down`: their drain has finished. `stopped`: the whole cluster is meant to be stopped.
+   * `hadFallen`: it was down, and autostart was about to bring it back.
+   */
+  readonly clusters: Readonly<
+    Record<
+      string,
+      { readonly run: string; readonly down: boolean; readonly stopped: boolean; readonly hadFallen?: true }
+    >
+  >;
+}
+
+/** It counts as down in every state. `incomplete`: a drain or return ended half-way, or a cluster was added since. */
+export interface DrainedHost extends DrainRecord {
+  readonly host: string;
+  readonly state: "draining" | "drained" | "returning" | "incomplete";
+}
+
+export const noFacts: Facts = { bindings: {}, baseline: {}, debts: [], takenDown: false };
+
+export interface PlanRequest {
+  /** A canary that is not up now. It runs again when these phases begin, so it needs all their steps. */
+  readonly restartedFirst?: string | undefined;
+  readonly cluster: Cluster;
+  readonly definition: Definition;
+  readonly verb: Verb;
+  readonly readObservation: ObservationReader;
+  /** `live`: agents were asked. `capture`: recorded outputs. `none`: only the cluster file. */
+  readonly probing: "live" | "capture" | "none";
+  readonly facts: Facts;
+  readonly options: PlanOptions;
+  /** Current wall time, to give the age of what is remembered, for display. Omitted for offline plans. */
+  readonly wallMs?: number;
+  readonly proxies?: readonly ObservedProxy[];
+  /** The nodes that were not probed, as their agents report them by themselves. */
+  readonly reported?: readonly PlannedNode[];
+}
+
+export interface Refusal {
+  readonly rule: string;
+  readonly message: string;
+  readonly passesWhen: string;
+  /** The flag that overrides the refusal, null if none does. */
+  readonly override: string | null;
+  /** What may happen if it is overridden, for display. */
+  readonly risk?: string;
+  /** What it asks could not be checked. */
+  readonly isUnknown?: true;
+  /** The cluster has too few nodes for it, so no repair makes it pass. */
+  readonly isPermanent?: true;
+  /** What the rule measured, if the value may fall to its limit by itself. */
+  readonly measured?: { readonly value: number; readonly limit: number };
+}
+
+export interface PlannedGate {
+  readonly condition: string;
+  readonly why: string;
+  readonly source: string;
+}
+
+/** What phases of every kind have. */
+export interface CommonPhase {
+  readonly name: string;
+  readonly part: Part;
+  /** In a procedure that goes node by node: the node, or the group of nodes, whose turn it is. */
+  readonly turn?: string;
+  /** For display: the group that the node of this turn belongs to, such as "availability group 1". */
+  readonly group?: string;
+  /** Of a restart: the phase belongs to the roll's turn that one node takes first. */
+  readonly isCanary?: true;
+  /** The least time that a node takes, by the definition. Only for estimates. Missing if there is none, and in older logs. */
+  readonly prescribedMs?: number;
+  readonly action: string;
+  readonly on: SelectorDefinition;
+  readonly mode: "serial" | "parallel";
+  readonly staggerMs: number;
+  /** In the order of execution. */
+  readonly nodes: readonly string[];
+  /** Nodes that already meet the goal: they get no command. */
+  readonly already: readonly string[];
+  /**
+   * The condition that each node must meet. Null for the roll call, which has a built-in one, and if only `enough` or
+   * the exit code decides.
+   */
+  readonly until: string | null;
+  /** Requirements that end the phase as soon as all hold. Missing in older logs. */
+  readonly enough?: readonly string[];
+  /** Requirements that must hold before each command. */
+  readonly requires?: readonly string[];
+  /** Requirements that must go on holding while a step waits. */
+  readonly meanwhile?: readonly string[];
+  /** Requirements that a person may waive. */
+  readonly waivable?: readonly string[];
+  /** CEL: the deadline in seconds, as the node reports it. */
+  readonly withinSeconds?: string;
+  readonly held?: HeldDefinition;
+  /** When the phase begins, only nodes that owe this debt remain in it. */
+  readonly owing?: string;
+  /** For an action that switches something off: the nodes where it was on when planned, with the value. */
+  readonly wasOn?: Readonly<Record<string, string>>;
+  readonly gate: PlannedGate;
+  readonly withinMs: number | null;
+  /** An action that only some nodes need first. The cluster file alone does not show which. */
+  readonly ifNeeded?: string;
+  /**
+   * By node, for display: the values for which the action is repeated (such as databases), as observed when planned.
+   */
+  readonly each?: Readonly<Record<string, readonly string[]>>;
+  /** By node, for display: the action's `given` parameters, as observed when planned. Missing in older logs. */
+  readonly given?: Readonly<Record<string, readonly GivenValues[]>>;
+  /** Each node continues with this phase as soon as it has completed the previous one. Missing in older logs. */
+  readonly follows?: boolean;
+  /** The binding that is recorded right before the phase's first command. */
+  readonly remembers: string | null;
+  readonly proxies?: ProxyDuty;
+}
+
+/** A phase as its definition has it. */
+export interface WrittenPhase extends CommonPhase {
+  readonly kind: "roll-call" | "check" | "action";
+}
+
+/** The action before or after another phase's, on the same nodes. `hook-check`: it is named like a check, so it only waits. */
+interface HookPhase extends CommonPhase {
+  readonly kind: "hook" | "hook-check";
+}
+
+export interface TaskPhase extends CommonPhase {
+  readonly kind: "task";
+  /** With the commands of this phase's nodes only. */
+  readonly task: PlannedTask;
+  /** If it is parallel: at most so many nodes run it at once. */
+  readonly atOnce?: number;
+  /** If it runs once while all are down: the other nodes whose units are held. */
+  readonly holds?: readonly string[];
+}
+
+export interface SoakPhase extends CommonPhase {
+  readonly kind: "soak";
+  /** How long its nodes must stay healthy. */
+  readonly soakMs: number;
+}
+
+/** A new kind needs its rows in controller/cluster/plan/phase-kinds.ts and controller/cluster/run/decide/phase/phase-deciders.ts. */
+export type PlannedPhase = WrittenPhase | HookPhase | TaskPhase | SoakPhase;
+export type PhaseKind = PlannedPhase["kind"];
+
+/** The parameters of one command. */
+export interface GivenValues {
+  /** The value for which the action is repeated, if they depend on it. */
+  readonly each?: string;
+  readonly values: Readonly<Record<string, string>>;
+  /** By parameter: why it could not be read. */
+  readonly unread?: Readonly<Record<string, string>>;
+}
+
+export interface PlannedBinding {
+  readonly node: string;
+  readonly identity: string | null;
+  readonly detail: string;
+  readonly standing:
+    | "seen"
+    | "confirmed-at-stop"
+    | "remembered"
+    | "given"
+    | "only"
+    | "furthest"
+    | "provisional"
+    | "not-needed";
+  readonly by: readonly string[];
+  readonly ageMs: number | null;
+  /** By node, for display: how the listing describes each candidate. Missing in older logs, like `about`. */
+  readonly rows?: Readonly<Record<string, string>>;
+  /** What else the listing says, for display. */
+  readonly about?: string;
+  /** For a start: what each copy must still show right before the first command. */
+  readonly copies?: readonly Copy[];
+  /** For a start: the nodes that are left out, and were seen stopped with a copy that is no newer. That is checked again too. */
+  readonly spared?: readonly string[];
+  /** A copy could be read before the cluster stopped. */
+  readonly wasReadable?: true;
+}
+
+export interface PlannedNode {
+  readonly node: string;
+  readonly host: string;
+  readonly roles: readonly string[];
+  readonly isNow: "up" | "stopped" | "moving" | "partial" | "unknown";
+  readonly evidence: string;
+  readonly ageMs: number | null;
+}
+
+/** systemd stops `node` of `cluster` along with the plan's `stoppedNode`. */
+export interface UnitDependency {
+  readonly host: string;
+  readonly stoppedNode: string;
+  readonly cluster: string;
+  readonly node: string;
+  /** The settings of the units, for display. */
+  readonly because: string;
+  /** Its cluster `needs` that of the plan. */
+  readonly isDeclared: boolean;
+}
+
+export interface Plan {
+  /** Digest of everything that determines the work, without ages and evidence. */
+  readonly id: string;
+  readonly cluster: string;
+  readonly product: string;
+  readonly verb: Verb;
+  readonly warnings: readonly string[];
+  /** The one of them that says what the procedure costs clients. */
+  readonly outageWarning?: string | undefined;
+  readonly notes: readonly string[];
+  /** The result of the roll call, for display. Missing in older logs. */
+  readonly rollCall?: readonly string[];
+  readonly refused: readonly Refusal[];
+  readonly phases: readonly PlannedPhase[];
+  readonly bindings: Readonly<Record<string, PlannedBinding>>;
+  readonly nodes: readonly PlannedNode[];
+  readonly without: readonly string[];
+  /** Nodes on drained hosts: requirements count them as down. */
+  readonly drained?: readonly string[];
+  /** Of a restart or roll, by node: its version before; empty if unknown. Without them the run does not check its outcome. */
+  readonly versions?: Readonly<Record<string, string>>;
+  /** By node: what its tasks are told of it. */
+  readonly nodeDetails?: Readonly<Record<string, NodeDetails>>;
+  /** Of a plan that may change nodes: who each is now. */
+  readonly identities?: Readonly<Record<string, Identity>>;
+  /** What earlier runs have changed. Missing if there is none. */
+  readonly changedNodes?: ChangedNodes;
+  /** The resource limits of its nodes before their stop. Missing if there is nothing to compare. */
+  readonly limits?: LimitsByNode;
+  /** By node: the options that its agent had found or pinned. Missing if there are none. */
+  readonly found?: Readonly<Record<string, Cluster["options"]>>;
+  /** Missing if the run uses none. */
+  readonly proxies?: readonly PlannedProxy[];
+  /** Missing for a run that sends its commands without asking. */
+  readonly mode?: "manual" | "step";
+  /** Missing if there is nothing of it to do. */
+  readonly rollout?: PlannedRollout;
+  /** The open trials of earlier runs that bind this one. */
+  readonly trials?: Trials;
+  readonly tasks?: readonly PlannedTask[];
+  /** Where those tasks ran before. */
+  readonly changes?: TaskChanges;
+  /** Other clusters on the hosts that it reboots. */
+  readonly neighbours?: readonly string[];
+  /** Of a run: the other clusters that it may hurt, unless an earlier run of its order has recorded them. Missing if there are none. */
+  readonly neighbourBaselines?: readonly NeighbourBaseline[];
+  /** Of a plan that stands for steps of an order, until the order has judged them. Never stored. */
+  readonly unitDependencies?: readonly UnitDependency[];
+  /** The members that the cluster file lacks. Missing if there are none. */
+  readonly undeclared?: readonly ListedMember[];
+  /** The left-out nodes that run on during its stop. Missing if there are none. */
+  readonly spared?: readonly string[];
+  /** The members that it starts or stops nodes ahead of: its warnings name the cost, or they have left. Missing if there are none. */
+  readonly goesAheadOf?: readonly string[];
+  /** Refusals that a person overrode. */
+  readonly overridden: readonly string[];
+  /**
+   * All overrides that a person gave, needed by the plan or not: they hold for the whole run. Missing in older logs.
+   */
+  readonly overrides?: readonly string[];
+  readonly baseline: Readonly<Record<string, Baseline>>;
+}

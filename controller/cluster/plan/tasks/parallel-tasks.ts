@@ -1,0 +1,60 @@
+/** Lets the tasks of a restart run on several hosts at once, if that was asked for. Pure. */
+
+import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
+import { nameTask } from "../../../../shared/tasks.ts";
+import { describeSaving } from "../describe-saving.ts";
+import type { PlannedPhase, TaskPhase } from "../plan-types.ts";
+import { resolveRollout } from "../rollout/rollout.ts";
+import { findMoment } from "./task-phases.ts";
+import { narrowTask, type TaskRequest } from "./wanted-tasks.ts";
+
+/** In a turn, the other nodes serve. */
+const mayOverlap = ({ part, nodes }: TaskPhase): boolean => part !== "roll" && nodes.length > 1;
+
+export function overlapTasks(request: TaskRequest, phases: readonly PlannedPhase[]): PlannedPhase[] {
+  const { parallel = 1 } = request.options;
+  return phases.flatMap((phase): PlannedPhase | PlannedPhase[] => {
+    if (parallel < 2 || phase.kind !== "task" || !mayOverlap(phase)) return phase;
+    const { task } = phase;
+    return listRounds(request, phase, phases).map((nodes, i) => ({
+      ...phase,
+      ...(nodes.length > 1 && { mode: "parallel" as const, atOnce: Math.min(parallel, nodes.length) }),
+      nodes,
+      already: i === 0 ? phase.already : [],
+      task: narrowTask(task, (node) => nodes.includes(node) || (i === 0 && phase.already.includes(node))),
+    }));
+  });
+}
+
+/** A host runs one task at a time: two would wait for the same package lock, or write the same file. */
+function listRounds(
+  { cluster, options }: TaskRequest,
+  { nodes }: PlannedPhase,
+  phases: readonly PlannedPhase[],
+): string[][] {
+  const triesOneFirst = resolveRollout(cluster, options).canary && !phases.some(({ isCanary }) => isCanary);
+  const [first, rest] = triesOneFirst ? [[nodes.slice(0, 1)], nodes.slice(1)] : [[], nodes];
+  const rounds: string[][] = [];
+  for (const own of Map.groupBy(rest, (node) => nodeNamed(cluster, node).host).values())
+    for (const [i, node] of own.entries()) rounds[i] = [...(rounds[i] ?? []), node];
+  return [...first, ...rounds];
+}
+
+/** What the flag does, or would save. A patch says the latter of its hosts. `findUsualMs`: from earlier runs. */
+export function describeOverlap(
+  request: TaskRequest,
+  phases: readonly PlannedPhase[],
+  findUsualMs: (phase: PlannedPhase) => number | null,
+): string[] {
+  const { parallel, ofHost } = request.options;
+  return phases.flatMap((phase) => {
+    if (phase.kind !== "task" || !mayOverlap(phase)) return [];
+    const { task, nodes } = phase;
+    const rounds = listRounds(request, phase, phases);
+    if (rounds.length === nodes.length || parallel === 1) return [];
+    const most = Math.max(...rounds.map(({ length }) => length));
+    if (parallel) return `The ${nameTask(task)} runs on up to ${Math.min(parallel, most)} hosts at once.`;
+    if (findMoment(task) !== "whileDown" || request.verb !== "restart" || ofHost) return [];
+    return describeSaving(nameTask(task), rounds, findUsualMs(phase));
+  });
+}

@@ -1,0 +1,47 @@
+/** What plans, runs and facts record about tasks. */
+
+import type { TaskAction, TaskMoment } from "../../../../shared/tasks.ts";
+import type { HostTask } from "../../../../shared/wire/generated/muster/agent/v1/HostTask.ts";
+
+export interface WantedTask extends TaskAction {
+  /** Of an undo: that of its task. */
+  readonly moment: TaskMoment;
+}
+
+export interface PlannedTask extends WantedTask {
+  /** Of an undo beside that of a vendor's tool. Muster holds no node stopped then. */
+  readonly precedesTool?: true;
+  readonly isOnce: boolean;
+  /** Nodes whose hosts have the same command share an entry. */
+  readonly commands: readonly TaskCommand[];
+}
+
+export interface TaskCommand {
+  readonly nodes: readonly string[];
+  readonly argv: readonly string[];
+  readonly user: string;
+  readonly digest: string;
+  readonly withinMs: number;
+  readonly hasUndo: boolean;
+  /** Of a task with an undo. Missing in older logs. */
+  readonly undoDigest?: string;
+  /** It starts its node's server itself. */
+  readonly startsServer?: true;
+  /** It runs in a login shell of its user. */
+  readonly login?: true;
+}
+
+/** What an order tells each of its runs. */
+export interface TaskJob {
+  readonly order: string;
+  /** As the order's plan has shown them. */
+  readonly approved: readonly PlannedTask[];
+  /** No other run of this cluster follows. */
+  readonly isLast: boolean;
+  /** The nodes that the whole order takes down, and those of them on hosts that a person has skipped. Missing in older logs. */
+  readonly nodes?: readonly string[];
+  readonly skipped?: readonly string[];
+}
+
+export type TaskAnswer = Partial<HostTask> & Pick<HostTask, "problem">;
+export type AskHost = (host: string, action: string) => TaskAnswer;

@@ -1,0 +1,199 @@
+/** The record of changes: what tasks and patches have begun, and what became of it. An entry is written before its command is sent. Pure. */
+
+import type { IdentityPart } from "../../../../shared/definition/schema/identity-schema.ts";
+import type { TaskAction, TaskMoment } from "../../../../shared/tasks.ts";
+import type { Verb } from "../../../../shared/verbs.ts";
+import { numberOf } from "../../../journal/chain.ts";
+import type { RecordedNode } from "./rivalry.ts";
+
+/** One task of one job in one cluster. */
+export interface TaskChange {
+  /** The run or order that asked for it. */
+  readonly job: string;
+  readonly task: string;
+  readonly moment: TaskMoment;
+  /** `cluster`: it runs on one node, and may change all. */
+  readonly scope: "node" | "cluster";
+  /** The last run that has worked on the job, and whether that was its undo. */
+  readonly run: string;
+  readonly isUndo: boolean;
+  /** The nodes on which the task, or its undo, has yet to succeed. */
+  readonly pending: readonly string[];
+  /** The nodes that the job was told to leave out. */
+  readonly without: readonly string[];
+  /** Where it runs. `outage` ends when a person starts the cluster. */
+  readonly during: "turns" | "drains" | "outage" | "service";
+  /** By node: its last command there. */
+  readonly attempts: Readonly<Record<string, Attempt>>;
+  /** Nodes may have had the task without a record of it: a person has closed the job, or the journal has lost later runs. */
+  readonly doubt?: "accepted" | "lost-runs";
+  /** Version 0.4 began it, and forgot a failure once its node was seen up. */
+  readonly isLegacy?: true;
+}
+
+/** `open`: sent or shown, without a result. Nothing but `done` says what the command has left behind. */
+export type ChangeResult = "open" | "unknown" | "failed" | "done";
+
+export interface Attempt {
+  readonly command: string;
+  readonly host: string;
+  readonly atMs: number;
+  readonly isUndo: boolean;
+  readonly result: ChangeResult;
+  /** The servers in its scope were down, or it restarts them itself. */
+  readonly wasDown: boolean;
+  /** The number of the run that made the change. A higher one is on top of it. */
+  readonly place: number;
+  readonly digest: string;
+  readonly hasUndo: boolean;
+  /** Empty if unknown, like the version. */
+  readonly undoDigest: string;
+  readonly versionBefore: string;
+  /** Who has accepted it although it is not done. */
+  readonly acceptedBy?: string;
+  /** The later job that has run the same task, or its undo, with success. */
+  readonly repairedBy?: string;
+  /** A later order that has patched its host. */
+  readonly patchedBy?: string;
+  /** Why a resume of its job repeats it although it is done. It is also the override. Found on reading, and stored only in plans. */
+  readonly outdated?: "task-changed" | "task-too-old";
+  /** While it has no result: the attempt that counts again if this command never began. */
+  readonly previous?: Attempt | undefined;
+}
+
+/** A patch that was not seen to succeed. Its scope is the host. */
+export interface PatchChange {
+  readonly job: string;
+  readonly host: string;
+  readonly command: string;
+  readonly argv: readonly string[];
+  readonly atMs: number;
+  readonly result: Exclude<ChangeResult, "done">;
+  /** By CLUSTER/NODE. */
+  readonly versionsBefore: Readonly<Record<string, string>>;
+  readonly previous?: PatchChange | undefined;
+}
+
+export type Identity = Readonly<Partial<Record<IdentityPart, string>>>;
+
+/** A node that a task or a patch may have changed, and that has not been seen back since. */
+export interface ChangedNode {
+  readonly job: string;
+  readonly run: string;
+  /** From before the change. */
+  readonly identity: Identity;
+  /** What its last check has found. */
+  readonly finding?: {
+    readonly rule: string;
+    readonly message: string;
+    readonly passesWhen: string;
+    readonly override: string | null;
+  };
+  /** A person has closed its finding. A start still checks it, but a server that runs is taken as it is. */
+  readonly isAccepted?: true;
+}
+
+export type ChangedNodes = Readonly<Record<string, ChangedNode>>;
+
+/** By old name: the new one. */
+export type Renaming = Readonly<Record<string, string>>;
+
+/** The nodes that have left a cluster's file, newest first. They may come back under other names. */
+export interface FormerNodes {
+  readonly product: string;
+  readonly nodes: readonly RecordedNode[];
+}
+
+/** A host's command without a result, or a node's command that its run has left running. */
+export interface RunningCommand {
+  readonly id: string;
+  /** The run or order that sent it. */
+  readonly job: string;
+  readonly host: string;
+  readonly action: string;
+  /** Missing for a command on the whole host. */
+  readonly target?: { readonly cluster: string; readonly node: string };
+  /** Of a reboot or power-off: it is over once the host has left this boot. */
+  readonly boot?: string;
+}
+
+/** An open run or order. */
+export interface OpenJob {
+  readonly id: string;
+  readonly verb: Verb;
+  /** The job whose tasks it does or undoes. */
+  readonly job: string;
+  /** An order that is paused, or waits for a window. It leaves its clusters to others. */
+  readonly isIdle: boolean;
+  readonly startedAtMs?: number;
+  /** The number of the cluster's newest run before it began. */
+  readonly runsBefore?: number;
+}
+
+export type TaskChanges = readonly TaskChange[];
+
+export interface NodeChange {
+  readonly change: TaskChange;
+  readonly node: string;
+  readonly attempt: Attempt;
+}
+
+export const listAttempts = (changes: TaskChanges = []): NodeChange[] =>
+  changes.flatMap((change) => Object.entries(change.attempts).map(([node, attempt]) => ({ change, node, attempt })));
+
+export const findAttempt = (change: TaskChange | undefined, node: string): Attempt | undefined =>
+  change && Object.hasOwn(change.attempts, node) ? change.attempts[node] : undefined;
+
+/** Orders attempts. Their times cannot, because they come from the clocks of several controllers. */
+export const readRunNumber = ({ command }: Attempt): number => numberOf(command.split("/")[0] ?? "").number ?? 0;
+
+export const isUnresolved = ({ result, acceptedBy, repairedBy }: Attempt): boolean =>
+  result !== "done" && acceptedBy === undefined && repairedBy === undefined;
+
+/** The journal has lost its command, so only the number of its run is known. */
+export const isKnownOnlyToHost = ({ command }: Attempt): boolean => command.endsWith("/");
+
+/** Whether the node may have some of the change from this attempt's job. */
+export const isApplied = ({ isUndo, result, repairedBy }: Attempt): boolean =>
+  !(isUndo && result === "done") && repairedBy === undefined;
+
+/** What a job has left on nodes. */
+export const listApplied = (changes: TaskChanges = [], job = ""): NodeChange[] =>
+  listAttempts(changes.filter((change) => change.job === job)).filter(({ attempt }) => isApplied(attempt));
+
+export const listUndoable = (changes: TaskChanges = [], job = ""): NodeChange[] =>
+  listApplied(changes, job).filter(({ attempt }) => attempt.hasUndo);
+
+/** Whether the job needs no further command for this task, or its undo, on the node. */
+export function hasHadTask(
+  changes: TaskChanges | undefined,
+  job: string | undefined,
+  { name, isUndo }: TaskAction,
+  node: string,
+): boolean {
+  const change = changes?.find((one) => one.job === job && one.task === name);
+  const own = findAttempt(change, node);
+  if (isUndo) return !own?.hasUndo || !isApplied(own);
+  const attempts = change?.scope === "cluster" ? Object.values(change.attempts) : [own];
+  return attempts.some(
+    (attempt) => attempt !== undefined && !attempt.isUndo && !isUnresolved(attempt) && !attempt.outdated,
+  );
+}
+
+/** By node: the last time that the task or its undo ran, in any job. */
+export function findLastAttempts(changes: TaskChanges = [], task = ""): Map<string, NodeChange> {
+  const attempts = listAttempts(changes.filter((change) => change.task === task));
+  return new Map(
+    attempts.sort((a, b) => readRunNumber(a.attempt) - readRunNumber(b.attempt)).map((one) => [one.node, one]),
+  );
+}
+
+/** The changes of other jobs that were made on top of this one. */
+export function listNewerChanges(changes: TaskChanges, { change, node, attempt }: NodeChange): TaskChange[] {
+  return changes.filter((other) => {
+    if (other.job === change.job) return false;
+    const isOfOneNode = other.scope === "node" && change.scope === "node";
+    const overlapping = isOfOneNode ? [findAttempt(other, node)] : Object.values(other.attempts);
+    return overlapping.some((one) => one && one.place > attempt.place && isApplied(one));
+  });
+}

@@ -1,0 +1,82 @@
+/** Compares the record of tasks with the present: which finished tasks no longer count for their job, and which have gained an undo. Pure. */
+
+import { memoizeLast } from "../../../../shared/memoize-last.ts";
+import { formatTaskAction, type TaskAction } from "../../../../shared/tasks.ts";
+import type { Facts } from "../plan-types.ts";
+import { type Attempt, findAttempt, isUnresolved, type NodeChange, readRunNumber, type TaskChange } from "./changes.ts";
+import { dropPending, mapAttempts } from "./update-changes.ts";
+
+/** A task that prepares a change, such as a backup, vouches for the data of this long. */
+const PREPARES_FOR_MS = 12 * 3_600_000;
+/** In place of the digest of an undo that did not exist when its task ran. */
+const NO_UNDO_THEN = "none";
+
+/** Undefined if the host's agent does not tell. Empty if its agent.yaml lacks that task or undo. */
+export function findTaskDigest({ taskDigests }: Facts, host: string, task: TaskAction): string | undefined {
+  const digests = taskDigests?.get(host);
+  return digests && (digests[formatTaskAction(task)] ?? "");
+}
+
+/** Marks the attempts that a resume must repeat, in the last job and in the unfinished ones. A node with another command is owed the task. */
+export function reviseChanges(facts: Facts, wallMs: number): Facts {
+  const { changes = [], openJobs = [] } = facts;
+  const unfinished = new Set(changes.flatMap((change) => (isUnfinished(change) ? change.job : [])));
+  const revised = changes.flatMap((change) => {
+    if (!unfinished.has(change.job) && change.job !== changes.at(-1)?.job) return change;
+    // Nothing becomes outdated while its job is at work.
+    const open = openJobs.filter(({ job }) => job === change.job);
+    const atMs = Math.min(wallMs, ...open.map(({ startedAtMs = 0 }) => startedAtMs));
+    const marked = mapAttempts([change], (found) => {
+      const isCurrent = open.some(({ runsBefore = 0 }) => readRunNumber(found.attempt) > runsBefore);
+      const outdated = isCurrent ? undefined : judgeAttempt(facts, found, atMs, unfinished.has(change.job));
+      const attempt = addLateUndo(facts, found);
+      return outdated ? { ...attempt, outdated } : attempt;
+    });
+    return marked.map((one) => (one === change ? one : addOwedNodes(one)));
+  });
+  return revised.every((change, i) => change === changes[i]) ? facts : { ...facts, changes: revised };
+}
+
+const isUnfinished = memoizeLast(
+  ({ pending, attempts, isUndo }: TaskChange): boolean =>
+    !isUndo && (pending.length > 0 || Object.values(attempts).some(isUnresolved)),
+);
+
+function addOwedNodes(change: TaskChange): TaskChange {
+  const owed = Object.keys(change.attempts).filter((node) => change.attempts[node]?.outdated === "task-changed");
+  return { ...change, pending: [...new Set([...change.pending, ...owed])] };
+}
+
+function judgeAttempt(
+  facts: Facts,
+  { change, node, attempt }: NodeChange,
+  atMs: number,
+  isJobUnfinished: boolean,
+): Attempt["outdated"] {
+  const ageMs = atMs - attempt.atMs;
+  if (attempt.result !== "done" || attempt.isUndo || attempt.digest === "") return undefined;
+  const digest = findTaskDigest(facts, attempt.host, { name: change.task, isUndo: false });
+  if (isJobUnfinished && digest && digest !== attempt.digest && change.moment !== "before") return "task-changed";
+  if (change.moment !== "before" || ageMs < PREPARES_FOR_MS) return undefined;
+  const isUsed = facts.changes?.some(
+    (other) => other.job === change.job && other !== change && findAttempt(other, node),
+  );
+  return change.scope === "cluster" || !isUsed ? "task-too-old" : undefined;
+}
+
+function addLateUndo(facts: Facts, { change, attempt }: NodeChange): Attempt {
+  if (attempt.hasUndo || !findTaskDigest(facts, attempt.host, { name: change.task, isUndo: true })) return attempt;
+  return { ...attempt, hasUndo: true, undoDigest: NO_UNDO_THEN };
+}
+
+/** By the override of that name, a person lets the earlier run of a task count. */
+export function waiveOutdated(facts: Facts, overrides: readonly string[]): Facts {
+  const isWaived = (attempt: Attempt | undefined): boolean => overrides.includes(attempt?.outdated ?? "");
+  if (!facts.changes?.some(({ attempts }) => Object.values(attempts).some(isWaived))) return facts;
+  const settled = dropPending(facts.changes, (change, node) => isWaived(findAttempt(change, node)));
+  const changes = mapAttempts(settled, ({ attempt }) => {
+    const { outdated: _, ...counted } = attempt;
+    return isWaived(attempt) ? counted : attempt;
+  });
+  return { ...facts, changes };
+}

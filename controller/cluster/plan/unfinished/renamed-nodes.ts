@@ -1,0 +1,92 @@
+/** What is remembered about a node belongs to its server. This moves it along when a cluster file gives that server another name. Pure. */
+
+import { type Cluster, type ClusterNode, findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
+import type { Facts } from "../plan-types.ts";
+import type { FormerNodes, Renaming } from "./changes.ts";
+import { isInPlace, type RecordedNode, recordNode } from "./rivalry.ts";
+
+/** As many as the largest cluster file has. */
+const MOST_FORMER = 5_000;
+
+/** `earlier`: missing for a new or a removed cluster. The place of a node counts before its name. */
+export function matchNodes(
+  earlier: Cluster | undefined,
+  former: FormerNodes | undefined,
+  next: Cluster,
+): { readonly renamed: Renaming; readonly former: FormerNodes } {
+  const known = [earlier, former].flatMap((one) => (one?.product === next.product ? one.nodes.map(recordNode) : []));
+  const matches = new Map<RecordedNode, ClusterNode>();
+  const taken = new Set<ClusterNode>();
+  const match = (listCandidates: (node: RecordedNode) => readonly (ClusterNode | undefined)[]): void => {
+    for (const node of known.filter((one) => !matches.has(one))) {
+      const found = listCandidates(node).find((one) => one && !taken.has(one));
+      if (found) matches.set(node, found);
+      if (found) taken.add(found);
+    }
+  };
+  match((node) => [findNode(next, node.name)].filter((one) => one && isInPlace(one, node)));
+  match((node) => listNodesOn(next, node.host).filter((one) => isInPlace(one, node)));
+  match((node) => [findNode(next, node.name)]);
+  // The record of a node that has left must make way for the server that has its name now.
+  const nameNow = (node: RecordedNode): string =>
+    matches.get(node)?.name ?? (findNode(next, node.name) ? `${node.name}@${node.host}` : node.name);
+  const left = known.filter((node) => !matches.has(node)).map((node) => ({ ...node, name: nameNow(node) }));
+  return {
+    renamed: Object.fromEntries(
+      known.flatMap((node) => (nameNow(node) === node.name ? [] : [[node.name, nameNow(node)]])),
+    ),
+    former: { product: next.product, nodes: left.slice(0, MOST_FORMER) },
+  };
+}
+
+export const listRemovedNodes = ({ product, nodes }: Cluster, former: FormerNodes | undefined): FormerNodes => ({
+  product,
+  nodes: [...nodes.map(recordNode), ...(former?.product === product ? former.nodes : [])].slice(0, MOST_FORMER),
+});
+
+export const readNewName = (renaming: Renaming, node: string): string =>
+  (Object.hasOwn(renaming, node) && renaming[node]) || node;
+
+/** Applies the renames that are waiting for the end of a run. */
+export function applyRenames(facts: Facts): Facts {
+  const { renames, ...rest } = facts;
+  return renames ? renames.reduce(renameNodes, rest) : facts;
+}
+
+function renameNodes(facts: Facts, renaming: Renaming): Facts {
+  const { bindings, baseline, debts, limits, trials, changes, versionChanges, changedNodes, ranWithout } = facts;
+  const name = (node: string): string => readNewName(renaming, node);
+  const rename = <Entry extends { readonly node: string }>(entry: Entry): Entry => ({
+    ...entry,
+    node: name(entry.node),
+  });
+  const renameKeys = <Value>(byNode: Readonly<Record<string, Value>>): Record<string, Value> => {
+    // A renamed node replaces what is left of an unknown one with its new name.
+    const { kept = [], moved = [] } = Object.groupBy(Object.entries(byNode), ([node]) =>
+      name(node) === node ? "kept" : "moved",
+    );
+    return Object.fromEntries([...kept, ...moved].map(([node, value]) => [name(node), value]));
+  };
+  const bound = Object.entries(bindings).map(([binding, fact]) => [
+    binding,
+    { ...rename(fact), ...(fact.copies && { copies: fact.copies.map(rename) }) },
+  ]);
+  const renamedChanges = changes?.map((change) => ({
+    ...change,
+    pending: change.pending.map(name),
+    without: change.without.map(name),
+    attempts: renameKeys(change.attempts),
+  }));
+  return {
+    ...facts,
+    bindings: Object.fromEntries(bound),
+    baseline: renameKeys(baseline),
+    debts: debts.map(rename),
+    ...(limits && { limits: renameKeys(limits) }),
+    ...(trials && { trials: renameKeys(trials) }),
+    ...(renamedChanges && { changes: renamedChanges }),
+    ...(versionChanges && { versionChanges: versionChanges.map(rename) }),
+    ...(changedNodes && { changedNodes: renameKeys(changedNodes) }),
+    ...(ranWithout && { ranWithout: ranWithout.map(name) }),
+  };
+}

@@ -1,0 +1,31 @@
+/** What the interlock has against a start of all nodes but some, for whoever must know that before there is a plan. Pure. */
+
+import type { Definition } from "../../../../shared/definition/schema.ts";
+import { judgeMove, type MemberState, type Verdict } from "../../interlock/interlock.ts";
+import type { PlannedNode } from "../plan-types.ts";
+import type { ClusterFacts } from "../unfinished/unfinished.ts";
+import { arrangeCluster, hasLeftCluster } from "./members.ts";
+
+interface KnownCluster extends ClusterFacts {
+  readonly definition: Definition;
+  readonly nodes: readonly PlannedNode[];
+}
+
+export function judgeStartWithout(known: KnownCluster, without: readonly string[]): Verdict[] {
+  if (without.length === 0) return [];
+  const order = arrangeCluster(known);
+  const up = new Set(known.nodes.flatMap(({ node, isNow }) => (isNow === "up" ? node : [])));
+  const states = {
+    readState: (name: string): MemberState => (up.has(name) ? "up" : "down"),
+    hasLeft: (name: string): boolean => hasLeftCluster(known, order, name),
+    hasHad: (): boolean => false,
+  };
+  const due = order.tiers.start
+    .flatMap(({ members }) => members)
+    .filter(({ name }) => !without.includes(name) && !up.has(name));
+  return due.flatMap(({ name }) => {
+    const verdicts = judgeMove(order, states, name, "start");
+    up.add(name);
+    return verdicts;
+  });
+}

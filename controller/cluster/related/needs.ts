@@ -1,0 +1,207 @@
+/** What the `needs:` of cluster files mean: their graph, its cycles, and the refusals of a plan whose related clusters are in the wrong state. Pure. */
+
+import { formatVerb } from "../../../shared/advice/format-request.ts";
+import { inspectClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
+import { listManagers } from "../../../shared/definition/coordinator.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import type { Problem } from "../../../shared/errors.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import { applyOverrides } from "../plan/checks/overrides.ts";
+import { clusterState } from "../plan/node-states.ts";
+import type { Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
+import { type ClusterFacts, findHostDrain } from "../plan/unfinished/unfinished.ts";
+
+/** By cluster: the clusters it reads from, known or not. */
+export type Needs = ReadonlyMap<string, readonly string[]>;
+
+export const needsOf = (clusters: readonly { readonly name: string; readonly needs: readonly string[] }[]): Needs =>
+  new Map(clusters.map(({ name, needs }) => [name, needs]));
+
+/** The clusters that read from it directly. */
+export const dependentsOf = (needs: Needs, name: string): string[] =>
+  [...needs].flatMap(([reader, needed]) => (needed.includes(name) ? [reader] : []));
+
+/** All clusters it reads from, directly or indirectly. Includes itself only in a cycle. */
+export function allNeedsOf(needs: Needs, name: string): ReadonlySet<string> {
+  const found = new Set<string>();
+  const ahead = [...(needs.get(name) ?? [])];
+  for (let next = ahead.pop(); next !== undefined; next = ahead.pop()) {
+    if (found.has(next)) continue;
+    found.add(next);
+    ahead.push(...(needs.get(next) ?? []));
+  }
+  return found;
+}
+
+/** A cycle through any of these names, with the first name repeated at the end: `a, b, a`. Null if there is none. */
+export function cycleThrough(needs: Needs, names: Iterable<string>): string[] | null {
+  for (const name of names) {
+    const way = findWayBack(needs, name);
+    if (way) return [name, ...way];
+  }
+  return null;
+}
+
+/** The path from the needs of `home` back to it, null if there is none. A chain of needs may be longer than the call stack. */
+function findWayBack(needs: Needs, home: string): string[] | null {
+  const enter = (name: string) => ({ name, untried: (needs.get(name) ?? []).values() });
+  const path = [enter(home)];
+  const tried = new Set<string>();
+  while (path.length > 0) {
+    const next = path.at(-1)?.untried.next().value;
+    if (next === home) return [...path.slice(1).map(({ name }) => name), home];
+    if (next === undefined) path.pop();
+    else if (!tried.has(next)) {
+      tried.add(next);
+      path.push(enter(next));
+    }
+  }
+  return null;
+}
+
+/** `bi-prod needs wh-prod, wh-prod needs bi-prod`. */
+export const cycleText = (cycle: readonly string[]): string =>
+  cycle
+    .slice(0, -1)
+    .map((name, i) => `${name} needs ${cycle[i + 1]}`)
+    .join(", ");
+
+/** One sentence for each needed cluster that is unknown. */
+export const unknownNeeds = (needs: Needs, names: Iterable<string>): string[] =>
+  [...names].flatMap((name) =>
+    (needs.get(name) ?? [])
+      .filter((needed) => !needs.has(needed))
+      .map((needed) => `${name} needs ${needed}, and no such cluster is known: it is neither checked nor waited for`),
+  );
+
+/** `needs`: of all clusters. An earlier entry of this cluster is ignored. */
+export function needsProblems(
+  file: string,
+  text: string,
+  cluster: { readonly name: string; readonly needs: readonly string[] },
+  needs: Needs,
+): Problem[] {
+  const cycle = cycleThrough(new Map([...needs, [cluster.name, cluster.needs]]), [cluster.name]);
+  if (!cycle) return [];
+  const line = inspectClusterFile(file, text).lineOf(["needs"]);
+  const message = `dependency cycle between clusters: ${cycleText(cycle)}`;
+  return [{ file, line, message, fix: `remove ${cycle[1]} from needs, or break the cycle at another cluster` }];
+}
+
+export interface RelatedCluster {
+  readonly cluster: string;
+  /** From observations made for this plan. */
+  readonly state: "up" | "stopped" | "partial" | "unknown";
+  /** Its open run. The state may change at any time then, so it does not count. */
+  readonly run: string | null;
+  /** It is partly up, and that is enough to start a cluster that needs it. */
+  readonly serves?: boolean;
+  /** An order that is about to start the rest of it, and that goes first. */
+  readonly startingOrder?: string | undefined;
+}
+
+interface DefinedCluster extends ClusterFacts {
+  readonly definition: Definition;
+}
+
+/**
+ * A manager that is up vouches for the cluster. Without one, apart from drained hosts, most nodes of each role are up and the rest is
+ * stopped, and no stop has begun.
+ */
+function servesWithoutSome(nodes: readonly PlannedNode[], known: DefinedCluster): boolean {
+  const managers = listManagers(known).map(({ name }) => name);
+  if (nodes.some(({ node, isNow }) => managers.includes(node) && isNow === "up")) return true;
+  const counted = nodes.filter(({ host }) => !findHostDrain(known, host));
+  if (known.facts.takenDown || counted.some(({ isNow }) => isNow !== "up" && isNow !== "stopped")) return false;
+  return [...new Set(nodes.flatMap(({ roles }) => roles))].every((role) => {
+    const own = counted.filter(({ roles }) => roles.includes(role));
+    return 2 * own.filter(({ isNow }) => isNow === "up").length > own.length;
+  });
+}
+
+/** `run`: its open run. */
+export function relateCluster(
+  known: DefinedCluster,
+  nodes: readonly PlannedNode[],
+  run: string | null,
+): RelatedCluster {
+  const { name: cluster } = known.cluster;
+  const state = clusterState(nodes);
+  if (state !== "up" && servesWithoutSome(nodes, known)) return { cluster, state: "partial", serves: true, run };
+  return { cluster, state: state === "up" || state === "stopped" || state === "partial" ? state : "unknown", run };
+}
+
+export interface RelatedClusters {
+  readonly dependents: readonly RelatedCluster[];
+  readonly needs: readonly RelatedCluster[];
+}
+
+/** Stopping a cluster interrupts its dependents. So does a restart, while it lasts. */
+const TAKES_DOWN: readonly Verb[] = ["stop", "restart"];
+const BRINGS_UP: readonly Verb[] = ["start", "restart"];
+
+export const checksNeeds = (verb: Verb): boolean => TAKES_DOWN.includes(verb) || BRINGS_UP.includes(verb);
+
+/** Adds the refusals caused by related clusters, and applies overrides. */
+export function withNeedsRefusals(
+  plan: Plan,
+  related: RelatedClusters,
+  warnings: readonly string[],
+  overrides: readonly string[],
+): Plan {
+  const { refused, overridden } = applyOverrides(needsRefusals(plan.verb, plan.cluster, related), overrides);
+  const degraded = related.needs.filter((one) => servesEnough(plan.verb, one));
+  const ofDegraded = degraded.map(
+    ({ cluster }) => `${plan.cluster} reads from ${cluster}, which serves, but is only partly up.`,
+  );
+  return {
+    ...plan,
+    warnings: [...plan.warnings, ...ofDegraded, ...warnings],
+    refused: [...plan.refused, ...refused],
+    overridden: [...plan.overridden, ...overridden],
+  };
+}
+
+/** Unknown counts as running for a dependent, and as not up for a cluster that is needed. */
+export function needsRefusals(verb: Verb, cluster: string, { dependents, needs }: RelatedClusters): Refusal[] {
+  const isEnough = (one: RelatedCluster): boolean => settled(one, "up") || servesEnough(verb, one);
+  return [
+    ...(TAKES_DOWN.includes(verb)
+      ? dependents.filter((n) => !settled(n, "stopped")).map((n) => neededBy(verb, cluster, n))
+      : []),
+    ...(BRINGS_UP.includes(verb) ? needs.filter((n) => !isEnough(n)).map((n) => needsDown(verb, cluster, n)) : []),
+  ];
+}
+
+const servesEnough = (verb: Verb, { serves, run, startingOrder }: RelatedCluster): boolean =>
+  verb === "start" && serves === true && run === null && !startingOrder;
+
+const settled = ({ state, run }: RelatedCluster, wanted: RelatedCluster["state"]) => state === wanted && run === null;
+
+const neededBy = (verb: Verb, cluster: string, reader: RelatedCluster): Refusal => ({
+  rule: "needed-by",
+  message: `${reader.cluster} reads from ${cluster} and ${stands(reader)}`,
+  passesWhen: `${reader.cluster} is stopped first (${formatVerb("stop", reader.cluster)}), or both are named: ${formatVerb(verb, [reader.cluster, cluster])}`,
+  override: `needed-by:${reader.cluster}`,
+});
+
+const needsDown = (verb: Verb, cluster: string, needed: RelatedCluster): Refusal => ({
+  rule: "needs-down",
+  message: `${cluster} reads from ${needed.cluster}, which ${stands(needed)}`,
+  passesWhen: `${needed.cluster} is up first (${formatVerb("start", needed.cluster)}), or both are named: ${formatVerb(verb, [needed.cluster, cluster])}`,
+  override: `needs-down:${needed.cluster}`,
+});
+
+function stands({ state, run, startingOrder }: RelatedCluster): string {
+  if (run !== null) return `has the open run ${run}`;
+  switch (state) {
+    case "up":
+      return "is up";
+    case "stopped":
+      return "is stopped";
+    case "partial":
+      return startingOrder ? `is partly up, and is being started by ${startingOrder}` : "is partly up";
+    case "unknown":
+      return "is in an unknown state";
+  }
+}

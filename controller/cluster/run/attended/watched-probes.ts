@@ -1,0 +1,53 @@
+/** The probes that a manual run keeps fresh, because a person may change any node at any moment. Pure. */
+import { findNode } from "../../../../shared/cluster/cluster.ts";
+import { isIntrusive } from "../../../../shared/state/intrusive-probe.ts";
+import { probesReadBy } from "../../plan/required-probes.ts";
+import { currentObservations } from "../base/current-observations.ts";
+import type { DecisionInput, Effect } from "../base/decision.ts";
+import { freshTimers } from "../base/timers.ts";
+import type { Run, ShownCommand } from "../model/run.ts";
+import { evaluateNode } from "../nodes/evaluate-node.ts";
+import { listPreconditionRequests } from "../preconditions/preconditions.ts";
+import { listDownConditions, listExpectedStates } from "./out-of-turn.ts";
+
+/** Of what a shown command's safety depends on. Such probes may load the database, and a person may take hours. */
+const PRECONDITION_AGE_MS = 3_000;
+
+export function listWatchedProbes(run: Run, input: DecisionInput, pending: readonly ShownCommand[]): Effect[] {
+  const { definition } = input;
+  const watch = (node: string, conditions: readonly (string | null | undefined)[]): Effect[] =>
+    conditions.flatMap((condition) => (condition ? evaluateNode(run, input, node, condition).probeRequest : []));
+  return [
+    ...[...listExpectedStates(run, definition).keys()].flatMap((node) => watch(node, listDownConditions(definition))),
+    ...pending.flatMap(({ command: { node, phase, action }, wasIn }) =>
+      watch(node, [run.phases[phase]?.plan.until, definition.actions[action]?.underway, wasIn]),
+    ),
+    ...listPreconditionProbes(run, input, pending),
+  ];
+}
+
+function listPreconditionProbes(run: Run, input: DecisionInput, pending: readonly ShownCommand[]): Effect[] {
+  const { definition, speed } = input;
+  const phase = run.phases[pending[0]?.command.phase ?? -1];
+  if (!phase) return [];
+  const nodes = pending.map(({ command }) => command.node);
+  // With a floor that no observation has, each precondition requests all that it reads.
+  const blind = { ...run, floor: Number.MAX_SAFE_INTEGER };
+  const at = { ...input, timers: freshTimers };
+  const each = definition.actions[phase.plan.action]?.each;
+  const ofValues = nodes.flatMap((node) => {
+    const declared = findNode(run.cluster, node);
+    return each && declared ? [{ node, probes: probesReadBy(definition, declared, [each.of]) }] : [];
+  });
+  const read = currentObservations(run, input);
+  const wanted = listPreconditionRequests(blind, at, phase, nodes).filter((effect) => effect.do === "probe");
+  return [...wanted, ...ofValues].flatMap(({ node, probes }): Effect[] => {
+    const old = probes.filter((probe) => {
+      const reading = read(node, probe);
+      return (
+        reading.seen && (reading.ageMs ?? 0) > PRECONDITION_AGE_MS * speed && !isIntrusive(definition.probes[probe])
+      );
+    });
+    return old.length > 0 ? [{ do: "probe", node, probes: old, floor: run.floor }] : [];
+  });
+}

@@ -1,0 +1,185 @@
+/**
+ * How long the run has waited for something, and how long each node has met its goal. Pure values, kept between
+ * decisions.
+ */
+import type { ConditionDefinition } from "../../../../shared/definition/schema.ts";
+import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
+import { copyAlways, type EditMap } from "../model/edit-maps.ts";
+import type { PauseRule } from "../model/pause-reasons.ts";
+
+/** Between the observations of `steady.looks`, unless the definition says otherwise: time for a process to die or come back. */
+const LOOKS_APART_MS = 1_000;
+
+export interface Timers {
+  /** What is waited for. A different key restarts the wait. */
+  readonly key: string;
+  /** Monotonic milliseconds at which the wait began. */
+  readonly sinceMs: number;
+  readonly steady: ReadonlyMap<string, Steady>;
+  /** By node: what its step waits for, and since when. */
+  readonly steps: ReadonlyMap<string, StepWait>;
+  /** By node: its progress towards its goal. */
+  readonly movements: ReadonlyMap<string, Movement>;
+  /** By node: the pause that follows once its last error is read. */
+  readonly errorsAwaited: ReadonlyMap<string, AwaitedPause>;
+  /** When the phase issued its last command, in monotonic milliseconds. For the stagger. */
+  readonly issuedMs: number | null;
+  /** How long each precondition has held back the next command. */
+  readonly holds?: Holds | undefined;
+  /** By requirement and node: since when it has not held while a step waits. */
+  readonly missing: ReadonlyMap<string, number>;
+  /** By check and node: since when it holds up the next command. */
+  readonly checks: ReadonlyMap<string, number>;
+  readonly checked?: CheckedNodes | undefined;
+  /** In a manual run: since when a shown command would not be sent, and since when something speaks against it. */
+  readonly objection?: { readonly sinceMs: number; readonly objectedMs: number | undefined } | undefined;
+  /** In a soak: the healthy time up to `atMs`, and since when something has failed or is unknown. */
+  readonly soak?: {
+    readonly healthyMs: number;
+    readonly atMs: number;
+    readonly troubledSinceMs: ReadonlyMap<string, number>;
+  };
+  /** Since when two nodes have been seen to take writes apart from each other. */
+  readonly rivalsSinceMs?: number | undefined;
+  /** By key: since when something about a proxy is waited for. */
+  readonly proxies?: ReadonlyMap<string, number>;
+}
+
+/** How far the checks before a stop have come in a large cluster. */
+interface CheckedNodes {
+  /** The run's floor at that time. */
+  readonly floor: number;
+  readonly count: number;
+  /** Running work on a later node has delayed the stop since they passed. */
+  readonly isOutdated: boolean;
+}
+
+export interface AwaitedPause {
+  readonly rule: PauseRule;
+  readonly reason: string;
+  /** CEL yielding text. */
+  readonly advice?: string | undefined;
+  /** Monotonic milliseconds. */
+  readonly sinceMs: number;
+}
+
+interface StepWait {
+  readonly wait: string;
+  /** Monotonic milliseconds. */
+  readonly sinceMs: number;
+}
+
+export interface Movement {
+  /** One entry per progress sign, unchanged while there is no progress. Null if it was never known. */
+  readonly still: readonly (string | null)[];
+  /** Monotonic milliseconds since the last progress. */
+  readonly sinceMs: number;
+  readonly flap: string | null;
+  /** How often it restarted. */
+  readonly flaps: number;
+}
+
+interface Steady {
+  /** Number of consecutive different observations that met the goal. */
+  readonly observations: number;
+  readonly lastReadings: string;
+  readonly firstMs: number;
+  /** Readings that arrive before this time do not count as another observation. */
+  readonly nextMs: number;
+  /** What must stay the same meanwhile, for example the PIDs. */
+  readonly same: string;
+}
+
+export const freshTimers: Timers = {
+  key: "",
+  sinceMs: 0,
+  steady: new Map(),
+  steps: new Map(),
+  movements: new Map(),
+  errorsAwaited: new Map(),
+  issuedMs: null,
+  missing: new Map(),
+  checks: new Map(),
+};
+
+/** The timers for this wait: continues if the key is the same, otherwise starts now. */
+export function watching(timers: Timers, key: string, now: number): Timers {
+  return timers.key === key ? timers : { ...freshTimers, key, sinceMs: now, issuedMs: timers.issuedMs };
+}
+
+/** The waits of these steps. Each restarts when its own step waits for something else, whatever the others do. */
+export function waitingEach(timers: Timers, waits: ReadonlyMap<string, string>, now: number): Timers {
+  const steps = new Map<string, StepWait>();
+  for (const [node, wait] of waits) {
+    const known = timers.steps.get(node);
+    steps.set(node, known?.wait === wait ? known : { wait, sinceMs: now });
+  }
+  return { ...timers, steps };
+}
+
+/** Adds one result, and returns whether the goal has held long enough and in enough different observations. `confirmAtMs`: when to probe for that. */
+export function steadily(
+  timers: Timers,
+  node: string,
+  evaluation: ConditionOnNode,
+  condition: ConditionDefinition,
+  now: number,
+  edit: EditMap = copyAlways,
+): { readonly watch: Timers; readonly open: boolean; readonly confirmAtMs?: number } {
+  const before = timers.steady.get(node);
+  if (evaluation.verdict.holds !== "yes") {
+    if (!before) return { watch: timers, open: false };
+    const steady = edit(timers.steady);
+    steady.delete(node);
+    return { watch: { ...timers, steady }, open: false };
+  }
+  const same = evaluation.verdict.same;
+  const counted = { lastReadings: evaluation.readingIds, nextMs: now + (condition.steady.apart ?? LOOKS_APART_MS) };
+  const kept: Steady =
+    before === undefined || before.same !== same
+      ? { observations: 1, ...counted, firstMs: now, same }
+      : (evaluation.ageMs ?? 0) <= now - before.nextMs && allRepeated(before.lastReadings, evaluation.readingIds)
+        ? { ...before, observations: before.observations + 1, ...counted }
+        : before;
+  const open = kept.observations >= condition.steady.looks && now - kept.firstMs >= evaluation.verdict.forMs;
+  const confirmAtMs =
+    kept.observations < condition.steady.looks ? kept.nextMs : kept.firstMs + evaluation.verdict.forMs;
+  return {
+    watch: kept === before ? timers : { ...timers, steady: edit(timers.steady).set(node, kept) },
+    open,
+    confirmAtMs,
+  };
+}
+
+/** An observation of a node counts as another one only if each of its probes ran again. */
+function allRepeated(before: string, now: string): boolean {
+  const old = new Set(before.split(" "));
+  return now.split(" ").every((look) => !old.has(look));
+}
+
+export type PreconditionName =
+  | "turn"
+  | "rivals"
+  | "trials"
+  | "starting"
+  | "site"
+  | "neighbours"
+  | "checks"
+  | "change"
+  | "layout"
+  | "roles"
+  | "rules"
+  | "requirements"
+  | "cluster-runs"
+  | "achieved"
+  | "order"
+  | "copies"
+  | "leader";
+
+export interface Holds {
+  readonly running: PreconditionName | null;
+  /** Monotonic milliseconds up to which `heldMs` has counted. */
+  readonly atMs: number;
+  /** By precondition, and by what it waits for. */
+  readonly heldMs: { readonly [Name in PreconditionName]?: ReadonlyMap<string, number> };
+}

@@ -1,0 +1,88 @@
+/**
+ * Decides what a run does next, from its state, the observations and the monotonic time. Each decision has a sentence
+ * for people. Pure: no clock, randomness or I/O. Recovery after a crash is folding the log and calling this; there is
+ * no other recovery code.
+ * It must never take "unknown" for stopped or for up.
+ */
+
+import { nameCommandPlace } from "../../../../shared/text.ts";
+import { scaledDeadline } from "../base/deadlines.ts";
+import type { Decision, DecisionInput } from "../base/decision.ts";
+import { abortInstead, pause } from "../base/pause-run.ts";
+import { watching } from "../base/timers.ts";
+import { isCausedBy } from "../model/pause-reasons.ts";
+import { currentPhase, getActingNode, type Run } from "../model/run.ts";
+import { shortList } from "../model/truncate-evidence.ts";
+import { endRun, finishRun } from "./end-run.ts";
+import { BEFORE_END, BEFORE_PHASE, INTERRUPTIONS, type Intervention, WRAPPERS } from "./features.ts";
+import { addFirstStartProbes } from "./phase/early-probes.ts";
+import { advancePhase } from "./phase/phase-progress.ts";
+import { startPhase } from "./phase/phase-start.ts";
+import { pauseIfRebooted } from "./phase/rebooted-hosts.ts";
+import { findLostDebt } from "./step/issue-command.ts";
+
+/** An agent that restarts is back well within this time. After it, a person should check the host. */
+const SETTLE_WITHIN_MS = 60_000;
+
+export function decide(run: Run, input: DecisionInput): Decision {
+  const wrappers = WRAPPERS.filter(({ appliesTo }) => appliesTo(run));
+  return wrappers.reduce((decision, { wrap }) => wrap(run, input, decision), decideNext(run, input));
+}
+
+function decideNext(run: Run, input: DecisionInput): Decision {
+  if (run.life.is === "ended") return rest(input, run.life.verdict);
+  // Paused by a controller that died right after, or by a takeover.
+  if (run.life.is === "paused" && run.onPause === "abort" && !isCausedBy(run.life, "person"))
+    return abortInstead(run.life.reason, { sentence: "", timers: input.timers, effects: [] });
+  const awaited = run.life.is === "aborting" && run.life.leavesCommands ? [] : [...run.open.values()];
+  const unsettled = awaited.filter((command) => command.unsettled);
+  if (unsettled.length > 0) {
+    const ids = unsettled.map((command) => command.id);
+    const sentence = `Asking for the result of ${shortList(ids)} before anything else.`;
+    const timers = watching(input.timers, `settle/${run.floor}/${ids.join(",")}`, input.now);
+    if (run.life.is === "running" && input.now - timers.sinceMs > scaledDeadline(SETTLE_WITHIN_MS, input.speed)) {
+      const [first] = unsettled;
+      return pause(
+        { ...input, timers },
+        "unsettled",
+        `${shortList(ids)} may still run: its agent cannot be asked`,
+        first?.node ?? null,
+      );
+    }
+    return { sentence, timers, effects: unsettled.map((c) => ({ do: "settle", node: getActingNode(c.id), id: c.id })) };
+  }
+  if (run.life.is === "paused")
+    return rest(input, `Paused: ${run.life.reason}. Nothing new is started.${stillRunning(run)}`);
+  if (run.life.is === "aborting") {
+    if (awaited.length > 0) return rest(input, `Aborting: waiting for running commands.${stillRunning(run)}`);
+    const event = findLostDebt(run, input);
+    if (event)
+      return { ...rest(input, "Aborting: recording what must be restored."), effects: [{ do: "append", event }] };
+    return endRun(run, input, "aborted");
+  }
+  const interruption = askInOrder(INTERRUPTIONS, run, input);
+  if (interruption) return interruption;
+  const current = currentPhase(run);
+  if (!current) return askInOrder(BEFORE_END, run, input) ?? finishRun(run, input);
+  return current.phase.state === "ahead"
+    ? (askInOrder(BEFORE_PHASE, run, input) ??
+        addFirstStartProbes(run, input, current.phase, startPhase(run, input, current.index)))
+    : pauseIfRebooted(run, input, current.phase, advancePhase(run, input, current.index));
+}
+
+function askInOrder(interventions: readonly Intervention[], run: Run, input: DecisionInput): Decision | null {
+  for (const intervene of interventions) {
+    const decision = intervene(run, input);
+    if (decision) return decision;
+  }
+  return null;
+}
+
+const rest = (input: DecisionInput, sentence: string): Decision => ({ sentence, timers: input.timers, effects: [] });
+
+function stillRunning(run: Run): string {
+  const names = [...run.open.values()].map(
+    ({ action, node, id }) => `${action} on ${nameCommandPlace({ node, command: id })}`,
+  );
+  return names.length > 0 ? ` Still running: ${shortList(names)}.` : "";
+}

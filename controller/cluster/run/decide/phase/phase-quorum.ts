@@ -1,0 +1,136 @@
+/**
+ * Ends a phase as soon as its requirements hold, for example when a majority of administrators is ready, instead of
+ * waiting for every node. Nodes that have not met the condition by then stay unverified, and the run's summary says so
+ * unless a later phase verifies them.
+ */
+
+import { toTheSecond } from "../../../../../shared/duration-text.ts";
+import { shortenText } from "../../../../../shared/shorten-text.ts";
+import { issuesCommands } from "../../../plan/phase-kinds.ts";
+import { scaledDeadline } from "../../base/deadlines.ts";
+import type { Decision, DecisionInput, Effect, UnstampedEvent } from "../../base/decision.ts";
+import { pause } from "../../base/pause-run.ts";
+import { isOverridden } from "../../model/is-overridden.ts";
+import { isOver, type Run, type RunPhase } from "../../model/run.ts";
+import { truncateEvidence } from "../../model/truncate-evidence.ts";
+import { evaluateNode } from "../../nodes/evaluate-node.ts";
+import { observedRequirement } from "../../preconditions/requirements-precondition.ts";
+import { conditionAnnotations } from "../step/condition-annotations.ts";
+import { aboutHolders, holdersNow } from "../step/holders.ts";
+
+/** Of the evidence for one requirement. */
+const MOST_CHARACTERS = 240;
+/** After so many attempts, a node whose agent keeps refusing no longer holds up the others. */
+const MOST_REFUSED_ATTEMPTS = 3;
+
+export interface PhaseQuorum {
+  /** Ends the phase. Null while something is missing. */
+  readonly ends: Decision | null;
+  /** What is missing, for display. */
+  readonly missing: string;
+  readonly probeRequests: readonly Effect[];
+}
+
+/** Null if the phase has no such requirements, or if commands still have to start or end. */
+export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, index: number): PhaseQuorum | null {
+  const names = phase.plan.enough ?? [];
+  const acts = issuesCommands(phase.plan);
+  const busy = [...phase.steps.values()].some((step) => step.is === "open" || (acts && step.is === "ahead"));
+  if (names.length === 0 || busy || awaitsRetry(run, input, phase)) return null;
+  const seen = names.map((name) => ({ name, ...observedRequirement(run, input, name, null) }));
+  const short = seen.filter(({ holds }) => holds !== "yes");
+  const awaited = short.filter(({ name }) => !(phase.plan.held && isWaived(run, phase, name)));
+  const missing = [
+    ...awaited.map(
+      ({ name, evidence }) =>
+        `${input.definition.requirements[name]?.says ?? name} (${shortenText(evidence, MOST_CHARACTERS)})`,
+    ),
+    ...phase.remedies.flatMap(({ command, ended }) => (ended ? [] : [`the result of ${command}`])),
+  ].join("; ");
+  if (missing !== "")
+    return { ends: null, missing, probeRequests: awaited.flatMap(({ probeRequests }) => probeRequests) };
+  const { name, gate } = phase.plan;
+  const isMet = short.length === 0;
+  const sentence = isMet
+    ? `${name}: enough nodes verified, ${gate.condition}.`
+    : `${name}: not verified. A person chose to continue.`;
+  const events: UnstampedEvent[] = [
+    ...(isMet ? verified(run, input, phase, index, seen) : []),
+    { type: "phase-ended", phase: index },
+  ];
+  return {
+    ends: { sentence, timers: input.timers, effects: events.map((event) => ({ do: "append", event })) },
+    missing,
+    probeRequests: [],
+  };
+}
+
+/** A node whose command was refused will not follow by itself, and cannot be retried once the phase has ended. */
+function awaitsRetry(run: Run, input: DecisionInput, { plan, steps }: RunPhase): boolean {
+  return [...steps].some(([node, step]) => {
+    if (step.is !== "ended" || step.ended.outcome !== "refused" || step.attempt >= MOST_REFUSED_ATTEMPTS) return false;
+    return plan.until !== null && evaluateNode(run, input, node, plan.until, 0).verdict.holds === "no";
+  });
+}
+
+const isWaived = (run: Run, { plan }: RunPhase, name: string): boolean =>
+  plan.waivable?.includes(name) === true && isOverridden(run, name, null);
+
+/** A check without a condition per node: waits for the requirements, and ends what holds them up if a person chose so. */
+export function waitForQuorum(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  index: number,
+  seen: PhaseQuorum,
+): Decision {
+  const { withinMs, name } = phase.plan;
+  const { timers } = input;
+  const [node = ""] = [...phase.steps].flatMap(([one, step]) => (isOver(step) ? [] : [one]));
+  if (withinMs !== null && input.now - timers.sinceMs > scaledDeadline(withinMs, input.speed))
+    return (
+      pauseIfHeld(run, input, phase, index, node) ??
+      pause(input, "deadline", `${name}: still waiting for ${seen.missing}`, phase.steps.size === 1 ? node : null)
+    );
+  const about = aboutHolders(run, input, phase, index, node);
+  const sentence = `${name}: ${about.is !== "nothing" && about.isHeld ? about.says : `waiting for ${seen.missing}`}.`;
+  if (about.is === "acts") return { sentence, timers, effects: [{ do: "append", event: about.event }] };
+  return { sentence, timers, effects: [...seen.probeRequests, ...(about.is === "waiting" ? about.probeRequests : [])] };
+}
+
+/** Journals the holders with the pause. Any live observation may name them, since nothing is done about them here. */
+function pauseIfHeld(run: Run, input: DecisionInput, phase: RunPhase, index: number, node: string): Decision | null {
+  const live = { ...run, floor: 0 };
+  const listed = holdersNow(live, input, phase, node);
+  const about = aboutHolders(live, input, phase, index, node);
+  if (listed.is !== "known" || listed.holders.length === 0 || about.is === "nothing") return null;
+  const waited = toTheSecond((input.now - input.timers.sinceMs) / input.speed);
+  const paused = pause(input, "held", `${phase.plan.name}: after ${waited} the run is still ${about.says}`, node);
+  const event: UnstampedEvent = { type: "held-listed", phase: index, node, held: listed.holders };
+  return { ...paused, effects: [{ do: "append", event }, ...paused.effects] };
+}
+
+/** `met`: the phase's requirements, each with the nodes that show its condition. */
+function verified(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  index: number,
+  met: readonly { readonly name: string; readonly showing: readonly string[] }[],
+): UnstampedEvent[] {
+  const { held } = phase.plan;
+  return [...phase.steps].flatMap(([node, step]): UnstampedEvent[] => {
+    if (isOver(step) || (step.is === "ended" && step.ended.outcome === "unknown")) return [];
+    // A node that lists holders says itself what it has seen, and what it could not check.
+    const shown = held && met.find(({ showing }) => showing.includes(node));
+    const until = phase.plan.until ?? input.definition.requirements[shown?.name ?? ""]?.show ?? null;
+    if (until === null)
+      return issuesCommands(phase.plan)
+        ? []
+        : [{ type: "step-seen", phase: index, node, evidence: phase.plan.gate.condition }];
+    const evaluation = evaluateNode(run, input, node, until);
+    if (evaluation.verdict.holds !== "yes") return [];
+    const evidence = truncateEvidence(evaluation.verdict.evidence);
+    return [{ type: "step-seen", phase: index, node, evidence, ...conditionAnnotations(run, input, node, evaluation) }];
+  });
+}

@@ -1,0 +1,78 @@
+/** What events change in a run's canary and soaks. Pure. */
+
+import type { Verb } from "../../../../shared/verbs.ts";
+import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
+import { describePause } from "./pause-reasons.ts";
+import type { Run, RunPhase } from "./run.ts";
+import { currentPhase } from "./run.ts";
+import type { RunEvent } from "./run-events.ts";
+import { withPhase } from "./update-run.ts";
+
+/** Words of `resume --override`, and rules of pauses. */
+export const CANARY = "canary";
+export const SOAK = "soak";
+export const SOAK_FAILED = "soak-failed";
+export const CRASHED = "crashed";
+
+export const hasTrials = ({ plan: { rollout } }: Run): boolean =>
+  Boolean(rollout?.isTrial || rollout?.soakMs || rollout?.canary);
+
+export const isInCanary = (run: Run): boolean => currentPhase(run)?.phase.plan.isCanary === true;
+
+/** The procedure whose rules and checks apply now. */
+export const findRulingVerb = (run: Run): Verb => (isInCanary(run) ? "roll" : run.plan.verb);
+
+export function findSoak(run: Run): { phase: RunPhase; index: number } | null {
+  const current = currentPhase(run);
+  return current?.phase.plan.kind === "soak" ? current : null;
+}
+
+/** The restart that follows a canary relies on nothing of it, and repeats all checks before its first stop. */
+export function leaveCanary(before: Run, after: Run): Run {
+  if (!before.plan.rollout?.canary || !isInCanary(before) || isInCanary(after)) return after;
+  const waited = { issuedAtMs: null, beforeMs: 0, asked: false };
+  return { ...after, waited, achieved: new Map(), issued: new Map(), marks: new Map() };
+}
+
+export function noteSoak(
+  run: Run,
+  { phase, healthyMs, setback, instances, token }: Extract<RunEvent, { type: "soak-noted" }>,
+): Run {
+  const phases = withPhase(run, phase, (own) => ({
+    ...own,
+    soak: { ...own.soak, healthyMs, setbacks: (own.soak?.setbacks ?? 0) + (setback ? 1 : 0) },
+  }));
+  return { ...run, phases, floor: token, instances: { ...run.instances, ...instances } };
+}
+
+/** After a repair, a soak begins again with whichever server runs then, unless the person cuts it short. Other nodes stay watched. */
+export function resumeRollout(run: Run, who: string, accept: readonly string[]): Run {
+  const { phase, index = 0 } = findSoak(run) ?? {};
+  const isRepair = run.life.is === "paused" && describePause(run.life.rule).resets === "soak";
+  const soak = accept.includes(SOAK) ? { healthyMs: 0, setbacks: 0, cutBy: who } : undefined;
+  if (!phase || !(isRepair || soak)) return run;
+  const repaired = Object.fromEntries(isRepair ? phase.plan.nodes.map((node) => [node, {}]) : []);
+  return {
+    ...run,
+    instances: { ...run.instances, ...repaired },
+    phases: withPhase(run, index, (own) => ({ ...own, soak })),
+  };
+}
+
+export const listSoaked = ({ trials, options }: Run): string[] => [
+  ...(options?.earlierTurns?.soaked ?? []),
+  ...Object.entries(trials).flatMap(([node, trial]) => ("wasSoaked" in trial && trial.wasSoaked ? node : [])),
+];
+
+export function rememberRollout(run: Run): RolloutMemory {
+  const { plan, options, instances = {}, newSeries = [] } = run;
+  return {
+    soaked: listSoaked(run),
+    instances,
+    releases:
+      plan.verb === "return" && run.life.is === "ended" && run.life.how === "done"
+        ? {}
+        : (plan.rollout?.releases ?? {}),
+    acceptedSeries: [...new Set([...(options?.earlierTurns?.acceptedSeries ?? []), ...newSeries])],
+  };
+}

@@ -1,0 +1,55 @@
+/** What the verdict of a run or an order says about the limits of the servers that came back. Pure. */
+import { RESOURCES, type Resource } from "../../../../shared/state/process-limits.ts";
+import type { LoweredLimit } from "../../plan/server-limits.ts";
+import { describeGroups } from "./describe-groups.ts";
+
+/** Nodes with the same result: the limits that fell, or why they were not compared. */
+export type LimitsFinding = { readonly nodes: readonly string[] } & (
+  | { readonly lowered: string; readonly resources: readonly Resource[] }
+  | { readonly unknown: string }
+);
+
+/** Of one node. A server with many programs usually has the same change in all. */
+const MOST_CHANGES = 6;
+const KIB = 1024;
+
+/** "max open files of server and its supervisor fell from 1024000 to 1024" */
+export function describeLowered(lowered: readonly LoweredLimit[]): string {
+  const groups = Map.groupBy(lowered, ({ resource, before, after }) => `${resource} ${before} ${after}`);
+  const changes = [...groups.values()].flatMap((same) => {
+    if (!same[0]) return [];
+    const { resource, before, after } = same[0];
+    const names = [...new Set(same.map(({ process }) => process))].sort().join(" and ");
+    const change = `from ${formatLimit(resource, before)} to ${formatLimit(resource, after)}`;
+    return [`max ${RESOURCES[resource].title} of ${names} fell ${change}`];
+  });
+  const more = changes.length > MOST_CHANGES ? [`and ${changes.length - MOST_CHANGES} more`] : [];
+  return [...changes.slice(0, MOST_CHANGES), ...more].join("; ");
+}
+
+/** Sizes have the unit of limits.conf and of `ulimit`. */
+function formatLimit(resource: Resource, value: number): string {
+  if (value === Infinity) return "unlimited";
+  return RESOURCES[resource].isBytes ? `${Math.floor(value / KIB)} KiB` : String(value);
+}
+
+export function describeLimits(findings: readonly LimitsFinding[]): string[] {
+  const lower = findings.filter((finding) => "lowered" in finding);
+  const unknown = findings.filter((finding) => "unknown" in finding);
+  const resources = [...new Set(lower.flatMap((finding) => finding.resources))];
+  const settings = resources.map((resource) => `Limit${resource.toUpperCase()}=`);
+  const remedy =
+    `Unless that is intended, set ${settings.join(", ")} in the unit that Muster starts or, where it starts none, ` +
+    `${resources.join(", ")} for the server's user in /etc/security/limits.conf. Then restart the server`;
+  return [
+    ...describeGroups(
+      "LOWER LIMITS THAN BEFORE",
+      lower.flatMap(({ nodes, lowered }) => nodes.map((node) => [node, lowered] as const)),
+    ),
+    ...(lower.length > 0 ? [remedy] : []),
+    ...describeGroups(
+      "Resource limits were not compared",
+      unknown.flatMap((finding) => finding.nodes.map((node) => [node, finding.unknown] as const)),
+    ),
+  ];
+}

@@ -1,0 +1,12 @@
+/** The nodes of which a finished run says how they have come back. Pure. */
+import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
+import type { Run } from "./run.ts";
+import { skippedIn } from "./skipped-nodes.ts";
+
+export function listReturnedNodes(run: Run): ClusterNode[] {
+  const { verb, without, drained = [] } = run.plan;
+  if (verb === "stop" || verb === "drain") return [];
+  // A host counts as drained until its return has ended.
+  const away = new Set([...without, ...skippedIn(run), ...(verb === "return" ? [] : drained)]);
+  return run.cluster.nodes.filter(({ name, host }) => !away.has(name) && !run.deadHosts.has(host));
+}

@@ -1,0 +1,367 @@
+/**
+ * The events of a run. Its log is the source of truth for the run, and each event is on disk before its effect. Event
+ * shapes never change: later versions must read the logs of this one. What earlier versions would misread is a new type of event: they do not
+ * lead then (controller/store/known-events.ts).
+ */
+
+import type { Cluster } from "../../../../shared/cluster/cluster.ts";
+import type { ProxyAction } from "../../../../shared/definition/schema/proxy-schema.ts";
+import type { Excerpt } from "../../../../shared/parsers/error-lines.ts";
+import type { RawOutput } from "../../../../shared/state/observation.ts";
+import type { GivenApproval } from "../../approvals/approval.ts";
+import type { Copy } from "../../observations/furthest.ts";
+import type { Debt } from "../../plan/debt.ts";
+import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { JournalledPhase, JournalledPlan } from "../../plan/journalled-plan.ts";
+import type { Loss } from "../../plan/neighbour-types.ts";
+import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import type { Instance } from "../../plan/rollout/rollout-types.ts";
+import type { TypedAction } from "../../plan/runbook/typed-command.ts";
+import type { LimitsFinding } from "./limits-report.ts";
+import type { PauseRule } from "./pause-reasons.ts";
+import type { VerdictRow } from "./verdict-rows.ts";
+
+/** Part of `run-created` if the run is a step of an order. */
+export interface OfOrder {
+  readonly id: string;
+  readonly step: number;
+}
+
+/** Something that holds up a node, such as a query, as the product reports it. */
+export interface Holder {
+  readonly id: string;
+  readonly says: string;
+}
+
+/** A rule that would refuse the plan now. */
+export interface RefusedNow {
+  readonly passesWhen: string;
+  /** The value for `resume --override`: RULE or RULE:NODE. Null if it cannot be overridden. */
+  readonly override: string | null;
+  /** What may happen if it is overridden. */
+  readonly risk?: string;
+}
+
+/** How a command ended. Never guessed: after `interrupted` it certainly does not run, after `unknown` it may. */
+export type Ended =
+  | { readonly outcome: "exited"; readonly code: number }
+  | { readonly outcome: "signalled"; readonly signal: string }
+  | { readonly outcome: "refused"; readonly code: string; readonly reason: string }
+  | { readonly outcome: "void" }
+  | { readonly outcome: "interrupted"; readonly reason: string }
+  | { readonly outcome: "unknown"; readonly reason: string };
+
+export type LostCommand = Pick<IssuedCommand, "id" | "phase" | "node" | "action">;
+
+export interface UncheckedRule {
+  readonly rule: string;
+  readonly node: string;
+  readonly why: string;
+}
+
+export interface IssuedCommand {
+  readonly type: "command-issued";
+  readonly id: string;
+  readonly phase: number;
+  readonly node: string;
+  readonly action: string;
+  readonly attempt: number;
+  readonly parameters?: Readonly<Record<string, string>>;
+  /** Values that conditions read as `mark`. */
+  readonly marks?: Readonly<Record<string, unknown>>;
+  /** The node's debts that a start may undo before they are seen paid, each with the action that caused it. */
+  readonly mayRestore?: Readonly<Record<string, string>>;
+  /** Of a reboot: the host's boot id before it. Missing in older logs. */
+  readonly boot?: string;
+  /** The command ends something that holds up another node's step. */
+  readonly remedy?: {
+    readonly node: string;
+    readonly of: string;
+    /** The product's description of it right before. Missing in older logs. */
+    readonly says?: string;
+  };
+}
+
+/** Of a run in which a person runs the commands. */
+export type ManualEvent =
+  | {
+      readonly type: "command-shown";
+      /** What an automatic run would have sent. */
+      readonly command: IssuedCommand;
+      readonly typed: TypedAction;
+      /** The condition for up or for stopped, if the node showed one of them. */
+      readonly wasIn: string | null;
+      /** Before a stop in a roll: the server that ran. */
+      readonly instance?: Instance;
+    }
+  /** It is not known to be safe any more. */
+  | { readonly type: "command-withdrawn"; readonly id: string; readonly reason: string }
+  | {
+      readonly type: "command-performed";
+      readonly id: string;
+      /** Who confirmed it; null if its effect was seen. */
+      readonly who: string | null;
+      readonly evidence: string;
+      readonly token: number;
+    }
+  /** A person knows that the node meets the condition, which Muster did not see. */
+  | {
+      readonly type: "gate-overruled";
+      readonly phase: number;
+      readonly node: string;
+      readonly who: string;
+      readonly condition: string;
+      readonly evidence: string;
+      /** What the condition read from the run itself. */
+      readonly recorded: Readonly<Record<"baseline" | "marks" | "about", Readonly<Record<string, unknown>>>>;
+      /** By node and probe: what the probes of the condition printed. One without an output is missing. */
+      readonly answers: Readonly<Record<string, Readonly<Record<string, RawOutput>>>>;
+      readonly token: number;
+    };
+
+export type RunEvent = {
+  readonly atMs: number;
+  /** For the timeline: how long after the previous event the run was still waiting for the database. Missing in older logs. */
+  readonly databaseMs?: number;
+  /** By how much the controller's clock was set since the previous event. */
+  readonly clockStepMs?: number;
+  /** Of a step: the boot id in its node's newest observation. Missing if the run has recorded that one already, and in older logs. */
+  readonly seenIn?: { readonly node: string; readonly boot: string };
+} & RunEventBody;
+
+export type RunEventBody =
+  | {
+      readonly type: "run-created";
+      readonly run: string;
+      readonly cluster: Cluster;
+      /** Only if numbers were skipped: the number of the run before, 0 if there is none. */
+      readonly follows?: number;
+      readonly clusterText: string;
+      readonly digest: string;
+      readonly plan: JournalledPlan;
+      readonly who: string;
+      readonly reason: string;
+      readonly ticket: string;
+      readonly onPause: "ask" | "abort";
+      /** The options of the plan. Missing in older logs. */
+      readonly options?: PlanOptions;
+      /** Debts of earlier runs. This run pays them if it can. */
+      readonly owed?: readonly Debt[];
+      /** The step of an order that this run belongs to. */
+      readonly order?: OfOrder;
+      /** Chosen by the caller: the same request again starts nothing. */
+      readonly key?: string;
+      /** Set if the cluster needs a second person. */
+      readonly approval?: GivenApproval;
+      readonly epoch: number;
+      readonly token: number;
+    }
+  /** A controller took over the run, without the observations of the previous one. */
+  | { readonly type: "epoch-began"; readonly epoch: number; readonly controller: string; readonly token: number }
+  /** Every node of the plan was probed again, and everything achieved still holds. */
+  | { readonly type: "looked-anew" }
+  | {
+      readonly type: "phase-began";
+      readonly phase: number;
+      readonly nodes: readonly string[];
+      /** The binding that selects the phase's nodes, observed right before. */
+      readonly bound: {
+        readonly binding: string;
+        readonly node: string;
+        readonly identity: string | null;
+        readonly detail: string;
+        readonly seen: boolean;
+      } | null;
+      /** By node: the values to repeat the command for. */
+      readonly values?: Readonly<Record<string, readonly string[]>>;
+      /** Of the phase that starts the first node: the copies of the data, if neither the stop nor the plan recorded them. */
+      readonly copies?: readonly Copy[];
+    }
+  /** The cluster has changed under a roll: every unfinished phase is retired, and `phases` are appended. No index is used twice. */
+  | {
+      readonly type: "turns-replanned";
+      /** A turn that begins again. Its finished phases no longer belong to it. */
+      readonly repeats?: string;
+      readonly reason: string;
+      readonly phases: readonly JournalledPhase[];
+      /** The observed binding, if it has moved. */
+      readonly bound: {
+        readonly binding: string;
+        readonly node: string;
+        readonly identity: string | null;
+        readonly detail: string;
+      } | null;
+      readonly token: number;
+    }
+  /** How long the nodes of a soak have been healthy. `setback`: why that time begins again. */
+  | {
+      readonly type: "soak-noted";
+      readonly phase: number;
+      readonly healthyMs: number;
+      readonly setback?: string;
+      readonly instances?: Readonly<Record<string, Instance>>;
+      readonly token: number;
+    }
+  /** What ran right before a node's command and may hold it up, as another node reported it. */
+  | { readonly type: "held-listed"; readonly phase: number; readonly node: string; readonly held: readonly Holder[] }
+  | { readonly type: "step-already"; readonly phase: number; readonly node: string; readonly evidence: string }
+  | IssuedCommand
+  | ManualEvent
+  /** From here on, only observations that carry at least `token` count. */
+  | {
+      readonly type: "command-ended";
+      readonly id: string;
+      readonly ended: Ended;
+      readonly tail: readonly string[];
+      readonly token: number;
+    }
+  | {
+      readonly type: "step-seen";
+      readonly phase: number;
+      readonly node: string;
+      readonly evidence: string;
+      /** To mention in the run's summary. */
+      readonly remarks?: readonly string[];
+      /** Values to remember about the node. */
+      readonly keeps?: Readonly<Record<string, unknown>>;
+    }
+  /** Nodes that a task or a patch has changed were judged. `findings`: by node, the first reason against it. */
+  | {
+      readonly type: "change-checked";
+      readonly ignorable: true;
+      readonly moment: "before-start" | "after-start";
+      readonly nodes: readonly string[];
+      readonly findings: Readonly<Record<string, Refusal>>;
+      readonly unchecked: readonly UncheckedRule[];
+    }
+  /** The gate was observed open. The next phase needs observations requested after this. */
+  | {
+      readonly type: "phase-ended";
+      readonly instances?: Readonly<Record<string, Instance>>;
+      readonly phase: number;
+      readonly token: number;
+      /** Of a phase that remembers a binding: the copies of the data as the stop left them. */
+      readonly copies?: readonly Copy[];
+    }
+  | {
+      readonly type: "remembered";
+      readonly binding: string;
+      readonly node: string;
+      readonly identity: string | null;
+      readonly detail: string;
+    }
+  | {
+      readonly type: "debt-owed";
+      readonly node: string;
+      readonly what: string;
+      readonly was: string;
+      readonly paidBy: string;
+      readonly unconfirmed?: string;
+      readonly proxy?: NonNullable<Debt["proxy"]>;
+    }
+  | {
+      readonly type: "proxy-command-issued";
+      readonly id: string;
+      readonly phase: number;
+      readonly proxy: string;
+      readonly action: ProxyAction;
+      readonly parameters: Readonly<Record<string, string>>;
+    }
+  /** From here on, only observations of that proxy that carry at least `token` count. */
+  | {
+      readonly type: "proxy-command-ended";
+      readonly id: string;
+      readonly ended: Ended;
+      readonly tail: readonly string[];
+      readonly token: number;
+    }
+  /** The wait for these nodes' connections is over. Their command needs observations requested after this. */
+  | {
+      readonly type: "proxies-drained";
+      readonly phase: number;
+      readonly nodes: readonly string[];
+      readonly token: number;
+    }
+  /** The proxies were pointed at the leader and resumed. `leader`: null if none was seen in time. */
+  | { readonly type: "proxies-routed"; readonly phase: number; readonly leader: string | null }
+  | { readonly type: "debt-paid"; readonly node: string; readonly what: string }
+  | {
+      readonly type: "paused";
+      readonly rule: PauseRule;
+      readonly reason: string;
+      readonly node: string | null;
+      /** Who asked for the pause. Missing in older logs, like `said`. */
+      readonly who?: string;
+      /** The reason given, empty if none. */
+      readonly said?: string;
+      /** For `roles-changed`: the observed binding, so that a person can accept it. */
+      readonly seen: {
+        readonly binding: string;
+        readonly node: string;
+        readonly identity: string | null;
+        readonly detail: string;
+      } | null;
+      /** For a rule of the definition: what would make it pass. */
+      readonly refusal?: RefusedNow;
+      /** For `neighbour-down`: what an override accepts. */
+      readonly losses?: readonly Loss[];
+      /** For a go-ahead: what it allows. */
+      readonly commands?: readonly TypedAction[];
+      /** For a go-ahead: the later phases of the same turn. */
+      readonly covers?: readonly number[];
+      /** What the node logged during its attempt. */
+      readonly excerpts?: readonly Excerpt[];
+    }
+  | {
+      readonly type: "resumed";
+      readonly who: string;
+      readonly accept: readonly string[];
+      readonly reason?: string;
+      readonly token: number;
+    }
+  | { readonly type: "retry-asked"; readonly who: string; readonly node: string; readonly token: number }
+  | {
+      readonly type: "skipped";
+      readonly who: string;
+      readonly node: string;
+      readonly reason: string;
+      readonly token: number;
+    }
+  /**
+   * An operator declared the host dead: open commands there end as unknown, and its nodes are not probed or changed any
+   * more.
+   */
+  | {
+      readonly type: "host-dead";
+      readonly who: string;
+      readonly host: string;
+      readonly reason: string;
+      readonly token: number;
+    }
+  | {
+      readonly type: "abort-asked";
+      readonly who: string;
+      readonly reason: string;
+      readonly token: number;
+      /** Of a second abort: the run no longer waits for its commands. An older version goes on waiting. */
+      readonly leavesCommands?: true;
+    }
+  | {
+      readonly type: "run-ended";
+      /** Of a patch: the release series that nodes have changed to. */
+      readonly series?: readonly string[];
+      readonly how: "done" | "failed" | "aborted";
+      readonly verdict: string;
+      /** The same in parts. Missing in older logs. */
+      readonly rows?: readonly VerdictRow[];
+      /** Of an aborted run: its nodes are still wanted up. Missing in older logs, and after a restore. */
+      readonly keepsWanted?: true;
+      /** Of an aborted run: tasks that hosts have begun, and of which the journal has no event. Their results are asked for next. */
+      readonly lostCommands?: readonly LostCommand[];
+      /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
+      readonly powerObstacles?: readonly PowerObstacle[];
+      /** What other clusters have lost during the run. Missing if there is nothing. */
+      readonly losses?: readonly Loss[];
+      /** What the verdict says about resource limits. Missing if it says nothing. */
+      readonly limits?: readonly LimitsFinding[];
+    };

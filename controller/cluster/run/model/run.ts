@@ -1,0 +1,345 @@
+/** The state of a run, folded from its events. Contains nothing else. */
+
+import type { Cluster } from "../../../../shared/cluster/cluster.ts";
+import type { ProxyAction } from "../../../../shared/definition/schema/proxy-schema.ts";
+import type { Excerpt } from "../../../../shared/parsers/error-lines.ts";
+import type { GivenApproval } from "../../approvals/approval.ts";
+import type { Copy } from "../../observations/furthest.ts";
+import type { Override } from "../../plan/checks/overrides.ts";
+import type { Debt } from "../../plan/debt.ts";
+import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { Loss } from "../../plan/neighbour-types.ts";
+import type { BoundNodes } from "../../plan/phases/select.ts";
+import type { Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
+import type { Instance, Trials } from "../../plan/rollout/rollout-types.ts";
+import type { TypedAction } from "../../plan/runbook/typed-command.ts";
+import type { ChangedNodes, TaskChanges } from "../../plan/unfinished/changes.ts";
+import type { LimitsFinding } from "./limits-report.ts";
+import type { PauseRule } from "./pause-reasons.ts";
+import type { Ended, Holder, ManualEvent, OfOrder, RefusedNow, UncheckedRule } from "./run-events.ts";
+import type { VerdictRow } from "./verdict-rows.ts";
+
+export type Life =
+  | { readonly is: "running" }
+  | {
+      readonly is: "paused";
+      readonly rule: PauseRule;
+      readonly reason: string;
+      readonly node: string | null;
+      readonly atMs: number;
+      readonly refusal?: RefusedNow;
+      readonly losses?: readonly Loss[];
+      readonly commands?: readonly TypedAction[];
+      readonly covers?: readonly number[];
+      readonly excerpts?: readonly Excerpt[];
+    }
+  | {
+      readonly is: "aborting";
+      readonly who: string;
+      readonly atMs: number;
+      readonly reason?: string;
+      /** A stop with a deadline needs the cluster, so the run ends without waiting for its commands. */
+      readonly leavesCommands?: true;
+      /** The pause that the abort answered. */
+      readonly pause?: Extract<Life, { is: "paused" }>;
+    }
+  | {
+      readonly is: "ended";
+      readonly how: "done" | "failed" | "aborted";
+      readonly verdict: string;
+      readonly limits?: readonly LimitsFinding[];
+      readonly losses?: readonly Loss[];
+      readonly powerObstacles?: readonly PowerObstacle[];
+      readonly atMs: number;
+    };
+
+/** `item`: the index of the value that this node's command is about. Default 0. */
+export type Step =
+  | { readonly is: "ahead"; readonly attempt: number; readonly item?: number }
+  | { readonly is: "open"; readonly attempt: number; readonly command: string; readonly item?: number }
+  | {
+      readonly is: "ended";
+      readonly attempt: number;
+      readonly item?: number;
+      readonly command: string;
+      readonly ended: Ended;
+      readonly tail: readonly string[];
+    }
+  | { readonly is: "already"; readonly evidence: string }
+  | {
+      readonly is: "seen";
+      readonly evidence: string;
+      readonly command: string | null;
+      readonly remarks?: readonly string[];
+    }
+  /** In a manual run: a person vouched for the node. `evidence` is what Muster read instead. */
+  | { readonly is: "overruled"; readonly who: string; readonly evidence: string }
+  | { readonly is: "skipped"; readonly reason: string; readonly who: string };
+
+export interface RunPhase {
+  readonly plan: PlannedPhase;
+  readonly state: "ahead" | "begun" | "done";
+  /** In the order of execution. Fixed when the phase begins. */
+  readonly steps: ReadonlyMap<string, Step>;
+  /** By node: who skipped it. The phase does not verify such a node, and has no step for it unless it had begun. */
+  readonly skips?: ReadonlyMap<string, { readonly who: string; readonly reason: string }>;
+  /** By node: the values to repeat its command for, if the action has any. Read when the phase began. */
+  readonly values: Readonly<Record<string, readonly string[]>>;
+  /** By node: what ran right before its command and may hold it up. Nothing else is ever ended for its sake. */
+  readonly held: ReadonlyMap<string, readonly Holder[]>;
+  /** Commands that ended holders, oldest first. */
+  readonly remedies: readonly Remedy[];
+  /** The copies of the data when it began, if it is the first to record them. */
+  readonly copies?: readonly Copy[];
+  /** With `--step`: a person has given the go-ahead for it. */
+  readonly isCleared?: true;
+  /** A new plan has replaced it. It counts as done, and has neither nodes nor a turn. */
+  readonly isRetired?: true;
+  /** Of a soak that has begun to count. `cutBy`: who has ended it early. */
+  readonly soak?: { readonly healthyMs: number; readonly setbacks: number; readonly cutBy?: string } | undefined;
+  /** When its first command was issued or shown. */
+  readonly issuedAtMs?: number;
+  readonly beganAtMs: number | null;
+  readonly endedAtMs: number | null;
+}
+
+/** A command that ends a holder. It runs on the node that reported the holder. */
+export interface Remedy {
+  readonly command: string;
+  readonly action: string;
+  /** The node that is held up. */
+  readonly node: string;
+  /** The holder's id. */
+  readonly of: string;
+  readonly ended: Ended | null;
+}
+
+/** A command without a result in the journal. Only the agent can report it. */
+export interface OpenCommand {
+  readonly id: string;
+  readonly node: string;
+  readonly action: string;
+  readonly phase: number;
+  readonly issuedAtMs: number;
+  /** This controller has taken over and must first ask the agent about the command. */
+  readonly unsettled: boolean;
+  /** The command is a remedy for another node, not a step of its own. */
+  readonly remedy: boolean;
+  /** Of a reboot: the command is open until the host has another boot id. */
+  readonly boot?: string;
+}
+
+export interface ProxyCommand {
+  readonly id: string;
+  readonly proxy: string;
+  readonly action: ProxyAction;
+  readonly phase: number;
+  readonly parameters: Readonly<Record<string, string>>;
+  /** Those of the run when it was issued. */
+  readonly pauses: number;
+  readonly epoch: number;
+  readonly ended: Ended | null;
+  readonly tail: readonly string[];
+}
+
+export interface ProxyWork {
+  /** Oldest first. */
+  readonly commands: readonly ProxyCommand[];
+  /** By proxy: its observations must carry at least this token. */
+  readonly floors: Readonly<Record<string, number>>;
+  /** The nodes whose connections were waited for, since the last drain. */
+  readonly drained: readonly string[];
+  /** The last phase after which clients were led to the leader. */
+  readonly routed: number;
+  /** Only then can the journal have lost its end. */
+  readonly wasTakenOver: boolean;
+}
+
+export interface ShownCommand extends Omit<Extract<ManualEvent, { type: "command-shown" }>, "type"> {
+  readonly isWithdrawn: boolean;
+  /** It was shown and withdrawn before, so the person may have run it. */
+  readonly isRepeated: boolean;
+}
+
+export type Disagreement = Omit<
+  Extract<ManualEvent, { type: "gate-overruled" }>,
+  "type" | "token" | "answers" | "recorded"
+>;
+
+export interface ManualWork {
+  readonly shown: readonly ShownCommand[];
+  /** By node: the server that ran when its stop was shown. */
+  readonly instances?: Readonly<Record<string, Instance>>;
+  /** Commands whose result no probe shows. */
+  readonly confirmed: readonly { readonly action: string; readonly node: string; readonly who: string }[];
+  readonly disagreements: readonly Disagreement[];
+}
+
+/** `who` of the orders that autostart creates, and of its aborts. No user can have this name. */
+export const AUTOSTART_ACTOR = "Muster (autostart)";
+
+/** The rule of the pause before each phase of a run with `--step`. */
+export const GO_AHEAD = "go-ahead";
+
+/** What a node has achieved. It must still hold before each further command. */
+export interface Achieved {
+  readonly condition: string;
+  /** What a hook has achieved there too, null if none has. */
+  readonly also: string | null;
+  /** Only a hook has run: the node itself has not reached its goal. */
+  readonly hook: boolean;
+  readonly part: PlannedPhase["part"];
+  readonly phase: number;
+}
+
+interface DeadHost {
+  readonly who: string;
+  readonly reason: string;
+  readonly atMs: number;
+}
+
+/** How long ago the last command was issued, across controllers and pauses. */
+interface Waited {
+  /** Wall time of the controller that issued it. Null before the first. */
+  readonly issuedAtMs: number | null;
+  /**
+   * Milliseconds from then to the last takeover or resume, from the journal. After that, each controller counts for
+   * itself.
+   */
+  readonly beforeMs: number;
+  /** A person was asked about the holders and resumed. */
+  readonly asked: boolean;
+}
+
+export interface BoundNow {
+  readonly node: string;
+  readonly identity: string | null;
+  readonly detail: string;
+}
+
+export interface Run {
+  readonly id: string;
+  readonly cluster: Cluster;
+  readonly clusterText: string;
+  readonly digest: string;
+  readonly plan: Plan;
+  /** What a person overrode, when it was planned or since. */
+  readonly overrides: readonly Override[];
+  readonly who: string;
+  readonly reason: string;
+  readonly ticket: string;
+  readonly onPause: "ask" | "abort";
+  /** The options of the run, null in older logs. */
+  readonly options: PlanOptions | null;
+  /** The order that this run is a step of. */
+  readonly order: OfOrder | null;
+  /** Of the request that started it, if its caller chose one. */
+  readonly key?: string;
+  /** Null if the cluster needs no second person. */
+  readonly approval: GivenApproval | null;
+  readonly epoch: number;
+  readonly life: Life;
+  readonly phases: readonly RunPhase[];
+  readonly open: ReadonlyMap<string, OpenCommand>;
+  readonly waited: Waited;
+  readonly achieved: ReadonlyMap<string, Achieved>;
+  /** By node: values recorded right before its last command, for conditions to compare. */
+  readonly marks: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+  /** By node: what its conditions have kept in this run. The plan's baseline does not have that yet. */
+  readonly kept?: Run["marks"];
+  /** By node: its last command, and when it was issued according to the journal. */
+  readonly issued: ReadonlyMap<string, { readonly action: string; readonly atMs: number }>;
+  /** By node: the boot of its host in which the run last verified it or gave it a command. Missing in older logs. */
+  readonly boots?: ReadonlyMap<string, string>;
+  readonly bound: Readonly<Record<string, BoundNow>>;
+  /** New plans since the last turn has ended or a person has resumed. */
+  readonly replans?: number;
+  /** The last phase that was retired because the lead had moved. */
+  readonly leadMovedAt?: number;
+  readonly trials: Trials;
+  /** Missing if it has no tasks. With those of earlier runs. */
+  readonly changes?: TaskChanges;
+  /** Missing if there never were any. With those of earlier runs. */
+  readonly changedNodes?: ChangedNodes;
+  /** The changed nodes that have passed the checks before their start. */
+  readonly clearedNodes?: readonly string[] | undefined;
+  readonly uncheckedAfterChange?: readonly UncheckedRule[];
+  /** With trials, by node: the server that has run since its turn. */
+  readonly instances?: Readonly<Record<string, Instance>> | undefined;
+  /** A turn that a person wants to be taken again. */
+  readonly repeatedTurn?: string | undefined;
+  /** Nodes that have started during the tasks of an outage, and that a person wants to be stopped again. */
+  readonly toStopAgain?: readonly string[] | undefined;
+  /** A node whose start has failed, and that a person wants to be started again. */
+  readonly toStartAgain?: string | undefined;
+  /** Of a patch: the release series that nodes have changed to. */
+  readonly newSeries?: readonly string[];
+  /** What was observed instead of `bound` at a pause. */
+  readonly seenInstead: ({ readonly binding: string } & BoundNow) | null;
+  readonly remembered: Readonly<
+    Record<string, BoundNow & { readonly atMs: number; readonly copies?: readonly Copy[] }>
+  >;
+  readonly debts: readonly Debt[];
+  /** Missing until something was done on a proxy. */
+  readonly proxies?: ProxyWork;
+  /** Missing until a manual run has asked something of a person. */
+  readonly manual?: ManualWork;
+  /** The part of the last command since the last skip. The rules about left-out nodes have passed for that part. */
+  readonly skipsJudgedFor?: PlannedPhase["part"] | undefined;
+  /** The losses of other clusters for which it has paused, and those of them that a person has accepted. */
+  readonly losses?: readonly Loss[];
+  readonly acceptedLosses?: readonly Loss[];
+  /** By host: who declared it dead, and why. */
+  readonly deadHosts: ReadonlyMap<string, DeadHost>;
+  /** Observations must carry at least this token to count. */
+  readonly floor: number;
+  /** An earlier floor, if only the ends of phases have raised it since. Not in the journal. */
+  readonly resultFloor?: number | undefined;
+  /** Nothing is done before every node of the plan was probed again. */
+  readonly reverify: boolean;
+  /**
+   * Wall time from the last event before a takeover to the takeover. Null if there was none, or a person has resumed
+   * since.
+   */
+  readonly gapMs: number | null;
+  /** Once it has ended: its verdict in parts. Missing in older logs. */
+  readonly verdictRows?: readonly VerdictRow[];
+  /** Another controller has continued it, or the same one after a restart. */
+  readonly wasTakenOver?: true;
+  /** How often the run has paused. */
+  readonly pauses: number;
+  /** Where it last paused and why, and whether the pause before that was the same, with no command in between. */
+  readonly lastPause?: { readonly place: string; readonly isRepeated: boolean };
+  readonly startedAtMs: number;
+  readonly lastAtMs: number;
+  /** Number of folded events, which is the next one's index. */
+  readonly events: number;
+}
+
+export const currentPhase = (run: Run): { phase: RunPhase; index: number } | null => {
+  const index = run.phases.findIndex((phase) => phase.state !== "done");
+  const phase = run.phases[index];
+  return phase ? { phase, index } : null;
+};
+
+export const isOver = (step: Step): boolean =>
+  step.is === "already" || step.is === "seen" || step.is === "skipped" || step.is === "overruled";
+
+/**
+ * RUN/phase/node/action/attempt. Derived, never random, so that the same command gets the same id even if the journal
+ * lost its tail.
+ */
+export const commandId = (run: string, phase: number, node: string, action: string, attempt: number) =>
+  `${run}/${phase}/${node}/${action}/${attempt}`;
+
+/** The node whose agent runs a command. It differs from the step's node for an action with `via`. */
+export const getActingNode = (id: string): string => id.split("/")[2] ?? "";
+
+export const listBoundNodes = ({ bound }: Pick<Run, "bound">): BoundNodes =>
+  Object.fromEntries(Object.entries(bound).map(([binding, { node }]) => [binding, node]));
+
+/** Whether copies can normally be read. Some sites can read only those of running nodes, which an uninterrupted stop without a record shows. */
+export function expectsReadableCopies({ plan, remembered, pauses, wasTakenOver }: Run, binding: string): boolean {
+  const isUnrecorded = remembered[binding] !== undefined && !remembered[binding].copies;
+  return Boolean(plan.bindings[binding]?.wasReadable && (!isUnrecorded || pauses > 0 || wasTakenOver));
+}

@@ -1,0 +1,81 @@
+/** What a node that makes no progress logs meanwhile, and what its leader or donor does. It is for people: no decision depends on it. Pure. */
+
+import { isLarge, nodeNamed } from "../../../../shared/cluster/cluster.ts";
+import type { ErrorsValue, Excerpt } from "../../../../shared/parsers/error-lines.ts";
+import { hasEnded } from "../../observations/observation-reader.ts";
+import { takesDown } from "../../plan/checks/stop-checks.ts";
+import { listErrorProbes } from "../../plan/required-probes.ts";
+import { currentObservations } from "../base/current-observations.ts";
+import type { DecisionInput, Effect } from "../base/decision.ts";
+import type { Run } from "../model/run.ts";
+import { currentPhase } from "../model/run.ts";
+import { isStopped } from "./evaluate-node.ts";
+
+export const QUOTED_AFTER_MS = 15_000;
+const RENEWED_AFTER_MS = 5_000;
+/** Without a leader, any other node may be the donor. */
+const MOST_PEERS = 4;
+const MOST_OF_NODE = 2;
+
+/** The nodes from which this one gets its data while it rejoins. */
+export function listSources(run: Run, input: DecisionInput, node: string): string[] {
+  const plan = currentPhase(run)?.phase.plan;
+  if (!plan || plan.part === "stop" || takesDown(input.definition, plan) || isLarge(run.cluster)) return [];
+  const bound = Object.values(run.bound).map((one) => one.node);
+  const single = run.cluster.nodes.flatMap(({ name, roles }) =>
+    roles.some((role) => input.definition.roles[role]?.max === 1) ? name : [],
+  );
+  const peers = run.cluster.nodes.length <= MOST_PEERS + 1 ? run.cluster.nodes.map(({ name }) => name) : [];
+  return [...new Set([...bound, ...single, ...peers])].filter(
+    (name) => name !== node && !run.plan.without.includes(name) && !isStopped(run, input, name),
+  );
+}
+
+const listProbes = (run: Run, { definition }: DecisionInput, node: string): string[] =>
+  listErrorProbes(definition, nodeNamed(run.cluster, node));
+
+/** For the logs that were not read within this time. */
+export function requestLogs(
+  run: Run,
+  input: DecisionInput,
+  nodes: readonly string[],
+  withinMs = RENEWED_AFTER_MS * input.speed,
+): Effect[] {
+  const read = currentObservations(run, input);
+  return nodes.flatMap((node): Effect[] => {
+    const probes = listProbes(run, input, node).filter((probe) => {
+      const reading = read(node, probe);
+      return reading.seen ? (reading.ageMs ?? 0) > withinMs : !hasEnded(reading);
+    });
+    return probes.length > 0 ? [{ do: "probe", node, probes, floor: run.floor }] : [];
+  });
+}
+
+function readLogs(run: Run, input: DecisionInput, node: string): ErrorsValue[] {
+  const readings = listProbes(run, input, node).map((probe) => currentObservations(run, input)(node, probe));
+  return readings.flatMap((reading) => (reading.seen ? (reading.value as ErrorsValue) : []));
+}
+
+const formatTimes = (count: number): string => (count > 1 ? ` ${count} times` : "");
+
+/** The most telling recent error of each source. Those that log the same are quoted once. */
+export function quoteSources(run: Run, input: DecisionInput, node: string): Excerpt[] {
+  const found = listSources(run, input, node).flatMap((source) => {
+    const [error] = readLogs(run, input, source).flatMap(({ recent = [] }) => recent);
+    return error ? { source, ...error } : [];
+  });
+  return [...Map.groupBy(found, ({ text }) => text.replaceAll(/\d+/g, "0")).values()]
+    .flatMap((same) => same.slice(0, 1))
+    .map(({ source, text, count }) => ({ node: source, source: `meanwhile${formatTimes(count)}`, lines: [text] }));
+}
+
+/** One sentence for each error. */
+export function quoteErrors(run: Run, input: DecisionInput, node: string): string[] {
+  const own = readLogs(run, input, node)
+    .filter(({ command }) => command?.startsWith(`${run.id}/`) ?? true)
+    .flatMap(({ counted, first }) => counted ?? (first === "" ? [] : { text: first, count: 1 }));
+  return [
+    ...own.slice(0, MOST_OF_NODE).map(({ text, count }) => `${node} logged${formatTimes(count)}: ${text}`),
+    ...quoteSources(run, input, node).map((one) => `${one.node} logged ${one.source}: ${one.lines.join(" ")}`),
+  ];
+}

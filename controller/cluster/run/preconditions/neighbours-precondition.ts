@@ -1,0 +1,131 @@
+/** A run takes down nothing further once another cluster has lost a node or its service, unless a job has asked for that. Pure. */
+
+import { findNode } from "../../../../shared/cluster/cluster.ts";
+import type { Definition } from "../../../../shared/definition/schema.ts";
+import type { Verb } from "../../../../shared/verbs.ts";
+import { takesDown } from "../../plan/checks/stop-checks.ts";
+import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
+import { halfOf } from "../../plan/drain/roll-halves.ts";
+import type { Loss } from "../../plan/neighbour-types.ts";
+import { issuesCommands } from "../../plan/phase-kinds.ts";
+import type { PlanOptions } from "../../plan/plan-types.ts";
+import { isHurried, skipsStartChecks } from "../../plan/urgency.ts";
+import { scaledDeadline } from "../base/deadlines.ts";
+import type { Decision, DecisionInput, NeighbourReport } from "../base/decision.ts";
+import { countHeldMs, holdBack } from "../base/holds.ts";
+import { watching } from "../base/timers.ts";
+import { describeLosses, MOST_LOSSES, mergeLosses, NEIGHBOUR_DOWN, nameLoss } from "../model/losses.ts";
+import type { Run, RunPhase } from "../model/run.ts";
+import { findTurn, hasIssued } from "../model/run-turns.ts";
+import { shortList } from "../model/truncate-evidence.ts";
+import { holdsClients } from "../proxies/follow-leader.ts";
+import { ProxyTurn } from "../proxies/proxy-turn.ts";
+import { precedesStopInRoll } from "../turns/check-turn.ts";
+
+/** A node that runs may be unwell for this long, as while it follows a new leader, or while its agent restarts. */
+const RECOVERS_WITHIN_MS = 60_000;
+/** After this, the answers that have arrived are enough to name what is lost. */
+const ANSWERS_WITHIN_MS = 5_000;
+/** The work is done, so the verdict waits no longer for a neighbour. */
+const VERDICT_WITHIN_MS = 15_000;
+
+/** Not a start, a stop with a deadline, or a stop that is repeated on the way to a start. */
+export const mayWaitForNeighbours = (verb: Verb, options: PlanOptions | null): boolean =>
+  verb !== "start" && verb !== "return" && !isHurried(options ?? {}) && !skipsStartChecks(options);
+
+/** A turn that has begun is finished, because its node is on its way back. */
+export function takesMoreDown(run: Run, definition: Definition, phase: RunPhase): boolean {
+  const { plan } = phase;
+  if (!mayWaitForNeighbours(run.plan.verb, run.options) || !issuesCommands(plan) || plan.part === "start") return false;
+  const turn = findTurn(run, phase);
+  if (!turn) return takesDown(definition, plan) || run.issued.size === 0;
+  const hasBegun = turn.phases.some((one) => one.plan.kind !== "task" && hasIssued(one));
+  return !hasBegun && precedesStopInRoll(run, definition, phase);
+}
+
+export function checkNeighbours(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  nodes: readonly string[],
+): Decision | null {
+  // Any other command only ends work that holds up a stop which has begun.
+  if (!nodes.some((node) => phase.steps.get(node)?.is === "ahead")) return null;
+  const { losses, probeRequests: effects, isComplete } = inspect(run, input, run.floor);
+  const heldMs = countHeldMs(input, "neighbours");
+  const hasAnswers = isComplete || heldMs > scaledDeadline(ANSWERS_WITHIN_MS, input.speed);
+  if (losses.length === 0 && hasAnswers) return null;
+  if (input.proxies?.length && holdsClients(new ProxyTurn(run, input, input.proxies))) return null;
+  const isOverdue = heldMs > scaledDeadline(RECOVERS_WITHIN_MS, input.speed);
+  if (isOverdue || (hasAnswers && losses.some(({ is }) => is === "stopped"))) return pauseForLosses(input, losses);
+  const objects = losses.length > 0 && (hasAnswers || losses.some(({ is }) => is !== "unknown"));
+  const sentence = objects
+    ? `Before ${phase.plan.name}: ${describeLosses(losses)}. The run pauses if that lasts a minute.`
+    : `Checking ${shortList([...new Set(effects.map(({ cluster }) => cluster))])}, which this job may affect, before ${phase.plan.name}.`;
+  return { sentence, timers: holdBack(input, "neighbours"), effects, objects };
+}
+
+function inspect(run: Run, input: DecisionInput, floor: number | null): NeighbourReport {
+  const report = input.inspectNeighbours?.(run, floor) ?? { losses: [], probeRequests: [], isComplete: true };
+  const accepted = new Set(run.acceptedLosses?.map(nameLoss));
+  return { ...report, losses: report.losses.filter((loss) => !accepted.has(nameLoss(loss))).slice(0, MOST_LOSSES) };
+}
+
+function pauseForLosses(input: DecisionInput, losses: readonly Loss[]): Decision {
+  const reason = `${describeLosses(losses)}. The plan did not foresee that, so the job takes down nothing further`;
+  const clusters = [...new Set(losses.map(({ cluster }) => cluster))];
+  const refusal = {
+    passesWhen: `${shortList(clusters)} ${clusters.length > 1 ? "have" : "has"} recovered (see muster status ${clusters[0]})`,
+    override: NEIGHBOUR_DOWN,
+    risk: `if this job is the cause, ${shortList(clusters)} may lose more nodes and stop serving. The run pauses again at a further loss`,
+  };
+  return {
+    sentence: `Pausing: ${reason}.`,
+    timers: input.timers,
+    effects: [
+      {
+        do: "append",
+        event: { type: "paused", rule: NEIGHBOUR_DOWN, reason, node: null, seen: null, refusal, losses },
+      },
+    ],
+  };
+}
+
+/** Why the abort comes first; null if checking again may be enough. An open run keeps Muster from starting a cluster that needs its own. */
+export function explainAbort({ cluster, issued, life }: Run): string | null {
+  const stopped = life.is === "paused" ? (life.losses ?? []).filter(({ is }) => is === "stopped") : [];
+  if (stopped.length === 0) return null;
+  const hosts = new Set(issued.keys().map((node) => findNode(cluster, node)?.host));
+  return stopped.some(({ host }) => hosts.has(host ?? ""))
+    ? "end the run, because its own step may have stopped that node, and the next may stop another"
+    : "end the run, so that the other cluster can be started; one resume then continues the job";
+}
+
+/** No start waits for it: neither the run's own, nor one that its order makes next. */
+function awaitsLastCheck(run: Run): boolean {
+  const { plan, options } = run;
+  const precedesStart =
+    (plan.verb === "stop" || halfOf(run) === "drain") && (options?.ofRestart || options?.job === PATCH_JOB);
+  return mayWaitForNeighbours(plan.verb, options) && !precedesStart;
+}
+
+/** Null once the neighbours have been checked after the last step, which may have hurt them too. */
+export function checkNeighboursAtEnd(run: Run, input: DecisionInput): Decision | null {
+  if (!awaitsLastCheck(run)) return null;
+  const { losses, probeRequests: effects, isComplete } = inspect(run, input, run.floor);
+  if (isComplete && losses.every(({ is }) => is === "stopped")) return null;
+  // All waits after the last phase share one timer.
+  const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
+  if (input.now - timers.sinceMs > scaledDeadline(VERDICT_WITHIN_MS, input.speed)) return null;
+  return { sentence: "Checking the other clusters that this job may have affected.", timers, effects };
+}
+
+/** For its verdict. Without a last check, only what is beyond doubt in the newest observations counts. */
+export function listLosses(run: Run, input: DecisionInput, how: "done" | "aborted"): Loss[] {
+  const isChecked = how === "done" && awaitsLastCheck(run);
+  const { losses } = inspect(run, input, isChecked ? run.floor : null);
+  return mergeLosses(
+    run.losses,
+    losses.filter(({ is }) => is === "stopped" || (isChecked && is !== "unknown")),
+  );
+}

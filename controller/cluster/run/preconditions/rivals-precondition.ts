@@ -1,0 +1,29 @@
+/** A run does not start a node that is on record as a rival leader. The record may be newer than the run's plan. Pure. */
+
+import type { Definition } from "../../../../shared/definition/schema.ts";
+import { TWO_LEADERS } from "../../plan/checks/two-leaders.ts";
+import { isStartAction } from "../../plan/phases/turns.ts";
+import { findMoment } from "../../plan/tasks/task-phases.ts";
+import { refuseRivalStart } from "../../plan/unfinished/judge-rivalry.ts";
+import { findRivalry } from "../../plan/unfinished/unfinished.ts";
+import type { Decision, DecisionInput } from "../base/decision.ts";
+import { pause } from "../base/pause-run.ts";
+import { isOverridden } from "../model/is-overridden.ts";
+import type { Run, RunPhase } from "../model/run.ts";
+
+export const mayStartNodes = (_run: Run, definition: Definition, { plan }: RunPhase): boolean =>
+  plan.kind === "task" ? findMoment(plan.task) === "byTask" : isStartAction(definition, plan.action, plan.until);
+
+export function checkRivals(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  nodes: readonly string[],
+): Decision | null {
+  const one = input.facts && findRivalry({ cluster: run.cluster, facts: input.facts });
+  const reached = one?.nodes.filter((node) => phase.plan.kind === "task" || nodes.includes(node));
+  const node = reached?.find((name) => !isOverridden(run, TWO_LEADERS, name));
+  if (!one || node === undefined) return null;
+  const { message, passesWhen, override, risk = "" } = refuseRivalStart(run.cluster.name, one, node);
+  return pause(input, TWO_LEADERS, message, node, null, { passesWhen, override, risk });
+}

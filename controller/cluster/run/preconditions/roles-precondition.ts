@@ -1,0 +1,94 @@
+/**
+ * Checks the binding again before each command of a stop's phase that selects by it. The leader may have moved to a
+ * node of this phase, and must not stop before its replicas. The binding read when the phase began is enough for its
+ * first command, as long as it is recent and no result or takeover came in between.
+ */
+
+import type { Definition } from "../../../../shared/definition/schema.ts";
+import { candidates, resolveBinding } from "../../observations/bindings.ts";
+import { isLedFromOutside } from "../../plan/bindings/resolve-bindings.ts";
+import { bindingOf } from "../../plan/phases/select.ts";
+import { currentObservations } from "../base/current-observations.ts";
+import { ROLES_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
+import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
+import { countHeldMs, holdBack } from "../base/holds.ts";
+import { pause } from "../base/pause-run.ts";
+import { differs } from "../model/bound-node.ts";
+import { readPauseRule } from "../model/pause-reasons.ts";
+import type { Run, RunPhase } from "../model/run.ts";
+import { shortList } from "../model/truncate-evidence.ts";
+import { KEY_NODE_MAX_AGE_MS } from "./achieved-precondition.ts";
+
+export function stopsByRole(_run: Run, _definition: Definition, { plan }: RunPhase): boolean {
+  return plan.part === "stop" && bindingOf(plan.on) !== null;
+}
+
+/**
+ * Null if the next step may run. Near the end of a stop it is normal that no listing answers: then the last known
+ * binding stands.
+ */
+export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
+  const binding = bindingOf(phase.plan.on);
+  const declared = binding === null ? undefined : input.definition.bindings[binding];
+  const expected = binding === null ? undefined : run.bound[binding];
+  if (binding === null || !declared || !expected) return null;
+  // Before the first stop of the phase, a listing without a bound node says nothing new: after a stop that failed
+  // halfway there may be none.
+  const isFirst = [...phase.steps.values()].every((step) => step.is === "ahead");
+  const readObservation = currentObservations(run, input);
+  const seen = resolveBinding(run.cluster, input.definition, binding, readObservation);
+  if (seen.is === "seen" && differs(expected, seen)) {
+    const { node, identity, detail } = seen;
+    const reason = `the ${binding} moved from ${expected.node} to ${node} during ${phase.plan.name}`;
+    return pause(input, "roles-changed", reason, node, { binding, node, identity, detail });
+  }
+  const reporters = candidates(run.cluster, declared).filter(
+    ({ name }) => !run.plan.without.includes(name) && run.achieved.get(name)?.part !== "stop",
+  );
+  const waiting = reporters.filter(({ name }) => {
+    const reading = readObservation(name, declared.probe);
+    return !reading.seen && reading.why === "stale";
+  });
+  const stands =
+    isFirst || seen.is === "seen" || seen.is === "unknown" || isLedFromOutside(run.plan.verb, run.options, seen);
+  if (waiting.length === 0 && stands) return null;
+  const timers = holdBack(input, "roles");
+  if (countHeldMs(input, "roles") > scaledDeadline(ROLES_WITHIN_MS, input.speed)) {
+    if (stands) return null;
+    return pause(
+      { ...input, timers },
+      readPauseRule(`${binding}-${seen.is}`),
+      `the ${binding} is unknown: ${seen.reason}`,
+      null,
+    );
+  }
+  const probed = waiting.length > 0 ? waiting : reporters;
+  return {
+    sentence: `Checking again who is ${binding}, before the next command of ${phase.plan.name}: waiting for ${shortList(probed.map((n) => n.name))}.`,
+    timers,
+    effects: probed.map(
+      ({ name }): Effect => ({ do: "probe", node: name, probes: [declared.probe], floor: run.floor }),
+    ),
+  };
+}
+
+/** The lead may have moved while the command waited, so one listing must be new. If none answers, they expire, which ends this wait. */
+export function renewListings(run: Run, input: DecisionInput, { plan }: RunPhase): Decision | null {
+  const binding = bindingOf(plan.on) ?? Object.keys(run.bound)[0] ?? "";
+  const probe = input.definition.bindings[binding]?.probe;
+  if (probe === undefined) return null;
+  const read = currentObservations(run, input);
+  const seen = resolveBinding(run.cluster, input.definition, binding, read);
+  if (seen.is !== "seen") return null;
+  const reporters = seen.by;
+  const isNew = (node: string): boolean => {
+    const reading = read(node, probe);
+    return reading.seen && (reading.ageMs ?? 0) <= KEY_NODE_MAX_AGE_MS * input.speed;
+  };
+  if (reporters.some(isNew)) return null;
+  return {
+    sentence: `Checking again who is ${binding}, because the next command has had to wait.`,
+    timers: holdBack(input, "leader", []),
+    effects: reporters.map((node): Effect => ({ do: "probe", node, probes: [probe], floor: run.floor })),
+  };
+}

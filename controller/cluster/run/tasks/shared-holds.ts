@@ -1,0 +1,35 @@
+/** A task that runs once may change every node, so the units of the others are held before it begins. Pure. */
+
+import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
+import type { ObservationStore } from "../../observations/observation-store.ts";
+import { mayStartServer } from "../../plan/tasks/unit-holds.ts";
+import { isOverridden } from "../model/is-overridden.ts";
+import { commandId, currentPhase, type Run } from "../model/run.ts";
+import { skippedIn } from "../model/skipped-nodes.ts";
+
+/** The rule of the pause, and its override. */
+export const NOT_HELD = "not-held";
+
+export interface MissingHold {
+  /** Like the id of a command, though none runs there. */
+  readonly id: string;
+  readonly node: string;
+  readonly host: string;
+}
+
+/** Those that the run's next task needs, and that no heartbeat shows yet. */
+export function listMissingHolds(run: Run, { agents }: ObservationStore): MissingHold[] {
+  const current = currentPhase(run);
+  if (current?.phase.plan.kind !== "task") return [];
+  const { task, holds = [], action } = current.phase.plan;
+  if (holds.length === 0) return [];
+  if (![...current.phase.steps.values()].some(({ is }) => is === "ahead")) return [];
+  const skipped = skippedIn(run);
+  return holds.flatMap((node) => {
+    const { host } = nodeNamed(run.cluster, node);
+    const id = commandId(run.id, current.index, node, action, 1);
+    const isExcused = mayStartServer(task, node, run.overrides) || isOverridden(run, NOT_HELD, node);
+    if (isExcused || skipped.includes(node) || run.deadHosts.has(host)) return [];
+    return agents.get(host)?.heartbeat.holds?.includes(id) ? [] : { id, node, host };
+  });
+}

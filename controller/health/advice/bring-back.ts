@@ -1,0 +1,156 @@
+/** The starts that could bring back the nodes of a cluster that are down. Pure. */
+
+import { listManagers } from "../../../shared/definition/coordinator.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
+import { isVerbAmong } from "../../../shared/verbs.ts";
+import { candidates, resolveBinding } from "../../cluster/observations/bindings.ts";
+import type { BindingFact, PlannedNode, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { isTaskNode } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import {
+  findHostDrain,
+  findRivalry,
+  listUnfinished,
+  type Unfinished,
+} from "../../cluster/plan/unfinished/unfinished.ts";
+import { judgeStartWithout } from "../../cluster/plan/walk/start-without.ts";
+import type { OrderScope } from "../../jobs/engine/scope.ts";
+import { LEADERLESS } from "../../jobs/power/autostart/leaderless-stop.ts";
+import { readIntent } from "../../store/desired-state/wanted-record.ts";
+import { type ClusterNow, type FleetState, NO_OPTIONS, readState } from "./fleet-state.ts";
+import { explainNeed, isNeededForDebts, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
+
+/** Somebody who has not let Muster act alone is never given a command that does. Nodes that were left out stay so. */
+export const keepRestrictions = ({ without, manual, step }: PlanOptions): PlanOptions => ({
+  ...NO_OPTIONS,
+  without,
+  ...(manual && { manual }),
+  ...(step && { step }),
+});
+
+export const isBack = (now: ClusterNow, node: string): boolean =>
+  readState(now, node) === "up" && listUnfinished(now, { kind: "debt", node }).length === 0;
+
+export const isWantedDown = ({ wanted }: ClusterNow, node: string): boolean =>
+  readIntent(wanted, node).wanted === "down";
+
+/** Whether this start or restart leaves out a stopped node that the interlock asks for. A task on a stopped node goes first. */
+export function lacksNeededNode(now: ClusterNow, { verb, options: { without, whileDown } }: OrderScope): boolean {
+  if (verb !== "restart" && (verb !== "start" || whileDown)) return false;
+  const stopped = without.filter((node) => readState(now, node) === "stopped");
+  return judgeStartWithout(now, stopped).some(({ risk }) => risk.losesData);
+}
+
+/**
+ * First of every node, then without those that a drain or an unfinished change holds, and then also without those that no start brings
+ * back. Empty if a start would do nothing.
+ */
+export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): OrderScope[] {
+  if (!now.definition.procedures.start) return [];
+  const leftOut = options.without.filter((node) => readState(now, node) !== "up");
+  // A start repeats the half done tasks of its own job, but never a patch.
+  const isHolding = ({ kind, job }: Unfinished): boolean =>
+    kind === "drain" ||
+    kind === "half-patched" ||
+    (kind !== "mixed-outage" && kind !== "two-leaders" && job !== options.resumes);
+  const held = listUnfinished(now, { effect: "holdsStart" })
+    .filter(isHolding)
+    .flatMap(({ nodes }) => nodes)
+    .filter((node) => !leftOut.includes(node) && !isBack(now, node));
+  // The planner does not probe a left-out node, but no other node comes online without a manager that is seen stopped.
+  const lacksManager = listManagers(now).some(({ name }) => held.includes(name) && readState(now, name) === "stopped");
+  const maySpare =
+    held.length > 0 &&
+    !lacksManager &&
+    judgeStartWithout(now, held).length === 0 &&
+    !isNeededForDebts(now, [...held, ...leftOut]);
+  const spared = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
+  const choices = [...spared, ...listWithoutUnstartable(now, spared)];
+  // Beside nodes that are seen, one that is unknown for a moment is no reason for a start.
+  const seen = now.nodes.filter(({ isNow }) => isNow !== "unknown");
+  const missing = (seen.length > 0 ? seen : now.nodes).flatMap(({ node }) => (isBack(now, node) ? [] : node));
+  const hasEffect = (without: readonly string[]): boolean => {
+    const included = now.nodes.flatMap(({ node }) => (without.includes(node) ? [] : node));
+    return included.some((node) => missing.includes(node) || (hasTasks(options) && isTaskNode(options, node)));
+  };
+  // A manual run uses no proxy. A stepwise one also does nothing unasked.
+  const owesOnlyProxies = (node: string): boolean =>
+    readState(now, node) === "up" && listUnfinished(now, { kind: "debt", node }).every(({ debt }) => debt.proxy);
+  const isForProxies = (without: readonly string[]): boolean =>
+    Boolean(options.manual) &&
+    !hasTasks(options) &&
+    missing.every((node) => without.includes(node) || owesOnlyProxies(node));
+  return choices.filter(hasEffect).map((without) => ({
+    verb: "start",
+    clusters: [now.cluster.name],
+    options: { ...options, ...(isForProxies(without) && { manual: false, step: true }), without },
+  }));
+}
+
+/** Adds the rivals and the silent nodes to each choice, and then those that run but are not up, where the others do not need them. */
+function listWithoutUnstartable(now: ClusterNow, choices: readonly (readonly string[])[]): string[][] {
+  const rivals = (findRivalry(now)?.nodes ?? []).filter((node) => readState(now, node) !== "up");
+  const absent = [...rivals, ...listSilent(now).map(({ node }) => node)];
+  const ailing = isRunningOn(now) ? listAiling(now).map(({ node }) => node) : [];
+  return (ailing.length > 0 ? [absent, [...absent, ...ailing]] : [absent]).flatMap((nodes) =>
+    choices.flatMap((without) => {
+      const added = nodes.filter((node) => !without.includes(node));
+      const all = [...new Set([...without, ...added])];
+      return added.length > 0 && explainNeed(now, all) === undefined ? [all] : [];
+    }),
+  );
+}
+
+/**
+ * Adds a way for nodes that have run on without a leader: they are stopped first, by a stop that the definition refuses while any node takes
+ * writes. Started around them, an older copy could be elected.
+ */
+export function addLeaderlessWays<Request extends OrderScope>(
+  fleet: FleetState,
+  requests: readonly Request[],
+): Request[] {
+  const ways = requests.flatMap((request) => {
+    const { verb, clusters } = request;
+    // Only a start powers hosts on. While one is off, the restart is refused.
+    const { powerOn: _, ...options } = request.options;
+    const isFitting = clusters.length === 1 && isVerbAmong(verb, ["stop", "start", "restart", "patch"]);
+    const now = isFitting ? fleet.readCluster(clusters[0] ?? "") : undefined;
+    const remembered = now && findLastLeader(now);
+    if (!now?.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp(now)) return [];
+    // A store that still names a leader works, and holds an election once that leader's key expires.
+    if (resolveBinding(now.cluster, now.definition, remembered.binding, now.readObservation).is === "seen") return [];
+    return listLeaderChoices(now, remembered).map((leader) => ({
+      ...request,
+      verb: verb === "start" ? "restart" : verb,
+      options: { ...options, leader, set: { ...options.set, [LEADERLESS]: true } },
+    }));
+  });
+  return [...requests, ...ways];
+}
+
+/**
+ * A failover may have replaced the remembered leader. If no candidate runs, none is named at first, so that the plan compares the copies.
+ * Otherwise the run compares them after its stop.
+ */
+function listLeaderChoices(
+  now: ClusterNow,
+  { binding, node }: Pick<BindingFact, "binding" | "node">,
+): (string | null)[] {
+  const declared = now.definition.bindings[binding];
+  const able = declared ? candidates(now.cluster, declared) : [];
+  return able.every(({ name }) => readState(now, name) === "stopped") ? [null, node] : [node];
+}
+
+/** If none was ever seen, the only candidate that runs. The copies are compared again before it starts. */
+function findLastLeader(now: ClusterNow): Pick<BindingFact, "binding" | "node"> | undefined {
+  const [remembered] = Object.values(now.facts.bindings);
+  const [binding, declared] = Object.entries(now.definition.bindings)[0] ?? [];
+  if (remembered || !binding || !declared?.furthest) return remembered;
+  const [running, another] = candidates(now.cluster, declared).filter(({ name }) => readState(now, name) !== "stopped");
+  return running && !another ? { binding, node: running.name } : undefined;
+}
+
+const isHalfUp = ({ nodes }: ClusterNow): boolean =>
+  nodes.some(({ isNow }) => isNow !== "stopped") && nodes.some(({ isNow }) => isNow !== "up");
+
+export const listMissing = (now: ClusterNow): PlannedNode[] =>
+  now.nodes.filter(({ node, host }) => !isBack(now, node) && !findHostDrain(now, host));

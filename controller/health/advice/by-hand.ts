@@ -1,0 +1,71 @@
+/** The steps for which no request passes: what a person does first, with a command that only shows the evidence or closes the matter. Pure. */
+
+import { listNames } from "../../../shared/document/nearest.ts";
+import { capitalize } from "../../../shared/text.ts";
+import { TWO_LEADERS } from "../../cluster/plan/checks/two-leaders.ts";
+import { describeUnfinished } from "../../cluster/plan/unfinished/describe-unfinished.ts";
+import { adviseOnRivalry } from "../../cluster/plan/unfinished/judge-rivalry.ts";
+import { findRivalry } from "../../cluster/plan/unfinished/unfinished.ts";
+import { OUT_OF_ORDER } from "../../cluster/plan/walk/judge-order.ts";
+import type { ClusterNow } from "./fleet-state.ts";
+import { explainRefusal } from "./judge-offers.ts";
+import { explainNeed, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
+import { type Judge, type NextStep, type Offer, ONLY_WAITS } from "./next-step.ts";
+
+const AGENT_SILENT = "agent-silent";
+
+/** Undefined unless two leaders are on record. */
+export function offerRebuild(now: ClusterNow): NextStep | undefined {
+  const one = findRivalry(now);
+  if (!one) return undefined;
+  const { command, remedy } = adviseOnRivalry(now.cluster.name, one);
+  return { command, says: `${capitalize(describeUnfinished(one))}. ${remedy}`, needs: "repair" };
+}
+
+/** Undefined if the offer has no request that is refused. */
+export function offerRepair(now: ClusterNow, offer: Offer, judge: Judge): NextStep | undefined {
+  const [first] = offer.requests;
+  if (!first) return undefined;
+  // A start without the silent hosts says more about what else is in the way.
+  const request =
+    offer.requests.find((one) => one.verb === first.verb && judge(one).every(({ rule }) => rule !== AGENT_SILENT)) ??
+    first;
+  const step = explainRefusal({ ...offer, requests: [request] }, judge);
+  if (!step) return undefined;
+  const { name } = now.cluster;
+  const rules = judge(request).flatMap(({ rule, cluster = name }) => (cluster === name ? rule : []));
+  const ofRivals = rules.includes(TWO_LEADERS) ? offerRebuild(now) : undefined;
+  const ofSilent = rules.includes(AGENT_SILENT) ? offerSilentHosts(now) : undefined;
+  const ofStart = request.verb === "start" ? (ofSilent ?? explainAiling(now, rules)) : undefined;
+  const evidence = rules[0] === AGENT_SILENT ? "muster hosts" : `muster nodes ${request.clusters[0] ?? name}`;
+  return (
+    ofRivals ?? ofStart ?? { ...step, command: evidence, says: `${step.says}. Then see the plan (${step.command})` }
+  );
+}
+
+/** Undefined unless the start of the others needs a host that is silent. */
+export function offerSilentHosts(now: ClusterNow): NextStep | undefined {
+  const silent = listSilent(now);
+  const nodes = silent.map(({ node }) => node);
+  const need = nodes.length > 0 ? explainNeed(now, nodes) : undefined;
+  if (!need) return undefined;
+  const hosts = listNames([...new Set(silent.map(({ host }) => host))]);
+  return {
+    command: "muster hosts",
+    says: `First bring back the silent agent on ${hosts}. Muster advises no start without ${listNames(nodes)}: ${need}. For a host that is lost for good, see muster docs guides/missing-host`,
+    needs: "repair",
+  };
+}
+
+/** The refusal of such a start names a restart, which would take down the nodes that serve. */
+function explainAiling(now: ClusterNow, rules: readonly string[]): NextStep | undefined {
+  const ailing = listAiling(now).map(({ node }) => node);
+  const isInTheWay = rules[0] === ONLY_WAITS || (rules[0] === OUT_OF_ORDER && isRunningOn(now));
+  if (ailing.length === 0 || !isInTheWay) return undefined;
+  const [runs, it] = ailing.length === 1 ? ["runs but is", "it"] : ["run but are", "them"];
+  return {
+    command: `muster nodes ${now.cluster.name}`,
+    says: `${listNames(ailing)} ${runs} not up, and no start changes that. Repair ${it} by hand`,
+    needs: "repair",
+  };
+}

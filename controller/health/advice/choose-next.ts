@@ -1,0 +1,202 @@
+/** Advises what a person should do next about a cluster: the smallest request that mends what is wrong now. Pure. */
+
+import { formatSteering } from "../../../shared/advice/format-request.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
+import { describeVerb, type Verb } from "../../../shared/verbs.ts";
+import { describeUnfinished } from "../../cluster/plan/unfinished/describe-unfinished.ts";
+import {
+  findRivalry,
+  isUnfinishedChange,
+  listHostDrains,
+  listTrials,
+  listUnfinished,
+} from "../../cluster/plan/unfinished/unfinished.ts";
+import type { OrderScope } from "../../jobs/engine/scope.ts";
+import { isResting } from "../../store/jobs/occupancy.ts";
+import { listRuns } from "../../store/jobs/order.ts";
+import { lacksNeededNode, listMissing } from "./bring-back.ts";
+import { offerRebuild, offerRepair, offerSilentHosts } from "./by-hand.ts";
+import {
+  type ClusterNow,
+  type FleetState,
+  findJob,
+  findJobOf,
+  findLastDecisiveRun,
+  findUnfinishedOutage,
+  isOrder,
+  listNeighboursOnDrains,
+  listWork,
+  type Work,
+} from "./fleet-state.ts";
+import { choosePassing, explainRefusal, offerPreview } from "./judge-offers.ts";
+import { listSilent } from "./leave-out.ts";
+import { offerNeeded } from "./needs-ways.ts";
+import type { Judge, NextStep, Offer } from "./next-step.ts";
+import { findLastWork, listResumeStages } from "./resume-job.ts";
+import { offerAcceptance, offerReversal, offerUndo } from "./ways-back.ts";
+import { mendsAlarm, offerNewTrial, offerResume, offerReturn, offerStart, offerStartBeforeReturn } from "./ways-on.ts";
+
+/**
+ * The way on first, then a start of fallen nodes and the undo, if those pass too. Empty if there is nothing to do. Without a judge, only a
+ * plan is advised. `asked`: the clusters whose advice is being chosen already, so that two which block each other end the search.
+ */
+export function listNextSteps(
+  fleet: FleetState,
+  now: ClusterNow,
+  planner: Judge | null,
+  asked: readonly string[] = [now.cluster.name],
+): NextStep[] {
+  const waiting = findWait(fleet, now);
+  if (waiting) return [waiting];
+  const jobs = listJobs(fleet, now);
+  const start = offerStart(fleet, now, listWork(fleet, now)[0]);
+  const offers = listOffers(fleet, now, jobs, start);
+  if (!planner) return offerUnjudged(now, offers);
+  const judge: Judge = (request) => planner({ ...request, isAdvice: true });
+  const first =
+    choosePassing([...offers, ...offerNeeded(fleet, now, offers, judge)], judge) ??
+    offerWayOut(fleet, now, offers, judge, asked);
+  if (!first) return [];
+  if (!first.request?.options.powerOn && now.hostsOff.length > 0)
+    return [{ command: "muster hosts", says: `First switch on ${listNames(now.hostsOff)}`, needs: "repair" }];
+  const ofNeighbour = findWaitOfNeighbour(fleet, now, first);
+  if (ofNeighbour) return [ofNeighbour];
+  const others = [start, ...jobs.slice(0, 1).map((job) => offerUndo(fleet, now, job, judge))];
+  const passing = others.flatMap((offer) => choosePassing([offer], judge) ?? []);
+  return [first, ...passing.filter(({ command, needs }) => command !== first.command && !needs)];
+}
+
+/** What a person who looks at the latest job may want instead, although no alarm asks for it. */
+export function listOtherWays(fleet: FleetState, now: ClusterNow, judge: Judge | null): NextStep[] {
+  const [latest] = listWork(fleet, now);
+  if (!latest) return [];
+  const resume = offerResume(fleet, now, findJob(latest));
+  if (!judge) return offerPreview(resume);
+  const ways = [
+    choosePassing([resume], judge) ?? explainRefusal(resume, judge),
+    choosePassing([offerReversal(now, latest)], judge),
+  ];
+  return ways.flatMap((way) => way ?? []);
+}
+
+/** The latest first. That may have been on a shared host, and have changed nothing here. */
+function listJobs(fleet: FleetState, now: ClusterNow): string[] {
+  const lastRun = findLastDecisiveRun(now.runs);
+  const ids = [
+    ...listWork(fleet, now).slice(0, 1).map(findJob),
+    ...listUnfinished(now)
+      .flatMap((one) => (isUnfinishedChange(one) || one.kind === "failed-check" ? one.job : []))
+      .reverse(),
+    ...(lastRun && !lastRun.isUnattended ? [findJob(lastRun)] : []),
+  ];
+  return [...new Set(ids.map((id) => findJobOf(fleet, id)))];
+}
+
+function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[], start: Offer): Offer[] {
+  const resumes = jobs.flatMap((job) => {
+    const offer = offerResume(fleet, now, job);
+    return mendsAlarm(fleet, now, job, offer.requests) ? offer : [];
+  });
+  const requests = resumes.flatMap((one) => one.requests);
+  const neighbours = listNeighboursOnDrains(fleet, now);
+  const offers = [
+    ...(resumes.some(({ requests: [first] }) => first && lacksNeededNode(now, first)) ? [start] : []),
+    ...resumes,
+    ...(Object.values(listTrials(now)).some(({ is }) => is === "failed") ? [offerNewTrial(now)] : []),
+    start,
+    // A return also waits for the other clusters on its host to be whole.
+    ...neighbours.map((other) => offerStart(fleet, other, listWork(fleet, other)[0])),
+    ...listHostDrains(now).map((drain) => offerReturn(drain, [now])),
+    ...[now, ...neighbours].map(offerStartBeforeReturn),
+    // A trial that was only interrupted matters if it holds what is left of a job.
+    ...[...new Set(requests.flatMap(({ clusters }) => [now.cluster.name, ...clusters]))]
+      .flatMap((name) => fleet.readCluster(name) ?? [])
+      .map(offerNewTrial),
+  ];
+  const outage = findUnfinishedOutage(now.cluster.name, now.runs, (id) => fleet.orders.find((one) => one.id === id));
+  const isEmpty = offers.every((one) => one.requests.length === 0);
+  return outage && isEmpty ? [offerStart(fleet, now, listWork(fleet, now)[0], true)] : offers;
+}
+
+/** Of the requests for a large cluster, the first that the nodes' states alone do not rule out. */
+function offerUnjudged(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
+  const unstartable = [...listSilent(now).map(({ node }) => node), ...(findRivalry(now)?.nodes ?? [])];
+  const isPossible = ({ verb, options }: OrderScope): boolean =>
+    verb !== "start" || Boolean(options.powerOn) || unstartable.every((node) => options.without.includes(node));
+  const [preview] = offers.flatMap((offer) => offerPreview({ ...offer, requests: offer.requests.filter(isPossible) }));
+  const step = preview ?? offerRebuild(now) ?? (listMissing(now).length > 0 ? offerSilentHosts(now) : undefined);
+  return step ? [step] : [];
+}
+
+/** No offer passes. Another cluster may have to move first; otherwise a person removes the obstacle, or closes the change by hand. */
+function offerWayOut(
+  fleet: FleetState,
+  now: ClusterNow,
+  offers: readonly Offer[],
+  judge: Judge,
+  asked: readonly string[],
+): NextStep | undefined {
+  const [refused] = offers.flatMap((offer) => offerRepair(now, offer, judge) ?? []);
+  const request = refused?.request ?? offers.flatMap(({ requests }) => requests)[0];
+  const ofOther = request && findStepOfBlocker(fleet, request, judge, asked);
+  return ofOther ?? offerAcceptance(now, request ? judge(request) : []) ?? refused ?? offerRebuild(now);
+}
+
+/** Work that is open in another cluster of the request, or in one that it needs, comes first. */
+function findWaitOfNeighbour(fleet: FleetState, now: ClusterNow, { request, needs }: NextStep): NextStep | undefined {
+  const related = [...(request?.clusters ?? []), ...(needs === "repair" ? (now.cluster.needs ?? []) : [])];
+  const ofHosts = request?.verb === "return" ? listNeighboursOnDrains(fleet, now) : [];
+  const neighbours = [...related.flatMap((name) => fleet.readCluster(name) ?? []), ...ofHosts];
+  return neighbours.flatMap((one) => (one === now ? [] : (findWait(fleet, one) ?? [])))[0];
+}
+
+/** Another cluster that refuses the request, or is tied to it by `needs`, has its own way on, such as the resume of its job. */
+function findStepOfBlocker(
+  fleet: FleetState,
+  request: OrderScope,
+  judge: Judge,
+  asked: readonly string[],
+): NextStep | undefined {
+  const names = judge(request).flatMap(({ rule, cluster: name = "" }) => {
+    if (rule === "needs-down") return fleet.readCluster(name)?.cluster.needs ?? [];
+    if (rule !== "needed-by" || request.verb === "stop") return name;
+    return fleet.clusters.flatMap(({ cluster }) => (cluster.needs?.includes(name) ? cluster.name : []));
+  });
+  const blockers = [...new Set(names)].filter((name) => !asked.includes(name));
+  return blockers
+    .flatMap((name) => fleet.readCluster(name) ?? [])
+    .map((other) => listNextSteps(fleet, other, judge, [...asked, ...blockers])[0])
+    .find((step) => step && step.needs !== "repair");
+}
+
+/** Warns when somebody repeats a command whose last run could be resumed instead. */
+export function warnOfRepeat(fleet: FleetState, cluster: string, verb: Verb): string[] {
+  const now = describeVerb(verb).isChange ? fleet.readCluster(cluster) : undefined;
+  const [latest] = now ? listWork(fleet, now) : [];
+  if (!now || !latest) return [];
+  const job = findJob(latest);
+  if (findLastWork(fleet, now, job)?.verb !== verb || listResumeStages(fleet, now, job).length === 0) return [];
+  const resume = formatSteering({ do: "resume", target: job });
+  return [`${job} is unfinished, and this ${verb} begins again. To do only what is left: ${resume}`];
+}
+
+function findWait(fleet: FleetState, now: ClusterNow): NextStep | undefined {
+  const { name } = now.cluster;
+  const [latest] = listWork(fleet, now);
+  // The runs of an aborted order go on, and a resume needs all its clusters.
+  const ofLatest = latest && isOrder(latest) ? listRuns(latest) : [];
+  const isOpen = ({ life }: Work): boolean => life.is !== "ended";
+  const open =
+    now.runs.find(isOpen) ??
+    fleet.orders.find((one) => isOpen(one) && one.clusters.includes(name) && !isResting(one, name)) ??
+    ofLatest.find(isOpen);
+  // An order waits for its paused run, which may be that of another cluster.
+  const paused = [open, ...(open && isOrder(open) ? listRuns(open) : [])].find((one) => one?.life.is === "paused");
+  if (paused) return { command: `muster why ${paused.id}`, says: `${paused.id} is paused`, needs: "" };
+  if (open) return { command: `muster watch ${open.id}`, says: `Wait for the end of ${open.id}`, needs: "wait" };
+  // The result of a command on a silent host may never come.
+  const running = listUnfinished(now, { kind: "command" }).find(
+    ({ command }) => !command.boot && now.isHeard(command.host),
+  );
+  return running && { command: `muster tasks ${name}`, says: `Wait: ${describeUnfinished(running)}`, needs: "wait" };
+}

@@ -1,0 +1,113 @@
+/** All that advice is chosen from, and which runs and orders belong to one job. Pure. */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { isStanding } from "../../cluster/approvals/approval.ts";
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import type { PlannedNode, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import { type ClusterFacts, listHostDrains } from "../../cluster/plan/unfinished/unfinished.ts";
+import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import type { WantedRecord } from "../../store/desired-state/wanted-record.ts";
+import { beganAfter, type Order } from "../../store/jobs/order.ts";
+
+export const NO_OPTIONS: PlanOptions = { overrides: [], without: [], leader: null };
+
+export interface ClusterNow extends ClusterFacts {
+  readonly definition: Definition;
+  readonly nodes: readonly PlannedNode[];
+  readonly readObservation: ObservationReader;
+  readonly wanted: WantedRecord;
+  /** Those that an order has switched off, and whose agents have not reported since. */
+  readonly hostsOff: readonly string[];
+  readonly isHeard: (host: string) => boolean;
+  /** Those that are remembered, newest first. */
+  readonly runs: readonly RunOutline[];
+}
+
+export interface FleetState {
+  readonly clusters: readonly { readonly cluster: Cluster }[];
+  /** Undefined for a cluster that was removed, or whose file cannot be used. */
+  readonly readCluster: (name: string) => ClusterNow | undefined;
+  /** Those that are remembered, newest first. */
+  readonly orders: readonly Order[];
+  readonly refuseUnfitWindows?: (order: Order) => Refusal | undefined;
+}
+
+export type Work = RunOutline | Order;
+
+export const isOrder = (work: Work): work is Order => "steps" in work;
+
+/** A resume and an undo belong to the job that they continue. */
+export const findJob = (work: Work): string =>
+  isOrder(work) ? nameJob({ ...work, order: null }) : (work.job ?? work.order?.id ?? work.id);
+
+export const readOptions = (work: Work | undefined): PlanOptions =>
+  (work && (isOrder(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;
+
+export const isDone = ({ life }: Work): boolean => life.is === "ended" && life.how === "done";
+
+/** The last run that says whether the cluster is to be up. `runs`: newest first. */
+export const findLastDecisiveRun = (runs: readonly RunOutline[]): RunOutline | undefined => runs.find(isDecisive);
+
+/** A quiesce concerns single nodes. On a stopped cluster, work on a host changes nothing, and neither does a stop of the UPS. */
+function isDecisive({ verb, foundStopped, byUps }: RunOutline): boolean {
+  if (verb === "quiesce") return false;
+  return !foundStopped || !(verb === "drain" || verb === "return" || (byUps && verb === "stop"));
+}
+
+/** What people have asked of a cluster, newest first. An order stands for its runs. */
+export function listWork({ orders }: FleetState, { cluster, runs }: ClusterNow): Work[] {
+  const own = orders.filter(({ clusters, approval }) => clusters.includes(cluster.name) && !isStanding(approval));
+  const work: Work[] = [];
+  // Run numbers decide, because the clock may have been set.
+  for (const [place, run] of runs.entries()) {
+    const index = run.order
+      ? own.findIndex(({ id }) => id === run.order?.id)
+      : omitEarlierOrders(own, runs.slice(place)).findLastIndex((order) => !beganAfter(run, order));
+    work.push(...own.splice(0, index + 1));
+    if (!run.order && !run.isUnattended) work.push(run);
+  }
+  return [...work, ...own];
+}
+
+/** An order precedes the runs that belong to it or continue it, and so does every older order. `orders`: newest first. */
+function omitEarlierOrders(orders: readonly Order[], runs: readonly RunOutline[]): readonly Order[] {
+  const index = orders.findIndex(({ id }) => runs.some(({ order, job }) => order?.id === id || job === id));
+  return index < 0 ? orders : orders.slice(0, index);
+}
+
+export const readState = ({ nodes }: ClusterNow, name: string): PlannedNode["isNow"] =>
+  nodes.find(({ node }) => node === name)?.isNow ?? "unknown";
+
+/** The other clusters with a node on one of this cluster's drained hosts. */
+export function listNeighboursOnDrains(fleet: FleetState, now: ClusterNow): ClusterNow[] {
+  const hosts = listHostDrains(now).map(({ host }) => host);
+  return fleet.clusters.flatMap(({ cluster }) => {
+    const isNeighbour =
+      hosts.length > 0 && cluster.name !== now.cluster.name && cluster.nodes.some(({ host }) => hosts.includes(host));
+    return isNeighbour ? (fleet.readCluster(cluster.name) ?? []) : [];
+  });
+}
+
+/** A host's patch is on record under its order, which may have resumed another. */
+export function findJobOf({ orders }: FleetState, id: string): string {
+  const order = orders.find((one) => one.id === id);
+  return order ? findJob(order) : id;
+}
+
+/** The cluster's last run or order, if that was to bring it back. */
+export function findUnfinishedOutage(
+  cluster: string,
+  runs: readonly RunOutline[],
+  findOrder: (id: string) => Order | null | undefined,
+): string | undefined {
+  const run = findLastDecisiveRun(runs);
+  const work = run?.order ? findOrder(run.order.id) : run;
+  const isUnfinished = work?.life.is === "ended" && work.life.how !== "done";
+  // A patch has no start for a cluster that it leaves stopped.
+  const hasStart =
+    work && "steps" in work && work.steps.some((step) => step.verb === "start" && step.cluster === cluster);
+  const wasToReturn = work?.verb === "restart" || (work?.verb === "patch" && (hasStart || !run?.foundStopped));
+  return isUnfinished && wasToReturn ? work.id : undefined;
+}

@@ -1,0 +1,174 @@
+/** What the planner's rules say of a request, on the observations at hand. What only a new probe could show refuses nothing. Pure. */
+
+import { isLarge, nodeNamed } from "../../../shared/cluster/cluster.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import { copiesOf } from "../../cluster/observations/furthest.ts";
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
+import { plan } from "../../cluster/plan/create-plan.ts";
+import { canDrain, refuseUnacceptedOutage } from "../../cluster/plan/drain/roll-halves.ts";
+import { clusterState, evaluateState, goalOf, isSeenFalse } from "../../cluster/plan/node-states.ts";
+import { issuesCommands } from "../../cluster/plan/phase-kinds.ts";
+import type { Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import { refuseTrialsInOutage } from "../../cluster/plan/rollout/trials.ts";
+import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
+import { refuseCanary } from "../../cluster/plan/tasks/add-tasks.ts";
+import { narrowToUndo } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { dependentsOf, needsOf, needsRefusals, relateCluster } from "../../cluster/related/needs.ts";
+import { applyWindowRule, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
+import { addTaskJob } from "../../jobs/engine/order-tasks.ts";
+import {
+  listHandledClusters,
+  listNodesOn,
+  listOutageHosts,
+  type OrderScope,
+  omitPower,
+  resolveScope,
+  selectRunOptions,
+} from "../../jobs/engine/scope.ts";
+import type { Order, RunStep } from "../../store/jobs/order.ts";
+import { isHostOrder } from "../../store/jobs/order-events.ts";
+import { type ClusterNow, type FleetState, findJob, readState } from "./fleet-state.ts";
+import { isRunningOn, listAiling } from "./leave-out.ts";
+import { type Judge, type JudgedRequest, ONLY_WAITS } from "./next-step.ts";
+
+/** Throws MusterError if the request does not fit the fleet. */
+export function judgeRequest(fleet: FleetState, request: JudgedRequest, wallMs: number): ReturnType<Judge> {
+  const scope = isHostOrder(request.verb) ? resolveScope(request, fleet.clusters) : request;
+  const resumed = scope.options.inWindow
+    ? fleet.orders.find((one) => findJob(one) === scope.options.resumes)
+    : undefined;
+  const unfit = resumed?.verb === scope.verb && fleet.refuseUnfitWindows?.(resumed);
+  if (unfit) return [unfit];
+  return scope.clusters.flatMap((name) => {
+    const now = fleet.readCluster(name);
+    // While its hosts are off, a start is planned only once they answer.
+    if (!now || (scope.options.powerOn && mayHaveHostsOff(now))) return [];
+    const { verb, options } = selectRun(scope, now);
+    const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, listHandledClusters(scope)), options.overrides);
+    const outageHosts = verb === "roll" ? listOutageHosts(scope, fleet.clusters) : [];
+    const late = refuseTrialsInOutage({ ...now, verb, options }, outageHosts);
+    return [
+      ...judgeOutage(scope, now),
+      ...judgeRun(now, verb, options, wallMs, request.isAdvice),
+      ...late,
+      ...ofNeeds.refused,
+    ].map((one) => ({
+      ...one,
+      cluster: name,
+    }));
+  });
+}
+
+function judgeOutage({ verb, options }: OrderScope, { cluster, definition, nodes }: ClusterNow): Refusal[] {
+  if (verb !== "patch" || canDrain(definition) || options.outage?.includes(cluster.name)) return [];
+  return ["up", "partial"].includes(clusterState(nodes)) ? [refuseUnacceptedOutage(definition, cluster.name)] : [];
+}
+
+const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>
+  hostsOff.length > 0 || nodes.some(({ isNow, host }) => isNow === "unknown" && !isHeard(host));
+
+/** What the next run of a paused order would be refused for. The order itself deals with windows. */
+export function judgeStep(fleet: FleetState, order: Order, step: RunStep, wallMs: number): Refusal[] {
+  const now = fleet.readCluster(step.cluster);
+  if (!now || isLarge(now.cluster)) return [];
+  const own = addTaskJob(selectRunOptions(order, now.cluster, step.nodes), order, step, now.cluster);
+  const options = { ...own, overrides: [...own.overrides, ...(step.overrides ?? [])] };
+  const ofNeeds = applyOverrides(judgeNeeds(fleet, step.cluster, step.verb, []), options.overrides);
+  return [...judgeRun(now, step.verb, options, wallMs), ...ofNeeds.refused].filter(({ rule }) => rule !== WINDOW_RULE);
+}
+
+/** The run that stands for the request in one cluster, as in the plan of an order. */
+function selectRun(scope: OrderScope, { cluster, definition }: ClusterNow): { verb: Verb; options: PlanOptions } {
+  const { verb, options } = scope;
+  if (!isHostOrder(verb)) return { verb, options: omitPower(options) };
+  const isOutage = verb === "patch" && (options.outage?.includes(cluster.name) || !canDrain(definition));
+  const nodes = isOutage ? [] : listNodesOn(cluster, options.hosts ?? []);
+  const ofPatch = isOutage ? "restart" : "roll";
+  return { verb: verb === "patch" ? ofPatch : verb, options: selectRunOptions(scope, cluster, nodes) };
+}
+
+function judgeRun(
+  now: ClusterNow,
+  verb: Verb,
+  typed: PlanOptions,
+  wallMs: number,
+  isAdvice = false,
+): readonly Refusal[] {
+  const { definition, facts } = now;
+  const cluster = withRunOptions(now.cluster, definition, typed.set);
+  const request = { cluster, definition, verb, facts, options: resolvePlanOptions(cluster, definition, typed) };
+  const options = narrowToUndo(request);
+  const readObservation = forgetOldResults(now);
+  const made = plan({ ...request, options, readObservation, probing: "capture", wallMs });
+  const undecided = listRulesOfUnaskedCopies(now, readObservation);
+  const { refused } = applyWindowRule(made, cluster, options, null, wallMs);
+  const ofTool = options.byTask && made.rollout?.canary ? [refuseCanary(`task ${options.byTask}`)] : [];
+  const ofWait = isAdvice && verb === "start" ? refuseWaitingStart(now, made) : [];
+  return [...ofTool, ...refused.filter(({ rule }) => !undecided.includes(rule)), ...ofWait];
+}
+
+/**
+ * A start does nothing for a node that already runs, unless it has a command for a part of that node, or for a node that it needs. In a
+ * cluster that is coming up, such a node may only be slow.
+ */
+function refuseWaitingStart(now: ClusterNow, { phases, without }: Plan): Refusal[] {
+  const first = phases.findIndex((phase) => issuesCommands(phase) && phase.nodes.length > 0);
+  const { baseline } = now.facts;
+  const up = goalOf(now.definition, "start");
+  const gates = phases.filter((phase, index) => index < first || (phase.kind === "action" && phase.until === up));
+  const isAwaited = (name: string): boolean =>
+    gates.some(
+      ({ nodes, until }) =>
+        nodes.includes(name) && isSeenFalse(evaluateState({ ...now, baseline }, nodeNamed(now.cluster, name), until)),
+    );
+  const needsStopped = now.nodes.some(({ node, isNow }) => isNow === "stopped" && !without.includes(node));
+  const isAhead = (name: string): boolean =>
+    phases.findIndex(({ kind, nodes }) => kind !== "roll-call" && nodes.includes(name)) <= first;
+  return listAiling(now)
+    .filter(({ node }) => !without.includes(node))
+    .filter(({ node }) => first < 0 || (isRunningOn(now) && isAwaited(node) && (!needsStopped || isAhead(node))))
+    .map(({ node, evidence }) => ({
+      rule: ONLY_WAITS,
+      message: `it would only wait for ${node}, which runs but is not up (${evidence})`,
+      passesWhen: `${node} is repaired`,
+      override: null,
+    }));
+}
+
+/** Only a plan asks a stopped node for its copy of the data. Until then it is open whether that can be read. */
+function listRulesOfUnaskedCopies(now: ClusterNow, readObservation: ObservationReader): string[] {
+  return Object.keys(now.definition.bindings).flatMap((name) => {
+    const unasked = new Set<string>();
+    const noteUnasked: ObservationReader = (node, probe) => {
+      const reading = readObservation(node, probe);
+      if (!reading.seen && reading.why === "not-looked") unasked.add(node);
+      return reading;
+    };
+    copiesOf(now.cluster, now.definition, name, noteUnasked, []);
+    const isOpen = [...unasked].some((node) => readState(now, node) === "stopped");
+    return isOpen ? [`${name}-unread`, `${name}-unconfirmed`] : [];
+  });
+}
+
+/** Heartbeats renew only some probes. An old result of another counts as missing, unless the whole node is unknown. */
+function forgetOldResults({ readObservation, nodes }: ClusterNow): ObservationReader {
+  const unknown = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "unknown" ? node : [])));
+  return (node, probe) => {
+    const reading = readObservation(node, probe);
+    if (reading.seen || (reading.why !== "stale" && reading.why !== "not-looked")) return reading;
+    return { ...reading, why: unknown.has(node) ? "stale" : "not-looked" };
+  };
+}
+
+function judgeNeeds(fleet: FleetState, name: string, verb: Verb, handled: readonly string[]): Refusal[] {
+  const needs = needsOf(fleet.clusters.map(({ cluster }) => cluster));
+  const relate = (names: readonly string[]) =>
+    names
+      .flatMap((other) => (handled.includes(other) ? [] : (fleet.readCluster(other) ?? [])))
+      .map((now) => relateCluster(now, now.nodes, now.runs.find(({ life }) => life.is !== "ended")?.id ?? null));
+  return needsRefusals(verb, name, {
+    dependents: relate(dependentsOf(needs, name)),
+    needs: relate(needs.get(name) ?? []),
+  });
+}

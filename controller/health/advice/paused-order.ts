@@ -1,0 +1,189 @@
+/** What stands in the way of a paused order, so that resuming it would only lead to the next pause. Pure. */
+
+import { isLarge } from "../../../shared/cluster/cluster.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { isVerbAmong, type Verb } from "../../../shared/verbs.ts";
+import { rankChoices } from "../../cluster/plan/chooser.ts";
+import type { Refusal } from "../../cluster/plan/plan-types.ts";
+import { findHostDrain, listHostDrains, omitOpenWork } from "../../cluster/plan/unfinished/unfinished.ts";
+import { CANNOT_FINISH } from "../../cluster/plan/walk/dead-ends.ts";
+import { askFor, type Choice } from "../../cluster/run/base/choice.ts";
+import { listRisenLeftOut } from "../../jobs/engine/windows.ts";
+import { beganAfter, isRun, listRuns, type Order, type OrderStep, type RunStep } from "../../store/jobs/order.ts";
+import { isHostOrder, type OrderPauseRule } from "../../store/jobs/order-events.ts";
+import { isSettled, listDue, listInState } from "../../store/jobs/steps.ts";
+import { findUnplannedNode } from "../../store/jobs/unplanned-nodes.ts";
+import { isWantedDown, listMissing } from "./bring-back.ts";
+import { listNextSteps } from "./choose-next.ts";
+import { type ClusterNow, type FleetState, NO_OPTIONS, readState } from "./fleet-state.ts";
+import { choosePassing } from "./judge-offers.ts";
+import type { Judge, NextStep } from "./next-step.ts";
+import { offerReturn, offerStart } from "./ways-on.ts";
+
+/** The planner's rules: for the order's own step, and for any request in a fleet. */
+export interface OrderJudges {
+  readonly judgeStep: (step: RunStep) => readonly Refusal[];
+  readonly createJudge: (fleet: FleetState) => Judge;
+}
+
+/** These pass with time, or with the resume itself. */
+const PASSING_RULES: readonly OrderPauseRule[] = ["asked", "window", "cluster-changed", "run-open", "still-starting"];
+
+/** The choices of a paused order, the best first. The resume is the first candidate, and the abort is the way out. */
+export function rankOrderChoices(fleet: FleetState, order: Order, choices: Choice[], judges: OrderJudges): Choice[] {
+  const { id, life } = order;
+  const clusters = order.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
+  const end = (why: string, follows: string): Choice => ({
+    ...{ does: `end the job, because ${why}`, follows },
+    ...askFor({ do: "abort", target: id }),
+  });
+  const [usual] = choices;
+  if (life.is !== "paused" || !usual) return choices;
+  if (isSuperseded(order, clusters))
+    return [{ ...end("its hosts have returned since", "no node is touched"), recommended: true }];
+  const overtaken = explainOvertaken(fleet, order);
+  const small = clusters.filter(({ cluster }) => !isLarge(cluster));
+  const mayNeedStep = !overtaken && life.rule !== "asked";
+  const step = mayNeedStep ? findPrerequisite(fleet, order, small, judges.createJudge(fleet)) : undefined;
+  const first = [...offerAnswer(fleet, order, order.steps[life.step ?? -1]), ...(step ? [offerPreparation(step)] : [])];
+  const findObstacle = (): string | undefined =>
+    overtaken ??
+    explainRefusedStep(fleet, order, judges) ??
+    (isRefusedAgain(order) ? "resuming it has not helped" : undefined);
+  const candidates = [...first.map((way) => ({ way, findObstacle: () => undefined })), { way: usual, findObstacle }];
+  const follows = "no node is touched; the abort suggests what to run next, and the job can be resumed later";
+  // The usual choice may only show something, and nothing is known about what follows a resume that has not helped.
+  const isAssured = (chosen: Choice): boolean => {
+    if (chosen.asks === "abort") return !isRefusedAgain(order);
+    return chosen === usual ? chosen.asks !== undefined : !step?.risk;
+  };
+  return rankChoices(choices, candidates, (why) => end(why, follows), isAssured);
+}
+
+/** Somebody else's paused run is in the way. */
+function offerAnswer(fleet: FleetState, order: Order, paused: OrderStep | undefined): Choice[] {
+  const run =
+    paused?.kind === "run" && fleet.readCluster(paused.cluster)?.runs.find(({ life }) => life.is === "paused");
+  if (!run || run.order?.id === order.id) return [];
+  const does = `first continue or end ${run.id}, which is in the way`;
+  return [{ does, command: `muster why ${run.id}`, follows: "then resume the job" }];
+}
+
+const offerPreparation = ({ command, says, risk }: NextStep): Choice => ({
+  does: "first start the nodes that are down",
+  command,
+  follows: sanitize([says, risk, "Then resume the job"].filter(Boolean).join(". ")),
+});
+
+/** A drain that has begun, and of which no host is drained any more. */
+function isSuperseded(order: Order, clusters: readonly ClusterNow[]): boolean {
+  const isDrained = (host: string): boolean => clusters.some((now) => findHostDrain(now, host));
+  return order.verb === "drain" && listRuns(order).length > 0 && !order.options.hosts?.some(isDrained);
+}
+
+/** The same run could not begin, for the same reason as before the last resume. */
+function isRefusedAgain({ life, steps, resumedFrom }: Order): boolean {
+  if (life.is !== "paused" || life.rule !== resumedFrom?.rule || life.step !== resumedFrom.step) return false;
+  const step = steps[life.step ?? -1];
+  return step?.kind === "run" && step.state === "ahead" && !PASSING_RULES.includes(life.rule);
+}
+
+/** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
+function findPrerequisite(
+  fleet: FleetState,
+  order: Order,
+  clusters: readonly ClusterNow[],
+  judge: Judge,
+): NextStep | undefined {
+  const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
+  const { rule = "", step: index = null } = order.life.is === "paused" ? order.life : {};
+  const paused = order.steps[index ?? -1];
+  const judgeHosts = (verb: Verb, hosts: readonly string[]): readonly Refusal[] =>
+    hosts.length > 0
+      ? judge({ verb, clusters: [], options: { ...NO_OPTIONS, hosts, job: order.options.job ?? "" } })
+      : [];
+  // The journal may have lost the end of this drain, and its host may be under maintenance already.
+  const mayBeDrained = order.verb === "drain" && clusters.some(({ facts }) => facts.lastLostRun);
+  if (mayBeDrained && judgeHosts("drain", order.options.hosts ?? []).length === 0) return undefined;
+  const drains = clusters.flatMap((now) => listHostDrains(now));
+  const ownHosts = drains.flatMap(({ by, host }) => (by === order.id ? host : []));
+  const isDrainRefused = paused?.verb === "drain" && judgeHosts("drain", paused.host?.split(", ") ?? []).length > 0;
+  const isInTheWay = (host: string): boolean =>
+    order.steps.some((step) => step.host === host) ? rule === "drained-by-other" : isDrainRefused;
+  const foreignDrains = drains.filter(({ by, host }) => by !== order.id && isInTheWay(host));
+  // A host that the order has taken over stays drained for the cluster of its outage.
+  const isOutageHeldUp = isDrainRefused && Boolean(order.options.outage?.length);
+  const finishedDrains = drains.filter(({ by, verb }) => isOutageHeldUp && by === order.id && verb === "return");
+  const isAboutStart = clusters.some(({ definition }) => definition.rules[rule]?.about === "starting");
+  const isReturnHeldUp = paused?.verb === "return" && (paused.state === "broken" || isAboutStart);
+  const needsEveryNode =
+    isReturnHeldUp ||
+    rule === CANNOT_FINISH ||
+    judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
+  const fallen = clusters.filter(
+    (now) =>
+      isOfHosts &&
+      !order.options.outage?.includes(now.cluster.name) &&
+      now.runs.every(({ life }) => life.is === "ended") &&
+      listMissing(now).some(({ node }) => needsEveryNode || !isWantedDown(now, node)),
+  );
+  return choosePassing(
+    [
+      ...[...foreignDrains, ...finishedDrains].map((drain) => offerReturn(drain, clusters)),
+      ...fallen.map((now) => offerStart(fleet, now, order)),
+    ],
+    judge,
+  );
+}
+
+/** The planner's walk refuses the order's next run, and ending the order opens a way on. Otherwise it may as well wait for the repair. */
+function explainRefusedStep(
+  fleet: FleetState,
+  order: Order,
+  { judgeStep, createJudge }: OrderJudges,
+): string | undefined {
+  for (const step of [...listInState(order, "broken"), ...listDue(order)].filter(isRun)) {
+    const [refusal] = judgeStep(step);
+    if (!refusal) continue;
+    const ended = imagineEnded(fleet, order);
+    const now = ended.readCluster(step.cluster);
+    const [way] = now ? listNextSteps(ended, now, createJudge(ended)) : [];
+    if (!way || (way.request && way.needs !== "repair")) return `its next step would be refused (${refusal.rule})`;
+  }
+  return undefined;
+}
+
+function imagineEnded(fleet: FleetState, order: Order): FleetState {
+  const life = { is: "ended", how: "aborted", verdict: "", atMs: order.lastAtMs } as const;
+  const readCluster = (name: string): ClusterNow | undefined => {
+    const now = fleet.readCluster(name);
+    return now && { ...now, facts: omitOpenWork(now.facts, order.id) };
+  };
+  return { ...fleet, readCluster, orders: fleet.orders.map((one) => (one.id === order.id ? { ...one, life } : one)) };
+}
+
+/** Why the order cannot go on as it was planned, because of what other jobs have done since. */
+function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
+  const declared = fleet.clusters.map(({ cluster }) => cluster);
+  const unplanned = findUnplannedNode(order, declared, (cluster, node) => {
+    const now = fleet.readCluster(cluster);
+    return now !== undefined && readState(now, node) === "stopped";
+  });
+  if (unplanned) return unplanned.why;
+  const [risen] = listRisenLeftOut(order);
+  if (risen && listRuns(order).length === 0) return `it leaves out ${risen}, which runs again`;
+  const isRolling = (cluster: string): boolean =>
+    order.steps.some(
+      (step) =>
+        step.kind === "run" &&
+        step.cluster === cluster &&
+        isVerbAmong(step.verb, ["return", "roll"]) &&
+        !isSettled(step),
+    );
+  for (const name of isVerbAmong(order.verb, ["patch", "roll"]) ? order.clusters.filter(isRolling) : []) {
+    const [last] = fleet.readCluster(name)?.runs ?? [];
+    const isOfOthers = last && last.order?.id !== order.id && !last.isUnattended && beganAfter(last, order);
+    if (isOfOthers && last.verb === "stop") return `${last.id} has stopped ${name} in the meantime`;
+  }
+  return undefined;
+}

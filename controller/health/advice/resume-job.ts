@@ -1,0 +1,240 @@
+/** What is left of a job, from its runs and orders and from the present state. Pure. */
+
+import { listNames } from "../../../shared/document/nearest.ts";
+import { dropUnset } from "../../../shared/plan-options.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
+import { startsLeaderFirst } from "../../cluster/plan/drain/drained-nodes.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { listUndoRequests } from "../../cluster/plan/tasks/choose-undo.ts";
+import { listUndoable } from "../../cluster/plan/unfinished/changes.ts";
+import { findStartHold, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
+import { selectRunOptions } from "../../jobs/engine/scope.ts";
+import { readIntent } from "../../store/desired-state/wanted-record.ts";
+import { isRun, listRuns, type Order } from "../../store/jobs/order.ts";
+import { isSettled } from "../../store/jobs/steps.ts";
+import { addLeaderlessWays, keepRestrictions, listStarts } from "./bring-back.ts";
+import {
+  type ClusterNow,
+  type FleetState,
+  findJob,
+  isDone,
+  isOrder,
+  listWork,
+  NO_OPTIONS,
+  readState,
+  type Work,
+} from "./fleet-state.ts";
+import type { Stage } from "./next-step.ts";
+import { continueOrder, listOwnClusters, wasStartedSince } from "./resume-order.ts";
+import { addAfterwards, continueRun, inheritOptions, listRepairStarts } from "./resume-run.ts";
+
+const isUndo = (work: Work): boolean => Boolean(isOrder(work) ? work.options.undo : work.isUndo);
+
+/** The job's last run or order in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
+export function findLastWork(fleet: FleetState, now: ClusterNow, job: string): Work | undefined {
+  const own = listWork(fleet, now).filter((work) => findJob(work) === job);
+  const isOfRestart = own.some((work) => work.verb === "restart" && !isUndo(work));
+  const isTrial = (work: Work): boolean => isOfRestart && work.verb === "roll" && !isUndo(work);
+  return own.find((work) => work.verb !== "start" && !isTrial(work)) ?? own[0];
+}
+
+/** The requests that could continue the job now, best first. Empty if nothing is left. `now`: any of its clusters. */
+export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string): Stage[] {
+  const last = findLastWork(fleet, now, job);
+  if (last && isUndo(last)) return continueUndo(now, last);
+  const order = fleet.orders.findLast((one) => findJob(one) === job);
+  const stages =
+    order && isClusterByCluster(order)
+      ? continueEachCluster(fleet, order)
+      : addLeaderlessWays(fleet, continueWork(fleet, now, last));
+  if (stages.some((stage) => revivesUndoneTasks(fleet, stage, job))) return listUndos(now, job);
+  const current = stages.flatMap((stage) => fitToFiles(fleet, includeReturned(fleet, stage, last)));
+  if (current.length > 0) return [...current, ...current.flatMap((stage) => includeCopies(fleet, stage))];
+  // A node that was skipped at its task is all that a finished job has left.
+  return listRepairStarts(now, NO_OPTIONS, job);
+}
+
+/** Without the nodes and hosts that have left the cluster files since. Empty if the request was only for those. */
+function fitToFiles(fleet: FleetState, stage: Stage): Stage[] {
+  const declared = fleet.clusters.flatMap(({ cluster }) =>
+    stage.clusters.includes(cluster.name) ? cluster.nodes : [],
+  );
+  if (declared.length === 0) return [stage];
+  const [names, knownHosts] = [new Set(declared.map(({ name }) => name)), new Set(declared.map(({ host }) => host))];
+  const { nodes = [], hosts = [], without } = stage.options;
+  const kept = { nodes: nodes.filter((node) => names.has(node)), hosts: hosts.filter((host) => knownHosts.has(host)) };
+  if (kept.nodes.length + kept.hosts.length === 0 && nodes.length + hosts.length > 0) return [];
+  return [
+    {
+      ...stage,
+      options: {
+        ...stage.options,
+        ...(dropUnset(kept) as Partial<PlanOptions>),
+        without: without.filter((node) => names.has(node)),
+      },
+    },
+  ];
+}
+
+/** Whether this request of several clusters would run the job's tasks in one where a person has undone them. */
+function revivesUndoneTasks(fleet: FleetState, { clusters, options }: Stage, job: string): boolean {
+  if (options.undo || !hasTasks(options)) return false;
+  return (options.taskClusters ?? clusters).some((name) => {
+    const other = clusters.includes(name) ? fleet.readCluster(name) : undefined;
+    const last = other && findLastWork(fleet, other, job);
+    return last !== undefined && isUndo(last);
+  });
+}
+
+/** The job then continues with its undo in the other clusters. */
+function listUndos(now: ClusterNow, job: string): Stage[] {
+  if (listUndoable(now.facts.changes, job).length === 0) return [];
+  return listUndoRequests(now, job).map((undo) => ({ ...undo, clusters: [now.cluster.name] }));
+}
+
+/** A left-out node that somebody, or a boot, has brought back since would run on while the others stop. */
+function includeReturned(fleet: FleetState, stage: Stage, last: Work | undefined): Stage {
+  if (!last) return stage;
+  // The stop of an outage deals with a booted node itself, and then leaves it down.
+  const runs = stage.verb === "patch" ? [] : isOrder(last) ? listRuns(last) : [last];
+  const unfinished = runs.flatMap(({ left }) => left ?? []);
+  const clusters = stage.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
+  const isReturned = (node: string): boolean =>
+    clusters.some((now) => {
+      const intent = readIntent(now.wanted, node);
+      const state = readState(now, node);
+      const isWanted = state === "up" && intent.wanted === "up" && intent.sinceMs > last.startedAtMs;
+      // Merely seeing a spared node again changes nothing.
+      if (unfinished.some(({ spared }) => spared?.includes(node))) return isWanted && intent.who !== "";
+      return unfinished.length > 0 ? state === "up" : isWanted;
+    });
+  if (stage.verb !== "stop" && stage.verb !== "restart" && !stage.options.outage?.length) return stage;
+  return {
+    ...stage,
+    options: { ...stage.options, without: stage.options.without.filter((node) => !isReturned(node)) },
+  };
+}
+
+/** The last resort where the newest copy starts first: that of a left-out node is not read, so the others may not settle which it is. */
+function includeCopies(fleet: FleetState, stage: Stage): Stage[] {
+  const { without } = stage.options;
+  const includes = stage.clusters.flatMap((name) => {
+    const now = fleet.readCluster(name);
+    const isDown = now && startsLeaderFirst(now.definition) && now.nodes.every(({ isNow }) => isNow === "stopped");
+    return isDown ? without.filter((node) => readState(now, node) === "stopped" && !findStartHold(now, node)) : [];
+  });
+  const options = { ...stage.options, without: without.filter((node) => !includes.includes(node)) };
+  return includes.length > 0 && stage.verb !== "stop" ? [{ ...stage, options, includes }] : [];
+}
+
+function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined): Stage[] {
+  if (work?.life.is !== "ended" || isDone(work)) return [];
+  if (isOrder(work)) return continueLatest(fleet, now, work);
+  const { verb, left } = work;
+  return left ? continueRun(now, { job: findJob(work), verb, left, wasStartedSince: wasStartedSince(now, work) }) : [];
+}
+
+/** The resume of a restart leaves out the clusters that are back, so only the others know what has become of it. */
+function continueLatest(fleet: FleetState, now: ClusterNow, order: Order): Stage[] {
+  const stages = continueOrder(fleet, order);
+  const { clusters = [] } = stages[0] ?? {};
+  if (order.verb !== "restart" || clusters.includes(now.cluster.name)) return stages;
+  const other = fleet.readCluster(clusters[0] ?? "");
+  const latest = other && findLastWork(fleet, other, findJob(order));
+  return other && latest && latest.id !== order.id && !isUndo(latest) ? continueWork(fleet, other, latest) : stages;
+}
+
+function continueUndo(now: ClusterNow, work: Work): Stage[] {
+  const job = findJob(work);
+  // A node that the undo has left out cannot start before it is undone too.
+  const isHalfChanged = listUnfinished(now, { kind: "half-changed" }).some((one) => one.job === job);
+  const unfinished = isOrder(work) ? work.options : work.left?.options;
+  const given = isDone(work) ? isHalfChanged && NO_OPTIONS : unfinished;
+  if (!given) return [];
+  const { without: _, ...attendance } = keepRestrictions(given);
+  const options = { ...keepRestrictions(given), resumes: job };
+  const isStartDue = !wasStartedSince(now, work);
+  const starts = isStartDue ? listStarts(now, options) : [];
+  const undoable = listUndoable(now.facts.changes, job);
+  if (undoable.length === 0) {
+    // A node that nobody sees may still be down from the undo, and an outage ends only with the last checks of a start.
+    const isInDoubt = now.facts.takenDown || now.nodes.some(({ isNow }) => isNow === "unknown");
+    const isOpen = isStartDue && starts.length === 0 && isInDoubt;
+    return isOpen ? [{ verb: "start", clusters: [now.cluster.name], options }] : starts;
+  }
+  const requests = listUndoRequests(now, job);
+  // A cluster that can spare no node has begun its undo by a restart, and can only finish it so.
+  const isRestartMissing = work.verb === "restart" && requests.every(({ verb }) => verb !== "restart");
+  const ofRestart = isRestartMissing ? [{ verb: "restart", options: requests[0].options } as const] : [];
+  const undos = [...requests, ...ofRestart].map((undo) => ({
+    verb: undo.verb,
+    clusters: [now.cluster.name],
+    options: { ...undo.options, ...attendance, ...(given.noCanary && { noCanary: true }) },
+  }));
+  // The next turn needs what is owed, such as a rebalancing, and the nodes that the undo itself will not bring back.
+  const isLeftAlone = (node: string): boolean => work.verb === "roll" && !undoable.some((one) => one.node === node);
+  const beginsWithStart = now.nodes.every(({ node, isNow }) => isNow === "up" || isLeftAlone(node));
+  const firstStarts = beginsWithStart ? listStarts(now, options) : [];
+  return [...addAfterwards(firstStarts, "the undo"), ...undos, ...addAfterwards(starts, "the undo")];
+}
+
+/** A roll, and a restart of clusters that do not need each other, have a run of their own verb for each cluster. */
+const isClusterByCluster = ({ verb, steps }: Order): boolean =>
+  verb === "roll" || (verb === "restart" && steps.some((step) => step.verb === verb));
+
+/** `first`: the order that began the job. Each of its clusters continues alone, in the same sequence. */
+function continueEachCluster(fleet: FleetState, first: Order): Stage[] {
+  const continueSteps = (now: ClusterNow, order: Order): Stage[] =>
+    first.verb === "roll" ? continueRollSteps(now, order) : continueRestartStep(fleet, now, order);
+  const [next, ...later] = listOwnClusters(first).flatMap((name) => {
+    const now = fleet.readCluster(name);
+    const last = now && findLastWork(fleet, now, first.id);
+    if (!now || !last) return [];
+    const stages = isUndo(last)
+      ? continueUndo(now, last)
+      : addLeaderlessWays(fleet, isOrder(last) ? continueSteps(now, last) : continueWork(fleet, now, last));
+    return stages.length > 0 ? { name, stages } : [];
+  });
+  if (!next || later.length === 0) return next?.stages ?? [];
+  return addAfterwards(next.stages, `the ${first.verb} of ${listNames(later.map(({ name }) => name))}`);
+}
+
+/** Clusters that need each other have a stop and a start instead, and continue together. */
+function continueRestartStep(fleet: FleetState, now: ClusterNow, order: Order): Stage[] {
+  const job = findJob(order);
+  const step = order.steps.filter(isRun).find(({ cluster }) => cluster === now.cluster.name);
+  if (step?.verb !== "restart") return continueWork(fleet, now, order);
+  if (order.life.is !== "ended" || isSettled(step)) return [];
+  const run = step.runs.at(-1);
+  if (run?.left)
+    return continueRun(now, { job, verb: "restart", left: run.left, wasStartedSince: wasStartedSince(now, run) });
+  return [
+    {
+      verb: "restart",
+      clusters: [now.cluster.name],
+      options: inheritOptions(selectRunOptions(order, now.cluster), job),
+    },
+  ];
+}
+
+/** An order that waits for windows has a run for each turn; any other has one for the cluster. */
+function continueRollSteps(now: ClusterNow, order: Order): Stage[] {
+  const job = findJob(order);
+  const steps = order.steps.filter(isRun).filter(({ cluster }) => cluster === now.cluster.name);
+  const unfinished = steps.filter((step) => !isSettled(step));
+  if (order.life.is !== "ended" || unfinished.length === 0) return [];
+  const begun = unfinished.flatMap(({ runs }) => runs.at(-1)?.left ?? []);
+  const turns = unfinished.flatMap(({ runs, nodes }) => runs.at(-1)?.left?.turns ?? nodes ?? []);
+  const options = inheritOptions(order.options, job);
+  if (begun.length === 0 && turns.length === 0) return [{ verb: "roll", clusters: [now.cluster.name], options }];
+  const left = {
+    options,
+    turns,
+    hasFinishedTurn: unfinished.length < steps.length || begun.some(({ hasFinishedTurn }) => hasFinishedTurn),
+    progress: Object.assign({}, ...begun.map(({ progress }) => progress)),
+    onceTasks: steps.flatMap(({ tasks = [] }) => tasks.flatMap(({ name, isOnce }) => (isOnce ? name : []))),
+    hasStopped: false,
+    hasPassedCanary: false,
+  };
+  return continueRun(now, { job, verb: "roll", left, wasStartedSince: wasStartedSince(now, order) });
+}

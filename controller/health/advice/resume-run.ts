@@ -1,0 +1,215 @@
+/** The requests that could continue an ended run of one cluster, best first. Pure. */
+
+import { listNames } from "../../../shared/document/nearest.ts";
+import { dropUnset } from "../../../shared/plan-options.ts";
+import { hasTasks, type TaskMoment } from "../../../shared/tasks.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import { goalOf } from "../../cluster/plan/node-states.ts";
+import { partsOf } from "../../cluster/plan/phases/phases.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { hasHadTask, listApplied, listAttempts } from "../../cluster/plan/unfinished/changes.ts";
+import { listTrials, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
+import type { WorkLeft } from "../../cluster/run/earlier/work-left.ts";
+import { LEADERLESS } from "../../jobs/power/autostart/leaderless-stop.ts";
+import { isBack, keepRestrictions, listStarts } from "./bring-back.ts";
+import { type ClusterNow, NO_OPTIONS, readState } from "./fleet-state.ts";
+import type { Stage } from "./next-step.ts";
+
+export interface EndedWork {
+  readonly job: string;
+  readonly verb: Verb;
+  readonly left: WorkLeft;
+  /** A start has finished since, whoever asked for it. */
+  readonly wasStartedSince: boolean;
+}
+
+/** The options that a person could have given, for the same job. */
+export function inheritOptions(options: PlanOptions, job: string): PlanOptions {
+  const { withinMs } = options;
+  // That there was no leader, and who was taken for it, held only then.
+  const { [LEADERLESS]: wasLeaderless, ...set } = options.set ?? {};
+  const typed = dropUnset({
+    ...options,
+    taskNodes: [],
+    ...(wasLeaderless === true && { leader: null }),
+  }) as Partial<PlanOptions>;
+  return { ...NO_OPTIONS, ...typed, set, ...(withinMs && { withinMs }), overrides: [], resumes: job };
+}
+
+/** For a start that catches up on these tasks. A start has no canary, so an untried task goes on node by node. */
+export const keepParallel = (
+  { parallel, canary }: PlanOptions,
+  tasks: Partial<PlanOptions>,
+  isTried = false,
+): Partial<PlanOptions> => (parallel && hasTasks(tasks) && (isTried || !canary) ? { parallel } : {});
+
+export const addAfterwards = (stages: readonly Stage[], afterwards: string): Stage[] =>
+  stages.map((stage) => ({ afterwards, ...stage }));
+
+/** Empty if nothing is left. */
+export function continueRun(now: ClusterNow, work: EndedWork): Stage[] {
+  const { verb, left, job, wasStartedSince } = work;
+  if (verb === "roll") return continueRoll(now, work);
+  if (verb === "restart") return continueRestart(now, work);
+  if (verb === "start" && (wasStartedSince || isWhole(now))) return [];
+  const options = inheritOptions(left.options, job);
+  if (verb === "start") return [{ verb, clusters: [now.cluster.name], options }, ...listPartialStarts(now, options)];
+  const nodes = left.hasFinishedTurn && { nodes: left.turns };
+  return [{ verb, clusters: [now.cluster.name], options: { ...options, ...nodes } }];
+}
+
+/** A stop that has begun is over only when a start has finished, with its last checks. */
+const isWhole = (now: ClusterNow): boolean => !now.facts.takenDown && now.nodes.every(({ node }) => isBack(now, node));
+
+/** Without the nodes that something else holds. */
+function listPartialStarts(now: ClusterNow, options: PlanOptions): Stage[] {
+  const partial = listStarts(now, options).filter((one) =>
+    one.options.without.some((node) => !options.without.includes(node)),
+  );
+  return addAfterwards(partial, "the start of the other nodes");
+}
+
+function lacksTask({ facts }: ClusterNow, { job, left }: EndedWork, moment: TaskMoment, node: string): boolean {
+  const name = left.options[moment];
+  return Boolean(name) && !hasHadTask(facts.changes, job, { name: name ?? "", isUndo: false }, node);
+}
+
+function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
+  const { left, job, wasStartedSince } = work;
+  const hasOnceAfter = left.onceTasks.includes(left.options.after ?? "");
+  const lacksAfter = (node: string): boolean => !hasOnceAfter && lacksTask(now, work, "after", node);
+  const lacksChange = (node: string): boolean => lacksTask(now, work, "whileDown", node);
+  const trials = listTrials(now);
+  const owed = listUnfinished(now, { kind: "incomplete" }).flatMap((one) => (one.job === job ? one.change : []));
+  const repeated = listAttempts(owed).flatMap(({ node, attempt }) => (attempt.outdated ? node : []));
+  const unfinished = [...new Set([...left.turns, ...repeated, ...Object.keys(trials)])].filter((node) =>
+    now.nodes.some((one) => one.node === node && !left.options.without.includes(node)),
+  );
+  // These need no second stop: a start, with the tasks that they lack, completes their turn.
+  const halfway = unfinished.filter(
+    (node) => wasTakenDown(now, left, node) && (!lacksChange(node) || readState(now, node) === "stopped"),
+  );
+  const isComplete = (node: string): boolean =>
+    !lacksChange(node) && !lacksAfter(node) && (isBack(now, node) || wasStartedSince);
+  // Only a whole turn ends an open trial.
+  const isSpared = (node: string): boolean => halfway.includes(node) && !Object.hasOwn(trials, node);
+  const rolled = unfinished.filter((node) => !(isSpared(node) && isComplete(node)));
+  const later = rolled.filter((node) => !isSpared(node));
+
+  const taskNodes = halfway.filter((node) => lacksChange(node) || lacksAfter(node));
+  const isOnceDue = hasOnceAfter && later.length === 0 && lacksTask(now, work, "after", "");
+  const tasks = dropUnset({
+    whileDown: taskNodes.some(lacksChange) ? left.options.whileDown : "",
+    after: isOnceDue || taskNodes.some(lacksAfter) ? left.options.after : "",
+    taskNodes,
+  }) as Partial<PlanOptions>;
+  const starts = listStarts(now, { ...keepRestrictions(left.options), ...tasks, resumes: job });
+  if (rolled.length === 0) return isOnceDue ? starts : [];
+
+  // A node that another job has restarted since no longer needs a restart, and still lacks the task. Nor does a stopped one, which must come back.
+  const { ifNeeded, ...unconditional } = inheritOptions(left.options, job);
+  const isOwedTurn =
+    Boolean(ifNeeded) && rolled.some((node) => lacksChange(node) || lacksAfter(node) || !isBack(now, node));
+  const isUntouched = !left.hasFinishedTurn && rolled.length === left.turns.length && !isOwedTurn;
+  const options = {
+    ...unconditional,
+    ...(ifNeeded && !isOwedTurn && { ifNeeded }),
+    ...(!isUntouched && { nodes: rolled }),
+  };
+  const roll: Stage = { verb: "roll", clusters: [now.cluster.name], options };
+  const stages = later.length > 0 ? addAfterwards(starts, `the roll of ${listNames(later)}`) : starts;
+  const wouldStopAgain = rolled.some((node) => isSpared(node) && readState(now, node) !== "stopped");
+  const isOtherDown = now.nodes.some(({ node, isNow }) => isNow === "stopped" && !halfway.includes(node));
+  return wouldStopAgain || isOtherDown ? [...stages, roll] : [roll, ...stages];
+}
+
+function wasTakenDown({ definition }: ClusterNow, { progress, options }: WorkLeft, node: string): boolean {
+  const { done = [], isBack: hasReturned = false } = Object.hasOwn(progress, node) ? (progress[node] ?? {}) : {};
+  const stopped = goalOf(definition, "stop");
+  const hasReached = done.some(({ action, until }) => {
+    const { goal, ends } = definition.actions[action] ?? {};
+    return options.set?.withReboot ? ends === "reboot" : until === stopped || goal === stopped;
+  });
+  return hasReturned || hasReached;
+}
+
+function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
+  const { left, job, wasStartedSince } = work;
+  const nodes = now.nodes.flatMap(({ node }) => (left.options.without.includes(node) ? [] : node));
+  const isOwed = (moment: TaskMoment): boolean => nodes.some((node) => lacksTask(now, work, moment, node));
+  const restrictions = { ...keepRestrictions(left.options), resumes: job };
+  const isChangeable = nodes.every(
+    (node) => !lacksTask(now, work, "whileDown", node) || readState(now, node) === "stopped",
+  );
+  const options = {
+    ...inheritOptions(left.options, job),
+    // A node that a start has brought back since would run on while the others stop.
+    without: left.options.without.filter((node) => !wasStartedSince || readState(now, node) !== "up"),
+    ...(left.hasPassedCanary && { canary: false, noCanary: true }),
+  };
+  const restart: Stage = { verb: "restart", clusters: [now.cluster.name], options };
+  const needsStop = left.options.byTask ? isOwed("byTask") : !left.hasStopped || !isChangeable;
+  if (needsStop) {
+    const starts = listStarts(now, { ...restrictions, ...listHalfDoneTasks(now, job) });
+    const down = nodes.filter((node) => readState(now, node) !== "up");
+    // A canary comes back only among nodes that run, and a tool need not start what it finds stopped.
+    const isToolUntried = options.byTask && listFailedTasks(now, job).length === 0;
+    const isTooFew = isToolUntried ? down.length > 0 : options.canary && down.length > 1;
+    const needsOthers = isTooFew && nodes.some((node) => readState(now, node) !== "stopped");
+    const first = addAfterwards(starts, "the restart");
+    return [...(needsOthers ? [...first, restart] : [restart, ...first]), ...listNewTrials(now, restrictions)];
+  }
+  const tasks = dropUnset({
+    whileDown: isOwed("whileDown") ? left.options.whileDown : "",
+    after: isOwed("after") ? left.options.after : "",
+    taskNodes: nodes.filter((node) => lacksTask(now, work, "whileDown", node) || lacksTask(now, work, "after", node)),
+  }) as Partial<PlanOptions>;
+  if (wasStartedSince && Object.keys(tasks).length === 0) return [];
+  const isTried = tasks.taskNodes?.length !== nodes.length;
+  const leader = wasStartedSince ? null : options.leader;
+  // Another restart would stop what has just come back.
+  const start: Stage = {
+    verb: "start",
+    clusters: [now.cluster.name],
+    options: { ...restrictions, ...tasks, ...keepParallel(left.options, tasks, isTried), leader },
+  };
+  return [start, ...listPartialStarts(now, start.options)];
+}
+
+/** A restart can try only one node again as its canary, and never the leader. A roll can try any. */
+function listNewTrials(now: ClusterNow, options: PlanOptions): Stage[] {
+  const nodes = Object.keys(listTrials(now));
+  if (nodes.length === 0 || partsOf(now.definition, "roll")[0] !== "roll") return [];
+  return [{ verb: "roll", clusters: [now.cluster.name], options: { ...options, nodes }, afterwards: "the restart" }];
+}
+
+/** The options with which a start first repeats the job's task on the stopped nodes where it is half done. */
+export function listHalfDoneTasks(now: ClusterNow, job: string): Partial<PlanOptions> {
+  const halfDone = listUnfinished(now, { kind: "half-changed" }).filter(
+    ({ change, attempt, nodes }) =>
+      change.job === job &&
+      change.moment === "whileDown" &&
+      !attempt.isUndo &&
+      // Of a task that only a host's ledger knows, the moment is a guess.
+      attempt.digest !== "" &&
+      nodes.every((node) => readState(now, node) === "stopped"),
+  );
+  const [first] = halfDone;
+  return first ? { whileDown: first.change.task, taskNodes: halfDone.map(({ node }) => node) } : {};
+}
+
+/** The starts that first repeat the job's half done task. Empty if it has none. */
+export function listRepairStarts(now: ClusterNow, options: PlanOptions, job: string): Stage[] {
+  const tasks = listHalfDoneTasks(now, job);
+  return tasks.whileDown ? listStarts(now, { ...keepRestrictions(options), ...tasks, resumes: job }) : [];
+}
+
+/** The tasks that have failed or were interrupted, with their nodes. */
+export const listFailedTasks = ({ facts }: ClusterNow, job: string): string[] => {
+  const failed = listApplied(facts.changes, job).filter(
+    ({ attempt }) => attempt.result !== "done" && !attempt.acceptedBy,
+  );
+  return [...Map.groupBy(failed, ({ change }) => change.task)].map(
+    ([task, same]) => `the task ${task} on ${listNames(same.map(({ node }) => node))}`,
+  );
+};

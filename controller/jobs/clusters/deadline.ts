@@ -1,0 +1,183 @@
+/** The policy of an order with a deadline: it takes shortcuts, gives up what is stuck and accounts for it. It never pauses by itself, and kills nothing. Pure. */
+
+import { inTwoUnits } from "../../../shared/duration-text.ts";
+import { shortenText } from "../../../shared/shorten-text.ts";
+import { capitalize } from "../../../shared/text.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import type { RunOutline, StopOutline } from "../../cluster/run/earlier/run-outline.ts";
+import { WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
+import type { Order, OrderStep, RunStep } from "../../store/jobs/order.ts";
+import { isPower, isRun, pickSteps } from "../../store/jobs/order.ts";
+import type { Deadline, OrderEventBody } from "../../store/jobs/order-events.ts";
+import { nameStep } from "../../store/jobs/order-events.ts";
+import { endOrder, isSettled, listInState, listReached } from "../../store/jobs/steps.ts";
+import type { OrderEffect, Policy, Situation } from "../engine/policy.ts";
+import { append } from "../engine/policy.ts";
+import type { ClusterTiming, Shortcut } from "./estimate-stop.ts";
+import { listOverriddenRules, mergeFlags, needsShortcuts } from "./estimate-stop.ts";
+import { cutWaitsShort, makeWay } from "./make-way.ts";
+
+/** However late it is, a step may be stuck for so long: elections end and agents reconnect. */
+const PATIENCE_MS = 30_000;
+/** A stop that was never measured is not taken for stuck before this. */
+const UNMEASURED_STOP_MS = 120_000;
+
+/** The order's steps and its log have the whole reason. */
+const REASON_CHARACTERS = 300;
+
+export const DEADLINE_POLICY: Partial<Policy> = {
+  decisions: [cutWaitsShort, makeWay, decideDeadline],
+  persists: true,
+  block: (_, step, { why }) => giveUp(step, why),
+  // A late start is still wanted.
+  answerGap: (order, reason) =>
+    order.verb === "stop" ? [endOrder(order, "failed", `Given up, because ${reason}. ${writeAccount(order)[1]}`)] : [],
+  describeAbort: (order) => `. ${writeAccount(order)[1]}`,
+  conclude: writeAccount,
+};
+
+/** `isShort`: whether time is short. Shortcuts that override a rule do not depend on that. */
+export function applyShortcuts(
+  { withinMs: _, unattended, ...options }: PlanOptions,
+  timing: ClusterTiming | undefined,
+  isShort: boolean,
+): PlanOptions {
+  const shortcuts = timing?.shortcuts ?? [];
+  // The order's own sequence still puts dependents first, and the power goes whatever they do.
+  const implied = unattended && timing ? [WINDOW_RULE, "needed-by"] : [];
+  return {
+    ...options,
+    checks: "skip",
+    overrides: [...new Set([...options.overrides, ...implied, ...shortcuts.flatMap(({ overrides }) => overrides)])],
+    set: { ...(isShort && mergeFlags(shortcuts)), ...options.set },
+  };
+}
+
+/** Whether time is short for a run that begins now. */
+export function isTimeShort({ options }: Order, { atMs, clusters }: Deadline, step: RunStep, wallMs: number): boolean {
+  const timing = clusters[step.cluster];
+  const neededMs = (timing?.fullMs ?? 0) + (timing?.afterMs ?? 0);
+  return needsShortcuts(timing, options.withinMs ?? 0) || neededMs > atMs - wallMs || step.runs.length > 0;
+}
+
+/** One step at a time, because giving it up may give up those that follow. */
+export function decideDeadline(order: Order, situation: Situation): OrderEffect[] {
+  const { deadline, life, steps } = order;
+  if (!deadline || life.is !== "running") return [];
+  for (const step of steps) {
+    const event = judgeStep(order, deadline, step, situation);
+    if (event) return [append(event), { do: "decide-again" }];
+  }
+  return [];
+}
+
+function judgeStep(order: Order, deadline: Deadline, step: OrderStep, situation: Situation): OrderEventBody | null {
+  const { state, work } = step;
+  const { wallMs } = situation;
+  if (state === "broken" && work?.life.is === "ended") return giveUp(step, work.life.verdict);
+  // A power-off checks its own nodes, and a start its own hosts.
+  if (step.kind !== "run" || isSettled(step)) return null;
+  const lost = pickSteps(order, step.after)
+    .filter(isRun)
+    .find((one) => one.state === "given-up" && !mayOvertake(order, one));
+  if (state === "ahead" && lost) return giveUp(step, `${lost.cluster} is not ${nameGoal(order)}`);
+  const stuck = findStuck(step, wallMs);
+  if (stuck && wallMs >= deadline.atMs && !awaitsOtherRun(step, situation)) return giveUp(step, stuck);
+  const reason = stuck ?? findOverrun(step.work, deadline.clusters[step.cluster], wallMs);
+  return reason && mustOvertake(order, deadline, step, wallMs)
+    ? { type: "order-overtook", step: step.index, reason }
+    : null;
+}
+
+const giveUp = ({ index }: OrderStep, reason: string): OrderEventBody => ({
+  type: "order-gave-up",
+  step: index,
+  reason,
+});
+const nameGoal = ({ verb }: Order): string => (verb === "stop" ? "stopped" : "up");
+
+/** At the last moment at which the rest still fits; at half-time if that is unknown. */
+function mustOvertake(order: Order, { clusters, atMs }: Deadline, step: RunStep, wallMs: number): boolean {
+  const afterMs = clusters[step.cluster]?.afterMs ?? null;
+  const neededMs = afterMs === null ? (order.options.withinMs ?? 0) / 2 : afterMs + PATIENCE_MS;
+  const isAwaited = !step.isOvertaken && order.steps.some((one) => isRun(one) && one.after.includes(step.index));
+  return isAwaited && mayOvertake(order, step) && wallMs >= atMs - neededMs;
+}
+
+/** Whether the clusters that this one needs may stop under it, rather than lose their power while they run. */
+const mayOvertake = ({ options: { unattended, overrides } }: Order, { verb, cluster }: RunStep): boolean =>
+  verb === "stop" && (unattended || overrides.includes("needed-by") || overrides.includes(`needed-by:${cluster}`));
+
+function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
+  const isLong = (sinceMs: number) => Math.abs(wallMs - sinceMs) >= PATIENCE_MS;
+  if (!work) return waiting && isLong(waiting.sinceMs) ? waiting.reason : null;
+  const { id, life, pauses } = work;
+  if (life.is === "paused" && (pauses > 1 || isLong(life.atMs))) return `${id} is paused: ${life.reason}`;
+  return life.is === "aborting" && isLong(life.atMs)
+    ? `${id} was aborted by ${life.who}, and a command still runs`
+    : null;
+}
+
+/** A run that makes progress is not given up, whether it is the step's own or one that the step waits for. */
+function awaitsOtherRun({ verb, cluster, work }: RunStep, { findLastRun, wallMs }: Situation): boolean {
+  const run = verb === "stop" && !work ? findLastRun(cluster) : null;
+  if (!run) return false;
+  // The step needs a moment to abort any run but a running stop, and to plan its own.
+  return run.life.is === "running" || run.life.is === "paused" || Math.abs(wallMs - run.life.atMs) < PATIENCE_MS;
+}
+
+function findOverrun(run: RunOutline | null, timing: ClusterTiming | undefined, wallMs: number): string | null {
+  const usualMs = timing?.fullMs ?? timing?.shortestMs ?? null;
+  const limitMs = usualMs === null ? UNMEASURED_STOP_MS : 1.5 * usualMs + PATIENCE_MS;
+  if (!run || wallMs - run.startedAtMs < limitMs) return null;
+  return `${run.id} has not ended after ${inTwoUnits(wallMs - run.startedAtMs)}`;
+}
+
+/** What reached its goal, what did not and why, and at what cost. */
+function writeAccount(order: Order): ReturnType<Policy["conclude"]> {
+  const { deadline, verb, options, steps } = order;
+  const goal = nameGoal(order);
+  const missed = deadline?.unread.map((name) => `${name} (its file or definition cannot be read)`) ?? [];
+  const partly: string[] = [];
+  const shortcuts: string[] = [];
+  const undone = steps.filter(isPower).flatMap((step) => (step.state === "done" || step.leftOn ? [] : nameStep(step)));
+  for (const step of steps.filter(isRun)) {
+    const { cluster, state, work } = step;
+    if (state === "done") {
+      const unverified = work?.stop?.unverified ?? [];
+      if (unverified.length > 0) partly.push(`${cluster} (${unverified.join(", ")})`);
+      const taken = deadline?.clusters[cluster]?.shortcuts.filter((shortcut) => wasTaken(shortcut, work?.stop)) ?? [];
+      shortcuts.push(...taken.map(({ name, cost }) => `${cluster} ${name} (${cost})`));
+    } else missed.push(`${cluster} (${shorten(explainMiss(step))})`);
+  }
+  const isComplete = missed.length + partly.length + undone.length === 0;
+  const ends = listInState(order, "done").map(({ work }) => (work?.life.is === "ended" ? work.life.atMs : 0));
+  const spareMs = (deadline?.atMs ?? 0) - Math.max(order.startedAtMs, ...ends);
+  const margin = `${inTwoUnits(Math.abs(spareMs))} ${spareMs < 0 ? "AFTER" : "before"} the deadline of ${inTwoUnits(options.withinMs ?? 0)}`;
+  const list = (title: string, items: readonly string[]) => (items.length > 0 ? [`${title}: ${items.join(", ")}`] : []);
+  const parts = [
+    ...list(capitalize(goal), listReached(order)),
+    ...list("Left out", verb === "start" ? options.without : []),
+    ...list("Stopped except for nodes that are NOT VERIFIED", partly),
+    ...list(`NOT ${goal.toUpperCase()}`, missed),
+    ...list("NOT DONE", undone),
+    ...list("Shortcuts taken", shortcuts),
+    ...(verb === "stop" && (isComplete || spareMs < 0) ? [`Ended ${margin}`] : []),
+  ];
+  return [isComplete ? "done" : "failed", parts.join(". ")];
+}
+
+function wasTaken(shortcut: Shortcut, stop: StopOutline | undefined): boolean {
+  const rules = listOverriddenRules(shortcut);
+  if (rules.length > 0) return rules.some((rule) => stop?.overridden.includes(rule));
+  return Object.entries(shortcut.set).every(([flag, value]) => stop?.flags[flag] === value);
+}
+
+function explainMiss({ state, skipped, givenUp = "", work }: RunStep): string {
+  if (state === "given-up") return givenUp;
+  if (state === "skipped") return `skipped: ${skipped}`;
+  if (!work) return "its step has not begun";
+  return work.life.is === "ended" ? work.life.verdict : `${work.id} is still ${work.life.is}`;
+}
+
+const shorten = (text: string): string => shortenText(text, REASON_CHARACTERS);

@@ -1,0 +1,130 @@
+/** Tries to begin one step of an order as often as its policy allows, and says what stands in the way. */
+
+import type { Clock } from "../../../shared/clock.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { describeError } from "../../../shared/text.ts";
+import type { Refusal } from "../../cluster/plan/plan-types.ts";
+import { readPauseRule } from "../../cluster/run/model/pause-reasons.ts";
+import type { OrderStep } from "../../store/jobs/order.ts";
+import type { OrderEventBody } from "../../store/jobs/order-events.ts";
+import type { Obstacle } from "../../store/jobs/steps.ts";
+import type { Policy } from "./policy.ts";
+
+/** Between attempts: longer than a slow probe takes. */
+const AGAIN_MS = 5_000;
+/** A probe may hang for minutes. The other clusters wait so long for it. Real time. */
+export const PLANNED_WITHIN_MS = 15_000;
+/** A silent host has a refusal for each rule and node. */
+const MOST_REFUSALS = 3;
+/** Errors that say nothing about the step: the next leader will begin it. */
+const NOT_OURS: readonly string[] = ["not-leader", "lease-lost"];
+
+/** Without a refusal or an event, its run has begun. */
+export interface Attempt {
+  readonly refused: readonly Refusal[];
+  /** What the order records next. */
+  readonly event?: OrderEventBody;
+}
+
+export interface AttemptClocks {
+  readonly clock: Pick<Clock, "wall" | "sleep">;
+  /** Real time, even in a rehearsal. */
+  readonly technical: Pick<Clock, "sleep">;
+  readonly signal: AbortSignal;
+}
+
+interface Beginning {
+  readonly step: number;
+  /** By step of this order: the codes behind the wait that was last journalled. */
+  readonly causes: Map<number, string>;
+  readonly attempt: () => Promise<Attempt>;
+  /** False once somebody has paused or ended the order. */
+  readonly isWanted: () => boolean;
+  /** Journals why the step waits. An empty reason ends the wait. */
+  readonly recordWait: (reason: string) => Promise<void>;
+}
+
+/** Null if the step has begun, or if a later turn or the next leader tries again. */
+export const beginStep = (
+  clocks: AttemptClocks,
+  policy: Policy,
+  step: OrderStep,
+  beginning: Beginning,
+): Promise<Obstacle | null> =>
+  policy.persists && step.kind === "run"
+    ? attemptOnce(clocks, step, beginning)
+    : attemptRepeatedly(clocks, policy, beginning);
+
+async function attemptRepeatedly(
+  { clock, signal }: AttemptClocks,
+  { countTries }: Policy,
+  { attempt, isWanted }: Beginning,
+): Promise<Obstacle | null> {
+  try {
+    for (let tries = 1; !signal.aborted; tries += 1) {
+      const { refused } = await attempt();
+      if (!refused[0]) break;
+      const rule = readPauseRule(refused[0].rule);
+      if (tries >= countTries(rule) || !isWanted()) return { rule, why: describeRefusals(refused) };
+      await clock.sleep(AGAIN_MS, signal).catch(() => undefined);
+    }
+    return null;
+  } catch (error) {
+    if (!(error instanceof MusterError)) throw error;
+    return NOT_OURS.includes(error.code) ? null : { rule: readPauseRule(error.code), why: error.message };
+  }
+}
+
+/** The order's next turn makes another attempt, until the step is given up. */
+async function attemptOnce(
+  { clock, technical, signal }: AttemptClocks,
+  { waiting }: OrderStep,
+  { attempt, recordWait, causes, step: key }: Beginning,
+): Promise<null> {
+  let recorded = waiting?.reason ?? "";
+  /** `cause`: equal for reasons that differ only in ages and lags, which change at every attempt. */
+  const report = async (reason: string, cause = reason): Promise<void> => {
+    if (signal.aborted || reason === recorded || (recorded !== "" && cause === causes.get(key))) return;
+    recorded = reason;
+    if (reason === "") causes.delete(key);
+    else causes.set(key, cause);
+    await recordWait(reason);
+  };
+  try {
+    const attempting = attempt();
+    if (!waiting && !(await awaitWithin(attempting, PLANNED_WITHIN_MS, technical)))
+      await report("its probes have not answered yet");
+    const { refused } = await attempting;
+    await report(describeRefusals(refused), refused.map(({ rule, override }) => override ?? rule).join());
+    if (refused.length > 0) await clock.sleep(AGAIN_MS, signal).catch(() => undefined);
+  } catch (error) {
+    if (!(error instanceof MusterError && NOT_OURS.includes(error.code))) await report(describeError(error));
+  }
+  return null;
+}
+
+export function describeRefusals(refused: readonly Refusal[]): string {
+  const shown = refused
+    .slice(0, MOST_REFUSALS)
+    .map(({ rule, message, passesWhen }) => `${rule}: ${message.replace(/\.$/, "")}. Passes when ${passesWhen}`);
+  const more = refused.length - shown.length;
+  return [...shown, ...(more > 0 ? [`Its plan lists ${more} more`] : [])].join(". ");
+}
+
+/** A refusal that no override lifts. */
+export const refuse = (rule: string, message: string, passesWhen: string): Refusal => ({
+  rule,
+  message,
+  passesWhen,
+  override: null,
+});
+
+/** Null if the work takes longer. It goes on. */
+export async function awaitWithin<T>(work: Promise<T>, ms: number, clock: Pick<Clock, "sleep">): Promise<T | null> {
+  const ended = new AbortController();
+  try {
+    return await Promise.race([work, clock.sleep(ms, ended.signal).then(() => null)]);
+  } finally {
+    ended.abort();
+  }
+}

@@ -1,0 +1,69 @@
+/** Validates what operators ask of an order, and returns the event to record. Pure. */
+
+import { MusterError } from "../../../shared/errors.ts";
+import type { Order, OrderStep } from "../../store/jobs/order.ts";
+import { isPower, pickSteps } from "../../store/jobs/order.ts";
+import type { OrderEventBody, OrderPauseRule } from "../../store/jobs/order-events.ts";
+import { endOrder, listInState, mayCutPower, nameSubject } from "../../store/jobs/steps.ts";
+import { selectPolicy } from "./select-policy.ts";
+
+export type OperatorOrderRequest =
+  /** `rule`: Muster itself pauses the order. */
+  | { readonly do: "pause"; readonly who: string; readonly reason: string; readonly rule?: OrderPauseRule }
+  | { readonly do: "resume"; readonly who: string; readonly reason?: string }
+  | { readonly do: "retry"; readonly who: string; readonly cluster: string }
+  | { readonly do: "skip" | "hard-off"; readonly who: string; readonly cluster: string; readonly reason: string }
+  | { readonly do: "abort"; readonly who: string; readonly reason: string };
+
+/** Null if there is nothing to do. Throws wrong-run-state, not-found. */
+export function validateOrderRequest(order: Order, request: OperatorOrderRequest): OrderEventBody | null {
+  const { id, life, steps } = order;
+  const { who } = request;
+  if (life.is === "ended") throw new MusterError("wrong-run-state", `${id} has ended: ${life.how}`);
+  switch (request.do) {
+    case "pause": {
+      if (life.is === "paused") return null;
+      if (request.rule) return { type: "order-paused", rule: request.rule, reason: request.reason, step: null };
+      const reason = `${who} asked for the pause${request.reason === "" ? "" : `: ${request.reason}`}`;
+      return { type: "order-paused", rule: "asked", reason, step: null, who, said: request.reason };
+    }
+    case "resume": {
+      const anew = listInState(order, "broken").flatMap(({ work }) => work?.id ?? []);
+      return life.is === "running"
+        ? null
+        : { type: "order-resumed", who, anew, ...(request.reason && { reason: request.reason }) };
+    }
+    case "retry": {
+      const failed =
+        life.is === "paused" ? [...listInState(order, "broken"), ...pickSteps(order, [life.step ?? -1])] : [];
+      const isNamed = (step: OrderStep): boolean => [nameSubject(step), step.host].includes(request.cluster);
+      if (!failed.some((step) => isNamed(step) && step.state !== "open"))
+        throw new MusterError(
+          "wrong-run-state",
+          `${id} has no failed step of ${request.cluster}; see: muster why ${id}`,
+        );
+      return validateOrderRequest(order, { do: "resume", who });
+    }
+    case "skip":
+      return {
+        type: "order-skipped",
+        who,
+        ...selectPolicy(order).skip(order, request.cluster),
+        reason: request.reason,
+      };
+    case "hard-off": {
+      const { cluster: host, reason } = request;
+      const step = steps.filter(isPower).find((one) => one.verb === "power-off" && one.host === host);
+      if (!step) throw new MusterError("not-found", `${id} powers off no host ${host}`);
+      if (mayCutPower(order, step)) return { type: "hard-off-asked", step: step.index, who, reason };
+      throw new MusterError(
+        "wrong-run-state",
+        `the power of ${host} is cut only in a pause of ${id}, if the host has a power device, its nodes were seen stopped, and its shutdown has not ended`,
+      );
+    }
+    case "abort": {
+      const reason = request.reason === "" ? "" : ` (${request.reason})`;
+      return endOrder(order, "aborted", `Aborted by ${who}${reason}${selectPolicy(order).describeAbort(order)}`);
+    }
+  }
+}

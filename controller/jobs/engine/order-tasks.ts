@@ -1,0 +1,75 @@
+/** Carries the tasks of an order from its plan to its runs, so that each runs the command that was approved. Pure. */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { hasTasks, TASK_MOMENTS } from "../../../shared/tasks.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { FOR_OTHER_CLUSTERS, NOTHING_TO_UNDO } from "../../cluster/plan/tasks/add-tasks.ts";
+import { listTaskNodes, narrowTask } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import type { LeftOutNode } from "../../cluster/run/model/run-tasks.ts";
+import { isRun, listRuns, type Order, type RunStep } from "../../store/jobs/order.ts";
+import { listInState } from "../../store/jobs/steps.ts";
+import type { PlannedOrder } from "./scope.ts";
+
+/** A task that is limited to some of the order's clusters leaves the others out. */
+export function pinTasks(planned: PlannedOrder, options: PlanOptions): PlannedOrder {
+  if (!hasTasks(options)) return planned;
+  const byCluster = new Map(planned.plans.map(({ cluster, tasks = [] }) => [cluster, tasks]));
+  const found = [...byCluster.values()].flat();
+  const isEachUsed =
+    found.length > 0 &&
+    TASK_MOMENTS.every((moment) => !options[moment] || found.some((task) => task.moment === moment));
+  const steps = planned.steps.map((step) => {
+    const tasks = byCluster
+      .get(step.cluster)
+      ?.map((task) => narrowTask(task, (node) => task.isOnce || (step.nodes?.includes(node) ?? true)));
+    return tasks ? { ...step, tasks } : step;
+  });
+  const plans = planned.plans.map((plan) => {
+    const excused = plan.refused.filter(
+      ({ rule }) => isEachUsed && (rule === FOR_OTHER_CLUSTERS || rule === NOTHING_TO_UNDO),
+    );
+    const notes = [...plan.notes, ...excused.map(({ message }) => `Left out for ${plan.cluster}: ${message}.`)];
+    return { ...plan, notes, refused: plan.refused.filter((one) => !excused.includes(one)) };
+  });
+  return { ...planned, steps, plans };
+}
+
+export function addTaskJob(
+  options: PlanOptions,
+  order: Order,
+  { tasks, cluster, index, nodes: turn }: RunStep,
+  declared: Cluster,
+): PlanOptions {
+  if (!tasks) return options;
+  const own = order.steps.filter(isRun).filter((step) => step.cluster === cluster);
+  const isLast = !own.some((step) => step.index > index && step.state === "ahead");
+  const perNode = own.flatMap((step) => step.tasks ?? []).filter(({ isOnce }) => !isOnce);
+  const skippedSteps = listInState(order, "skipped");
+  const leftOut = listLeftOut(order, cluster);
+  const isLeftOut = (node: string): boolean => leftOut.some((one) => one.node === node);
+  const skipped = declared.nodes.filter(
+    ({ name, host }) => isLeftOut(name) || skippedSteps.some((step) => step.host === host),
+  );
+  const taskJob = {
+    order: order.id,
+    approved: tasks.map((task) => narrowTask(task, (node) => task.isOnce || !isLeftOut(node))),
+    isLast,
+    nodes: [...new Set(perNode.flatMap(listTaskNodes))],
+    skipped: skipped.map(({ name }) => name),
+  };
+  if (!options.nodes?.length)
+    return { ...options, taskJob, without: [...options.without, ...leftOut.map(({ node }) => node)] };
+  // One that still runs is returned, which takes no command.
+  return {
+    ...options,
+    // A node that has been stopped or restarted since the plan needs no restart, and still lacks the task.
+    ...(options.ifNeeded && turn && { ifNeeded: false }),
+    taskJob,
+    nodes: options.nodes.filter((node) => !leftOut.some((one) => one.node === node && one.isDown)),
+  };
+}
+
+/** The nodes that a person has skipped at a task, in any run of the order. */
+export function listLeftOut(order: Order, cluster?: string): LeftOutNode[] {
+  return listRuns(order).flatMap((run) => ((cluster ?? run.cluster) === run.cluster && run.leftOut) || []);
+}

@@ -1,0 +1,135 @@
+/** Hands each step to the code of its kind, and keeps one delivery going for each open command, also for those of an earlier leader. */
+
+import { MusterError } from "../../../shared/errors.ts";
+import type { Logger } from "../../../shared/log.ts";
+import type { CommandDelivery } from "../../runtime/agents/command-delivery.ts";
+import { sendCommand } from "../../runtime/agents/command-delivery.ts";
+import type { PowerSetup } from "../../runtime/agents/power-devices.ts";
+import type { RunStarter } from "../../runtime/execution/run-starter.ts";
+import { mayCloseOrder } from "../../store/jobs/occupancy.ts";
+import type { HostCommand, Order } from "../../store/jobs/order.ts";
+import { findCommand, listOpenCommands } from "../../store/jobs/order.ts";
+import type { OrderEventBody } from "../../store/jobs/order-events.ts";
+import type { OrderContext } from "../hosts/inspect-hosts.ts";
+import { attemptCommand, followHostCommand } from "../patch/command-step.ts";
+import { attemptPowerOff, attemptPowerOn, followPowerOff, followPowerOn, holdCommand } from "../power/power-step.ts";
+import type { Attempt } from "./begin-step.ts";
+import { attemptRun } from "./run-step.ts";
+import { switchesPower } from "./scope.ts";
+
+/** Lets those who watch an order receive its end before the controller's host goes down. */
+const LAST_DELAY_MS = 1_000;
+/** From its intent: a last power-off that has not been sent by then never is. */
+const LAST_WITHIN_MS = 15_000;
+
+const mayReachAgent = ({ action, life, last }: HostCommand): boolean =>
+  life.is === "running" && !last && !["power-on", "hard-off", "await-agent"].includes(action);
+
+interface StepRunnerDependencies extends OrderContext {
+  readonly starter: RunStarter;
+  readonly log: Logger;
+  readonly onLost: (reason: unknown) => void;
+}
+
+export class StepRunner {
+  readonly #dependencies: StepRunnerDependencies;
+  readonly #following = new Map<string, { readonly over: AbortController; readonly sendByMs: number }>();
+  /** Resolves when the next host may be switched on. */
+  #switching: Promise<unknown> = Promise.resolve();
+
+  constructor(dependencies: StepRunnerDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Checks a step, and begins its run or returns the event that begins it. Throws run-open, in-order, not-leader, and planning errors. */
+  attempt(order: Order, index: number): Promise<Attempt> {
+    const context = this.#dependencies;
+    const step = order.steps[index];
+    if (!step) throw new TypeError(`${order.id} has no step ${index}`);
+    if (step.kind === "run") return attemptRun(context, context.starter, order, step);
+    if (step.kind === "command") return attemptCommand(context, order, step);
+    return step.verb === "power-off"
+      ? attemptPowerOff(context, order, step)
+      : this.#stagger(attemptPowerOn(context, order, step));
+  }
+
+  /** Hosts are checked together, and switched on in the order of their steps. */
+  #stagger(checking: Promise<Attempt>): Promise<Attempt> {
+    const { clock, power, signal } = this.#dependencies;
+    const attempt = Promise.allSettled([checking, this.#switching]).then(() => checking);
+    this.#switching = attempt
+      .then(({ event }) =>
+        event && "action" in event && event.action === "power-on" ? clock.sleep(power.staggerMs, signal) : undefined,
+      )
+      .catch(() => undefined);
+    return attempt;
+  }
+
+  /** Does nothing if the command is followed already. After a failure, the next call begins again. */
+  follow(command: HostCommand, maySend: () => boolean, record: (end: OrderEventBody) => Promise<void>): void {
+    const { agents, technical: clock, log, onLost, power } = this.#dependencies;
+    const { id, host } = command;
+    if (this.#following.has(id)) return;
+    const over = new AbortController();
+    this.#following.set(id, { over, sendByMs: clock.now() + (maySend() ? LAST_WITHIN_MS : 0) });
+    const signal = AbortSignal.any([over.signal, this.#dependencies.signal]);
+    const delivery = { agents, host, id, signal, clock, onAway: () => undefined };
+    followCommand(delivery, power, command, maySend)
+      .then((end) => end && record(end))
+      .catch((err: unknown) => {
+        if (err instanceof MusterError && (err.code === "stale-epoch" || err.code === "other-journal")) onLost(err);
+        else log.error({ cmd: id, err }, "cannot follow a command");
+      })
+      .finally(() => {
+        over.abort();
+        this.#following.delete(id);
+      });
+  }
+
+  /** The order has ended: its agents start none of its commands any more, and may forget those that have ended. */
+  close(order: Order): void {
+    const { agents, orderRegistry, log } = this.#dependencies;
+    const { id, steps, life } = order;
+    const last = life.is === "ended" && life.how !== "aborted" ? listOpenCommands(order).filter((one) => one.last) : [];
+    for (const command of last)
+      this.#sendLast(command).catch((err: unknown) => log.error({ cmd: command.id, err }, "cannot power off"));
+    for (const [command, { over }] of this.#following) if (command.startsWith(`${id}/`)) over.abort();
+    const warn = (host: string) => (err: unknown) => log.warn({ host, order: id, err }, "cannot close a job");
+    const issued = steps.flatMap((step) => findCommand(step) ?? []).sort((a, b) => a.startedAtMs - b.startedAtMs);
+    const others = orderRegistry.readSituation().openOrders.filter((one) => one.id !== id);
+    for (const [host, own] of Map.groupBy(issued, (one) => one.host)) {
+      // Settling also keeps a command that is still on its way from starting.
+      const open = own.flatMap((one) => (mayReachAgent(one) ? one.id : []));
+      if (!switchesPower(order.options) && mayCloseOrder(others, id, host)) agents.closeRun(host, id).catch(warn(host));
+      else if (open.length > 0) agents.settle(host, open).catch(warn(host));
+    }
+  }
+
+  /** Only the process that issued it can send it, so it never fires after a restart. Its result goes to the log alone. */
+  async #sendLast({ id, host, action, boot }: HostCommand): Promise<void> {
+    const { agents, technical: clock, log } = this.#dependencies;
+    const sendByMs = this.#following.get(id)?.sendByMs ?? 0;
+    const over = new AbortController();
+    const signal = AbortSignal.any([over.signal, this.#dependencies.signal]);
+    await clock.sleep(LAST_DELAY_MS, signal);
+    const delivery = { agents, host, id, signal, clock, onAway: () => undefined };
+    const sending = sendCommand(delivery, { node: {}, action, parameters: { boot } }, () => clock.now() < sendByMs);
+    const outcome = await Promise.race([sending, clock.sleep(LAST_WITHIN_MS, signal).catch(() => null)]).finally(() =>
+      over.abort(),
+    );
+    log.warn({ cmd: id, host, ...outcome }, "power-off of a host that Muster depends on");
+  }
+}
+
+function followCommand(
+  delivery: CommandDelivery,
+  { devices }: PowerSetup,
+  command: HostCommand,
+  maySend: () => boolean,
+) {
+  const { action, last } = command;
+  if (last) return holdCommand(delivery, command, maySend);
+  if (action === "power-off" || action === "hard-off") return followPowerOff(delivery, devices, command, maySend);
+  if (action === "power-on" || action === "await-agent") return followPowerOn(delivery, devices, command, maySend);
+  return followHostCommand(delivery, command, maySend);
+}

@@ -1,0 +1,106 @@
+/** Keeps the units of stopped nodes from starting when Muster reboots their host or powers it off. Muster's next start of a node lifts its hold. */
+
+import { nameBootHold } from "../../../shared/boot-holds.ts";
+import { type Cluster, type ClusterNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
+import { memoizeLast } from "../../../shared/memoize-last.ts";
+import { describeError } from "../../../shared/text.ts";
+import type { Refusal } from "../../cluster/plan/plan-types.ts";
+import { NOT_HELD } from "../../cluster/run/tasks/shared-holds.ts";
+import { nodeMessage } from "../../runtime/agents/node-message.ts";
+import { type CommandStep, isRun, type Order, type PowerStep } from "../../store/jobs/order.ts";
+import { refuse } from "../engine/begin-step.ts";
+import { selectRunOptions } from "../engine/scope.ts";
+import type { OrderContext } from "./inspect-hosts.ts";
+
+/** By the units of an order, which stay the same object. Each request resolves to the reason of its failure. */
+const recallHolds = memoizeLast((_: Order["units"]) => ({
+  requests: new Map<string, Promise<string | null>>(),
+  placed: new Set<string>(),
+}));
+
+/** By host: why a boot may start one of these nodes although Muster holds their units. Hosts that can hold them are missing. */
+export async function findHoldObstacles(
+  { agents }: OrderContext,
+  { name: cluster }: Cluster,
+  nodes: readonly ClusterNode[],
+): Promise<Map<string, string>> {
+  const found = [...Map.groupBy(nodes, ({ host }) => host)].map(async ([host, own]) => {
+    const agent = await agents.describe(host, false, { tasks: [], cluster }).catch(() => null);
+    const unable = agent ? "a hold needs an upgraded agent with the runner systemd" : "its agent is silent";
+    const reasons = own.map(({ name }) => agent?.boots.find(({ node }) => node === name)?.obstacle ?? unable);
+    return [host, reasons.find(Boolean) ?? ""] as const;
+  });
+  return new Map((await Promise.all(found)).filter(([, why]) => why !== ""));
+}
+
+/** Right before the step's command. Empty once the agents have confirmed all holds that were planned for it. */
+export async function placeBootHolds(
+  context: OrderContext,
+  order: Order,
+  step: CommandStep | PowerStep,
+): Promise<Refusal[]> {
+  const placing = (step.holds ?? []).flatMap((name) => {
+    const { cluster } = context.clusters.get(name);
+    return listNodesToHold(context, order, step, cluster).map(async (node) => {
+      const why = await placeHold(context, order, step, cluster, node);
+      const isSkipped = order.steps.some(({ host, state }) => host === node.host && state === "skipped");
+      return why === null || (isSkipped && node.host !== step.host) ? [] : [`${node.host}: ${why}`];
+    });
+  });
+  const passesWhen = "that is corrected; or abort, and plan again";
+  return (await Promise.all(placing)).flat().map((message) => refuse(NOT_HELD, message, passesWhen));
+}
+
+/** A cluster that is down is held as a whole. Otherwise a power cut would start only the nodes that must come last. */
+function listNodesToHold(
+  { orderRegistry }: OrderContext,
+  order: Order,
+  step: CommandStep | PowerStep,
+  cluster: Cluster,
+): readonly ClusterNode[] {
+  const { observeNode, findPresence } = orderRegistry.readSituation();
+  const { without } = selectRunOptions(order, cluster);
+  const members = cluster.nodes.filter(({ name }) => !without.includes(name));
+  const isDrained = order.steps
+    .filter(isRun)
+    .some((one) => one.unit === step.unit && one.verb === "drain" && one.cluster === cluster.name);
+  if (isDrained && members.some(({ name }) => observeNode(cluster.name, name) !== "stopped"))
+    return listNodesOn(cluster, step.host);
+  return members.filter(
+    ({ name, host }) =>
+      host === step.host || (findPresence(host) === "present" && observeNode(cluster.name, name) !== "running"),
+  );
+}
+
+/** Resolves to the reason of a failure. The step's own host is always asked, and the others once for each stop. */
+function placeHold(
+  { holds, clusters, observations }: OrderContext,
+  order: Order,
+  step: CommandStep | PowerStep,
+  cluster: Cluster,
+  node: ClusterNode,
+): Promise<string | null> {
+  const stop = order.steps
+    .filter(isRun)
+    .findLast((one) => one.cluster === cluster.name && one.index < step.index && one.work);
+  const id = nameBootHold(
+    stop?.work?.id ?? `${cluster.name}.0`,
+    node.name,
+    step.kind === "power" ? "power-off" : "reboot",
+  );
+  const { requests, placed } = recallHolds(order.units);
+  const isPlaced = placed.has(id) || observations.agents.get(node.host)?.heartbeat.holds?.includes(id);
+  if (isPlaced && node.host !== step.host) return Promise.resolve(null);
+  const ask = async (): Promise<null> => {
+    await holds.place({ id, host: node.host, node: nodeMessage(cluster, clusters.get(cluster.name).definition, node) });
+    placed.add(id);
+    return null;
+  };
+  const request =
+    requests.get(id) ??
+    ask()
+      .catch(describeError)
+      .finally(() => requests.delete(id));
+  requests.set(id, request);
+  return request;
+}

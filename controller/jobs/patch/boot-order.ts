@@ -1,0 +1,166 @@
+/** Finds out whether a host may boot now, although a unit that Muster does not hold may start a node there. Changes nothing. */
+
+import { findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
+import { judgeMove, type MemberState } from "../../cluster/interlock/interlock.ts";
+import { chooseResponse } from "../../cluster/interlock/responses.ts";
+import { findObservedBoot } from "../../cluster/observations/observation-store.ts";
+import type { Refusal } from "../../cluster/plan/plan-types.ts";
+import { arrangeCluster, hasLeftCluster } from "../../cluster/plan/walk/members.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import type { CommandStep, Order, PowerStep } from "../../store/jobs/order.ts";
+import { isPower, isRun, pickSteps } from "../../store/jobs/order.ts";
+import type { BootGate } from "../../store/jobs/order-events.ts";
+import { refuse } from "../engine/begin-step.ts";
+import { selectRunOptions } from "../engine/scope.ts";
+import type { OrderContext } from "../hosts/inspect-hosts.ts";
+import { OWN_START_MS } from "../power/autostart/autostart-view.ts";
+import { REBOOT_ORDER } from "./describe-outage.ts";
+import { STILL_STARTING } from "./policy.ts";
+
+/** Right before every reboot of a patch, and before every power-on. */
+export async function checkBootOrder(
+  context: OrderContext,
+  order: Order,
+  step: CommandStep | PowerStep,
+): Promise<Refusal[]> {
+  const checks = listUnheldClusters(context, step).map((cluster) =>
+    step.kind === "power"
+      ? refuseEarlyPowerOn(context, order, step, cluster)
+      : refuseEarlyReboot(context, order, step, cluster),
+  );
+  return (await Promise.all(checks)).flat();
+}
+
+/** Those with a node on the host that its boot may start. A host that is off has reported its holds before. */
+function listUnheldClusters({ clusters, holds }: OrderContext, step: CommandStep | PowerStep): string[] {
+  return clusters.all().flatMap(({ cluster }) => {
+    const unheld = listNodesOn(cluster, step.host).filter(
+      (node) => step.kind !== "power" || !holds.isHeldAtBoot(cluster.name, node),
+    );
+    return unheld.length > 0 && !step.holds?.includes(cluster.name) ? cluster.name : [];
+  });
+}
+
+async function refuseEarlyReboot(
+  context: OrderContext,
+  order: Order,
+  step: CommandStep,
+  cluster: string,
+): Promise<Refusal[]> {
+  const gates = step.gates?.filter((gate) => gate.cluster === cluster) ?? [];
+  const waits = await Promise.all(gates.map((gate) => checkGate(context, order, gate)));
+  const refused = [...waits.flat(), ...(await refuseEnabledUnits(context, order, step, cluster))];
+  return refused.length > 0 ? refused : await askInterlock(context, order, step, cluster);
+}
+
+/** With an enabled unit, the reboot is a start of the host's nodes. */
+async function askInterlock(context: OrderContext, order: Order, step: CommandStep, name: string): Promise<Refusal[]> {
+  const { overrides, whileDown } = order.options;
+  // A task holds the unit until Muster starts the node.
+  if (overrides.includes(REBOOT_ORDER) || whileDown) return [];
+  const isOutage = order.steps.some((one) => isRun(one) && one.verb === "stop" && one.cluster === name);
+  if (!isOutage || !(await readUnitStates(context, name, step.host)).includes("enabled")) return [];
+  const known = { ...context.clusters.get(name), facts: context.facts(name) };
+  const boundNodes = Object.fromEntries(Object.entries(known.facts.bindings).map(([role, { node }]) => [role, node]));
+  const arranged = arrangeCluster(known, boundNodes);
+  const states = new Map<string, MemberState>();
+  const own = listNodesOn(known.cluster, step.host).map((node) => node.name);
+  const place = Math.max(...own.map((node) => arranged.places.start.get(node) ?? 0));
+  for (const { members, gate } of arranged.tiers.start.slice(0, place)) {
+    const hosts = members.flatMap((member) => findNode(known.cluster, member.name)?.host ?? []);
+    for (const { node, isNow } of await context.planner.observeNodes(name, hosts, gate))
+      if (members.some((member) => member.name === node)) states.set(node, MEMBER_STATES[isNow] ?? "running");
+  }
+  const members = {
+    readState: (node: string): MemberState => states.get(node) ?? "unknown",
+    hasLeft: (node: string): boolean => hasLeftCluster(known, arranged, node),
+    hasHad: (): boolean => false,
+  };
+  const { without } = selectRunOptions(order, known.cluster);
+  const [verdict] = own
+    .flatMap((node) => judgeMove(arranged, members, node, "start"))
+    .filter(({ by }) => !own.includes(by))
+    .filter((one) => chooseResponse(one, without.includes(one.by) ? "left-out" : "unplanned") === "override");
+  if (!verdict) return [];
+  const { node, by, risk } = verdict;
+  const message = `the unit of ${node} is enabled and cannot be held, and ${by} is not ready: ${risk.says}`;
+  const rule = members.readState(by) === "running" ? STILL_STARTING : "starts-at-boot";
+  return [refuse(rule, message, `${by} is ready, or the unit of ${node} is disabled`)];
+}
+
+const MEMBER_STATES: Readonly<Record<string, MemberState>> = { up: "up", stopped: "down", unknown: "unknown" };
+
+/** Only orders of earlier releases reboot in no order without a hold. The patch may have enabled a unit. */
+async function refuseEnabledUnits(
+  context: OrderContext,
+  { steps }: Order,
+  { needsDisabledUnits, unit, host }: CommandStep,
+  cluster: string,
+): Promise<Refusal[]> {
+  const isStopped = steps
+    .filter(isRun)
+    .some((one) => one.unit === unit && one.verb === "stop" && one.cluster === cluster);
+  if (!needsDisabledUnits || !isStopped) return [];
+  const states = await readUnitStates(context, cluster, host);
+  if (states.length > 0 && states.every((state) => state === "disabled")) return [];
+  const message = `the units of ${cluster} on ${host} are no longer seen disabled, and the hosts reboot in no order`;
+  return [refuse("starts-at-boot", message, "they are disabled again; or abort and resume")];
+}
+
+/** The state of each unit that may start a node of the cluster there. Empty if they cannot be read. */
+async function readUnitStates({ agents }: OrderContext, cluster: string, host: string): Promise<string[]> {
+  const facts = await agents.hostFacts(host).catch(() => null);
+  return facts?.bootUnits.flatMap((unit) => (unit.cluster === cluster ? unit.state : [])) ?? [];
+}
+
+/** Nodes that start at boot must reach what the start waits for. An agent may be back before its host's unit has begun. */
+async function checkGate(context: OrderContext, order: Order, { cluster, hosts, until }: BootGate): Promise<Refusal[]> {
+  const rebooted = new Set(
+    order.steps.flatMap(({ verb, state, host }) => (verb === "reboot" && state === "done" ? host : [])),
+  );
+  const nodes = await context.planner.observeNodes(cluster, hosts, until);
+  const late = nodes.map(async ({ node, host, isNow }) => {
+    if (isNow !== "stopped") return isNow === "up" ? [] : node;
+    // A task holds the unit until Muster starts the node.
+    if (!rebooted.has(host) || order.options.whileDown) return [];
+    return (await readUnitStates(context, cluster, host)).includes("enabled") ? node : [];
+  });
+  const names = (await Promise.all(late)).flat();
+  if (names.length === 0) return [];
+  const message = `${listed(names)} of ${cluster} may start at boot, and is not ${until} yet`;
+  return [refuse(STILL_STARTING, message, `it is ${until}, or stopped with its unit disabled`)];
+}
+
+/** Waits for the unsettled nodes on earlier hosts, if the product must start in order even at boot. */
+async function refuseEarlyPowerOn(
+  { clusters, planner }: OrderContext,
+  order: Order,
+  { after }: PowerStep,
+  cluster: string,
+): Promise<Refusal[]> {
+  const { start } = clusters.get(cluster).definition.procedures;
+  if (start && "adopts" in start && start.adopts) return [];
+  const earlier = pickSteps(order, after)
+    .filter(isPower)
+    .flatMap((one) => (one.known?.power === "on" ? one.host : []));
+  const starting = (await planner.observeNodes(cluster, earlier))
+    .filter(({ isNow }) => isNow !== "up" && isNow !== "stopped")
+    .map(({ node, isNow }) =>
+      isNow === "unknown"
+        ? `unknown whether ${node} is starting at boot`
+        : `${node} started at boot, and is not up yet`,
+    );
+  return starting.length > 0 ? [refuse(STILL_STARTING, starting.join("; "), "it is up, or stopped")] : [];
+}
+
+/** After a boot, the agent may answer before a unit starts its node. `probedMs`: when the probes of its nodes began. */
+export function refuseFreshBoot({ clusters, observations }: OrderContext, host: string, probedMs: number): Refusal[] {
+  const boots = clusters
+    .all()
+    .flatMap(({ cluster }) =>
+      listNodesOn(cluster, host).flatMap(({ name }) => findObservedBoot(observations, cluster.name, name) ?? []),
+    );
+  if (boots.every(({ sinceMs }) => probedMs - sinceMs >= OWN_START_MS)) return [];
+  const message = `${host} may have just booted, so a unit may still start its nodes`;
+  return [refuse(STILL_STARTING, message, `they stay stopped for ${OWN_START_MS / 1_000} s`)];
+}

@@ -1,0 +1,109 @@
+/** Says how the hosts of an outage take their turns, and whether a reboot may start a node. Pure. */
+
+import { describeSaving } from "../../cluster/plan/describe-saving.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { resolveRollout } from "../../cluster/plan/rollout/rollout.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import { listUnits, readSteps } from "../../store/jobs/order.ts";
+import type { PlannedStep, StepVerb } from "../../store/jobs/order-events.ts";
+import { type PastOrders, readStepHistory } from "../../store/jobs/past-orders.ts";
+import { isHeld, type PatchedCluster, type PatchLayout, sequencePatch } from "./sequence-patch.ts";
+
+/** The override by which a person says that no node of an outage starts at boot. */
+export const REBOOT_ORDER = "reboot-order";
+
+interface OutageLines {
+  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** By cluster. */
+export function describeOutages(
+  layout: PatchLayout,
+  steps: readonly PlannedStep[],
+  options: PlanOptions,
+  past: PastOrders,
+): Map<string, OutageLines> {
+  const outages = layout.clusters.filter(({ mode }) => mode === "outage");
+  const widest = options.parallel || outages.length === 0 ? [] : sequencePatch({ ...layout, parallel: Infinity });
+  const read = readSteps(steps);
+  const findUsualMs = readStepHistory(past, listUnits(read));
+  return new Map(
+    outages.map((outage) => {
+      const own = listCommands(outage, steps);
+      const patch = read.find(({ verb, unit }) => verb === "patch" && unit === own[0]?.unit);
+      const saving = describeSaving(
+        "patch",
+        groupByWave(listCommands(outage, widest), "patch"),
+        patch ? findUsualMs(patch) : null,
+      );
+      const notes = [...saving, ...describeReboots(outage, own, options)];
+      return [outage.cluster.name, { warnings: warnOfOutage(outage, own, options), notes }];
+    }),
+  );
+}
+
+function listCommands({ cluster }: PatchedCluster, steps: readonly PlannedStep[]): PlannedStep[] {
+  const unit = steps.find((step) => step.cluster === cluster.name && step.verb === "start")?.unit;
+  return steps.filter((step) => step.unit === unit && step.cluster === "");
+}
+
+function warnOfOutage(
+  { cluster, isHalfBooted }: PatchedCluster,
+  steps: readonly PlannedStep[],
+  options: PlanOptions,
+): string[] {
+  const atOnce = Math.min(options.parallel ?? 1, countWidest(groupByWave(steps, "patch")));
+  const pace = atOnce > 1 ? `up to ${atOnce} at once` : "one after the other";
+  const outage = `OUTAGE: this patch ${isHalfBooted ? "continues that of" : "will stop"} ${cluster.name}. It will serve nothing until all its hosts are patched, ${pace}.`;
+  const untried = "in an outage, every host is patched before any start is tried.";
+  const first = steps.find(({ triesOneFirst }) => triesOneFirst)?.host;
+  if (first) return [outage, `${first} goes first, alone. That tries only its commands: ${untried}`];
+  const { canary, soakMs } = resolveRollout(cluster, options);
+  return canary || soakMs > 0 ? [outage, `NO CANARY and no soak for ${cluster.name}: ${untried}`] : [outage];
+}
+
+/** What a reboot does to the cluster's nodes. Empty if no host reboots. */
+export function describeHolds(one: PatchedCluster): string[] {
+  const { cluster, unheld } = one;
+  if (!unheld) return [];
+  if (isHeld(one))
+    return [`A reboot starts no node of ${cluster.name}: any unit is held until Muster starts the node.`];
+  const where = one.mode === "roll" ? " on some hosts" : "";
+  return [`Nodes of ${cluster.name} may start at boot${where}. ${describeObstacles(unheld)}.`];
+}
+
+/** "a and b: its agent is silent; c: ...". `obstacles`: by host. */
+export const describeObstacles = (obstacles: ReadonlyMap<string, string>): string =>
+  [...Map.groupBy(obstacles, ([, why]) => why)]
+    .map(([why, same]) => `${listed(same.map(([host]) => host))}: ${why}`)
+    .join("; ");
+
+function describeReboots(
+  outage: PatchedCluster,
+  steps: readonly PlannedStep[],
+  { parallel = 1 }: PlanOptions,
+): string[] {
+  const waves = groupByWave(steps, "reboot");
+  if (parallel < 2 || waves.flat().length < 2 || isHeld(outage)) return [];
+  if (outage.isUnordered)
+    return [
+      `The hosts reboot in no order (${REBOOT_ORDER}). If a node starts at boot, an older copy may take the lead.`,
+    ];
+  const staggerMs = Math.max(...steps.map((step) => step.staggerMs ?? 0));
+  const apart = staggerMs > 0 ? `, at least ${staggerMs / 1000} s apart` : "";
+  if (waves.length === 1) return [`The hosts reboot together${apart}.`];
+  const sequence = waves.map((hosts) => listed(hosts)).join("; then ");
+  return [
+    `The hosts reboot in the order of a start${apart}: ${sequence}. If no node starts at boot: --override ${REBOOT_ORDER}`,
+  ];
+}
+
+/** The hosts that take this command side by side. */
+function groupByWave(steps: readonly PlannedStep[], verb: StepVerb): string[][] {
+  const own = steps.filter((step) => step.verb === verb);
+  const waves = Map.groupBy(own, ({ wave, host }) => wave ?? host);
+  return [...waves.values()].map((some) => some.map(({ host = "" }) => host));
+}
+
+const countWidest = (waves: readonly string[][]): number => Math.max(1, ...waves.map(({ length }) => length));

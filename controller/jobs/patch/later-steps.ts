@@ -1,0 +1,41 @@
+/** Foresees the refusals that a patch would meet only when it brings nodes back. Changes nothing. */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
+import { startsLeaderFirst } from "../../cluster/plan/drain/drained-nodes.ts";
+import { runsAction } from "../../cluster/plan/phase-kinds.ts";
+import type { Plan, Refusal } from "../../cluster/plan/plan-types.ts";
+import { refuse } from "../engine/begin-step.ts";
+import { listNodesOn, type OrderScope, selectRunOptions } from "../engine/scope.ts";
+import type { OrderContext } from "../hosts/inspect-hosts.ts";
+
+/** A host whose nodes are down already goes first. Its drain changes nothing, so the rules of its return can be judged now. */
+export async function refuseFirstReturn(
+  { planner }: OrderContext,
+  scope: OrderScope,
+  cluster: Cluster,
+  { phases, nodes }: Plan,
+): Promise<readonly Refusal[]> {
+  const [first] = phases.flatMap((phase) => (runsAction(phase) ? phase.nodes : []));
+  const own = nodes.filter(({ host }) => host === nodes.find(({ node }) => node === first)?.host);
+  const isDown = own.length > 0 && own.every(({ isNow }) => isNow === "stopped");
+  if (!isDown || scope.options.resumes || hasTasks(scope.options)) return [];
+  const options = selectRunOptions(scope, cluster, listNodesOn(cluster, [own[0]?.host ?? ""]));
+  return (await planner.plan(cluster.name, "return", options, new Set(scope.clusters))).refused;
+}
+
+/** The start after an outage is planned by itself, when no node is left that could name the leader. */
+export function refuseLeftOutLeader(definition: Definition, { nodes, spared = [] }: Plan): Refusal[] {
+  return Object.entries(startsLeaderFirst(definition) ? definition.bindings : {}).flatMap(([name, { among }]) =>
+    nodes
+      .filter(({ node, roles }) => spared.includes(node) && roles.some((role) => among.includes(role)))
+      .map(({ node }) =>
+        refuse(
+          `${name}-left-out`,
+          `${node} is left out and runs on, so it would be the ${name}: the other nodes could not be started after the patch`,
+          `${node} is stopped or is not left out, or the hosts are patched without --outage`,
+        ),
+      ),
+  );
+}

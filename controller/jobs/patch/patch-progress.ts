@@ -1,0 +1,26 @@
+/** Which commands of a patch have succeeded on each host, so that its resume repeats none. Pure. */
+
+import { type ClusterFacts, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
+import type { CommandStep, Order } from "../../store/jobs/order.ts";
+
+/** By host. `orders`: those of one job. `clusters`: those on their hosts. */
+export function listFinishedCommands(
+  orders: readonly Order[],
+  clusters: readonly ClusterFacts[],
+): ReadonlyMap<string, ReadonlySet<CommandStep["verb"]>> {
+  const running = new Set(
+    clusters.flatMap((one) => listUnfinished(one, { kind: "command" })).map(({ command }) => command.id),
+  );
+  const finished = new Map<string, Set<CommandStep["verb"]>>();
+  for (const step of orders.flatMap(({ steps }) => steps)) {
+    if (step.kind !== "command" || step.asks || step.verb === "reboot-needed") continue;
+    // The record keeps a reboot until its host has another boot id.
+    const hasRebooted = step.verb === "reboot" && step.state === "open" && !running.has(step.work?.id ?? "");
+    if (step.state !== "done" && step.state !== "unneeded" && !hasRebooted) continue;
+    const verbs = finished.get(step.host) ?? new Set();
+    verbs.add(step.verb);
+    if (step.verb === "reboot") verbs.add("reboot-needed");
+    finished.set(step.host, verbs);
+  }
+  return finished;
+}

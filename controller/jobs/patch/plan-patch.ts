@@ -1,0 +1,344 @@
+/** Plans a drain, a return or a patch from new observations, and from what each agent says that it may run. Changes nothing. */
+
+import { type Cluster, findNode } from "../../../shared/cluster/cluster.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
+import { warnOfIgnoredOptions } from "../../../shared/verbs.ts";
+import { noObservations } from "../../cluster/observations/observation-reader.ts";
+import { isBootCheck } from "../../cluster/plan/checks/boot-checks.ts";
+import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
+import { refuseOtherJobs } from "../../cluster/plan/drain/drained-nodes.ts";
+import { canDrain, refuseUnacceptedOutage } from "../../cluster/plan/drain/roll-halves.ts";
+import { clusterState } from "../../cluster/plan/node-states.ts";
+import { findTask, runsAction } from "../../cluster/plan/phase-kinds.ts";
+import type { Plan, PlannedPhase, Refusal } from "../../cluster/plan/plan-types.ts";
+import { resolveRollout } from "../../cluster/plan/rollout/rollout.ts";
+import { addSoaks } from "../../cluster/plan/rollout/soak-phases.ts";
+import { refuseTrialsInOutage } from "../../cluster/plan/rollout/trials.ts";
+import { findMoment, listPhaseNodes } from "../../cluster/plan/tasks/task-phases.ts";
+import { HOST_BUSY } from "../../cluster/plan/unfinished/judge-unfinished.ts";
+import { unknownNeeds } from "../../cluster/related/needs.ts";
+import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import { refuseUndeclaredMembers } from "../../runtime/planning/check-host-power.ts";
+import { refuseStopped, refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
+import { needsAmong } from "../../runtime/planning/related-clusters.ts";
+import type { KnownCluster } from "../../store/cluster-registry.ts";
+import type { HostOrderVerb, PlannedStep, StepVerb } from "../../store/jobs/order-events.ts";
+import { refuse } from "../engine/begin-step.ts";
+import {
+  digestPlan,
+  listHandledClusters,
+  listNodesOn,
+  listOutageHosts,
+  type OrderScope,
+  type PlannedOrder,
+  selectRunOptions,
+} from "../engine/scope.ts";
+import { findHoldObstacles } from "../hosts/boot-holds.ts";
+import { inspectHost, type OrderContext, refuseOwnMajority } from "../hosts/inspect-hosts.ts";
+import { describeHolds, describeOutages, REBOOT_ORDER } from "./describe-outage.ts";
+import { listBootTiers } from "./host-waves.ts";
+import { refuseFirstReturn, refuseLeftOutLeader } from "./later-steps.ts";
+import { listFinishedCommands } from "./patch-progress.ts";
+import { ACTIONS_FOR, type PatchedCluster, QUESTIONS_FOR, sequenceDrain, sequencePatch } from "./sequence-patch.ts";
+
+/** `scope` is resolved. Throws needs-cycle, and planning errors. */
+export async function planHostOrder(
+  context: OrderContext,
+  scope: OrderScope & { readonly verb: HostOrderVerb },
+): Promise<PlannedOrder> {
+  const { verb } = scope;
+  const { steps, plans, warnings } = await (verb === "patch"
+    ? planPatch(context, scope)
+    : planDrain(context, verb, scope));
+  const id = digestPlan(
+    steps,
+    plans.map((plan) => plan.id),
+    scope.options.parallel,
+  );
+  const unknown = unknownNeeds(needsAmong(context.clusters.known), scope.clusters);
+  const ofHosts =
+    verb === "return"
+      ? []
+      : [
+          ...refuseUnreadClusters(context.clusters, scope.options.overrides),
+          ...refuseControlHosts(context, scope),
+          ...refuseOpenRuns(context, scope),
+        ];
+  const { hosts = [], overrides } = scope.options;
+  const ofMembers = applyOverrides(verb === "patch" ? refuseUndeclaredMembers(context, hosts) : [], overrides);
+  return {
+    id,
+    verb,
+    steps,
+    plans: plans.map((plan) => ({
+      ...plan,
+      refused: [...ofHosts, ...plan.refused, ...ofMembers.refused],
+      overridden: [...plan.overridden, ...ofMembers.overridden],
+    })),
+    warnings: [...warnings, ...unknown, ...warnOfIgnoredOptions(verb, scope.options)],
+  };
+}
+
+/** A run keeps the cluster file that it began with, so it may still start a node that the present file lacks. */
+function refuseOpenRuns({ clusters, runs }: OrderContext, scope: OrderScope): Refusal[] {
+  return clusters.all().flatMap(({ cluster: { name } }) => {
+    const run = scope.clusters.includes(name) ? undefined : runs.openOf(name);
+    const nodes = run ? listNodesOn(run.cluster, scope.options.hosts ?? []) : [];
+    const message = `${run?.id} is still open, and its cluster file has ${listed(nodes)} on these hosts`;
+    return nodes.length > 0 ? refuse("run-open", message, `${run?.id} has ended`) : [];
+  });
+}
+
+/** A patch takes Muster's own hosts one at a time. */
+function refuseControlHosts(context: OrderContext, { verb, options }: OrderScope): Refusal[] {
+  const { hosts = [], reboot } = options;
+  if (verb === "drain") return refuseOwnMajority(context, hosts, options);
+  return reboot === "never" ? [] : hosts.flatMap((host) => refuseOwnMajority(context, [host], options)).slice(0, 1);
+}
+
+type Draft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;
+
+async function planDrain(
+  { clusters, planner }: OrderContext,
+  verb: "drain" | "return",
+  scope: OrderScope,
+): Promise<Draft> {
+  const affected = scope.clusters.map((name) => clusters.get(name).cluster);
+  const steps = sequenceDrain(verb, scope.options.hosts ?? [], affected, needsAmong(clusters.known));
+  const plans = steps.map(({ cluster, nodes }) =>
+    planner.plan(cluster, verb, selectRunOptions(scope, clusters.get(cluster).cluster, nodes), new Set(scope.clusters)),
+  );
+  return { steps, plans: await Promise.all(plans), warnings: [] };
+}
+
+async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draft> {
+  const { clusters, agents, name } = context;
+  const { reboot = "if-needed", parallel, undo } = scope.options;
+  const previews = await Promise.all(scope.clusters.map((one) => previewCluster(context, clusters.get(one), scope)));
+  const undone = previews.flatMap(({ cluster, plan }) => (plan.tasks?.length ? listHostsOf(cluster, plan.phases) : []));
+  const hosts = (scope.options.hosts ?? []).filter((host) => !undo || undone.includes(host));
+  const { groups, refused: ungrouped } = findGroups(previews);
+  const inspected = await Promise.all(
+    hosts.map((host) => inspectHost(agents, host, [...QUESTIONS_FOR[reboot], ...ACTIONS_FOR[reboot]])),
+  );
+  const control = inspected.flatMap(({ host, agent }) => (host === name || agent?.controlUnits.length ? [host] : []));
+  const needs = needsAmong(clusters.known);
+  const byHost = new Map(inspected.map((one) => [one.host, one]));
+  const findArgv = (host: string, verb: StepVerb) =>
+    byHost.get(host)?.agent?.hostCommands.find(({ action }) => action === verb)?.argv;
+  // A task must also reach a host without updates.
+  const isAsked = (host: string): boolean => !hasTasks(scope.options) && Boolean(findArgv(host, "has-updates")?.length);
+  const { finished, begun } = readProgress(context, scope);
+  // The later turns count on these nodes being back, and having passed their trial.
+  const awaited = previews.flatMap(({ mode, hostsDown = [], hostsOnTrial = [] }) =>
+    mode === "roll" ? [...hostsDown, ...hostsOnTrial] : [],
+  );
+  const askedHosts = new Set(hosts.filter((host) => isAsked(host) && !begun.has(host) && !awaited.includes(host)));
+  const layout = {
+    hosts,
+    clusters: previews.map((one) => ({ ...one, isHalfBooted: isHalfBooted(one.plan, hosts, finished) })),
+    needs,
+    reboot,
+    controlHosts: new Set(control),
+    askedHosts,
+    groups,
+    parallel,
+    isUndo: Boolean(undo),
+    finished,
+    begunHosts: begun,
+  };
+  const steps = sequencePatch(layout).map((step) => {
+    const argv = findArgv(step.host ?? "", step.verb);
+    return argv ? { ...step, argv } : step;
+  });
+  const outages = describeOutages(layout, steps, scope.options, context.orderRegistry.readSituation().past);
+  const plans = previews.map((one) => ({
+    ...one.plan,
+    notes: [...describeHolds(one), ...(outages.get(one.cluster.name)?.notes ?? []), ...one.plan.notes],
+    phases:
+      one.mode === "roll"
+        ? moveSoaks(clusters.get(one.cluster.name), one.plan, sortPhases(one.plan, steps))
+        : one.plan.phases,
+    refused: [...ungrouped, ...one.plan.refused, ...one.hosts.flatMap((host) => byHost.get(host)?.refused ?? [])],
+  }));
+  const warnings = previews.flatMap(({ mode, cluster: { name } }) =>
+    mode === "stopped" ? WARNINGS.stopped(name) : (outages.get(name)?.warnings ?? []),
+  );
+  if (control.length > 0 && reboot !== "never") warnings.push(WARNINGS.control(listed(control)));
+  return { steps, plans, warnings };
+}
+
+/** What the earlier orders of a resumed patch have done. A host that they have begun must be finished, with or without updates. */
+function readProgress(
+  { orderRegistry, clusters, facts }: OrderContext,
+  scope: OrderScope,
+): { finished: ReturnType<typeof listFinishedCommands>; begun: ReadonlySet<string> } {
+  const { resumes } = scope.options;
+  const orders = resumes ? orderRegistry.all().filter((order) => nameJob({ ...order, order: null }) === resumes) : [];
+  const known = scope.clusters.map((name) => ({ cluster: clusters.get(name).cluster, facts: facts(name) }));
+  const steps = orders.flatMap((order) => order.steps).filter((step) => step.work && !step.asks);
+  return {
+    finished: listFinishedCommands(orders, known),
+    begun: new Set(steps.flatMap(({ host }) => host?.split(", ") ?? [])),
+  };
+}
+
+/** Another stop would leave the next host to start its nodes alone. `hosts`: those that are left. */
+function isHalfBooted(
+  { nodes, without }: Plan,
+  hosts: readonly string[],
+  finished: ReturnType<typeof listFinishedCommands>,
+): boolean {
+  const { left = [], done = [] } = Object.groupBy(
+    nodes.filter(({ node }) => !without.includes(node)),
+    ({ host }) => (hosts.includes(host) ? "left" : "done"),
+  );
+  const hasBooted = done.every(({ host, isNow }) => finished.get(host)?.has("reboot") && isNow !== "stopped");
+  return done.length > 0 && hasBooted && left.every(({ isNow }) => isNow === "stopped");
+}
+
+const listHostsOf = (cluster: Cluster, phases: readonly PlannedPhase[]): string[] => [
+  ...new Set(
+    [...listPhaseNodes(phases.filter((phase) => phase.kind !== "task"))].flatMap(
+      (node) => findNode(cluster, node)?.host ?? [],
+    ),
+  ),
+];
+
+/** The turns of `--by-group`. Their hosts may hold nothing else, because nobody has said that it can go down together too. */
+function findGroups(previews: readonly (PatchedCluster & { readonly plan: Plan })[]): {
+  groups: Map<string, string[]>;
+  refused: Refusal[];
+} {
+  const groups = new Map<string, string[]>();
+  const refused: Refusal[] = [];
+  for (const { cluster, plan } of previews)
+    for (const [turn, phases] of Map.groupBy(plan.phases, ({ turn }) => turn)) {
+      if (turn === undefined || findNode(cluster, turn)) continue;
+      const hosts = listHostsOf(cluster, phases);
+      const others = previews.flatMap((one) =>
+        listNodesOn(one.cluster, hosts).filter((node) => one.cluster !== cluster || !listPhaseNodes(phases).has(node)),
+      );
+      if (others.length === 0) groups.set(`${turn} of ${cluster.name}`, hosts);
+      else
+        refused.push(
+          refuse(
+            "no-selection",
+            `the hosts of ${turn} also run ${listed(others)}`,
+            "--hosts leaves those hosts out, or --by-group is left out",
+          ),
+        );
+    }
+  return { groups, refused };
+}
+
+const WARNINGS = {
+  stopped: (name: string) => `${name} is stopped, and this patch does not start it.`,
+  control: (hosts: string) =>
+    `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the job continues if both start at boot.`,
+};
+
+/** The plan that stands for all runs of a cluster: its roll or its restart. Each run is planned again in its turn. */
+async function previewCluster(
+  context: OrderContext,
+  { cluster, definition }: KnownCluster,
+  scope: OrderScope,
+): Promise<PatchedCluster & { readonly plan: Plan }> {
+  const { hosts = [], outage = [] } = scope.options;
+  const { roll, restart } = definition.procedures;
+  const rolling = roll && "phases" in roll && canDrain(definition) && !outage.includes(cluster.name) ? roll : null;
+  const options = selectRunOptions(scope, cluster, rolling ? listNodesOn(cluster, hosts) : []);
+  const verb = rolling ? "roll" : restart && "parts" in restart ? "restart" : "stop";
+  const plan = await context.planner.plan(cluster.name, verb, options, new Set(listHandledClusters(scope)));
+  const nodes = plan.phases.flatMap((phase) => (runsAction(phase) && phase.part !== "stop" ? phase.nodes : []));
+  const ordered = [...nodes.flatMap((node) => findNode(cluster, node) ?? []), ...cluster.nodes];
+  const leader = plan.bindings[rolling?.each?.last ?? ""]?.node ?? "";
+  const isStopped = clusterState(plan.nodes) === "stopped";
+  const rebooted = cluster.nodes.filter(({ name, host }) =>
+    rolling && !isStopped ? hosts.includes(host) : !options.without.includes(name),
+  );
+  const about = {
+    cluster,
+    unheld: scope.options.reboot === "never" ? undefined : await findHoldObstacles(context, cluster, rebooted),
+    hosts: [...new Set(ordered.map(({ host }) => host))],
+    leaderHost: plan.trials?.[leader] ? null : (findNode(cluster, leader)?.host ?? null),
+    hostsOnTrial: Object.keys(plan.trials ?? {}).flatMap((node) => findNode(cluster, node)?.host ?? []),
+    hostsDown: plan.nodes.flatMap(({ host, isNow }) => (isNow === "stopped" ? host : [])),
+    isNoticed: (rolling?.warns.length ?? 0) > 0,
+  };
+  const resumesOutage = scope.options.resumes && outage.includes(cluster.name);
+  if (isStopped && !resumesOutage) {
+    const ofBoot = [refuseStopped(cluster.name), ...plan.refused.filter(({ rule }) => isBootCheck(rule))];
+    const ofDrains = refuseOtherJobs({
+      cluster,
+      verb: "drain",
+      options: { ...options, nodes: listNodesOn(cluster, hosts) },
+      facts: context.facts(cluster.name),
+    });
+    const judged = applyOverrides(
+      [
+        ...ofDrains,
+        ...plan.refused.filter(({ rule }) => rule === HOST_BUSY),
+        ...(scope.options.reboot === "never" ? [] : ofBoot),
+      ],
+      options.overrides,
+    );
+    const ofTasks = plan.tasks?.length
+      ? [
+          refuse(
+            "task-unplaced",
+            `${cluster.name} is stopped, and a patch runs its tasks only on a cluster that it finds running`,
+            "it is started first",
+          ),
+        ]
+      : [];
+    return {
+      ...about,
+      mode: "stopped",
+      plan: { ...plan, phases: [], warnings: [], ...judged, refused: [...ofTasks, ...judged.refused] },
+    };
+  }
+  const flag = `--outage ${cluster.name}`;
+  if (rolling) {
+    const offer = plan.refused.some(({ rule }) => !isBootCheck(rule))
+      ? [`If ${cluster.name} cannot spare a host, ${flag} stops, patches and starts it.`]
+      : [];
+    const request = { cluster, verb, options, facts: context.facts(cluster.name) } as const;
+    const late = refuseTrialsInOutage(request, listOutageHosts(scope, context.clusters.all()));
+    const later = [...late, ...(await refuseFirstReturn(context, scope, cluster, plan))];
+    const refused = [...plan.refused, ...later.filter((one) => plan.refused.every(({ rule }) => rule !== one.rule))];
+    return { ...about, mode: "roll", plan: { ...plan, refused, notes: [...plan.notes, ...offer] } };
+  }
+  const refusal = refuseUnacceptedOutage(definition, cluster.name);
+  const refused = [
+    ...(outage.includes(cluster.name) ? [] : [refusal]),
+    ...plan.refused,
+    ...refuseLeftOutLeader(definition, plan),
+  ];
+  return {
+    ...about,
+    mode: "outage",
+    plan: { ...plan, refused },
+    tiers: listBootTiers(plan),
+    hasCanary: resolveRollout(cluster, scope.options).canary,
+    isUnordered: scope.options.overrides.includes(REBOOT_ORDER),
+  };
+}
+
+const moveSoaks = (known: KnownCluster, { rollout, baseline }: Plan, phases: Plan["phases"]): Plan["phases"] =>
+  addSoaks({ ...known, baseline, readObservation: noObservations }, phases, rollout?.soakMs ?? 0, []);
+
+/** In the order of the hosts, which other clusters may have changed. */
+function sortPhases({ cluster, phases }: Plan, steps: readonly PlannedStep[]): PlannedPhase[] {
+  const drained = steps.flatMap((step) =>
+    step.cluster === cluster && step.verb === "drain" ? (step.nodes ?? []) : [],
+  );
+  const places = new Map(drained.map((node, i) => [node, i]));
+  const place = (phase: PlannedPhase): number => {
+    const task = findTask(phase);
+    if (task?.isOnce) return findMoment(task) === "after" ? places.size : 0;
+    return Math.min(...[...phase.nodes, ...phase.already].map((node) => places.get(node) ?? -1));
+  };
+  return phases.toSorted((a, b) => place(a) - place(b));
+}

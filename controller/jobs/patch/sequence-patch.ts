@@ -1,0 +1,286 @@
+/** Puts the steps of a drain, a return or a patch in sequence. Pure. */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { HostAction } from "../../../shared/config/patching.ts";
+import type { RebootPolicy } from "../../../shared/plan-options.ts";
+import type { Needs } from "../../cluster/related/needs.ts";
+import { allNeedsOf } from "../../cluster/related/needs.ts";
+import type { PlannedStep } from "../../store/jobs/order-events.ts";
+import { NO_CLUSTER } from "../../store/jobs/order-events.ts";
+import { listNodesOn } from "../engine/scope.ts";
+import { sequenceClusters } from "../engine/sequence-clusters.ts";
+import {
+  ANY_TIME,
+  addBootGates,
+  arrangeOutage,
+  type BootTier,
+  type ChainedStep,
+  linkWaves,
+  separateLoneHosts,
+  type Wave,
+} from "./host-waves.ts";
+
+export interface PatchedCluster {
+  readonly cluster: Cluster;
+  /** `outage`: stop, patch, start. `stopped`: it is down already, and stays so. */
+  readonly mode: "roll" | "outage" | "stopped";
+  /** In the order of its roll, or else of its start. */
+  readonly hosts: readonly string[];
+  readonly leaderHost: string | null;
+  /** Those of the nodes with an open trial. */
+  readonly hostsOnTrial?: readonly string[];
+  /** Those of stopped nodes, without which the cluster may not spare another. */
+  readonly hostsDown?: readonly string[];
+  /** Its roll warns of an effect on clients, so a second change of leader costs more than elsewhere. */
+  readonly isNoticed: boolean;
+  /** Of an outage: each host's place in the start. */
+  readonly tiers?: ReadonlyMap<string, BootTier>;
+  readonly hasCanary?: boolean;
+  /** Of a resumed outage: the hosts that are done have started their nodes at boot, and the others must follow them. */
+  readonly isHalfBooted?: boolean;
+  /** By host: why its units cannot be held through a reboot. Missing if no host reboots. */
+  readonly unheld?: ReadonlyMap<string, string> | undefined;
+  /** Of an outage: a person says that no node starts at boot. */
+  readonly isUnordered?: boolean;
+}
+
+export interface PatchLayout {
+  readonly hosts: readonly string[];
+  readonly clusters: readonly PatchedCluster[];
+  readonly needs: Needs;
+  readonly reboot: RebootPolicy;
+  /** Those of controllers and of NATS. */
+  readonly controlHosts: ReadonlySet<string>;
+  /** Those that can say whether they have updates. */
+  readonly askedHosts?: ReadonlySet<string>;
+  /** By name: hosts that are drained and returned together. */
+  readonly groups?: ReadonlyMap<string, readonly string[]>;
+  /** At most so many hosts of a group or an outage run their commands at once. */
+  readonly parallel?: number | undefined;
+  /** The hosts are only drained and returned. */
+  readonly isUndo?: boolean;
+  /** Those that an earlier order of the same job has begun. They may be down, so they go first. */
+  readonly begunHosts?: ReadonlySet<string>;
+  /** By host: the commands that an earlier order of the same job has finished. */
+  readonly finished?: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+export const ACTIONS_FOR: Readonly<Record<RebootPolicy, readonly HostAction[]>> = {
+  always: ["patch", "reboot"],
+  "if-needed": ["patch", "reboot-needed", "reboot"],
+  never: ["patch"],
+};
+
+/** A host that answers no to all of them is left alone. */
+export const QUESTIONS_FOR: Readonly<Record<RebootPolicy, readonly HostAction[]>> = {
+  always: [],
+  "if-needed": ["has-updates", "reboot-needed"],
+  never: ["has-updates"],
+};
+
+/** Dependents are drained first and returned last. Throws needs-cycle. */
+export function sequenceDrain(
+  verb: "drain" | "return",
+  hosts: readonly string[],
+  clusters: readonly Cluster[],
+  needs: Needs,
+): PlannedStep[] {
+  const host = hosts.join(", ");
+  const sorted = sortDependentsFirst(clusters, needs);
+  return (verb === "drain" ? sorted : sorted.toReversed()).map((cluster, i) => ({
+    ...{ cluster: cluster.name, verb, host, unit: host, nodes: listNodesOn(cluster, hosts) },
+    ...(i === 0 ? { opens: true, after: [] } : { after: [i - 1] }),
+  }));
+}
+
+/** The steps of a unit form a chain. A unit waits for earlier ones of the same cluster, or of one related by `needs`. */
+export function sequencePatch(layout: PatchLayout): PlannedStep[] {
+  const steps: PlannedStep[] = [];
+  const lastOf = new Map<string, number>();
+  const needed = new Map(layout.clusters.map(({ cluster: { name } }) => [name, allNeedsOf(layout.needs, name)]));
+  const areRelated = (a: string, b: string) => a === b || needed.get(a)?.has(b) || needed.get(b)?.has(a);
+  const onHost = groupByHost(layout);
+  for (const { unit, hosts, stopped } of listUnits(layout, onHost, areRelated)) {
+    const clusters = [...new Set(hosts.flatMap((host) => onHost.get(host) ?? []))].map(({ cluster }) => cluster.name);
+    const before = [...lastOf].flatMap(([name, last]) => (clusters.some((one) => areRelated(one, name)) ? [last] : []));
+    const after = [...new Set(before)];
+    const asked = new Map(hosts.map((host) => [host, addQuestions(steps, layout, host, after)]));
+    const dependOn = (some: readonly string[]) =>
+      some.every((host) => asked.get(host)?.length) && { neededIf: some.flatMap((host) => asked.get(host) ?? []) };
+    const listSteps = (together: readonly string[]): ChainedStep[] =>
+      listHostSteps(layout, together, onHost.get(together[0] ?? "") ?? []).map((step) => ({
+        ...step,
+        ...dependOn(step.cluster ? together : [step.host ?? ""]),
+      }));
+    const isHalfBooted =
+      stopped.length === 1 && layout.clusters.some((one) => one.isHalfBooted && one.cluster.name === stopped[0]);
+    const waves: Wave[] = [
+      [(isHalfBooted ? [] : stopped).map((cluster) => ({ cluster, verb: "stop", ...dependOn(hosts) }))],
+      ...(layout.groups?.has(unit)
+        ? arrangeGroup(layout, listSteps(hosts))
+        : arrangeHosts(layout, stopped, new Map(hosts.map((host) => [host, listSteps([host])])))),
+      [stopped.toReversed().map((cluster) => ({ cluster, verb: "start", ...dependOn(hosts) }))],
+    ];
+    const alone = hosts.some((host) => layout.controlHosts.has(host));
+    const opening = [...after, ...[...asked.values()].flat()];
+    const offset = steps.length;
+    for (const [i, { after: earlier, ...step }] of linkWaves(waves, layout.parallel ?? Infinity).entries()) {
+      const awaited = earlier.length === 0 ? opening : earlier.map((one) => one + offset);
+      steps.push({ ...step, unit, ...(i === 0 && { opens: true, ...(alone && { alone }) }), after: awaited });
+    }
+    for (const name of clusters) lastOf.set(name, steps.length - 1);
+  }
+  return steps;
+}
+
+/** `steps`: the drain, the commands of each host, and the return. */
+function arrangeGroup({ controlHosts }: PatchLayout, steps: readonly ChainedStep[]): Wave[] {
+  const {
+    drain = [],
+    return: returns = [],
+    commands = [],
+  } = Object.groupBy(steps, ({ cluster, verb }) => (cluster ? verb : "commands"));
+  const hosts = [...Map.groupBy(commands, ({ host = "" }) => host)];
+  const waves = separateLoneHosts(hosts.map(([host, chain]) => ({ chain, isAlone: controlHosts.has(host) })));
+  return [[drain], ...waves, [returns]];
+}
+
+/** One host after the other, unless it is an outage with `parallel`. `chains`: by host. */
+function arrangeHosts(
+  { clusters, controlHosts, parallel = 1 }: PatchLayout,
+  stopped: readonly string[],
+  chains: ReadonlyMap<string, readonly ChainedStep[]>,
+): Wave[] {
+  const own = clusters.filter(({ cluster }) => stopped.includes(cluster.name));
+  const ordered = own.filter((one) => !isHeld(one) && !one.isUnordered);
+  const hosts = [...chains].map(([host, chain]) => ({
+    chain,
+    tiers: ordered.map(({ hosts, tiers }) => (hosts.includes(host) ? tiers?.get(host) : ANY_TIME)),
+    isAlone: controlHosts.has(host) || chain.some(({ verb }) => verb === "drain"),
+  }));
+  if (stopped.length === 0 || parallel < 2) return [[hosts.flatMap(addBootGates)]];
+  // A controller of an earlier release ignores `holds`, and must not reboot such hosts while a unit is enabled.
+  const restsOnHolds = (step: ChainedStep): boolean =>
+    step.verb === "reboot" &&
+    own.some(isHeld) &&
+    own.every((one) => isHeld(one) || !one.hosts.includes(step.host ?? ""));
+  const mark = (step: ChainedStep): ChainedStep => (restsOnHolds(step) ? { ...step, needsDisabledUnits: true } : step);
+  return arrangeOutage(
+    hosts.flatMap((host) => (host.chain.length > 0 ? { ...host, chain: host.chain.map(mark) } : [])),
+    own.some(({ hasCanary }) => hasCanary),
+  );
+}
+
+/** Whether no boot starts any of its nodes. */
+export const isHeld = ({ unheld }: PatchedCluster): boolean => unheld?.size === 0;
+
+/** A cluster that is down is held on all hosts or on none: the nodes that come last must not start without the others. */
+const isHeldOn = (one: PatchedCluster, host: string): boolean =>
+  one.mode === "roll" ? one.unheld?.has(host) === false : isHeld(one);
+
+/** Returns their indexes. They are asked in the host's turn, which may be days after the plan, and need no room in a window. */
+function addQuestions(steps: PlannedStep[], layout: PatchLayout, host: string, after: readonly number[]): number[] {
+  const about = { ...NO_CLUSTER, host, unit: `checks of ${host}`, asks: true };
+  return (layout.askedHosts?.has(host) ? QUESTIONS_FOR[layout.reboot] : []).map(
+    (verb, i) =>
+      steps.push({ ...about, verb, ...(i === 0 ? { usualMs: 0, after } : { after: [steps.length - 1] }) }) - 1,
+  );
+}
+
+type ClustersByHost = ReadonlyMap<string, readonly PatchedCluster[]>;
+
+function groupByHost({ clusters }: PatchLayout): ClustersByHost {
+  const onHost = new Map<string, PatchedCluster[]>();
+  for (const one of clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)))
+    for (const host of new Set(one.cluster.nodes.map((node) => node.host)))
+      onHost.set(host, [...(onHost.get(host) ?? []), one]);
+  return onHost;
+}
+
+function listHostSteps(
+  { needs, reboot, isUndo, finished }: PatchLayout,
+  hosts: readonly string[],
+  clusters: readonly PatchedCluster[],
+): ChainedStep[] {
+  const rolling = clusters.flatMap(({ mode, cluster }) => (mode !== "outage" ? [cluster] : []));
+  const runs = sortDependentsFirst(rolling, needs).map((one) => ({
+    cluster: one.name,
+    host: hosts.join(", "),
+    nodes: listNodesOn(one, hosts),
+  }));
+  const toCommand = (verb: HostAction, host: string): ChainedStep => {
+    const holds = clusters.flatMap((one) => (verb === "reboot" && isHeldOn(one, host) ? one.cluster.name : []));
+    return { ...NO_CLUSTER, verb, host, ...(holds.length > 0 && { holds }) };
+  };
+  return [
+    ...runs.map((run): ChainedStep => ({ ...run, verb: "drain" })),
+    ...(isUndo ? [] : hosts).flatMap((host) =>
+      ACTIONS_FOR[reboot].flatMap((verb) => (finished?.get(host)?.has(verb) ? [] : toCommand(verb, host))),
+    ),
+    ...runs.toReversed().map((run): ChainedStep => ({ ...run, verb: "return" })),
+  ];
+}
+
+/** One for each host. Clusters with an outage that share a host, or need each other, form one with all their hosts. */
+function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: string, b: string) => unknown) {
+  let groups: PatchedCluster[][] = [];
+  for (const one of layout.clusters.filter(({ mode }) => mode === "outage")) {
+    const isLinked = (other: PatchedCluster) =>
+      areRelated(one.cluster.name, other.cluster.name) || listNodesOn(other.cluster, one.hosts).length > 0;
+    const linked = groups.filter((group) => group.some(isLinked));
+    groups = [...groups.filter((group) => !linked.includes(group)), [...linked.flat(), one]];
+  }
+  const sorted = sortHosts(layout, onHost);
+  return sorted.flatMap((host): { unit: string; hosts: readonly string[]; stopped: string[] }[] => {
+    const group = groups.find((members) => members.some((one) => onHost.get(host)?.includes(one)));
+    const [unit, together] = layout.groups?.entries().find(([, some]) => some.includes(host)) ?? [host, [host]];
+    if (!group) return together[0] === host ? [{ unit, hosts: together, stopped: [] }] : [];
+    // In the order of their start: a service that starts at boot then never runs before those that it must follow.
+    const all = new Set(group.flatMap(({ hosts }) => hosts));
+    if (sorted.findLast((one) => all.has(one)) !== host) return [];
+    const stopped = sortDependentsFirst(
+      group.map(({ cluster }) => cluster),
+      layout.needs,
+    ).map(({ name }) => name);
+    // Without reboots that order is free, and a neighbour may spare no host before its stopped node is back.
+    const urgent = layout.reboot === "never" ? [...all].filter((one) => hasNodeDown(onHost, one)) : [];
+    const hosts = [...new Set([...urgent, ...all])].filter((one) => sorted.includes(one));
+    return [{ unit: `outage of ${stopped.join(", ")}`, hosts, stopped }];
+  });
+}
+
+const hasNodeDown = (onHost: ClustersByHost, host: string): boolean =>
+  onHost.get(host)?.some(({ mode, hostsDown }) => mode === "roll" && hostsDown?.includes(host)) ?? false;
+
+/** Hosts on trial go first, then those of stopped nodes. Leaders go last, and very last that of the cluster closest to the clients: it changes its leader only once. */
+function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: ClustersByHost): string[] {
+  const byNotice = clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)).map(({ cluster }) => cluster);
+  const weights = new Map(sortDependentsFirst(byNotice, needs).map((cluster, i) => [cluster, clusters.length - i]));
+  const ranked = hosts.map((host) => {
+    const here = onHost.get(host) ?? [];
+    const leads = Math.max(0, ...here.map((one) => (one.leaderHost === host ? (weights.get(one.cluster) ?? 0) : 0)));
+    return {
+      host,
+      leads,
+      isBegun: Number(begunHosts?.has(host) ?? false),
+      isOnTrial: Number(here.some(({ hostsOnTrial }) => hostsOnTrial?.includes(host))),
+      isDown: Number(hasNodeDown(onHost, host)),
+      place: Math.max(...here.map((one) => one.hosts.indexOf(host))),
+    };
+  });
+  return ranked
+    .sort(
+      (a, b) =>
+        b.isBegun - a.isBegun ||
+        b.isOnTrial - a.isOnTrial ||
+        b.isDown - a.isDown ||
+        a.leads - b.leads ||
+        a.place - b.place,
+    )
+    .map(({ host }) => host);
+}
+
+function sortDependentsFirst(clusters: readonly Cluster[], needs: Needs): Cluster[] {
+  const byName = new Map(clusters.map((cluster) => [cluster.name, cluster]));
+  return sequenceClusters("stop", [...byName.keys()], needs).flatMap(({ cluster }) => byName.get(cluster) ?? []);
+}

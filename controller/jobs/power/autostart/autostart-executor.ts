@@ -1,0 +1,390 @@
+/** Carries out the decisions of autostart: records which nodes run, and orders the start of those whose hosts have rebooted. */
+
+import type { Clock } from "../../../../shared/clock.ts";
+import type { Logger } from "../../../../shared/log.ts";
+import { describeError } from "../../../../shared/text.ts";
+import type { AutostartApi, OrderApi } from "../../../api/orchestrator-api.ts";
+import { agentPresence } from "../../../cluster/observations/agent-presence.ts";
+import type { ObservationReader } from "../../../cluster/observations/observation-reader.ts";
+import {
+  latestObservations,
+  type ObservationStore,
+  observationKey,
+} from "../../../cluster/observations/observation-store.ts";
+import { startsLeaderFirst } from "../../../cluster/plan/drain/drained-nodes.ts";
+import { nodeStateNow } from "../../../cluster/plan/node-states.ts";
+import type { Facts, PlanOptions, Refusal } from "../../../cluster/plan/plan-types.ts";
+import { findHostDrain, findStartHold } from "../../../cluster/plan/unfinished/unfinished.ts";
+import { AUTOSTART_ACTOR } from "../../../cluster/run/model/run.ts";
+import { WINDOW_RULE } from "../../../cluster/windows/window-rule.ts";
+import type { ExecutorRegistry } from "../../../runtime/execution/executor-registry.ts";
+import { assignNodes, type NodeAssignmentDependencies } from "../../../runtime/node-assignment.ts";
+import type { Planner } from "../../../runtime/planning/planner.ts";
+import type { KnownCluster } from "../../../store/cluster-registry.ts";
+import { bootsLog } from "../../../store/desired-state/boot-record.ts";
+import type { BootEventBody } from "../../../store/desired-state/wanted-record.ts";
+import { isWatched, START_OWED, selectStartable } from "../../../store/desired-state/wanted-record.ts";
+import type { EventStore } from "../../../store/event-store.ts";
+import type { Order } from "../../../store/jobs/order.ts";
+import { INTERRUPTED_RULE } from "../../../store/jobs/order.ts";
+import { readWanted } from "../../../store/projection.ts";
+import { refuse } from "../../engine/begin-step.ts";
+import { startUnattended } from "../start-unattended.ts";
+import type { UpsExecutor } from "../ups/ups-executor.ts";
+import type { AutostartView, NodeView } from "./autostart-view.ts";
+import {
+  type AutostartDecision,
+  decideAutostart,
+  decideRecord,
+  holdsItsNodes,
+  listAllowances,
+  listDoubtedHosts,
+  STOPPED_FOR_MS,
+  type StartRequest,
+} from "./decide-autostart.ts";
+import type { Interruption } from "./interrupt-work.ts";
+import { mayRelease, mayYield } from "./interrupt-work.ts";
+import { chooseLeaderlessStop } from "./leaderless-stop.ts";
+
+const TURN_MS = 1_000;
+/** A node is evaluated when an observation of it changes, and after this time, because observations age. */
+const EVALUATE_AGAIN_MS = 10_000;
+/** A refused plan is made again when a node changes. A mounted volume changes none, so also after this time, doubled up to the longest. */
+const PLAN_AGAIN_MS = 2_000;
+const LONGEST_PLAN_AGAIN_MS = 60_000;
+/** After this an order gives up a start that is refused or paused, and the cluster is free for a person. A running start goes on. */
+const START_WITHIN_MS = 30_000;
+/** Starts in a row that only put servers back into a proxy. After them, the alarm for the debt stays. */
+const MOST_PROXY_RETRIES = 3;
+
+interface AutostartDependencies extends NodeAssignmentDependencies {
+  readonly store: EventStore;
+  readonly orders: OrderApi;
+  readonly executors: Pick<ExecutorRegistry, "of">;
+  readonly planner: Planner;
+  readonly ups: Pick<UpsExecutor, "findStartObstacle">;
+  readonly observations: ObservationStore;
+  readonly facts: (cluster: string) => Facts;
+  /** The clock of `observations`. */
+  readonly clock: Clock;
+  /** Real time, even in a rehearsal. */
+  readonly technical: Clock;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+  readonly announce: () => void;
+}
+
+interface NodeState extends Pick<NodeView, "boot" | "isNow"> {
+  /** What it was evaluated from, and when. */
+  readonly inputs: string;
+  readonly atMs: number;
+  /** When it was first seen so, and when it was observed last. */
+  readonly firstMs: number;
+  readonly observedMs: number;
+}
+
+interface NextRun {
+  readonly verb: "stop" | "start";
+  readonly options: PlanOptions;
+  readonly refused: readonly Refusal[];
+  readonly isStopAhead?: boolean;
+}
+
+/** What only this controller knows of a cluster. The next leader finds it out again. Times are monotonic. */
+interface Memory {
+  readonly states: Map<string, NodeState>;
+  /** The last refused plan. `facts`: the states of the nodes then. */
+  refusal: {
+    readonly refused: readonly Refusal[];
+    readonly isStopAhead: boolean;
+    readonly nodes: number;
+    readonly facts: string;
+    readonly atMs: number;
+    readonly againMs: number;
+  } | null;
+  stuckSinceMs: number | null;
+  probedAtMs: number;
+  /** Starts that had no node to bring back, since the last one that had. */
+  idleStarts: number;
+  /** The start that is being planned or ordered. */
+  attempt: { readonly without: readonly string[]; isOrdering: boolean } | null;
+  said: string;
+}
+
+export class AutostartExecutor implements AutostartApi {
+  readonly #dependencies: AutostartDependencies;
+  readonly #memories = new Map<string, Memory>();
+
+  constructor(dependencies: AutostartDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  describe(name: string): AutostartDecision | null {
+    const known = this.#dependencies.clusters.known.get(name);
+    return known?.cluster.autostart ? decideAutostart(this.#view(known)) : null;
+  }
+
+  /** Acts until the controller stops. Never rejects. */
+  async attend(): Promise<void> {
+    const { clusters, leadership, technical, signal, log } = this.#dependencies;
+    while (!signal.aborted) {
+      for (const name of this.#memories.keys())
+        if (!clusters.known.get(name)?.cluster.autostart) this.#memories.delete(name);
+      for (const known of clusters.all()) {
+        if (signal.aborted || !leadership.mayIssue()) break;
+        const cluster = known.cluster.name;
+        if (known.cluster.autostart || isWatched(readWanted(this.#dependencies.store.state, cluster)))
+          await this.#turn(cluster).catch((err: unknown) =>
+            log.error({ cluster, err }, "autostart failed; trying again"),
+          );
+      }
+      await technical.sleep(TURN_MS, signal).catch(() => undefined);
+    }
+  }
+
+  async #turn(name: string): Promise<void> {
+    const { clusters, clock, log, announce } = this.#dependencies;
+    const known = clusters.known.get(name);
+    if (!known) return;
+    if (!known.cluster.autostart) return await this.#write(name, { type: "nodes-forgotten" });
+    const [view, memory] = [this.#view(known), this.#remember(name)];
+    const change = decideRecord(view);
+    if (change) return await this.#write(name, change);
+    if (clock.now() - memory.probedAtMs >= STOPPED_FOR_MS)
+      for (const host of new Set(listDoubtedHosts(view))) {
+        memory.probedAtMs = clock.now();
+        assignNodes(this.#dependencies, name, { host });
+      }
+    const { state, sentence, due, isStuck, start, interruption } = decideAutostart(view);
+    memory.stuckSinceMs = isStuck ? (memory.stuckSinceMs ?? clock.now()) : null;
+    if (!start) memory.refusal = null;
+    if (view.run?.life.is === "running" && !view.run.isUnattended) memory.idleStarts = 0;
+    // Sentences also differ in ages.
+    const said = JSON.stringify([
+      state,
+      due,
+      view.refused.map(({ rule }) => rule),
+      view.refused.length > 0 || sentence,
+    ]);
+    if (said !== memory.said) {
+      log[state === "ready" ? "info" : "warn"]({ cluster: name, autostart: state }, sentence);
+      memory.said = said;
+      announce();
+    }
+    if (interruption) return await this.#interrupt(name, interruption);
+    const { refusal, attempt } = memory;
+    const isResting = refusal?.facts === describeFacts(view) && clock.now() - refusal.atMs < refusal.againMs;
+    // A host has returned that the plan under way leaves out.
+    const isOutdated = attempt?.isOrdering === false && attempt.without.some((node) => !start?.without.includes(node));
+    // Not awaited: a plan may take a minute, and other clusters go on.
+    if (start && (!attempt || isOutdated) && !isResting) void this.#start(name, start, describeFacts(view));
+  }
+
+  async #interrupt(name: string, step: Interruption): Promise<void> {
+    const { orders, executors } = this.#dependencies;
+    const who = AUTOSTART_ACTOR;
+    if (step.do === "release") {
+      const hosts = Object.fromEntries(step.nodes.map(({ node, host }) => [node, host]));
+      await this.#write(name, { type: "nodes-released", order: step.id, hosts });
+    } else if (step.do === "abort-run") await executors.of(step.id)?.ask({ do: "abort", who, reason: step.reason });
+    else await orders.request(step.id, { do: "pause", who, reason: step.reason, rule: INTERRUPTED_RULE });
+  }
+
+  /** An order keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
+  async #start(name: string, start: StartRequest, facts: string): Promise<void> {
+    const { clock, clusters } = this.#dependencies;
+    const memory = this.#remember(name);
+    const attempt = { without: start.without, isOrdering: false };
+    memory.attempt = attempt;
+    // The refusal of a plan with fewer nodes says nothing about this one.
+    const nodes = (clusters.known.get(name)?.cluster.nodes.length ?? 0) - start.without.length;
+    if (memory.refusal && memory.refusal.nodes < nodes) memory.refusal = null;
+    let refused: readonly Refusal[];
+    let isStopAhead = false;
+    try {
+      const { verb, options, ...planned } = await this.#plan(name, start);
+      ({ refused, isStopAhead = false } = planned);
+      attempt.isOrdering = refused.length === 0 && memory.attempt === attempt;
+      if (attempt.isOrdering) await this.#order(name, start, verb, options);
+    } catch (error) {
+      refused = [refuse("plan-failed", describeError(error), "the start can be planned")];
+    }
+    if (memory.attempt !== attempt) return;
+    const before = memory.refusal?.facts === facts ? memory.refusal.againMs : 0;
+    const againMs = Math.min(Math.max(PLAN_AGAIN_MS, 2 * before), LONGEST_PLAN_AGAIN_MS);
+    memory.refusal = refused.length > 0 ? { refused, isStopAhead, nodes, facts, atMs: clock.now(), againMs } : null;
+    memory.attempt = null;
+  }
+
+  /** The next run on the way to this start. */
+  async #plan(name: string, start: StartRequest): Promise<NextRun> {
+    const { planner, clusters, facts, store } = this.#dependencies;
+    const recorded = { ...clusters.get(name), facts: facts(name) };
+    const startable = selectStartable(readWanted(store.state, name));
+    // A node on a drained host is only included if its order has released it.
+    const released = Object.entries(startable.nodes).filter(
+      ([node, { host }]) => findHostDrain(recorded, host) && !start.without.includes(node),
+    );
+    const plain = { overrides: released.map(([node]) => `host-drained:${node}`), without: start.without, leader: null };
+    const plan = await planner.plan(name, "start", { ...plain, unattended: true, isShown: true });
+    const known = clusters.get(name);
+    const view = this.#view(known);
+    const stop = chooseLeaderlessStop(view, known.definition, plan);
+    if (stop) {
+      // As its order will: no window holds back the way to a start.
+      const { refused } = await planner.plan(name, "stop", { ...stop, overrides: [WINDOW_RULE] });
+      return { verb: "stop", options: stop, refused: refused.length > 0 ? [...plan.refused, ...refused] : [] };
+    }
+    const overrides = [...plain.overrides, ...listAllowances(view, known.definition, plan)];
+    const refused = plan.refused.filter(({ override }) => !overrides.includes(override ?? ""));
+    const later = { ...view, stuckForMs: Number.POSITIVE_INFINITY };
+    const isStopAhead = chooseLeaderlessStop(later, known.definition, plan) !== null;
+    return { verb: "start", options: { ...plain, overrides }, refused, isStopAhead };
+  }
+
+  /** Only if the same is decided on what the plan has just observed. */
+  async #order(name: string, planned: StartRequest, verb: "stop" | "start", options: PlanOptions): Promise<void> {
+    const { clusters, leadership, store, orders } = this.#dependencies;
+    const known = clusters.get(name);
+    if (!known.cluster.autostart || !leadership.mayIssue()) return;
+    const view = this.#view(known);
+    const { start } = decideAutostart(view);
+    if (!start || JSON.stringify(start) !== JSON.stringify(planned)) return;
+    const { due, without } = start;
+    const reason = verb === "stop" ? `${start.reason}, and other nodes run without a leader` : start.reason;
+    const boots = view.nodes.flatMap(({ node, host, boot }) =>
+      boot !== null && view.record.nodes[node] && !without.includes(node) ? [[node, { host, boot }] as const] : [],
+    );
+    const memory = this.#remember(name);
+    memory.idleStarts = due.length === 0 ? memory.idleStarts + 1 : 0;
+    await this.#write(name, { type: "autostart-tried", boots: Object.fromEntries(boots), due });
+    await startUnattended(orders, {
+      ...{ verb, clusters: [name], who: AUTOSTART_ACTOR, reason },
+      options: { ...options, withinMs: START_WITHIN_MS },
+      approval: { is: "autostart", who: store.state.files.get(name)?.who ?? "" },
+    });
+  }
+
+  async #write(name: string, event: BootEventBody): Promise<void> {
+    const { store, clock, announce } = this.#dependencies;
+    await store.write(bootsLog(name), { atMs: clock.wall(), ignorable: true, ...event });
+    announce();
+  }
+
+  #remember(name: string): Memory {
+    const memory = this.#memories.get(name) ?? {
+      ...{ states: new Map(), refusal: null, stuckSinceMs: null, idleStarts: 0 },
+      ...{ probedAtMs: Number.NEGATIVE_INFINITY, attempt: null, said: "" },
+    };
+    this.#memories.set(name, memory);
+    return memory;
+  }
+
+  #view(known: KnownCluster): AutostartView {
+    const { store, runs, orders, ups, facts, clock } = this.#dependencies;
+    const { name, needs } = known.cluster;
+    const { refusal, stuckSinceMs, idleStarts } = this.#remember(name);
+    const [run, held, own] = [runs.last(name), orders.holding(name), facts(name)];
+    const hasYielded = held?.order.life.is === "paused" && mayYield(held.order);
+    const order = held && !held.rests && !hasYielded ? held.order : null;
+    const isPaused = (one: Order): boolean => one.life.is === "paused" && one.clusters.includes(name) && mayYield(one);
+    const personsOrder =
+      order && mayYield(order) ? order : ([...store.state.orders.open.values()].findLast(isPaused) ?? null);
+    const intents = readWanted(store.state, name);
+    const isComing = (needed: string) => ["starting", "waiting"].includes(this.describe(needed)?.state ?? "");
+    const { outage } = store.state.ups;
+    const [record, lastLostRun] = [selectStartable(intents), own.lastLostRun ?? 0];
+    return {
+      cluster: name,
+      intents,
+      record,
+      personsOrder,
+      ranWithout: own.ranWithout ?? [],
+      nodes: this.#viewNodes(known, { run, record, personsOrder }, own),
+      run,
+      hasDebts: own.debts.some((debt) => debt.run === run?.id),
+      owesProxy: idleStarts < MOST_PROXY_RETRIES && this.#owesPresentProxy(known, own),
+      order: order && { id: order.id, isOwn: order.approval?.is === "autostart" && order.life.is === "running" },
+      get power() {
+        return ups.findStartObstacle(name);
+      },
+      isPowerFailing:
+        outage !== null && outage.phase !== "starting" && outage.clusters.some(({ cluster }) => cluster === name),
+      lostRun: lastLostRun > (record.lostRun ?? 0) ? lastLostRun : null,
+      get awaited() {
+        return needs.filter((needed) => runs.openOf(needed)?.life.is === "running" || isComing(needed));
+      },
+      refused: refusal?.refused ?? [],
+      isStopAhead: refusal?.isStopAhead ?? false,
+      stuckForMs: stuckSinceMs === null ? 0 : clock.now() - stuckSinceMs,
+      wallMs: clock.wall(),
+    };
+  }
+
+  #owesPresentProxy({ cluster }: KnownCluster, { debts }: Facts): boolean {
+    const { observations, clock } = this.#dependencies;
+    const owed = cluster.proxies?.filter(({ name }) => debts.some(({ proxy }) => proxy?.name === name)) ?? [];
+    return owed.some(({ host }) => agentPresence(observations, host, clock.now()).is === "present");
+  }
+
+  #viewNodes(
+    { cluster, definition }: KnownCluster,
+    { run, record, personsOrder }: Pick<AutostartView, "run" | "record" | "personsOrder">,
+    facts: Facts,
+  ): NodeView[] {
+    const { baseline } = facts;
+    const { observations, clock } = this.#dependencies;
+    const [now, { states }] = [clock.now(), this.#remember(cluster.name)];
+    // What was seen before a run took nodes down must not show them up.
+    const endsUp =
+      !run ||
+      run.verb === "start" ||
+      (run.life.is === "ended" ? run.verb !== "stop" && run.life.how === "done" : holdsItsNodes(run));
+    const floor = endsUp ? 0 : run.floor;
+    const latest = latestObservations(observations, cluster.name, now, { floor, digest: definition.digest });
+    const readObservation: ObservationReader = (node, probe) => {
+      const seen = observations.observations.get(observationKey(cluster.name, node, probe))?.observation;
+      const isOld = seen && seen.boot !== observations.agents.get(seen.host)?.heartbeat.boot;
+      return isOld ? { seen: false, why: "stale", reason: `${seen.host} has rebooted` } : latest(node, probe);
+    };
+    return cluster.nodes.map((declared) => {
+      const { name: node, host } = declared;
+      const presence = agentPresence(observations, host, now);
+      const boot = presence.is === "present" ? presence.sighting.heartbeat.boot : null;
+      const inputs = `${boot} ${floor} ${definition.digest} ${observations.nodes.get(`${cluster.name}/${node}`)?.changes}`;
+      let state = states.get(node);
+      if (state?.inputs !== inputs || now - state.atMs >= EVALUATE_AGAIN_MS) {
+        const seen = boot === null ? null : nodeStateNow({ cluster, definition, readObservation, baseline }, declared);
+        const isNow = seen?.isNow ?? "unknown";
+        const firstMs = state?.boot === boot && state.isNow === isNow ? state.firstMs : now;
+        state = { boot, isNow, inputs, atMs: now, firstMs, observedMs: now - (seen?.ageMs ?? now - firstMs) };
+        states.set(node, state);
+      }
+      const { isNow, firstMs, observedMs } = state;
+      const roles = declared.roles.filter((role) => (definition.roles[role]?.min ?? 0) > 0);
+      const drain = findHostDrain({ cluster, facts }, host);
+      const hold = findStartHold({ cluster, facts }, node);
+      const isHalfChanged = hold !== undefined && isNow !== "up";
+      const isReleasable =
+        !isHalfChanged && personsOrder !== null && mayRelease(personsOrder, cluster.name, host, drain);
+      const isDrained = drain !== undefined && !(isReleasable && record.nodes[node]?.boot === START_OWED);
+      return {
+        node,
+        host,
+        roles,
+        boot,
+        isNow,
+        isDrained: isDrained || isHalfChanged,
+        ...(hold && { hold }),
+        isSpared: boot === null && facts.ranWithout?.includes(node) === true && !startsLeaderFirst(definition),
+        isReleasable,
+        isReturning: drain?.verb === "return",
+        sinceMs: now - firstMs,
+        seenForMs: observedMs - firstMs,
+      };
+    });
+  }
+}
+
+const describeFacts = ({ nodes, run }: AutostartView): string =>
+  JSON.stringify([run?.id, nodes.map(({ boot, isNow }) => [boot, isNow])]);

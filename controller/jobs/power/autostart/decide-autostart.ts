@@ -1,0 +1,364 @@
+/**
+ * Decides for one cluster what is recorded about its nodes, and whether those whose hosts have rebooted are started now. It knows no rule
+ * of a start: those are the plan's. Pure.
+ */
+import { formatPreview, formatVerb } from "../../../../shared/advice/format-request.ts";
+import type { Definition } from "../../../../shared/definition/schema.ts";
+import { isVerbAmong } from "../../../../shared/verbs.ts";
+import { isRollHalf } from "../../../cluster/plan/drain/roll-halves.ts";
+import type { Plan } from "../../../cluster/plan/plan-types.ts";
+import { describeUnfinished } from "../../../cluster/plan/unfinished/describe-unfinished.ts";
+import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
+import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
+import type { Run } from "../../../cluster/run/model/run.ts";
+import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
+import { countTry, readRunNumber } from "../../../store/desired-state/boot-record.ts";
+import type { BootEventBody, WantedNode } from "../../../store/desired-state/wanted-record.ts";
+import { findHoldingWork, readIntent, START_OWED } from "../../../store/desired-state/wanted-record.ts";
+import type { AutostartView, NodeView } from "./autostart-view.ts";
+import { OWN_START_MS } from "./autostart-view.ts";
+import type { Interruption } from "./interrupt-work.ts";
+import { decideInterruption } from "./interrupt-work.ts";
+
+/** A shutdown may stop a node before the agent. A node counts as stopped on purpose once its agent has outlived it by this time. */
+export const STOPPED_FOR_MS = 5_000;
+
+/** Hosts boot at different speeds, and probes fail right after a boot: no person is asked before this. */
+const PATIENCE_MS = 30_000;
+/** Starts of a node in one boot, and boots in a row after which it is started. */
+const MOST_STARTS = 3;
+const MOST_BOOTS = 5;
+/** Tries in one boot, with those that ended before the node's turn. Each writes to the journal, and delays the alarm. */
+const MOST_TRIES = 10;
+/** A node that has been up for so long is not on a host that keeps rebooting. */
+const STABLE_AFTER_MS = 600_000;
+/** A run that pauses later than this has kept people waiting long enough, even if another try follows. */
+export const QUIET_FOR_MS = 120_000;
+/** Times the number of failed starts. */
+const BETWEEN_TRIES_MS = 30_000;
+
+export interface StartRequest {
+  readonly due: readonly string[];
+  readonly without: readonly string[];
+  readonly reason: string;
+}
+
+export interface AutostartDecision {
+  /** `ready`: no node waits for a start. `blocked`: it needs a person, and still goes on when the facts change. */
+  readonly state: "ready" | "starting" | "waiting" | "blocked";
+  readonly sentence: string;
+  /** The nodes that Muster is to bring back. */
+  readonly due: readonly string[];
+  /** How many nodes it would start after a reboot. */
+  readonly watched: number;
+  /** What a person types to see the choices. Empty if the next step for the cluster says enough. */
+  readonly command: string;
+  /** Whether it waits for something that may never come. */
+  readonly isStuck: boolean;
+  /** To be planned, and ordered if the plan passes. */
+  readonly start: StartRequest | null;
+  /** What must happen to a person's run or order first. */
+  readonly interruption?: Interruption;
+  /** It waits for the end of a person's run or order, which may take hours. */
+  readonly waitsForPerson?: true;
+  /** Its start is refused only for agents that answer no call. A person's start would be refused too, or come second. */
+  readonly waitsForAgents?: true;
+}
+
+/** Whether the record names each node that the run may take down. */
+export const holdsItsNodes = ({ verb, order }: RunOutline): boolean =>
+  isVerbAmong(verb, ["start", "restart", "roll"]) || (order !== null && isRollHalf(verb));
+
+/** Null if the record is up to date. */
+export function decideRecord(view: AutostartView): BootEventBody | null {
+  const { record, nodes, run } = view;
+  if (view.lostRun !== null) return { type: "nodes-forgotten", lostRun: view.lostRun };
+  // A run that holds no node may be about to stop one that is still up.
+  const mayStop = view.isPowerFailing || (run !== null && run.life.is !== "ended" && !holdsItsNodes(run));
+  const stable = nodes.flatMap(({ node, isNow, sinceMs }) =>
+    record.nodes[node]?.tries && isNow === "up" && sinceMs >= STABLE_AFTER_MS ? node : [],
+  );
+  const up = nodes.flatMap(({ node, host, boot, isNow, isDrained }) => {
+    const isKnown = record.nodes[node]?.boot === boot && record.nodes[node]?.host === host && !stable.includes(node);
+    const isHeld = isDrained || findHoldingWork(readIntent(view.intents, node)) !== undefined;
+    return isNow === "up" && boot !== null && !isKnown && !isHeld && !mayStop ? [[node, { host, boot }] as const] : [];
+  });
+  const byName = new Map(nodes.map((one) => [one.node, one]));
+  const down = Object.entries(record.nodes).flatMap(([name, { host, boot }]) => {
+    const node = byName.get(name);
+    const isStopped = node?.boot === boot && node.isNow === "stopped" && node.seenForMs >= STOPPED_FOR_MS;
+    return node?.host !== host || isStopped ? name : [];
+  });
+  down.push(...listUnrecordedAbsences(view));
+  if (up.length + down.length === 0) return null;
+  // A node that the cluster file drops or moves was not seen to stop, and the next file may bring it back.
+  const isUnseen = Object.entries(record.nodes).some(([name, { host }]) => byName.get(name)?.host !== host);
+  const isUnsettled = down.length > 0 && (isUnseen || lacksRunningRole(nodes));
+  return {
+    type: "nodes-seen",
+    up: Object.fromEntries(up),
+    down,
+    ...(isUnsettled && { isUnsettled }),
+    stable,
+    afterRun: readRunNumber(run),
+  };
+}
+
+/** The stopped nodes that nobody means to start, and that the cluster now runs without. A start after the next reboot needs that proof. */
+function listUnrecordedAbsences({ nodes, intents, ranWithout, run }: AutostartView): string[] {
+  const steady = nodes.filter(({ seenForMs }) => seenForMs >= STOPPED_FOR_MS);
+  if ((run !== null && run.life.is !== "ended") || lacksRunningRole(nodes, steady)) return [];
+  return steady.flatMap(({ node, isNow }) =>
+    isNow === "stopped" && readIntent(intents, node).wanted !== "up" && !ranWithout.includes(node) ? node : [],
+  );
+}
+
+function lacksRunningRole(nodes: readonly NodeView[], counted = nodes): boolean {
+  const running = new Set(
+    counted.flatMap(({ isNow, roles }) => (isNow === "stopped" || isNow === "unknown" ? [] : roles)),
+  );
+  return nodes.some(({ roles }) => roles.some((role) => !running.has(role)));
+}
+
+/**
+ * The hosts to probe now. A node has stopped there without a reboot, and only a later observation shows that the host stays. Or a run has
+ * just brought it up, and it would not be started after a reboot until the next heartbeat shows that.
+ */
+export function listDoubtedHosts({ record, nodes, run, wallMs }: AutostartView): string[] {
+  const hasEnded = run?.life.is === "ended" && Math.abs(wallMs - run.life.atMs) < STOPPED_FOR_MS;
+  return nodes.flatMap(({ node, host, boot, isNow, sinceMs, isDrained }) => {
+    const known = record.nodes[node];
+    if (!known) return hasEnded && run.verb !== "stop" && boot !== null && !isDrained ? host : [];
+    return known.boot === boot && isNow === "stopped" && sinceMs >= STOPPED_FOR_MS ? host : [];
+  });
+}
+
+/** A node that should be running. */
+type Wanted = NodeView & { readonly known: WantedNode };
+
+/** What a decision says, with the defaults left out. `waitsFor` stands for a state and a sentence. */
+type Finding = Partial<AutostartDecision> &
+  ({ readonly waitsFor: string } | Pick<AutostartDecision, "state" | "sentence">);
+
+export function decideAutostart(view: AutostartView): AutostartDecision {
+  const { cluster, record, nodes } = view;
+  const wanted = nodes.flatMap((one): Wanted[] => {
+    const known = record.nodes[one.node];
+    return known?.host === one.host && !one.isDrained && view.lostRun === null ? [{ ...one, known }] : [];
+  });
+  const due = wanted.filter(({ boot, known, isNow }) => boot !== null && boot !== known.boot && isNow !== "up");
+  const names = nameNodes(due) || cluster;
+  const found =
+    findOtherWork(view, wanted, due, names) ??
+    findWait(view, wanted, due, names) ??
+    chooseNodes(view, wanted, due, names);
+  const defaults = {
+    due: due.map(({ node }) => node),
+    watched: wanted.length,
+    command: "",
+    isStuck: false,
+    start: null,
+  };
+  if (!("waitsFor" in found)) return { ...defaults, ...found };
+  const { waitsFor, ...rest } = found;
+  return { ...defaults, state: "waiting", sentence: `Muster will start ${names}, and waits for ${waitsFor}`, ...rest };
+}
+
+/** Whether a run is autostart's own, and its pause needs no person yet: Muster goes on by itself. */
+export const isLeftToAutostart = (
+  run: Pick<Run, "approval" | "life" | "startedAtMs"> | undefined,
+  decision: AutostartDecision | null,
+): boolean =>
+  run?.approval?.is === "autostart" &&
+  run.life.is === "paused" &&
+  !isCausedBy(run.life, "person") &&
+  run.life.atMs - run.startedAtMs < QUIET_FOR_MS &&
+  (decision?.state === "starting" || decision?.state === "waiting");
+
+/** Whether nothing is to be started, or the cluster is not free for it. */
+function findOtherWork(
+  view: AutostartView,
+  wanted: readonly Wanted[],
+  due: readonly Wanted[],
+  names: string,
+): Finding | null {
+  const { run, order, record } = view;
+  const open = run?.life.is === "ended" ? null : run;
+  // The next order aborts it.
+  const isLeftOver = open?.isUnattended && open.life.is === "paused" && !isCausedBy(open.life, "person");
+  if (order?.isOwn && open?.verb === "stop" && open.life.is === "running")
+    return {
+      state: "starting",
+      sentence: `Muster stops the nodes that run without a leader, and then starts ${view.cluster} in order: ${open.id}`,
+    };
+  const isStarting = open?.isUnattended && open.verb === "start" && open.life.is === "running";
+  if (isStarting || (order?.isOwn && (!open || isLeftOver)))
+    return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? order?.id}` };
+  // Its nodes may have come up after all. One more start then finishes the phases that are left.
+  const mustFinish = isLeftOver && record.tried?.due.length && wanted.every(({ isNow }) => isNow === "up");
+  const mustRestore = (isInterrupted(view) || isProxyRetryDue(view)) && view.nodes.every(({ isNow }) => isNow === "up");
+  const interruption = decideInterruption(
+    view,
+    due.filter((one) => explainLimit(one, view.wallMs) === null),
+  );
+  if (interruption)
+    return { state: "starting", sentence: `Muster interrupts ${interruption.id} to start ${names}`, interruption };
+  if (due.length === 0 && !mustFinish && !mustRestore) return { state: "ready", sentence: describeReady(view, wanted) };
+  const busy = order ?? (isLeftOver ? null : open);
+  if (view.power !== null) return { waitsFor: view.power };
+  return (
+    busy && { waitsFor: `the end of ${busy.id}`, ...(!order?.isOwn && !open?.isUnattended && { waitsForPerson: true }) }
+  );
+}
+
+/** Whether autostart has aborted the last run with work left. Its nodes may come up all the same, but only a start does the rest. */
+function isInterrupted({ run, hasDebts, intents, record }: AutostartView): boolean {
+  if (hasDebts && run?.id === intents.interrupted) return true;
+  // A person's abort clears the try.
+  const isOwnStart = run?.verb === "start" && run.isUnattended && !run.byUps && record.tried?.due.length;
+  return Boolean(isOwnStart) && run?.life.is === "ended" && run.life.how === "aborted";
+}
+
+/** A start waits for no proxy, and after a blackout the proxy's host may be the last to boot. */
+function isProxyRetryDue({ owesProxy, run, wallMs, nodes, personsOrder }: AutostartView): boolean {
+  if (!owesProxy || run?.life.is !== "ended" || !isVerbAmong(run.verb, ["start", "restart", "return"])) return false;
+  const isLeftToPerson = run.isManual || run.unverified || personsOrder || nodes.some(({ isDrained }) => isDrained);
+  if (isLeftToPerson && !run.isUnattended) return false;
+  return run.life.how === "done" && Math.abs(wallMs - run.life.atMs) >= BETWEEN_TRIES_MS;
+}
+
+function findWait(
+  view: AutostartView,
+  wanted: readonly Wanted[],
+  due: readonly Wanted[],
+  names: string,
+): Finding | null {
+  const { cluster, run, awaited, wallMs } = view;
+  const spent = due.find((one) => explainLimit(one, wallMs) !== null);
+  // The first start of a cluster includes a node that keeps failing, so each further try would start that one again.
+  const most = spent && !isServing(view, wanted) ? MOST_STARTS : MOST_TRIES;
+  const left = due.filter((one) => explainLimit(one, wallMs, most) === null);
+  if (spent && left.length === 0) {
+    const start = formatVerb("start", cluster);
+    const next = run?.life.is === "paused" ? `continue ${run.id}` : `run ${start}`;
+    const sentence = `Muster no longer tries to start ${names}: ${explainLimit(spent, wallMs)}. Fix the cause, then ${next}`;
+    const hasSucceeded = run?.life.is === "ended" && run.life.how === "done";
+    return { state: "blocked", sentence, command: hasSucceeded ? start : `muster why ${run?.id ?? cluster}` };
+  }
+  if (awaited.length > 0) return { waitsFor: `${listed(awaited)}, which ${cluster} needs` };
+  const silent = wanted.filter(({ boot, isSpared }) => boot === null && !isSpared);
+  if (silent.length > 0 && !isServing(view, wanted)) {
+    const waitsFor = `${nameHosts(silent)}: a silent host may have the newest data`;
+    if (view.stuckForMs < PATIENCE_MS) return { waitsFor, isStuck: true };
+    const plan = formatPlanCommand(
+      cluster,
+      silent.map(({ node }) => node),
+    );
+    return {
+      state: "blocked",
+      sentence: `Muster cannot start ${names} without ${waitsFor}. Bring the host back, and the start follows. If it is lost for good, see ${plan}`,
+      command: "muster hosts",
+      isStuck: true,
+    };
+  }
+  if (left.length === 0) return null;
+  if (left.every(({ isNow, sinceMs }) => isNow !== "stopped" && sinceMs < OWN_START_MS))
+    return { state: "waiting", sentence: `Muster waits to see whether the boot itself brings ${names} up` };
+  // The first start of a cluster includes the node that keeps failing, so the others wait as long as it does.
+  const failing = isServing(view, wanted) ? [] : left.filter(({ known }) => (known.tries?.starts ?? 0) > 1);
+  const mustRest = failing.some((one) => isResting(one, wallMs)) || left.every((one) => isResting(one, wallMs));
+  return mustRest ? { waitsFor: "the time of its next try" } : null;
+}
+
+function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readonly Wanted[], names: string): Finding {
+  const { cluster, nodes, refused, wallMs } = view;
+  // A node that keeps failing must not hold up one that can join. The first start of a cluster compares all copies.
+  const started = isServing(view, wanted) ? due.filter((one) => explainLimit(one, wallMs) === null) : due;
+  const running = wanted.filter(({ boot, known, isNow }) => boot === known.boot && isNow !== "stopped");
+  const included = new Set([...started, ...running].map(({ node }) => node));
+  const isKept = ({ node, isNow }: NodeView): boolean => isNow === "up" || included.has(node);
+  const start: StartRequest = {
+    due: started.map(({ node }) => node),
+    without: nodes.flatMap((one) => (isKept(one) ? [] : one.node)),
+    reason: explainStart(started),
+  };
+  const kept = new Set(nodes.filter(isKept).flatMap(({ roles }) => roles));
+  const lacking = nodes.filter(({ roles }) => roles.some((role) => !kept.has(role)));
+  const state = view.stuckForMs < PATIENCE_MS || view.isStopAhead ? "waiting" : "blocked";
+  if (lacking.length > 0) {
+    const role = lacking.flatMap(({ roles }) => roles).find((one) => !kept.has(one));
+    const sentence = `Muster cannot start ${names} without a node of the role ${role}. It cannot count on ${nameNodes(lacking)}: the host is not back, or the node is meant to stay down`;
+    return { state, sentence, isStuck: true };
+  }
+  if (refused.length === 0) return { state: "starting", sentence: `Muster is planning the start of ${names}`, start };
+  const reasons = refused.map(
+    ({ rule, message, passesWhen }) => `Refused by ${rule}: ${message}. Passes when ${passesWhen}`,
+  );
+  const unrecorded = nodes.filter((one) => !isKept(one) && !one.isDrained && !view.record.nodes[one.node]);
+  if (unrecorded.length > 0)
+    reasons.push(
+      `Muster has no record that ${nameNodes(unrecorded)} should run. To include every node, see ${formatPlanCommand(cluster, [])}`,
+    );
+  return {
+    state,
+    sentence: `Muster cannot start ${names} yet, and keeps checking. ${reasons.join(". ")}`,
+    start,
+    isStuck: true,
+    ...(refused.every(({ rule }) => rule === "agent-silent") && { waitsForAgents: true }),
+  };
+}
+
+/** The requirements that a start relaxes for nodes that are meant to stay down. The definition limits how many may be missing. */
+export function listAllowances(
+  { record, nodes }: AutostartView,
+  { requirements }: Definition,
+  { without, refused }: Plan,
+): string[] {
+  const isExpected = ({ node, isDrained, isSpared }: NodeView): boolean =>
+    Object.hasOwn(record.nodes, node) && !isDrained && !isSpared;
+  if (nodes.some((one) => without.includes(one.node) && isExpected(one))) return [];
+  return refused.flatMap(({ rule, override }) => (override === rule && requirements[rule]?.allBut ? rule : []));
+}
+
+function explainStart(started: readonly Wanted[]): string {
+  if (started.length === 0) return "every node is up, and the last run has left work unfinished";
+  const rebooted = started.filter(({ known }) => known.boot !== START_OWED);
+  return rebooted.length > 0
+    ? `${nameHosts(rebooted)} rebooted`
+    : "Muster has stopped these nodes by itself, and they are still down";
+}
+
+/** Whether a node is up, or has run all along: the others join it, so this is not the first start of the cluster. */
+const isServing = ({ nodes }: AutostartView, wanted: readonly Wanted[]): boolean =>
+  nodes.some(({ isNow }) => isNow === "up") ||
+  wanted.some(({ isNow, boot, known }) => isNow === "partial" && boot === known.boot);
+
+/** Null if the node may be tried once more. */
+function explainLimit({ node, host, boot, known }: Wanted, wallMs: number, mostTries = MOST_TRIES): string | null {
+  const { count, starts, boots } = countTry(known.tries, boot ?? "", wallMs);
+  if (starts === 0 && boots >= MOST_BOOTS)
+    return `${host} keeps rebooting, and it was started after ${MOST_BOOTS} boots in a row`;
+  if (starts >= MOST_STARTS) return `${starts} starts of ${node} have failed`;
+  return count > mostTries ? `${count - 1 - starts} tries ended before ${node} got a command` : null;
+}
+
+const isResting = ({ boot, known: { tries } }: Wanted, wallMs: number): boolean =>
+  tries?.boot === boot && Math.abs(wallMs - tries.atMs) < BETWEEN_TRIES_MS * Math.max(1, tries.starts);
+
+const formatPlanCommand = (cluster: string, without: readonly string[]): string =>
+  formatPreview({ verb: "start", clusters: [cluster], options: { without } });
+
+const nameHosts = (nodes: readonly NodeView[]): string => listed([...new Set(nodes.map(({ host }) => host))]);
+
+function describeReady({ nodes, intents, run }: AutostartView, wanted: readonly NodeView[]): string {
+  const isInRun = ({ node }: NodeView): boolean =>
+    run !== null && !run.isManual && readIntent(intents, node).heldBy === run.id;
+  const held = nodes.filter(({ hold }) => hold);
+  if (held[0]?.hold) return `Muster does not start ${nameNodes(held)}, because ${describeUnfinished(held[0].hold)}`;
+  const names = new Set([...wanted, ...nodes.filter(isInRun)].map(({ node }) => node));
+  if (names.size === 0) return "Muster starts no node after a reboot until it has seen it up";
+  const others = nodes.filter(({ node }) => !names.has(node));
+  return `After a reboot Muster starts every node${others.length > 0 ? ` except ${nameNodes(others)}` : ""}`;
+}
+
+const nameNodes = (nodes: readonly NodeView[]): string => listed(nodes.map(({ node }) => node));

@@ -1,0 +1,100 @@
+/**
+ * Decides when a person's roll, restart, start, drain or patch gives way to autostart, because hosts have rebooted under it. Its order is
+ * paused, its run is aborted, and the nodes that they held are owed a start. A stop and a manual run never give way. Pure.
+ */
+
+import type { DrainedHost } from "../../../cluster/plan/plan-types.ts";
+import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
+import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
+import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
+import { readIntent } from "../../../store/desired-state/wanted-record.ts";
+import type { Order } from "../../../store/jobs/order.ts";
+import { INTERRUPTED_RULE } from "../../../store/jobs/order.ts";
+import type { AutostartView, NodeView } from "./autostart-view.ts";
+import { OWN_START_MS } from "./autostart-view.ts";
+
+const YIELDING_VERBS = ["start", "restart", "roll", "drain", "return", "patch"];
+
+export type Interruption =
+  | { readonly do: "pause-order" | "abort-run"; readonly id: string; readonly reason: string }
+  | { readonly do: "release"; readonly id: string; readonly nodes: readonly NodeView[] };
+
+export const mayYield = ({ verb, options }: Order): boolean => YIELDING_VERBS.includes(verb) && !options.unattended;
+
+/** Whether the order could give up a node on this host. Not while its reboot is open or has failed, or after a person's finished drain. */
+export function mayRelease(order: Order, cluster: string, host: string, drain: DrainedHost | undefined): boolean {
+  if (drain && (drain.by !== order.id || (order.verb === "drain" && drain.clusters[cluster]?.down))) return false;
+  return order.steps.every((step) => {
+    if (step.verb !== "reboot" || step.host !== host || !step.work) return true;
+    return step.work.life.is === "ended" && step.work.life.how === "done";
+  });
+}
+
+/** The next step towards a free cluster. Null if it is free, or the work goes on. `due`: the rebooted nodes that nothing holds. */
+export function decideInterruption(view: AutostartView, due: readonly NodeView[]): Interruption | null {
+  const { personsOrder: order, intents, nodes } = view;
+  const run = view.run?.life.is === "ended" ? null : view.run;
+  const isOfOrder = order !== null && run?.order?.id === order.id;
+  if (run ? run.isUnattended || run.isManual || !(isOfOrder || YIELDING_VERBS.includes(run.verb)) : !order) return null;
+  const isServing = nodes.some(({ isNow }) => isNow === "up");
+  const held = nodes.filter((one) => {
+    const { node, isDrained, isReturning, isReleasable } = one;
+    const { wanted, heldBy } = readIntent(intents, node);
+    if (wanted !== "up") return false;
+    // A cluster that serves can do without a drained node, on whose host somebody may be working.
+    if (isDrained) return isReleasable && (!isServing || isReturning || (due.length > 0 && isLastOfRole(one, nodes)));
+    return heldBy !== undefined && (heldBy === run?.id || (heldBy === order?.id && isReleasable));
+  });
+  const cause = findCause(view, run, due.filter(isStayingDown), held);
+  if (cause.length === 0 || view.power !== null) return null;
+  const reason = `${listed([...new Set(cause.map(({ host }) => host))])} rebooted, and autostart starts ${view.cluster}`;
+  if (order?.life.is === "running")
+    return { do: "pause-order", id: order.id, reason: `${reason}; resume when it is up` };
+  if (run) return run.life.is === "aborting" ? null : { do: "abort-run", id: run.id, reason };
+  // A drained node that has come up since its release is owed nothing.
+  const owed = held.filter(({ node, isNow }) => isNow !== "up" || readIntent(intents, node).heldBy !== undefined);
+  return order && owed.length > 0 ? { do: "release", id: order.id, nodes: owed } : null;
+}
+
+/** It runs although its host counts as drained, and no start can do without it. */
+const isLastOfRole = ({ isNow, roles }: NodeView, nodes: readonly NodeView[]): boolean =>
+  isNow === "partial" && roles.some((role) => nodes.every((other) => other.isDrained || !other.roles.includes(role)));
+
+const isStayingDown = ({ isNow, sinceMs }: NodeView): boolean =>
+  isNow === "stopped" || (isNow !== "up" && sinceMs >= OWN_START_MS);
+
+/** The rebooted nodes for whose sake the work gives way. */
+function findCause(
+  view: AutostartView,
+  run: RunOutline | null,
+  due: readonly NodeView[],
+  held: readonly NodeView[],
+): readonly NodeView[] {
+  const { personsOrder: order, intents, nodes, wallMs } = view;
+  const hasRebooted = ({ node, boot }: NodeView): boolean =>
+    boot !== null && boot !== (readIntent(intents, node).ranIn?.boot ?? boot);
+  const rebooted = [...due, ...held.filter((one) => hasRebooted(one) && isStayingDown(one))];
+  const pause = [run?.life, order?.life].find((life) => life?.is === "paused");
+  if (pause?.is === "paused" && (run?.life.is !== "running" || pause.rule === INTERRUPTED_RULE)) {
+    // A person who has paused the work may be rebooting the hosts that it has taken down.
+    const isAttended = isCausedBy(pause, "person", "step");
+    const wanted = nodes.filter(({ node }) => readIntent(intents, node).wanted === "up");
+    return !isAttended || due.length > 0 || wanted.every(hasRebooted) ? rebooted : [];
+  }
+  // Work that is still running gives way only to the loss of the whole cluster, unless a person has begun or resumed it after that.
+  const isDown = (one: NodeView): boolean => one.isNow !== "up" && (one.isNow !== "unknown" || hasRebooted(one));
+  const workingMs = wallMs - (order ? Math.max(order.startedAtMs, order.resumedAtMs) : (run?.startedAtMs ?? 0));
+  const isNews = due.some(
+    ({ host, sinceMs }) => (workingMs < 0 || sinceMs < workingMs) && !hasRebootedHost(order, host),
+  );
+  const isLost = nodes.every(
+    (one) => isDown(one) || (one.boot === null && !Object.hasOwn(view.record.nodes, one.node)),
+  );
+  return isNews && isLost && order?.verb !== "start" ? rebooted : [];
+}
+
+/** Whether the order itself has rebooted the host since a person last resumed it. */
+const hasRebootedHost = (order: Order | null, host: string): boolean =>
+  order?.steps.some(
+    (step) => step.verb === "reboot" && step.host === host && (step.work?.startedAtMs ?? -1) >= order.resumedAtMs,
+  ) === true;

@@ -1,0 +1,316 @@
+/** Adds the power of hosts to a planned stop or start, from what agents and power devices say now. Changes nothing. */
+
+import { listNames } from "../../../shared/document/nearest.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import { needsApproval } from "../../cluster/approvals/second-person.ts";
+import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
+import type { Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import { NOT_HELD } from "../../cluster/run/tasks/shared-holds.ts";
+import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
+import { needsAmong } from "../../runtime/planning/related-clusters.ts";
+import { refuse } from "../engine/begin-step.ts";
+import type { PlannedOrder } from "../engine/scope.ts";
+import { digestPlan, holdsAutostart, listNodesOn } from "../engine/scope.ts";
+import { sequenceClusters } from "../engine/sequence-clusters.ts";
+import { findHoldObstacles } from "../hosts/boot-holds.ts";
+import type { InspectedHost, OrderContext } from "../hosts/inspect-hosts.ts";
+import {
+  describeAgent,
+  inspectPower,
+  isControlHost,
+  refusePowerOff,
+  whyCannotPowerOff,
+} from "../hosts/inspect-hosts.ts";
+import { describeObstacles } from "../patch/describe-outage.ts";
+import type { PoweredHost } from "./sequence-power.ts";
+import { sequencePowerOff, sequencePowerOn } from "./sequence-power.ts";
+import { refuseUnsafeBoots } from "./unsafe-boots.ts";
+
+/** Refusals of a start that no boot ends. The others are checked when the hosts are up. */
+const LASTING = ["no-procedure", "no-such-node", "no-selection", "definition-invalid", "host-drained", "needs-down"];
+
+interface Review {
+  readonly step: PoweredHost;
+  readonly refused: readonly Refusal[];
+  /** Follow the host's name. */
+  readonly warnings: readonly string[];
+}
+
+/** Throws bad-input, not-found. */
+export async function addPowerSteps(
+  context: OrderContext,
+  planned: PlannedOrder,
+  options: PlanOptions,
+): Promise<PlannedOrder> {
+  const names = await listHosts(context, planned, options);
+  // With a deadline, a device that does not answer must not delay the stop.
+  const asksDevice = options.withinMs === undefined;
+  const hosts = await Promise.all(names.map((host) => inspectPower(context, host, asksDevice)));
+  const review = options.powerOff ? reviewPowerOff : reviewPowerOn;
+  const reviews = await Promise.all(hosts.map((host) => review(context, planned, options, host)));
+  const holds = await planHolds(context, planned, options);
+  const powered = reviews.map(({ step }) => {
+    const held = step.clusters.filter((name) => holds.get(name)?.size === 0);
+    return held.length > 0 ? { ...step, holds: held } : step;
+  });
+  const unsafeBoots = await refuseUnsafeBoots(context, powered, options);
+  const { steps, plans } = options.powerOff
+    ? planStops(context, planned, hosts, powered)
+    : planStarts(context, planned, hosts, powered, options);
+  const said = reviews.flatMap(({ step, warnings }) => warnings.map((text) => ({ host: step.host, text })));
+  const warnings = [...Map.groupBy(said, ({ text }) => text)].map(
+    ([text, some]) => `${listed(some.map(({ host }) => host))}: ${text}.`,
+  );
+  const unread = options.powerOff && asksDevice ? refuseUnreadClusters(context.clusters, options.overrides) : [];
+  const shownWith = Map.groupBy(
+    reviews,
+    ({ step }) => plans.find(({ cluster }) => step.clusters.includes(cluster)) ?? plans[0],
+  );
+  return {
+    ...planned,
+    id: digestPlan(
+      steps.map(({ boot: _, ...step }) => step),
+      plans.map(({ id }) => id),
+    ),
+    steps,
+    plans: plans.map((plan) => {
+      const ofHosts = shownWith.get(plan)?.flatMap(({ refused }) => refused) ?? [];
+      const judged = applyOverrides(ofHosts.concat(unsafeBoots.get(plan.cluster) ?? []), options.overrides);
+      const overridden = [...plan.overridden, ...judged.overridden];
+      const refused = [...plan.refused, ...unread, ...judged.refused];
+      return describeHold({ ...plan, overridden, refused }, holds.get(plan.cluster), options);
+    }),
+    warnings: [...planned.warnings, ...warnings],
+  };
+}
+
+/** By cluster that `--hold-autostart` asks for: why its units cannot be held, by host. */
+async function planHolds(
+  context: OrderContext,
+  { plans }: PlannedOrder,
+  options: PlanOptions,
+): Promise<Map<string, ReadonlyMap<string, string>>> {
+  const { findPresence } = context.orderRegistry.readSituation();
+  const found = plans.map(async ({ cluster: name, without }) => {
+    const cluster = context.clusters.known.get(name)?.cluster;
+    if (!cluster || !options.powerOff || !holdsAutostart(options, cluster)) return [];
+    const { present = [], silent = [] } = Object.groupBy(
+      cluster.nodes.filter((node) => !without.includes(node.name)),
+      ({ host }) => (findPresence(host) === "present" ? "present" : "silent"),
+    );
+    // A silent host is not asked, which would delay a stop with a deadline. It may be off, and held already.
+    const unheld = silent
+      .filter((node) => !context.holds.isHeldAtBoot(name, node))
+      .map(({ host }) => [host, "its agent is silent"] as const);
+    return [[name, new Map([...unheld, ...(await findHoldObstacles(context, cluster, present))])] as const];
+  });
+  return new Map((await Promise.all(found)).flat());
+}
+
+/** Units are held on all hosts or on none. A stop with a deadline goes on without the hold. */
+function describeHold(plan: Plan, obstacles: ReadonlyMap<string, string> | undefined, options: PlanOptions): Plan {
+  if (!obstacles) return plan;
+  const held = `A boot starts no node of ${plan.cluster}: any unit is held until Muster starts the node.`;
+  if (obstacles.size === 0) return { ...plan, notes: [...plan.notes, held] };
+  const message = `Muster cannot keep ${plan.cluster} from starting at boot. ${describeObstacles(obstacles)}`;
+  if (options.withinMs !== undefined) return { ...plan, warnings: [...plan.warnings, `${message}.`] };
+  return {
+    ...plan,
+    refused: [...plan.refused, refuse(NOT_HELD, message, "that is corrected, or without --hold-autostart")],
+  };
+}
+
+async function listHosts(context: OrderContext, { plans }: PlannedOrder, options: PlanOptions) {
+  const ofNodes = plans.flatMap(({ nodes, without }) =>
+    nodes.flatMap(({ node, host }) =>
+      options.powerOn && options.without.length > 0 && without.includes(node) ? [] : host,
+    ),
+  );
+  const hosts = [...new Set([...ofNodes, ...(options.wholeSite ? await listControlHosts(context, options) : [])])];
+  const unknown = options.keepOn?.find((host) => !hosts.includes(host));
+  if (unknown !== undefined)
+    throw new MusterError("not-found", `--keep-on ${unknown}: the hosts of this stop are ${listNames(hosts)}`);
+  if (hosts.length > LIMITS.hostsPerOrder && !options.unattended)
+    throw new MusterError(
+      "bad-input",
+      `${hosts.length} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`,
+    );
+  return hosts;
+}
+
+/** Those without a node. A start takes the ones that Muster has powered off. */
+async function listControlHosts(context: OrderContext, { powerOff }: PlanOptions): Promise<string[]> {
+  const { orderRegistry, observations, clusters, agents, power } = context;
+  const isBare = (host: string) => clusters.listOn(host).length === 0;
+  if (!powerOff)
+    return orderRegistry
+      .listTracedHosts()
+      .filter((host) => orderRegistry.traceHost(host)?.switched?.last && isBare(host) && power.devices.programOf(host))
+      .sort();
+  const found = [...observations.agents.keys()]
+    .filter(isBare)
+    .map(async (host) => (isControlHost(context, host, await describeAgent(agents, host)) ? [host] : []));
+  return (await Promise.all(found)).flat().sort();
+}
+
+async function reviewPowerOff(
+  context: OrderContext,
+  planned: PlannedOrder,
+  options: PlanOptions,
+  { host, clusters, agent, device }: InspectedHost,
+): Promise<Review> {
+  const step = { host, clusters, ...(agent && { boot: agent.boot }) };
+  const leave = (leftOn: string) => ({
+    step: { ...step, leftOn },
+    refused: [],
+    warnings: [`not powered off: ${leftOn}`],
+  });
+  const last = isControlHost(context, host, agent);
+  if (options.keepOn?.includes(host)) return leave("--keep-on");
+  if (!agent) return leave(device?.is === "off" ? "it is off already" : "its agent was silent when this was planned");
+  if (last && options.unattended) return leave("Muster needs it to start the site again");
+  const isLeftOut = ({ nodes, without }: Plan) => nodes.some((one) => one.host === host && without.includes(one.node));
+  if (planned.plans.some(isLeftOut)) return leave("a node there is left out of the stop");
+  const others = listOthers(planned, clusters);
+  const cannot = whyCannotPowerOff(agent);
+  const running = await refusePowerOff(
+    context,
+    host,
+    options,
+    planned.plans.map(({ cluster }) => cluster),
+  );
+  const problems = [
+    ...(cannot
+      ? [refuse("cannot-power-off", cannot, "that is corrected and its agent is restarted (muster docs power)")]
+      : []),
+    ...running.map((one) =>
+      one.rule === "not-stopped" ? refuse("host-shared", one.message, "that cluster is stopped or named too") : one,
+    ),
+    ...refuseUnapproved(context, others, "stop"),
+    ...(device?.is === "off"
+      ? [refuse("wrong-device", 'its agent answers, but its device says "off"', "power.devices names its own device")]
+      : []),
+  ];
+  if (problems[0] && (options.withinMs !== undefined || clusters.length === 0)) return leave(problems[0].message);
+  const argv = agent.hostCommands.find(({ action }) => action === "power-off")?.argv ?? [];
+  const unmanaged = last ? listOthers(planned, [...context.clusters.known.keys()]) : [];
+  return {
+    step: { ...step, argv, ...(last && { last }) },
+    refused: problems.map((one) => ({
+      ...one,
+      message: `${host}: ${one.message}`,
+      passesWhen: `${one.passesWhen}, or with --keep-on ${host}`,
+    })),
+    warnings: [
+      ...(last
+        ? ["Muster depends on it, so it goes last, unconfirmed. Switch it on yourself before the next start"]
+        : []),
+      ...(unmanaged.length > 0 ? [`without it Muster may be unable to manage ${listed(unmanaged)}`] : []),
+      ...(others.length > 0 ? [`also carries stopped nodes of ${listed(others)}`] : []),
+      ...(device?.is === "unknown" && !last ? [`Muster cannot confirm "off" or power it on: ${device.reason}`] : []),
+    ],
+  };
+}
+
+function reviewPowerOn(
+  context: OrderContext,
+  planned: PlannedOrder,
+  options: PlanOptions,
+  { host, clusters, agent, device }: InspectedHost,
+): Review {
+  const program = context.power.devices.programOf(host);
+  const step = { host, clusters, ...(agent && { boot: agent.boot }), ...(program && { argv: [program] }) };
+  if (agent) return { step, refused: [], warnings: [describeHostOn(context, planned, host)] };
+  const others = listOthers(planned, clusters);
+  const warnings = others.length > 0 ? [`also carries nodes of ${listed(others)}, which may start at boot`] : [];
+  const refused = options.unattended ? [] : refuseUnapproved(context, others, "start");
+  if (device?.is === "on") warnings.push("on already, but its agent is silent; Muster waits for it");
+  if (device?.is === "unknown" && options.withinMs !== undefined) warnings.push(`not powered on: ${device.reason}`);
+  else if (device?.is === "unknown")
+    refused.push({
+      rule: "cannot-power-on",
+      message: `${host} is silent, and ${device.reason}`,
+      passesWhen: `its agent answers, or power.devices.${host} in controller.yaml works (muster docs power)`,
+      override: `cannot-power-on:${host}`,
+      risk: "waits for you to switch it on",
+    });
+  return { step, refused, warnings };
+}
+
+/** Hosts are powered on in the order of the start, so that enabled units keep it. A host that does not boot breaks that. */
+function describeHostOn({ clusters }: OrderContext, { plans }: PlannedOrder, host: string): string {
+  const isAtRisk = ({ cluster, nodes }: Plan): boolean => {
+    const { start } = clusters.known.get(cluster)?.definition.procedures ?? {};
+    const isStoppedHere = nodes.some((one) => one.host === host && one.isNow === "stopped");
+    return (
+      isStoppedHere && nodes.some(({ isNow }) => isNow === "unknown") && !(start && "adopts" in start && start.adopts)
+    );
+  };
+  const risk = ", with a stopped node. An enabled unit on another host may start its own node before that one";
+  return `on already${plans.some(isAtRisk) ? risk : ""}`;
+}
+
+const listOthers = ({ plans }: PlannedOrder, clusters: readonly string[]) =>
+  clusters.filter((name) => !plans.some(({ cluster }) => cluster === name));
+
+const refuseUnapproved = ({ clusters }: OrderContext, others: readonly string[], verb: Verb): Refusal[] =>
+  others
+    .filter((name) => needsApproval(clusters.get(name).cluster, verb))
+    .map((name) =>
+      refuse("host-shared", `${name} shares a host, and its ${verb} needs a second person`, `${name} is named too`),
+    );
+
+/** A cluster that an earlier attempt has left stopped and partly off needs no stop, and could not be probed for one. */
+function planStops(
+  { clusters }: OrderContext,
+  planned: PlannedOrder,
+  hosts: readonly InspectedHost[],
+  powered: readonly PoweredHost[],
+) {
+  const needs = needsAmong(clusters.known);
+  const off = new Set(hosts.flatMap(({ host, agent, device }) => (!agent && device?.is === "off" ? host : [])));
+  const isDown = ({ nodes }: Plan) =>
+    nodes.some(({ host }) => off.has(host)) && nodes.every(({ host, isNow }) => off.has(host) || isNow === "stopped");
+  const overrides = planned.plans.filter(isDown).map(({ cluster }) => `needed-by:${cluster}`);
+  const running = planned.plans.flatMap((plan) => (isDown(plan) ? [] : plan.cluster));
+  const stops =
+    overrides.length === 0
+      ? planned.steps
+      : sequenceClusters("stop", running, needs).map((step) => ({ ...step, overrides }));
+  const notes = ["Nothing to stop: each node is stopped, or its host is off."];
+  return {
+    steps: sequencePowerOff(stops, powered, needs),
+    plans: planned.plans.map((plan) =>
+      isDown(plan) ? { ...plan, phases: [], refused: [], warnings: [], notes } : plan,
+    ),
+  };
+}
+
+function planStarts(
+  { clusters, planner }: OrderContext,
+  planned: PlannedOrder,
+  hosts: readonly InspectedHost[],
+  powered: readonly PoweredHost[],
+  options: PlanOptions,
+) {
+  const silent = hosts.flatMap(({ host, agent }) => (agent ? [] : host));
+  const plans = planned.plans.map((live): Plan => {
+    const cluster = clusters.known.get(live.cluster)?.cluster;
+    if (!cluster || listNodesOn(cluster, silent).length === 0) return live;
+    const draft = planner.previewStart(live.cluster, options);
+    const later = draft.refused.filter(({ rule }) => !LASTING.includes(rule));
+    return {
+      ...draft,
+      refused: live.refused.filter(({ rule }) => LASTING.includes(rule)),
+      notes: ["A preview: the start is planned again, with all checks, once the agents answer."],
+      warnings: [
+        ...draft.warnings,
+        ...later.map(({ message }) => `The job pauses if this is still so after the boot: ${message}`),
+      ],
+    };
+  });
+  return { steps: sequencePowerOn(planned.steps, powered, plans), plans };
+}

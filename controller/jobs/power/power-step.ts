@@ -1,0 +1,293 @@
+/** Decides from new observations whether a host is powered off or on now, and follows that to its end. Only the issuer sends or switches; a later leader only watches. */
+
+import { listOngoingWork } from "../../cluster/plan/hosts-down/host-power.ts";
+import type { Refusal } from "../../cluster/plan/plan-types.ts";
+import { outcomeOf } from "../../cluster/run/log/command-entry.ts";
+import type { Ended } from "../../cluster/run/model/run-events.ts";
+import type { CommandDelivery, Outcome } from "../../runtime/agents/command-delivery.ts";
+import { sendCommand, TRY_AGAIN_MS } from "../../runtime/agents/command-delivery.ts";
+import type { PowerDevices, PowerReading } from "../../runtime/agents/power-devices.ts";
+import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
+import type { HostCommand, Order, PowerStep } from "../../store/jobs/order.ts";
+import { isPower, nameAttempt } from "../../store/jobs/order.ts";
+import type { IssuedCommand, OrderEventBody, Power } from "../../store/jobs/order-events.ts";
+import { endPowerCommand, withdrawCommand } from "../../store/jobs/steps.ts";
+import type { Attempt } from "../engine/begin-step.ts";
+import { awaitWithin, refuse } from "../engine/begin-step.ts";
+import { placeBootHolds } from "../hosts/boot-holds.ts";
+import type { InspectedHost, OrderContext } from "../hosts/inspect-hosts.ts";
+import { describeAgent, refusePowerOff, whyCannotPowerOff } from "../hosts/inspect-hosts.ts";
+import { checkBootOrder } from "../patch/boot-order.ts";
+import { STILL_STARTING } from "../patch/policy.ts";
+
+/** How long a person's decision to cut the power holds, and how long the device may then take. */
+const HARD_OFF_MS = 120_000;
+/** A fence agent is a Python program, and BMCs allow few sessions. */
+const DEVICE_EVERY_MS = 3_000;
+/** Rounds in a row with a silent agent and no word from a device, after which a host stays unconfirmed. */
+const SILENT_ROUNDS = 3;
+/** BMCs drop requests, above all right after a power cut. */
+const SWITCH_TRIES = 3;
+/** Enough for an agent to write a file and reload systemd. Real time. */
+const HURRIED_HOLD_MS = 2_000;
+
+const UNKNOWN: Ended = { outcome: "unknown", reason: "no result was received" };
+const WENT_OFF: Ended = { outcome: "unknown", reason: "the host was off before a result came, as is usual" };
+
+/** Throws run-open, in-order, not-leader. */
+export async function attemptPowerOff(context: OrderContext, order: Order, step: PowerStep): Promise<Attempt> {
+  const { agents, clusters, orderRegistry, power, clock } = context;
+  const { devices } = power;
+  const { host } = step;
+  const program = devices.programOf(host);
+  const ageMs = clock.wall() - (step.hardOffAtMs ?? Number.NEGATIVE_INFINITY);
+  const cut =
+    program &&
+    ageMs >= 0 &&
+    ageMs < HARD_OFF_MS &&
+    issueCommand(order, step, {
+      action: "hard-off",
+      argv: [program],
+      boot: step.boot ?? "",
+      withinMs: HARD_OFF_MS,
+      hasDevice: true,
+    });
+  // Before the probes: the agent refuses the command if it has rebooted since.
+  const agent = (await describeAgent(agents, host)) ?? (await describeAgent(agents, host));
+  if (!agent) {
+    const device = await devices.call(host, "status");
+    return (device.is !== "off" && cut) || concludeSilent(step, device);
+  }
+  if (step.leftOn) return conclude(step, "skipped", "on", `left on: ${step.leftOn}`);
+  // The power may have been cut and be back.
+  if (agent.boot !== step.boot)
+    return conclude(step, "failed", "on", "left on: it has booted since the plan, so only a new stop powers it off");
+  const command = agent.hostCommands.find(({ action }) => action === "power-off");
+  if (!command || command.problem) return conclude(step, "failed", "on", `left on: ${whyCannotPowerOff(agent)}`);
+  const isUnfinished = ({ verb, last, state, known }: PowerStep) =>
+    verb === "power-off" && !last && state !== "skipped" && !known?.stopped && known?.power !== "off";
+  const unfinished = step.last && order.steps.filter(isPower).find(isUnfinished);
+  if (unfinished) return conclude(step, "failed", "on", `left on: Muster is still needed for ${unfinished.host}`);
+  const refused = refuseUnreadClusters(clusters, order.options.overrides);
+  if (refused.length > 0) return { refused };
+  // Before a deadline, a search that fails refuses nothing.
+  const [busy] = listOngoingWork({ host, unfinished: [], commands: agent.open.map(({ id }) => id) });
+  if (busy) return refuseStep(busy.rule, `${busy.what} there`, "that command has ended");
+  const here = clusters.listOn(host);
+  const ofHolds = await holdForPowerOff(context, order, step);
+  const running = await refusePowerOff(context, host, order.options);
+  if (running.length + ofHolds.length > 0) return { refused: [...running, ...ofHolds] };
+  for (const name of step.last ? clusters.known.keys() : here) orderRegistry.mustBeFree(name, { order: order.id });
+  const { argv, withinMs } = command;
+  return (
+    cut ||
+    issueCommand(order, step, {
+      action: "power-off",
+      argv,
+      withinMs,
+      boot: agent.boot,
+      hasDevice: program !== null,
+      ...(step.last && { last: true }),
+    })
+  );
+}
+
+/** Before a deadline, a hold that fails or hangs refuses nothing. */
+async function holdForPowerOff(context: OrderContext, order: Order, step: PowerStep): Promise<readonly Refusal[]> {
+  const placing = placeBootHolds(context, order, step);
+  if (!step.holds || !order.deadline) return await placing;
+  await awaitWithin(placing, HURRIED_HOLD_MS, context.technical);
+  return [];
+}
+
+function concludeSilent(step: PowerStep, device: PowerReading): Attempt {
+  if (device.is === "off") return conclude(step, "done", "off", "already off, confirmed by its power device");
+  const power = device.is === "on" ? "on" : "unconfirmed";
+  if (step.leftOn) return conclude(step, "skipped", power, `not powered off: ${step.leftOn}`);
+  return conclude(step, "failed", power, "its agent is silent, so its nodes cannot be checked");
+}
+
+export async function attemptPowerOn(context: OrderContext, order: Order, step: PowerStep): Promise<Attempt> {
+  const { agents, orderRegistry, power, clock } = context;
+  const { host } = step;
+  const agent = await describeAgent(agents, host);
+  const last = orderRegistry.traceHost(host)?.switched;
+  const boot = last?.action === "power-off" && clock.wall() < last.startedAtMs + last.withinMs ? last.boot : "";
+  if (agent?.boot === boot)
+    return refuseStep(STILL_STARTING, `it is still shutting down (${last?.id})`, "it has gone down");
+  if (agent) return conclude(step, "done", "on", "on already: its agent answers");
+  const repeated = order.steps.find(
+    (one) =>
+      (step.after.includes(one.index) || step.leaderHosts?.includes(one.host ?? "")) &&
+      one.verb === "power-on" &&
+      one.index < step.index &&
+      (one.state === "ahead" || one.state === "open"),
+  );
+  if (repeated) return refuseStep(STILL_STARTING, `${repeated.host} is being powered on again`, "its agent answers");
+  const isMissing = (name: string) =>
+    order.steps.filter(isPower).find((one) => one.host === name)?.known?.power !== "on";
+  // A person who skips that host has decided.
+  const missing = order.options.withinMs === undefined ? undefined : step.leaderHosts?.find(isMissing);
+  if (missing)
+    return conclude(
+      step,
+      "failed",
+      "unconfirmed",
+      `not powered on: without ${missing}, an older copy could take the lead at boot`,
+    );
+  const ofBoot = await checkBootOrder(context, order, step);
+  if (ofBoot.length > 0) return { refused: ofBoot };
+  const program = power.devices.programOf(host);
+  const device = await power.devices.call(host, "status");
+  const isOff = device.is === "off";
+  return issueCommand(order, step, {
+    ...(isOff && program
+      ? { action: "power-on", argv: [program] }
+      : {
+          action: "await-agent",
+          argv: [],
+          note: device.is === "unknown" ? device.reason : "its power device reports on",
+        }),
+    boot,
+    withinMs: power.bootWithinMs,
+  });
+}
+
+const refuseStep = (...refusal: Parameters<typeof refuse>): Attempt => ({ refused: [refuse(...refusal)] });
+
+const conclude = (
+  { index }: PowerStep,
+  how: "done" | "failed" | "skipped",
+  power: Power,
+  verdict: string,
+): Attempt => ({
+  refused: [],
+  event: { type: "power-checked", step: index, how, power, verdict },
+});
+
+function issueCommand(
+  order: Order,
+  step: PowerStep,
+  command: Omit<IssuedCommand, "step" | "id" | "host" | "attempt">,
+): Attempt {
+  const { id, attempt } = nameAttempt(order, step, command.action);
+  return {
+    refused: [],
+    event: { type: "host-command-issued", step: step.index, id, host: step.host, attempt, ...command },
+  };
+}
+
+const pause = ({ clock, signal }: CommandDelivery, ms: number) => clock.sleep(ms, signal).catch(() => undefined);
+
+/** Null if the signal aborts. */
+export async function followPowerOff(
+  delivery: CommandDelivery,
+  devices: PowerDevices,
+  command: HostCommand,
+  maySend: () => boolean,
+): Promise<OrderEventBody | null> {
+  const { agents, host, signal } = delivery;
+  const { action, boot } = command;
+  const sent: { outcome?: Outcome | null; error?: unknown } = {};
+  if (action === "power-off") {
+    // The shutdown may end the agent before it answers, so the host is watched meanwhile.
+    const sending = sendCommand(delivery, { node: {}, action, parameters: { boot } }, maySend).then(
+      (outcome) => Object.assign(sent, { outcome }),
+      (error: unknown) => Object.assign(sent, { error }),
+    );
+    await Promise.race([sending, pause(delivery, DEVICE_EVERY_MS)]);
+  } else if (maySend()) {
+    const device = await devices.call(host, "off", maySend);
+    if (device.is === "unknown") return endPowerCommand(command, UNKNOWN, "failed", "unconfirmed", device.reason);
+    sent.outcome = { ended: { outcome: "exited", code: 0 }, tail: [] };
+  }
+  for (let silent = 0; !signal.aborted; ) {
+    const agent = await describeAgent(agents, host);
+    const device = agent ? null : await devices.call(host, "status", () => !signal.aborted);
+    if (sent.error) throw sent.error;
+    silent = device?.is === "unknown" ? silent + 1 : 0;
+    const end = judgeShutdown(command, sent.outcome ?? null, { agent, device }, silent >= SILENT_ROUNDS);
+    if (end) return end;
+    await pause(delivery, agent ? TRY_AGAIN_MS : DEVICE_EVERY_MS);
+  }
+  return null;
+}
+
+/** Null while it may still go off. */
+function judgeShutdown(
+  command: HostCommand,
+  outcome: Outcome | null,
+  { agent, device }: Pick<InspectedHost, "agent" | "device">,
+  staysSilent: boolean,
+): OrderEventBody | null {
+  const { ended, tail } = outcome ?? { ended: device?.is === "off" ? WENT_OFF : UNKNOWN, tail: [] };
+  const end = (how: "done" | "failed", power: Power, verdict: string) => ({
+    ...endPowerCommand(command, ended, how, power, verdict),
+    tail,
+  });
+  if (device?.is === "off")
+    return end("done", "off", `off${command.action === "hard-off" ? " by force" : ""}, confirmed by its power device`);
+  if (agent && agent.boot !== command.boot) return end("failed", "on", "it has booted again, and stays on");
+  if (
+    ended.outcome === "void" ||
+    ended.outcome === "refused" ||
+    (agent && ended.outcome === "exited" && ended.code !== 0)
+  )
+    return end(
+      "failed",
+      agent ? "on" : "unconfirmed",
+      [outcomeOf({ ended }), ...tail.slice(-1)].join(": ").slice(0, 300),
+    );
+  if (device?.is !== "unknown" || !staysSilent) return null;
+  const told = outcome ? "was told to shut down" : "may not have got the command";
+  return end("done", "unconfirmed", `unconfirmed: it ${told} and is silent, but ${device.reason}`);
+}
+
+/** Waits for the end of the order, which aborts the signal, for as long as the command's checks hold. */
+export async function holdCommand(
+  delivery: CommandDelivery,
+  command: HostCommand,
+  maySend: () => boolean,
+): Promise<OrderEventBody | null> {
+  while (maySend() && !delivery.signal.aborted) await pause(delivery, TRY_AGAIN_MS);
+  return delivery.signal.aborted ? null : withdrawCommand(command);
+}
+
+/** Null if the signal aborts. `command.boot`, if any, is the one that is shutting down. */
+export async function followPowerOn(
+  delivery: CommandDelivery,
+  devices: PowerDevices,
+  command: HostCommand,
+  maySend: () => boolean,
+): Promise<OrderEventBody | null> {
+  const { agents, host, signal, clock } = delivery;
+  const again = (power: Power, verdict: string) =>
+    ({ ...endPowerCommand(command, UNKNOWN, "failed", power, verdict), again: true }) as const;
+  const switched = command.action === "power-on" && maySend() ? await devices.call(host, "on", maySend) : null;
+  // The next attempt reads the device first.
+  if (switched?.is === "unknown")
+    return command.attempt % SWITCH_TRIES === 0
+      ? endPowerCommand(command, UNKNOWN, "failed", "unconfirmed", switched.reason)
+      : again("unconfirmed", switched.reason);
+  let askAtMs = 0;
+  while (!signal.aborted) {
+    const agent = await describeAgent(agents, host);
+    if (agent?.boot === command.boot) return again("on", "it is still shutting down");
+    if (agent)
+      return endPowerCommand(
+        command,
+        switched ? { outcome: "exited", code: 0 } : UNKNOWN,
+        "done",
+        "on",
+        "on: its agent answers",
+      );
+    if (!switched && clock.now() >= askAtMs) {
+      const device = await devices.call(host, "status", () => !signal.aborted);
+      askAtMs = clock.now() + DEVICE_EVERY_MS;
+      // Seen off, it may be switched on by a new command.
+      if (device.is === "off") return again("off", "off, confirmed by its power device");
+    }
+    await pause(delivery, TRY_AGAIN_MS);
+  }
+  return null;
+}

@@ -1,0 +1,26 @@
+/** The one way in which Muster stops or starts clusters without a person: for the UPS, and for autostart. */
+import { MusterError } from "../../../shared/errors.ts";
+import type { OrderApi } from "../../api/orchestrator-api.ts";
+import type { GivenApproval } from "../../cluster/approvals/approval.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import type { Order } from "../../store/jobs/order.ts";
+
+interface UnattendedRequest {
+  readonly verb: "stop" | "start";
+  readonly clusters: readonly string[];
+  readonly who: string;
+  readonly reason: string;
+  readonly approval: GivenApproval;
+  readonly options: Omit<PlanOptions, "leader"> & { readonly withinMs: number; readonly leader?: string | null };
+}
+
+/** Throws plan-refused, and what creating an order throws. */
+export async function startUnattended(orders: OrderApi, { options, ...request }: UnattendedRequest): Promise<Order> {
+  const { order, plan } = await orders.start({
+    ...{ ...request, pin: "", ticket: "", onPause: "ask" },
+    options: { leader: null, ...options, unattended: true },
+  });
+  if (order) return order;
+  const [refusal] = plan.plans.flatMap(({ refused }) => refused);
+  throw new MusterError("plan-refused", `the ${request.verb} is refused: ${refusal?.message}`);
+}

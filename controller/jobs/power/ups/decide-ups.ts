@@ -1,0 +1,386 @@
+/** Decides what follows from the state of the power: one event or order at a time, so that a new leader can continue anywhere. Pure. */
+
+import { listNames } from "../../../../shared/document/nearest.ts";
+import { isVerbAmong, type Verb } from "../../../../shared/verbs.ts";
+import { clusterState } from "../../../cluster/plan/node-states.ts";
+import { describeUnfinished } from "../../../cluster/plan/unfinished/describe-unfinished.ts";
+import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
+import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
+import { numberOf } from "../../../journal/chain.ts";
+import { isRun, listOpenCommands, type Order } from "../../../store/jobs/order.ts";
+import { isArmed, type Outage, type StoppedCluster, type UpsEventBody } from "../../../store/ups-state.ts";
+import { FIRST_HEARTBEAT_MS } from "../unattended.ts";
+import { type Battery, findRuntimeLeft, findStartObstacle, findStopReason, isMainsBack } from "./judge-battery.ts";
+import { isPowerCut } from "./nut-protocol.ts";
+import type { ClusterView, Site } from "./ups-site.ts";
+
+/** A second order takes what the first did not reach: a battery often outlasts its estimate. */
+const MOST_DEADLINES = 2;
+/** Also those that ended early, as at a takeover by a controller whose clock is behind. */
+const MOST_STOP_ORDERS = 5;
+/** The deadline if neither the runtime nor the duration is known. */
+export const BLIND_STOP_MS = 600_000;
+/** Even with an empty battery, trying is better than giving up. */
+const SHORTEST_STOP_MS = 30_000;
+/** How long a start waits for hosts, agents and needed clusters. */
+const START_WITHIN_MS = 3_600_000;
+/** How long hosts that may have booted during a brief return of mains power get to report. */
+const BOOT_REPORT_MS = 30_000;
+
+type OwedCluster = ClusterView & Pick<StoppedCluster, "without" | "draining">;
+
+export type UpsAction =
+  | { readonly do: "append"; readonly event: UpsEventBody }
+  | { readonly do: "abort"; readonly order: string; readonly reason: string }
+  | {
+      readonly do: "stop" | "start";
+      readonly clusters: readonly string[];
+      readonly without: readonly string[];
+      readonly overrides: readonly string[];
+      readonly withinMs: number;
+      /** Of a stop that only clears the way for the start. No host is powered off. */
+      readonly lastLeader?: string;
+      readonly reason: string;
+    };
+
+/** Null: nothing is to be done now. */
+export function decideUps(site: Site): UpsAction | null {
+  const { state, power, clusters } = site;
+  const { outage } = state;
+  if (power.isCurrent && power.reading && power.reading.source !== (state.power?.source ?? "mains")) {
+    const { source, runtimeMs } = power.reading;
+    return append({ type: "ups-power-changed", ignorable: true, source, runtimeMs });
+  }
+  const reason = findStopReason(site);
+  if (!isArmed(state)) {
+    if (outage) return abandonOutage(site);
+    if (reason === null || !state.power || state.power.isReported) return null;
+    const verdict = `Not armed. Muster would have stopped ${joinNames(clusters.filter(needsStop))}: ${reason}`;
+    return append({ type: "ups-would-stop", ignorable: true, verdict });
+  }
+  if (reason !== null && !isStopCurrent(site)) return recordStop(site, reason);
+  if (!outage) return null;
+  if (outage.phase === "stopping") return continueStop(site, outage);
+  if (outage.phase === "starting") return continueStart(site, outage);
+  if (findStartObstacle(site) !== null) return null;
+  return append({ type: "ups-start-decided", afterOrder: readNumber(site.orders[0]) });
+}
+
+function isStopCurrent({ state: { outage }, clusters }: Site): boolean {
+  if (!outage || outage.isOutdated || outage.phase === "starting") return false;
+  return (
+    outage.phase === "stopping" || clusters.filter(isActive).every(({ name }) => outage.stop?.running.includes(name))
+  );
+}
+
+const recordStop = (site: Site, reason: string): UpsAction =>
+  append({ type: "ups-stop-decided", reason, clusters: listUnrecorded(site), afterOrder: readNumber(site.orders[0]) });
+
+/** An earlier record stays: by now the UPS itself may have stopped some of the nodes. */
+function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
+  return clusters.filter(needsStop).flatMap((view) => {
+    const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
+    if (known && !isTakenOver(view, known)) return [];
+    const isServing =
+      !["stop", "start", "restart"].includes(view.intent ?? "") && view.nodes.some(({ isNow }) => isNow === "up");
+    const down = view.nodes.filter(({ isNow, isDrained, isHeld }) =>
+      isNow === "stopped" ? isDrained || (isServing && !isHeld) : isDrained && isNow === "unknown",
+    );
+    return {
+      cluster: view.name,
+      afterRun: readNumber(view.runs[0]),
+      without: down.map(({ node }) => node),
+      draining: view.nodes.flatMap((one) => (one.isDrained && !down.includes(one) ? one.node : [])),
+      was: view.intent === "stop" || hasOnlyStrayNodes(view) ? "stopping" : isActive(view) ? "running" : "unknown",
+    };
+  });
+}
+
+/** A person has stopped the cluster. Some nodes have started since, as at a boot, and none of them serves. */
+function hasOnlyStrayNodes({ nodes, runs, intent }: ClusterView): boolean {
+  const last = runs.find((run) => isWhole(run) && !(run.byUps && run.verb === "stop"));
+  const states = nodes.map(({ isNow }) => isNow);
+  const wasStopped = intent === null && isDone(last, "stop") && !last?.isUnattended && !nodes.some((one) => one.isHeld);
+  return wasStopped && states.includes("stopped") && !states.includes("up");
+}
+
+function continueStop(site: Site, outage: Outage): UpsAction | null {
+  const { clusters, power } = site;
+  const open = listOpenOrders(site.orders);
+  if (isMainsBack(site) && open[0])
+    // A host that is shutting down still answers, and would not be powered on.
+    return listOpenCommands(open[0]).length > 0 ? null : abort(open[0], "mains power is back");
+  const earlier = open.find((one) => one.verb !== "stop" || (one.life.is === "paused" && !isOfPhase(one, outage)));
+  if (earlier) return abort(earlier, outage.reason);
+  if (open.length > 0) return null;
+  const made = site.orders.filter((one) => isOfPhase(one, outage));
+  // A stop that has failed is planned again only as the last chance, not at each flap.
+  const isLastChance = made.length === 0 && power.reading?.source === "forced";
+  const isStuck = ({ runs: [last] }: ClusterView) =>
+    last?.byUps &&
+    last.verb === "stop" &&
+    last.startedAtMs >= outage.sinceMs &&
+    // Hosts have been powered on since, so what made it fail may be gone.
+    !site.orders.some((one) => isByUps(one) && one.verb === "start" && readNumber(one) > readNumber(last.order)) &&
+    last.life.is !== "running" &&
+    !(last.life.is === "paused" && isCausedBy(last.life, "controller")) &&
+    !hasEnded(last, "done");
+  const left = clusters
+    .filter(made.length === 0 ? needsStop : isActive)
+    .filter((view) => view.nodes.length > 0 && (isLastChance || !isStuck(view)));
+  const overdue = made.filter(({ lastAtMs, deadline }) => lastAtMs >= (deadline?.atMs ?? 0));
+  const mayOrder =
+    overdue.length < MOST_DEADLINES && made.length < MOST_STOP_ORDERS && !made.some((one) => hasEnded(one, "aborted"));
+  if (left.length > 0 && mayOrder && isPowerCut(power.reading?.source)) {
+    if (listUnrecorded(site).length > 0) return recordStop(site, outage.reason);
+    const names = left.map(({ name }) => name);
+    return {
+      do: "stop",
+      clusters: names,
+      without: [],
+      overrides: [],
+      withinMs: chooseDeadline(site),
+      reason: outage.reason,
+    };
+  }
+  // A run whose hosts have lost their power cannot end before the start has powered them on.
+  const isCutOff = ({ nodes }: ClusterView) => isMainsBack(site) && nodes.some(({ isNow }) => isNow === "unknown");
+  if (clusters.some((view) => isStopping(view) && !isCutOff(view))) return null;
+  const mayHaveBooted = outage.mayHaveBooted || clusters.some(({ nodes }) => nodes.some((one) => one.isBooting));
+  const awaitsReports = mayHaveBooted && isPowerCut(power.reading?.source) && site.unchangedMs < BOOT_REPORT_MS;
+  if (awaitsReports && clusters.some((view) => !isSeenStopped(view, outage))) return null;
+  return append(accountForStop(clusters, outage));
+}
+
+function accountForStop(clusters: readonly ClusterView[], outage: Outage): UpsEventBody {
+  const groups = Object.groupBy(clusters, (view) => {
+    if (isActive(view)) return "running";
+    if (!isSeenStopped(view, outage)) return "unknown";
+    // Nodes that have lost their power look stopped after the boot.
+    const known = outage.clusters.find(({ cluster }) => cluster === view.name);
+    const last = view.runs.find(isWhole);
+    const isFinished = isDone(last, "stop") && last?.stop?.unverified.every((node) => known?.without.includes(node));
+    return known?.was === "running" && !(isFinished && readNumber(last) > known.afterRun) ? "fallen" : "stopped";
+  });
+  const { running = [], unknown = [], fallen = [], stopped = [] } = groups;
+  const exceptions = [
+    listUnder("not stopped", running),
+    listUnder("not seen stopped on every node", unknown),
+    listUnder("down without a finished stop", fallen),
+  ];
+  return {
+    type: "ups-stop-ended",
+    verdict: `Stopped: ${joinNames(stopped)}${exceptions.join("")}`,
+    stopped: stopped.map(({ name }) => name),
+    running: running.map(({ name }) => name),
+    unknown: [...unknown, ...fallen].map(({ name }) => name),
+  };
+}
+
+/** In a forced shutdown it is shorter than the HOSTSYNC that doctor asks for. */
+function chooseDeadline({ config, power, stopMs }: Battery): number {
+  const leftMs = findRuntimeLeft(power);
+  const blindMs = power.reading?.source === "forced" ? BLIND_STOP_MS : (leftMs ?? BLIND_STOP_MS);
+  const neededMs = stopMs === null ? blindMs : stopMs + config.reserve;
+  return Math.round(Math.max(SHORTEST_STOP_MS, Math.min(leftMs ?? neededMs, neededMs)));
+}
+
+function continueStart(site: Site, outage: Outage): UpsAction | null {
+  // By its runs: an order also lists the clusters that only share a host which it powers on.
+  const { start: made = [], stop: stops = [] } = Object.groupBy(
+    site.orders.filter((one) => isOfPhase(one, outage)),
+    ({ verb }) => verb,
+  );
+  if (listOpenOrders(stops).length > 0) return null;
+  const aborted = new Set([...made, ...stops].flatMap((one) => (hasEnded(one, "aborted") ? one.clusters : [])));
+  // A start that could not begin before such a stop is ordered again, unless a person has aborted either.
+  const lastStop = readNumber(stops.find((one) => hasEnded(one, "done")));
+  const starts = made.flatMap((one) =>
+    one.steps
+      .filter(isRun)
+      .filter(({ cluster, runs }) => runs.length > 0 || aborted.has(cluster) || readNumber(one) > lastStop),
+  );
+  const ordered = new Set(starts.map(({ cluster }) => cluster));
+  const owed = listOwed(site);
+  const left = owed.filter((view) => view.nodes.length > 0 && !ordered.has(view.name) && !findLackingNode(view));
+  if (left.length > 0) {
+    if (findStartObstacle(site) !== null) return null;
+    const next = chooseNextStart(left);
+    const about = { clusters: next.map(({ name }) => name), without: next[0]?.without ?? [] };
+    const overrides = next.flatMap(({ draining, without, allowances = [] }) => [
+      ...draining.map((node) => `host-drained:${node}`),
+      ...(without.length > 0 ? allowances : []),
+    ]);
+    return { do: "start", ...about, overrides, withinMs: START_WITHIN_MS, reason: "mains power is back" };
+  }
+  if (listOpenOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
+  const [stop] = owed
+    .filter(({ name }) => ordered.has(name) && !aborted.has(name))
+    .flatMap((view) => stopSurvivors(view, stops) ?? []);
+  if (stop) return stop;
+  return owed.some(awaitsHeartbeat) ? null : append(accountForStart(site, outage));
+}
+
+/** `without` names nodes of one cluster, which therefore gets its own order, before those of the clusters that need it. */
+function chooseNextStart(left: readonly OwedCluster[]): OwedCluster[] {
+  const partial = left.filter(({ without }) => without.length > 0);
+  const ready = left.filter(({ needs = [] }) => !partial.some(({ name }) => needs.includes(name)));
+  const whole = ready.filter((view) => !partial.includes(view));
+  return whole.length > 0 ? whole : [...ready, ...partial].slice(0, 1);
+}
+
+function accountForStart(site: Site, outage: Outage): UpsEventBody {
+  const owed = listOwed(site);
+  const groups = Object.groupBy(owed, ({ runs, nodes, without }) => {
+    const last = runs.find(isWhole);
+    if (!isDone(last, "start") || readNumber(last?.order) <= outage.afterOrder) return "failed";
+    // It may have lost its power again while other clusters were waited for.
+    const missing = nodes.filter(({ node, isNow }) => isNow !== "up" && !without.includes(node));
+    if (missing.length === 0) return "started";
+    return missing.every(({ isNow }) => isNow === "unknown") ? "unknown" : "failed";
+  });
+  const { started = [], failed = [], unknown = [] } = groups;
+  const others = site.clusters.filter((view) => !owed.some(({ name }) => name === view.name));
+  const causes = owed.flatMap((view) => {
+    const held = view.nodes.filter(({ hold, isNow }) => hold && isNow !== "up");
+    if (held[0]?.hold)
+      return `. Blocked in ${view.name}: ${listNames(held.map(({ node }) => node))}, because ${describeUnfinished(held[0].hold)}`;
+    const node = findLackingNode(view);
+    return node && failed.includes(view)
+      ? `. ${view.name} cannot start without ${node}, which was drained or stopped before the power cut`
+      : [];
+  });
+  const exceptions = [
+    listUnder("not started", failed),
+    listUnder("started, but no longer seen on every node", unknown),
+    listUnder("left alone", others),
+  ];
+  return {
+    type: "ups-outage-ended",
+    verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${exceptions.join("")}${causes.join("")}`,
+    started: started.map(({ name }) => name),
+    failed: [...failed, ...unknown, ...listUnstarted(site).filter((view) => others.includes(view))].map(
+      ({ name }) => name,
+    ),
+  };
+}
+
+/** Its start has just seen every node up. One whose agent has not reported yet would be called unseen. */
+function awaitsHeartbeat({ runs, sinceRunMs, nodes, without }: OwedCluster): boolean {
+  if (!isDone(runs[0], "start") || sinceRunMs >= FIRST_HEARTBEAT_MS) return false;
+  return nodes.some(({ node, isNow }) => isNow === "unknown" && !without.includes(node));
+}
+
+/** Once, for nodes that the stop could not reach, and that now refuse the start. The definition refuses it while any node takes writes. */
+function stopSurvivors(
+  { name, nodes, runs, lastLeader, without }: OwedCluster,
+  stops: readonly Order[],
+): UpsAction | null {
+  const last = runs.find(isWhole);
+  const hasSurvivors = last?.verb === "stop" && last.unverified?.some((one) => !without.includes(one));
+  if (!lastLeader || !hasSurvivors || stops.some(({ clusters }) => clusters.includes(name))) return null;
+  const states = nodes.flatMap(({ node, isNow }) => (without.includes(node) ? [] : isNow));
+  if (states.includes("unknown") || states.every((state) => state === "stopped")) return null;
+  const reason = "mains power is back, and nodes that the stop did not reach must stop before the start";
+  return { do: "stop", clusters: [name], without, overrides: [], withinMs: BLIND_STOP_MS, lastLeader, reason };
+}
+
+/** A node that stays down, and without which a start would fail over, have nothing to do, or only wait for its deadline. */
+function findLackingNode({ nodes, without }: OwedCluster): string | undefined {
+  const down = nodes.filter(({ node, isNow }) => isNow !== "up" && without.includes(node));
+  const areAllHeld = nodes.every(({ hold }) => hold);
+  return down.find(({ isNeeded }) => isNeeded || areAllHeld)?.node;
+}
+
+function abandonOutage(site: Site): UpsAction | null {
+  const [open] = listOpenOrders(site.orders);
+  if (open) return abort(open, "it was disarmed");
+  if (site.clusters.some(isStopping)) return null;
+  const left = listOwed(site).filter(({ nodes }) => clusterState(nodes) !== "up");
+  const verdict = `Disarmed during an outage${listUnder("left for a person to start", left)}`;
+  const failed = new Set([...left, ...listUnstarted(site)].map(({ name }) => name));
+  return append({ type: "ups-outage-ended", verdict, started: [], failed: [...failed] });
+}
+
+/** The clusters that are started when power is back: also those that the battery did not last for. */
+export function listOwed({ state, clusters }: Site): OwedCluster[] {
+  return clusters.flatMap((view) => {
+    const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
+    if (!known || known.was === "stopping" || isTakenOver(view, known)) return [];
+    const since = view.runs.filter((run) => readNumber(run) > known.afterRun);
+    if (known.was === "unknown" && !since.some(({ verb, foundStopped }) => verb === "stop" && !foundStopped)) return [];
+    const wanted = view.nodes.filter(({ node }) => !known.without.includes(node));
+    if (since.length === 0 && clusterState(wanted) === "up") return [];
+    return {
+      ...view,
+      draining: known.draining,
+      without: view.nodes.flatMap(({ node, hold, isNow }) =>
+        known.without.includes(node) || (hold && isNow !== "up") ? node : [],
+      ),
+    };
+  });
+}
+
+/** The clusters that the last outage has left down, and that nobody has dealt with since. */
+export function listUnstarted({ state: { last }, clusters }: Site): ClusterView[] {
+  if (last?.type !== "ups-outage-ended") return [];
+  // Work on single nodes or hosts of a stopped cluster starts nothing, and does not say that it is to stay stopped.
+  const isDecisive = ({ verb, startedAtMs, byUps }: RunOutline): boolean =>
+    startedAtMs > last.atMs && !byUps && !isVerbAmong(verb, ["return", "drain", "quiesce"]);
+  return clusters
+    .filter(({ name, runs }) => last.failed.includes(name) && !runs.some(isDecisive))
+    .filter(({ nodes }) => clusterState(nodes.filter(({ isDrained }) => !isDrained)) !== "up");
+}
+
+/** Not by `who`: a user may have any name. */
+export const isByUps = (order: Order | undefined): boolean => order?.approval?.is === "armed";
+
+export const listOpenOrders = (orders: readonly Order[]): Order[] =>
+  orders.filter((order) => isByUps(order) && order.life.is !== "ended");
+
+/** The running order of the UPS that has yet to start this cluster. */
+export const findUpsStart = (orders: readonly Order[], name: string): Order | undefined =>
+  listOpenOrders(orders).find(
+    ({ verb, life, steps }) =>
+      verb === "start" &&
+      life.is === "running" &&
+      steps.filter(isRun).some(({ cluster, state }) => cluster === name && state === "ahead"),
+  );
+
+/** A person has stopped or started it since. */
+const isTakenOver = ({ runs }: ClusterView, { afterRun }: StoppedCluster): boolean =>
+  runs.some((run) => readNumber(run) > afterRun && !run.byUps && isWhole(run));
+
+/** Some node runs, or is about to. */
+const isActive = ({ nodes, runs: [last], intent }: ClusterView): boolean =>
+  nodes.some(({ isNow }) => isNow !== "stopped" && isNow !== "unknown") ||
+  intent === "start" ||
+  intent === "restart" ||
+  (last?.life.is === "running" && last.verb !== "stop" && last.verb !== "drain");
+
+/** Hosts that are silent after a finished stop may be off. */
+const needsStop = (view: ClusterView): boolean =>
+  isActive(view) || (clusterState(view.nodes) !== "stopped" && !isDone(view.runs.find(isWhole), "stop"));
+
+function isSeenStopped({ nodes, runs }: ClusterView, { mayHaveBooted, afterOrder }: Outage): boolean {
+  const last = runs.find(isWhole);
+  // A host that has booted since an earlier stop may have started its nodes.
+  const isCurrent = !mayHaveBooted || readNumber(last?.order) > afterOrder;
+  const wasSeen = (node: string) => isCurrent && isDone(last, "stop") && !last?.stop?.unverified.includes(node);
+  return (
+    nodes.length > 0 &&
+    nodes.every(({ node, isNow, isBooting }) => !isBooting && (isNow === "stopped" || wasSeen(node)))
+  );
+}
+
+const isStopping = ({ runs: [last] }: ClusterView): boolean => last?.verb === "stop" && last.life.is === "running";
+const isWhole = ({ verb }: RunOutline): boolean => isVerbAmong(verb, ["stop", "start", "restart"]);
+const isDone = (run: RunOutline | undefined, verb: Verb): boolean => run?.verb === verb && hasEnded(run, "done");
+const hasEnded = ({ life }: Order | RunOutline, how: string): boolean => life.is === "ended" && life.how === how;
+const isOfPhase = (order: Order, { afterOrder }: Outage): boolean => isByUps(order) && readNumber(order) > afterOrder;
+const readNumber = (one?: { readonly id: string } | null): number => (one ? (numberOf(one.id).number ?? 0) : 0);
+const append = (event: UpsEventBody): UpsAction => ({ do: "append", event });
+const abort = ({ id }: Order, reason: string): UpsAction => ({ do: "abort", order: id, reason });
+const joinNames = (views: readonly ClusterView[]): string => views.map(({ name }) => name).join(", ") || "nothing";
+const listUnder = (label: string, views: readonly ClusterView[]): string =>
+  views.length > 0 ? `; ${label}: ${joinNames(views)}` : "";

@@ -1,0 +1,98 @@
+/** What status, metrics, notifications and doctor say about the UPS, apart from its problems. Pure. */
+
+import { inTwoUnits } from "../../../../shared/duration-text.ts";
+import type { Ups } from "../../../../shared/wire/generated/muster/controller/v1/Ups.ts";
+import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
+import { isArmed, type UpsState } from "../../../store/ups-state.ts";
+import { BLIND_STOP_MS, listOpenOrders, listOwed } from "./decide-ups.ts";
+import { findBatteryFault, findStartObstacle, findStopReason, judgeFit } from "./judge-battery.ts";
+import type { Site } from "./ups-site.ts";
+
+/** Beyond the stop's deadline: for noticing the forced shutdown, probing and logging out. */
+const HOSTSYNC_MARGIN_MS = 30_000;
+
+export interface DescribedSite extends Site {
+  /** Clusters without an earlier stop to measure. */
+  readonly unmeasured: readonly string[];
+  /** What keeps this controller from acting. */
+  readonly hindrances: readonly string[];
+}
+
+/** For a controller without `ups` in its configuration. */
+export function describeMissingUps(state: UpsState): Ups {
+  const { arming, outage, last } = state;
+  const sentence = "This controller has no `ups` in controller.yaml.";
+  return {
+    ...{ name: "", power: "unknown", flags: [], loggedIn: false, charge: -1, runtimeMs: -1 },
+    ...{ stopMs: -1, reserveMs: 0, fits: "unknown", fitSentence: "", hostsyncSeconds: 0 },
+    ...{ armed: isArmed(state), who: arming?.who ?? "", reason: arming?.reason ?? "", atMs: arming?.atMs ?? 0 },
+    ...{ phase: outage?.phase ?? "idle", sentence, clusters: [], powerOff: false, toStart: [], orders: [] },
+    lastVerdict: last?.verdict ?? "",
+    lastAtMs: last?.atMs ?? 0,
+    alarms: [],
+  };
+}
+
+export function describeUps(site: DescribedSite): Ups {
+  const { config, power, stopMs } = site;
+  const reading = power.isCurrent ? power.reading : null;
+  const deadlineMs = stopMs === null ? BLIND_STOP_MS : stopMs + config.reserve;
+  return {
+    ...describeMissingUps(site.state),
+    name: `${config.name}@${config.server}`,
+    power: reading?.source ?? "unknown",
+    flags: [...(reading?.flags ?? [])],
+    loggedIn: power.loggedIn,
+    charge: reading?.charge ?? -1,
+    runtimeMs: reading?.runtimeMs ?? -1,
+    stopMs: Math.round(stopMs ?? -1),
+    reserveMs: config.reserve,
+    fits: judgeFit(site),
+    fitSentence: describeFit(site),
+    hostsyncSeconds: Math.ceil((deadlineMs + HOSTSYNC_MARGIN_MS) / 60_000) * 60,
+    sentence: `${describePower(site)}. ${describeNext(site)}.`,
+    clusters: site.clusters.map(({ name }) => name),
+    powerOff: config.powerOff,
+    toStart: listOwed(site).map(({ name }) => name),
+    orders: listOpenOrders(site.orders).map(({ id }) => id),
+  };
+}
+
+const SOURCES = { mains: "On mains", test: "In a self-test", battery: "On battery", forced: "In forced shutdown" };
+
+export function describePower({ power: { isCurrent, reading, problem } }: Site): string {
+  if (!isCurrent || !reading) return `No contact: ${problem || "upsd does not answer"}`;
+  return `${SOURCES[reading.source]}${reading.charge === null ? "" : `, ${reading.charge}% charged`}`;
+}
+
+export function describeNext(site: Site): string {
+  const { state, config, power, stopMs } = site;
+  const { outage } = state;
+  if (outage?.phase === "stopping") return `Stopping: ${outage.reason}`;
+  if (outage?.phase === "starting") {
+    const owed = listed(listOwed(site).map(({ name }) => name));
+    return owed ? `Starting ${owed}` : "No cluster is left to start";
+  }
+  if (outage) return `${outage.stop?.verdict}. The start waits for ${findStartObstacle(site) ?? "the leader"}`;
+  const reason = findStopReason(site);
+  const trigger =
+    stopMs === null || power.reading?.runtimeMs === null
+      ? `after ${inTwoUnits(config.onBatteryFor)} on battery`
+      : `when ${inTwoUnits(stopMs + config.reserve)} of battery are left`;
+  return `${isArmed(state) ? "Armed: the stop begins" : "Not armed: the stop would begin"} ${reason ? `now (${reason})` : trigger}`;
+}
+
+export function describeFit(site: DescribedSite): string {
+  const { config, power, stopMs, unmeasured } = site;
+  const runtimeMs = power.isCurrent ? (power.reading?.runtimeMs ?? null) : null;
+  const has = runtimeMs === null ? "the runtime is unknown" : `it lasts ${inTwoUnits(runtimeMs)}`;
+  const needs =
+    stopMs === null ? `no stop of ${listed(unmeasured)} was measured yet` : `the stop takes ${inTwoUnits(stopMs)}`;
+  const verdict = {
+    yes: "The battery covers",
+    no: "The battery does not cover",
+    unknown: "Unknown whether the battery covers",
+  };
+  const fault = power.isCurrent ? findBatteryFault(power) : null;
+  return `${verdict[judgeFit(site)]} the stop: ${has}, ${needs}, the reserve is ${inTwoUnits(config.reserve)}${fault ? `, but ${fault}` : ""}.`;
+}

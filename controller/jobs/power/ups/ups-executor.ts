@@ -1,0 +1,390 @@
+/** Carries out the decisions about the UPS: writes their events, and starts and aborts their orders. */
+
+import type { Clock } from "../../../../shared/clock.ts";
+import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
+import { parseUpsServer } from "../../../../shared/config/ups.ts";
+import { listManagers } from "../../../../shared/definition/coordinator.ts";
+import { MusterError } from "../../../../shared/errors.ts";
+import type { Logger } from "../../../../shared/log.ts";
+import { describeError } from "../../../../shared/text.ts";
+import type { Ups } from "../../../../shared/wire/generated/muster/controller/v1/Ups.ts";
+import type { OrderApi, UpsApi } from "../../../api/orchestrator-api.ts";
+import { agentPresence } from "../../../cluster/observations/agent-presence.ts";
+import {
+  findObservedBoot,
+  latestObservations,
+  type ObservationStore,
+} from "../../../cluster/observations/observation-store.ts";
+import { type PowerObstacle, warnOfObstacles } from "../../../cluster/plan/hosts-down/host-power.ts";
+import { clusterState, readStateForStop } from "../../../cluster/plan/node-states.ts";
+import type { Facts } from "../../../cluster/plan/plan-types.ts";
+import { findHostDrain, findStartHold } from "../../../cluster/plan/unfinished/unfinished.ts";
+import { arrangeCluster, hasLeftCluster, isNeededAtStart } from "../../../cluster/plan/walk/members.ts";
+import { allNeedsOf, needsOf } from "../../../cluster/related/needs.ts";
+import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
+import { toAttention } from "../../../health/problem.ts";
+import type { Agents } from "../../../runtime/agents/agents.ts";
+import type { PowerSetup } from "../../../runtime/agents/power-devices.ts";
+import type { Leadership } from "../../../runtime/leadership.ts";
+import { checkHostPower } from "../../../runtime/planning/check-host-power.ts";
+import type { Planner } from "../../../runtime/planning/planner.ts";
+import type { RunRegistry } from "../../../runtime/run-registry.ts";
+import type { ClusterRegistry } from "../../../store/cluster-registry.ts";
+import { findHoldingWork, readIntent } from "../../../store/desired-state/wanted-record.ts";
+import type { EventStore } from "../../../store/event-store.ts";
+import type { Order } from "../../../store/jobs/order.ts";
+import { isSettled } from "../../../store/jobs/steps.ts";
+import { readWanted } from "../../../store/projection.ts";
+import { isArmed, UPS_ACTOR, UPS_LOG, type UpsEventBody } from "../../../store/ups-state.ts";
+import { estimateStop } from "../../clusters/estimate-stop.ts";
+import type { OrderRegistry } from "../../engine/order-registry.ts";
+import { LEADERLESS } from "../autostart/leaderless-stop.ts";
+import { startUnattended } from "../start-unattended.ts";
+import { decideUps, isByUps, listOpenOrders, type UpsAction } from "./decide-ups.ts";
+import { type DescribedSite, describeMissingUps, describeUps } from "./describe-ups.ts";
+import { findAutostartObstacle } from "./judge-battery.ts";
+import { POLL_MS, UpsMonitor, type UpsSetup } from "./ups-monitor.ts";
+import { listMissingUpsProblems, listUpsProblems } from "./ups-problems.ts";
+import type { ClusterView } from "./ups-site.ts";
+
+/** A host that hangs must not use up the battery: after this, earlier observations count. */
+const PROBE_WITHIN_MS = 3_000;
+/** After an order that could not be created. */
+const AGAIN_MS = 5_000;
+
+interface UpsExecutorDependencies {
+  readonly ups?: UpsSetup | undefined;
+  readonly store: EventStore;
+  readonly leadership: Leadership;
+  readonly clusters: ClusterRegistry;
+  readonly runs: RunRegistry;
+  readonly orders: OrderApi;
+  readonly orderRegistry: OrderRegistry;
+  readonly planner: Planner;
+  readonly agents: Agents;
+  readonly power: PowerSetup;
+  readonly observations: ObservationStore;
+  readonly facts: (cluster: string) => Facts;
+  readonly natsAwaySince: () => number | null;
+  /** The clock of `observations`. */
+  readonly clock: Clock;
+  /** Real time, as a battery needs it. */
+  readonly technical: Clock;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+  readonly announce: () => void;
+}
+
+export class UpsExecutor implements UpsApi {
+  readonly #dependencies: UpsExecutorDependencies;
+  readonly #monitor: UpsMonitor | undefined;
+  /** Why the last turn failed; empty if it did not. */
+  #failure = "";
+  /** On the technical clock. */
+  #changedAt = 0;
+
+  constructor(dependencies: UpsExecutorDependencies) {
+    this.#dependencies = dependencies;
+    const { ups, technical, store } = dependencies;
+    this.#monitor = ups && new UpsMonitor(ups, technical, () => store.state.ups);
+  }
+
+  describe(): Ups {
+    const site = this.#readSite();
+    const { ups } = this.#dependencies.store.state;
+    const problems = site ? listUpsProblems(site) : listMissingUpsProblems(ups);
+    const described = site ? describeUps(site) : describeMissingUps(ups);
+    return { ...described, alarms: problems.map((problem) => toAttention(problem)) };
+  }
+
+  /** What autostart waits for before it starts this cluster; null if nothing. */
+  findStartObstacle(cluster: string): string | null {
+    const site = this.#listNames().includes(cluster) ? this.#readSite() : null;
+    return site && findAutostartObstacle(site, site.state);
+  }
+
+  async arm(who: string, reason: string): Promise<void> {
+    this.#dependencies.leadership.mustLead();
+    const site = this.#readSite();
+    if (!site) throw new MusterError("ups-not-ready", "this controller has no `ups` in controller.yaml");
+    const [problem = site.power.problem] = this.#listUnknownClusters();
+    if (problem) throw new MusterError("ups-not-ready", problem);
+    if (site.power.reading?.source === "forced" && !isArmed(site.state))
+      throw new MusterError("ups-not-ready", "NUT has set forced shutdown; if that is left from a test, restart upsd");
+    await this.#write({ type: "ups-armed", who, reason, settings: site.config });
+  }
+
+  async disarm(who: string, reason: string): Promise<void> {
+    const { leadership, store } = this.#dependencies;
+    leadership.mustLead();
+    // The first such event keeps older controllers from leading.
+    if (store.state.ups.arming) await this.#write({ type: "ups-disarmed", who, reason });
+  }
+
+  /** Polls until the controller stops. Call it on standbys too, once the journal is read. */
+  watch = async (): Promise<void> => await this.#monitor?.watch(this.#dependencies.log, this.#dependencies.signal);
+
+  /** Before orders continue: a stop that the loss of power has interrupted must not go on after the reboot. */
+  async takeOver(): Promise<void> {
+    const stops = listOpenOrders(this.#dependencies.orders.all()).filter(({ verb }) => verb === "stop");
+    if (stops.length === 0) return;
+    await this.#monitor?.polled;
+    if (this.#monitor?.view.reading?.source !== "mains") return;
+    for (const { id } of stops) await this.#carryOut({ do: "abort", order: id, reason: "mains power is back" });
+  }
+
+  /** Acts until the controller stops. Never rejects. */
+  async attend(): Promise<void> {
+    const { technical, signal, log } = this.#dependencies;
+    this.#changedAt = technical.now();
+    while (this.#monitor && !signal.aborted) {
+      try {
+        await this.#turn();
+        this.#failure = "";
+      } catch (error) {
+        this.#failure = describeError(error);
+        if (!signal.aborted) log.error({ err: error }, "cannot act on the state of the UPS; trying again");
+      }
+      await technical.sleep(this.#failure ? AGAIN_MS : POLL_MS, signal).catch(() => undefined);
+    }
+  }
+
+  async #turn(): Promise<void> {
+    const { planner, technical } = this.#dependencies;
+    let isProbed = false;
+    let obstacles: readonly PowerObstacle[] | null = null;
+    for (let action = this.#decide(); action; action = this.#decide()) {
+      const event = action.do === "append" ? action.event : null;
+      if (event && event.type !== "ups-power-changed" && !isProbed) {
+        // The event says what runs and what does not.
+        const probing = Promise.allSettled(this.#listNames().map((name) => planner.observeNodes(name)));
+        await Promise.race([probing, technical.sleep(PROBE_WITHIN_MS)]);
+        isProbed = true;
+      } else if (event?.type !== "ups-stop-ended") await this.#carryOut(action);
+      else if (obstacles === null) obstacles = await this.#checkHosts(event.stopped ?? []);
+      else if (obstacles.length === 0) await this.#write(event);
+      else
+        await this.#write({
+          ...event,
+          powerObstacles: obstacles,
+          verdict: `${event.verdict}. ${warnOfObstacles(obstacles)}`,
+        });
+    }
+  }
+
+  /** The report already names the clusters that have not stopped. A silent host is off, or has a node that it names. */
+  #checkHosts(stopped: readonly string[]): Promise<PowerObstacle[]> {
+    const { clusters, observations, clock, orderRegistry } = this.#dependencies;
+    const names = this.#listNames();
+    const hosts = new Set(
+      names.flatMap((name) => clusters.known.get(name)?.cluster.nodes.map(({ host }) => host) ?? []),
+    );
+    const isOn = (host: string): boolean => {
+      const presence = agentPresence(observations, host, clock.now());
+      const switched = orderRegistry.traceHost(host)?.switched;
+      return (
+        presence.is === "present" &&
+        !(switched?.action === "power-off" && switched.boot === presence.sighting.heartbeat.boot)
+      );
+    };
+    return checkHostPower(this.#dependencies, {
+      hosts: [...hosts].filter(isOn),
+      wholeClusters: names,
+      findState: (cluster) => {
+        if (stopped.includes(cluster)) return "stopped";
+        return names.includes(cluster) ? "to-be-stopped" : undefined;
+      },
+      withinMs: PROBE_WITHIN_MS,
+    });
+  }
+
+  #decide(): UpsAction | null {
+    const { leadership, store, signal } = this.#dependencies;
+    const { outage, power } = store.state.ups;
+    const isQuiet = !outage && [power, this.#monitor?.view.reading].every((one) => !one || one.source === "mains");
+    const site = !isQuiet && !signal.aborted && leadership.mayIssue() ? this.#readSite() : null;
+    return site && decideUps(site);
+  }
+
+  async #carryOut(action: UpsAction): Promise<void> {
+    const { orders, store, ups } = this.#dependencies;
+    if (action.do === "append") return await this.#write(action.event);
+    if (action.do === "abort") {
+      await orders.request(action.order, { do: "abort", who: UPS_ACTOR, reason: action.reason });
+      return;
+    }
+    const { do: verb, clusters, without, overrides, withinMs, lastLeader, reason } = action;
+    const power =
+      ups?.config.powerOff &&
+      (verb === "stop" ? { powerOff: true, keepOn: this.#listKeptOn(clusters) } : { powerOn: true });
+    await startUnattended(orders, {
+      ...{ verb, clusters, reason, who: UPS_ACTOR },
+      options: {
+        overrides,
+        without,
+        withinMs,
+        ...(lastLeader ? { leader: lastLeader, set: { [LEADERLESS]: true } } : power),
+      },
+      approval: { is: "armed", who: store.state.ups.arming?.who ?? "" },
+    });
+  }
+
+  /** Hosts that the start would not power on again, unless their power goes anyway; and upsd's, which must switch the UPS. */
+  #listKeptOn(names: readonly string[]): string[] {
+    const { clusters, store, power, ups } = this.#dependencies;
+    const { outage, power: seen } = store.state.ups;
+    const upsd = parseUpsServer(ups?.config.server ?? "").host.toLowerCase();
+    const nodes = names.flatMap((name) => {
+      const { without = [] } = outage?.clusters.find(({ cluster }) => cluster === name) ?? {};
+      return clusters.get(name).cluster.nodes.map((node) => ({ ...node, staysDown: without.includes(node.name) }));
+    });
+    return [...Map.groupBy(nodes, ({ host }) => host)].flatMap(([host, there]) => {
+      const staysOff = !power.devices.programOf(host) || there.every(({ staysDown }) => staysDown);
+      const runsUpsd = `${upsd}.`.startsWith(`${host.toLowerCase()}.`) || host.toLowerCase().startsWith(`${upsd}.`);
+      return runsUpsd || (staysOff && seen?.source !== "forced") ? host : [];
+    });
+  }
+
+  async #write(event: UpsEventBody): Promise<void> {
+    const { store, clock, technical, log, announce } = this.#dependencies;
+    if (event.type === "ups-power-changed") this.#changedAt = technical.now();
+    await store.write(UPS_LOG, { atMs: clock.wall(), ...event });
+    log.warn({ event }, event.type);
+    announce();
+  }
+
+  #listNames(): string[] {
+    const { store, ups } = this.#dependencies;
+    return [...store.state.files.keys()].filter((name) => ups?.config.clusters?.includes(name) ?? true);
+  }
+
+  #listUnknownClusters(): string[] {
+    const { store, ups } = this.#dependencies;
+    const unknown = ups?.config.clusters?.filter((name) => !store.state.files.has(name)) ?? [];
+    return unknown.map((name) => `ups.clusters names "${name}", and there is no such cluster`);
+  }
+
+  #readSite(): DescribedSite | null {
+    const { ups, store, clusters, runs, orders, natsAwaySince, technical } = this.#dependencies;
+    if (!ups || !this.#monitor) return null;
+    const names = this.#listNames();
+    const byCluster = Map.groupBy(runs.all(null), ({ cluster }) => cluster);
+    // By number: a clock that was without power may have jumped.
+    const listRuns = (name: string) =>
+      (byCluster.get(name) ?? []).toSorted((a, b) => b.id.length - a.id.length || (a.id < b.id ? 1 : -1));
+    const known = names.flatMap((name) => clusters.known.get(name) ?? []);
+    const { fullMs, shortestMs, unmeasured } = estimateStop(known, listRuns, ups.config.powerOff);
+    return {
+      ...{
+        config: ups.config,
+        power: this.#monitor.view,
+        state: store.state.ups,
+        stopMs: fullMs ?? shortestMs,
+        unmeasured,
+      },
+      clusters: names.map((name) => this.#viewCluster(name, listRuns(name))),
+      orders: orders.all(),
+      unchangedMs: technical.now() - this.#changedAt,
+      hindrances: [
+        ...this.#listUnknownClusters(),
+        ...names.flatMap((name) => (clusters.known.has(name) ? [] : `${name} is invalid, so it cannot be stopped`)),
+        ...(natsAwaySince() === null ? [] : ["NATS is unreachable, so nothing can be stopped or started"]),
+        ...(this.#failure ? [this.#failure] : []),
+      ],
+    };
+  }
+
+  #viewCluster(name: string, runs: readonly RunOutline[]): ClusterView {
+    const held = this.#dependencies.orders.holding(name);
+    // The open stop of a paused restart or patch is no wish to keep the cluster down.
+    const hasOpenRun = runs[0]?.order?.id === held?.order.id && runs[0]?.life.is !== "ended";
+    const work = [
+      held &&
+        (held.order.life.is === "running" || hasOpenRun) &&
+        !held.rests && { ...held.order, byUps: isByUps(held.order) },
+      runs[0],
+    ].filter((one) => !!one);
+    const { requirements = {}, options = {} } = this.#dependencies.clusters.known.get(name)?.definition ?? {};
+    const allowances = Object.entries(requirements).flatMap(([rule, { allBut, overridable }]) =>
+      allBut && !overridable ? rule : [],
+    );
+    const open = work.find((one) => !one.byUps && one.life.is !== "ended");
+    // The outage of a patch starts its cluster again at any moment.
+    const isOutage = open && "steps" in open && open.verb === "patch" && hasStartAhead(open, name);
+    const intent = isOutage ? "restart" : (open?.verb ?? null);
+    let nodes: ClusterView["nodes"] | undefined;
+    const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
+    const listNeeds = () => this.#listNeeds(name);
+    const isStopped = (other: string) => clusterState(this.#viewNodes(other, undefined)) === "stopped";
+    const [bound] = Object.values(this.#dependencies.store.state.facts.get(name)?.bindings ?? {});
+    return {
+      ...{ name, runs, intent, allowances, lastLeader: options[LEADERLESS]?.perRun ? bound?.node : undefined },
+      sinceRunMs: Math.abs(this.#dependencies.clock.wall() - (runs[0]?.lastAtMs ?? 0)),
+      get needs() {
+        return listNeeds();
+      },
+      get missingNeeds() {
+        return listNeeds().filter(isStopped);
+      },
+      // Only an outage needs them, and every status would pay for them.
+      get nodes() {
+        return viewNodes();
+      },
+    };
+  }
+
+  #listNeeds(name: string): string[] {
+    const needs = needsOf([...this.#dependencies.clusters.known.values()].map(({ cluster }) => cluster));
+    return [...allNeedsOf(needs, name)];
+  }
+
+  #viewNodes(name: string, last: RunOutline | undefined): ClusterView["nodes"] {
+    const { clusters, observations, clock, facts, orderRegistry, store } = this.#dependencies;
+    const known = clusters.known.get(name);
+    if (!known) return [];
+    const { cluster, definition } = known;
+    const recorded = { ...known, facts: facts(name) };
+    const { baseline } = recorded.facts;
+    const readObservation = latestObservations(observations, name, clock.now(), definition);
+    // Its last observation may still be young enough to be shown.
+    const isLost = (node: ClusterNode) => {
+      const { is } = agentPresence(observations, node.host, clock.now());
+      return is === "silent" || (is !== "present" && last?.stop?.unverified.includes(node.name));
+    };
+    const hasBootedSinceRun = ({ name: node, host }: ClusterNode): boolean => {
+      const presence = agentPresence(observations, host, clock.now());
+      const boot = findObservedBoot(observations, name, node);
+      if (presence.is === "never-seen" || !boot || last?.life.is !== "ended") return false;
+      // Either a heartbeat or an observation may be the first to show the new boot.
+      if (boot.id !== presence.sighting.heartbeat.boot) return true;
+      return presence.is === "present" && clock.now() - boot.sinceMs < clock.wall() - last.life.atMs;
+    };
+    const managers = listManagers({ cluster, definition });
+    const order = arrangeCluster({ cluster, definition });
+    return cluster.nodes.map((node) => {
+      const isNow = isLost(node)
+        ? "unknown"
+        : readStateForStop({ cluster, definition, readObservation, baseline }, node);
+      const hold = findStartHold(recorded, node.name);
+      return {
+        node: node.name,
+        isNow,
+        isDrained: findHostDrain(recorded, node.host) !== undefined,
+        ...(hold && { hold }),
+        isHeld: findHoldingWork(readIntent(readWanted(store.state, name), node.name)) !== undefined,
+        isNeeded:
+          managers.includes(node) || (isNeededAtStart(order, node) && !hasLeftCluster(recorded, order, node.name)),
+        // Reads the open orders, and only the account of a stop needs it.
+        get isBooting() {
+          if (isNow === "unknown" && hasBootedSinceRun(node)) return true;
+          const command = orderRegistry.traceHost(node.host)?.switched;
+          if (command?.action !== "power-on" || command.startedAtMs < (last?.startedAtMs ?? 0)) return false;
+          return isNow === "unknown" || command.life.is === "running";
+        },
+      };
+    });
+  }
+}
+
+const hasStartAhead = ({ steps }: Pick<Order, "steps">, name: string): boolean =>
+  steps.some((step) => step.verb === "start" && step.cluster === name && !isSettled(step));

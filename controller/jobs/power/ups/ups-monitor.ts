@@ -1,0 +1,107 @@
+/**
+ * Polls the UPS and holds the login, whatever NATS and the journal do. Standbys log in too: otherwise the death of the leader would
+ * release the power.
+ */
+import type { Clock } from "../../../../shared/clock.ts";
+import type { UpsConfig } from "../../../../shared/config/ups.ts";
+import type { Logger } from "../../../../shared/log.ts";
+import { releasesPower, type UpsState } from "../../../store/ups-state.ts";
+import { DEAD_AFTER_MS, type PowerView } from "./judge-battery.ts";
+import { isPowerCut, type UpsReading } from "./nut-protocol.ts";
+
+/** NUT's drivers poll every two seconds, and upsd drops a client that is idle for a minute. */
+export const POLL_MS = 1_000;
+/** Assumed for a battery whose UPS reports no runtime. */
+const LONGEST_CUT_MS = 3_600_000;
+
+export interface UpsAnswer {
+  readonly reading: UpsReading | null;
+  readonly loggedIn: boolean;
+  /** Why there is no reading or no login; empty if nothing is wrong. */
+  readonly problem: string;
+}
+
+export interface UpsPort {
+  /** Logs in or out as asked, then reads. Has a deadline and never rejects. */
+  poll(logIn: boolean): Promise<UpsAnswer>;
+  close(): void;
+}
+
+export interface UpsSetup {
+  readonly config: UpsConfig;
+  readonly port: UpsPort;
+}
+
+export class UpsMonitor {
+  readonly #setup: UpsSetup;
+  readonly #clock: Clock;
+  readonly #readState: () => UpsState;
+  #answer: UpsAnswer = { reading: null, loggedIn: false, problem: "upsd has not answered yet" };
+  #reading: UpsReading | null = null;
+  #readAt: number;
+  #onlineMs = 0;
+  #onBatteryMs = 0;
+  /** Some devices always report a runtime of 0. It counts only after a higher one, with no 0 on mains in between. */
+  #measuresRuntime = false;
+  /** Resolves when the poll that is under way has ended. */
+  polled: Promise<unknown> = Promise.resolve();
+
+  constructor(setup: UpsSetup, clock: Clock, readState: () => UpsState) {
+    this.#setup = setup;
+    this.#clock = clock;
+    this.#readState = readState;
+    this.#readAt = clock.now();
+  }
+
+  get view(): PowerView {
+    const silentMs = this.#clock.now() - this.#readAt;
+    return {
+      ...this.#answer,
+      reading: this.#reading ?? (silentMs >= DEAD_AFTER_MS ? this.#recallCut() : null),
+      isCurrent: this.#answer.reading !== null && silentMs < DEAD_AFTER_MS,
+      silentMs,
+      onlineMs: this.#onlineMs,
+      onBatteryMs: this.#onBatteryMs,
+    };
+  }
+
+  async watch(log: Logger, signal: AbortSignal): Promise<void> {
+    const { port } = this.#setup;
+    while (!signal.aborted) {
+      const before = this.#answer;
+      const releases = this.#reading?.source === "forced" && releasesPower(this.#readState());
+      this.polled = port.poll(!releases).then((answer) => this.#record(answer));
+      await this.polled;
+      const { reading, loggedIn, problem } = this.#answer;
+      if (reading?.source !== before.reading?.source || loggedIn !== before.loggedIn || problem !== before.problem)
+        log[problem || isPowerCut(reading?.source) ? "warn" : "info"](this.#answer, "UPS state changed");
+      await this.#clock.sleep(POLL_MS, signal).catch(() => undefined);
+    }
+    port.close();
+  }
+
+  #record(answer: UpsAnswer): void {
+    const { isCurrent, silentMs } = this.view;
+    const before = this.#reading?.source;
+    this.#answer = answer;
+    if (!answer.reading) return;
+    const { source, flags, runtimeMs } = answer.reading;
+    this.#onlineMs = isCurrent && before === "mains" && source === "mains" ? this.#onlineMs + silentMs : 0;
+    if (before === "battery") this.#onBatteryMs += silentMs;
+    if (!before && source === "battery") this.#onBatteryMs = this.#recallCut()?.ageMs ?? 0;
+    if (source === "mains" && this.#onlineMs >= this.#setup.config.onlineFor) this.#onBatteryMs = 0;
+    if (runtimeMs) this.#measuresRuntime = true;
+    if (runtimeMs === 0 && source === "mains" && !flags.includes("LB")) this.#measuresRuntime = false;
+    this.#reading = { ...answer.reading, runtimeMs: this.#measuresRuntime ? runtimeMs : null };
+    this.#readAt = this.#clock.now();
+  }
+
+  /** What an earlier leader saw last, unless that battery would be empty by now: then power must have returned. */
+  #recallCut(): (UpsReading & { readonly ageMs: number }) | null {
+    const { power } = this.#readState();
+    if (!power || !isPowerCut(power.source)) return null;
+    const ageMs = Math.max(0, this.#clock.wall() - power.atMs);
+    if (ageMs > (power.runtimeMs ?? LONGEST_CUT_MS)) return null;
+    return { source: power.source, flags: [], runtimeMs: null, charge: null, ageMs };
+  }
+}

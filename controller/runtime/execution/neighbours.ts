@@ -1,0 +1,200 @@
+/** Finds the other clusters that a run may hurt, records their baselines, and collects what its decisions need to compare with them. */
+import type { Clock } from "../../../shared/clock.ts";
+import { type Cluster, type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import { agentPresence } from "../../cluster/observations/agent-presence.ts";
+import {
+  freshObservations,
+  latestObservations,
+  type ObservationStore,
+} from "../../cluster/observations/observation-store.ts";
+import type { NeighbourBaseline } from "../../cluster/plan/neighbour-types.ts";
+import { nodeStateNow } from "../../cluster/plan/node-states.ts";
+import type { Facts, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { allNeedsOf } from "../../cluster/related/needs.ts";
+import { maxObservationAge } from "../../cluster/run/base/deadlines.ts";
+import type { Effect, NeighbourReport } from "../../cluster/run/base/decision.ts";
+import { NEIGHBOUR_DOWN } from "../../cluster/run/model/losses.ts";
+import type { Run } from "../../cluster/run/model/run.ts";
+import { mayWaitForNeighbours } from "../../cluster/run/preconditions/neighbours-precondition.ts";
+import {
+  findLosses,
+  isMeantDownWhole,
+  listStateProbes,
+  type Neighbour,
+  recordBaseline,
+} from "../../health/neighbour-losses.ts";
+import { awaitWithin } from "../../jobs/engine/begin-step.ts";
+import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import { listRuns, type Order } from "../../store/jobs/order.ts";
+import { findOrder } from "../../store/jobs/order-projection.ts";
+import { readWanted, type StoredState } from "../../store/projection.ts";
+import { type ProbeScheduler, USUAL } from "../agents/probe-scheduler.ts";
+import type { Planner } from "../planning/planner.ts";
+import { needsAmong } from "../planning/related-clusters.ts";
+import { findOpenRun } from "../run-registry.ts";
+
+/** So many hosts are probed before each step, those of the last commands first. The others report at each heartbeat. */
+const NEAR_HOSTS = 64;
+/** After this, a baseline is made of the newest observations. Real time. */
+const BASELINE_WITHIN_MS = 3_000;
+
+export interface NeighbourSources {
+  readonly store: { readonly state: StoredState };
+  readonly clusters: Pick<ClusterRegistry, "known" | "listOn">;
+  readonly facts: (cluster: string) => Facts;
+  readonly observations: ObservationStore;
+  readonly probeScheduler: ProbeScheduler;
+  readonly clock: Clock;
+  readonly technical: Clock;
+  readonly speed: number;
+}
+
+interface NewRun {
+  readonly cluster: Cluster;
+  readonly verb: Verb;
+  readonly options: PlanOptions;
+  readonly order: string | undefined;
+}
+
+export class Neighbours {
+  readonly #sources: NeighbourSources;
+
+  constructor(sources: NeighbourSources) {
+    this.#sources = sources;
+  }
+
+  /** For a run that is about to begin: the baselines that its order does not have yet. */
+  async recordBaselines(
+    planner: Pick<Planner, "probe">,
+    run: NewRun,
+    nextToken: () => number,
+  ): Promise<NeighbourBaseline[]> {
+    if (!mayWaitForNeighbours(run.verb, run.options)) return [];
+    const { observations, clock, technical } = this.#sources;
+    const order = this.#findOrder(run.order);
+    const kept = listKeptBaselines(order);
+    const names = this.#listNames(run.cluster, order, run.options.overrides).filter((name) => !kept.has(name));
+    if (names.length === 0) return [];
+    const read = ({ cluster, definition }: Neighbour) =>
+      latestObservations(observations, cluster.name, clock.now(), definition);
+    const near = new Set(listHosts(this.#read(names)).slice(0, NEAR_HOSTS));
+    // A node may have gone down since its last heartbeat, and that would count against the job.
+    const rounds = this.#read(names).map((neighbour) => {
+      const { cluster, definition, facts } = neighbour;
+      const snapshot = { cluster, definition, readObservation: read(neighbour), baseline: facts.baseline };
+      const nodes = cluster.nodes.filter(
+        (node) =>
+          near.has(node.host) &&
+          agentPresence(observations, node.host, clock.now()).is !== "silent" &&
+          nodeStateNow(snapshot, node).isNow !== "stopped",
+      );
+      const listProbes = (node: ClusterNode): string[] =>
+        listStateProbes(definition, node).filter(
+          (probe) => definition.probes[probe]?.on?.some((role) => node.roles.includes(role)) ?? true,
+        );
+      return planner.probe(cluster, definition, { mode: USUAL, beatMs: 0, nodes, listProbes });
+    });
+    await awaitWithin(Promise.allSettled(rounds), BASELINE_WITHIN_MS, technical).catch(() => null);
+    return this.#read(names).flatMap((neighbour) => {
+      const baseline = recordBaseline(neighbour, read(neighbour), run.order);
+      return baseline ? { ...baseline, atMs: clock.wall(), token: nextToken() } : [];
+    });
+  }
+
+  /** `floor`: null if the newest observations are enough. */
+  inspect = (run: Run, floor: number | null): NeighbourReport => {
+    const { observations, clock, speed, clusters } = this.#sources;
+    const order = this.#findOrder(run.order?.id);
+    const baselines = new Map(
+      [...listBaselines(order), ...(run.plan.neighbourBaselines ?? [])].map((one) => [one.cluster, one]),
+    );
+    if (baselines.size === 0) return { losses: [], probeRequests: [], isComplete: true };
+    const needs = needsAmong(clusters.known);
+    const names = this.#listNames(run.cluster, order, run.plan.overrides ?? []);
+    const neighbours = this.#read(names.filter((name) => baselines.has(name)));
+    const acted = [...run.issued]
+      .sort(([, a], [, b]) => b.atMs - a.atMs)
+      .flatMap(([node]) => findNode(run.cluster, node)?.host ?? []);
+    const near = new Set([...new Set([...acted.slice(0, NEAR_HOSTS), ...listHosts(neighbours)])].slice(0, NEAR_HOSTS));
+    const found = neighbours.flatMap((neighbour) => {
+      const { cluster, definition } = neighbour;
+      const before = baselines.get(cluster.name);
+      // Whoever stops a cluster under one that runs has been told what that costs.
+      const needed = this.#read([...allNeedsOf(needs, cluster.name)]);
+      if (!before || needed.some((one) => isMeantDownWhole(one, before.atMs))) return [];
+      const now = clock.now();
+      const readLatest = latestObservations(observations, cluster.name, now, definition);
+      const demand = { floor: floor ?? 0, maxAgeMs: maxObservationAge(speed), now, digest: definition.digest };
+      const readFresh = floor === null ? readLatest : freshObservations(observations, cluster.name, demand);
+      return {
+        cluster: cluster.name,
+        ...findLosses(neighbour, before, { readLatest, readFresh, isNear: (host) => near.has(host) }),
+      };
+    });
+    return {
+      losses: found.flatMap(({ losses }) => losses),
+      probeRequests: found.flatMap(({ cluster, probeRequests }) =>
+        probeRequests.map((request) => ({ do: "probe-neighbour" as const, cluster, ...request, floor: floor ?? 0 })),
+      ),
+      isComplete: found.every(({ isComplete }) => isComplete),
+    };
+  };
+
+  /** Returns the milliseconds until the next probe is due. */
+  request(effects: readonly Effect[]): number {
+    const wanted = Map.groupBy(
+      effects.filter((effect) => effect.do === "probe-neighbour"),
+      ({ cluster }) => cluster,
+    );
+    const dueMs = this.#read([...wanted.keys()]).map(({ cluster, definition }) =>
+      this.#sources.probeScheduler.request(cluster, definition, wanted.get(cluster.name) ?? [], 0),
+    );
+    return Math.min(...dueMs);
+  }
+
+  #findOrder = (id: string | undefined): Order | undefined =>
+    id === undefined ? undefined : findOrder(this.#sources.store.state.orders, id);
+
+  /** The clusters on its hosts, those that need one of these, and the others of a roll. */
+  #listNames(own: Cluster, order: Order | undefined, overrides: readonly string[]): string[] {
+    const { clusters } = this.#sources;
+    const onHosts = new Set([own.name, ...own.nodes.flatMap(({ host }) => clusters.listOn(host))]);
+    const needs = needsAmong(clusters.known);
+    const dependents = [...needs.keys()].filter((name) => [...allNeedsOf(needs, name)].some((one) => onHosts.has(one)));
+    const names = new Set([...onHosts, ...dependents, ...(order?.verb === "roll" ? order.clusters : [])]);
+    const isWaived = (name: string): boolean =>
+      overrides.includes(NEIGHBOUR_DOWN) || overrides.includes(`${NEIGHBOUR_DOWN}:${name}`);
+    return [...names].filter((name) => name !== own.name && !isWaived(name));
+  }
+
+  #read(names: readonly string[]): Neighbour[] {
+    const { clusters, store, facts } = this.#sources;
+    return names.flatMap((name) => {
+      const known = clusters.known.get(name);
+      if (!known) return [];
+      const open = findOpenRun(store.state, name);
+      // An open run reads these observations too, so they must be made with its options.
+      const cluster = open?.cluster ?? known.cluster;
+      return { cluster, definition: known.definition, facts: facts(name), wanted: readWanted(store.state, name), open };
+    });
+  }
+}
+
+const listHosts = (neighbours: readonly Neighbour[]): string[] => [
+  ...new Set(neighbours.flatMap(({ cluster }) => cluster.nodes.map(({ host }) => host))),
+];
+
+/** Those of all its runs, the oldest first. */
+const listBaselines = (order: Order | undefined): NeighbourBaseline[] =>
+  (order ? listRuns(order) : [])
+    .flatMap(({ neighbourBaselines = [] }) => neighbourBaselines)
+    .sort((a, b) => a.token - b.token);
+
+/** The clusters whose baseline still holds. Once a person has answered a loss, the order goes on from the state that it finds next. */
+function listKeptBaselines(order: Order | undefined): Set<string> {
+  const newest = new Map(listBaselines(order).map(({ cluster, token }) => [cluster, token]));
+  for (const { answeredClusters = [], floor } of order ? listRuns(order) : [])
+    for (const name of answeredClusters) if ((newest.get(name) ?? 0) < floor) newest.delete(name);
+  return new Set(newest.keys());
+}

@@ -1,0 +1,133 @@
+/**
+ * Requests the probes that health rules read. Agents run most probes by themselves, but leave out those that load the product. Those are
+ * requested every few minutes, and only of nodes that are up in a cluster on which no job is working.
+ */
+
+import type { Clock } from "../../shared/clock.ts";
+import { resolveBinding } from "../cluster/observations/bindings.ts";
+import type { ObservationStore } from "../cluster/observations/observation-store.ts";
+import { type ClusterSnapshot, nodeStateNow } from "../cluster/plan/node-states.ts";
+import type { Facts } from "../cluster/plan/plan-types.ts";
+import { probesOf } from "../cluster/plan/required-probes.ts";
+import { findHostDrain, listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
+import { listHealthProbes } from "../health/health-rules.ts";
+import { listRuleProblems, readHealthObservations, SLOW_PROBES_EVERY_MS } from "../health/rule-problems.ts";
+import type { ClusterRegistry, KnownCluster } from "../store/cluster-registry.ts";
+import { type ProbeScheduler, ROUTINE } from "./agents/probe-scheduler.ts";
+import { requestInSlices } from "./agents/request-in-slices.ts";
+import type { Leadership } from "./leadership.ts";
+import type { RunRegistry } from "./run-registry.ts";
+
+/** As often as agents at rest report. */
+const CHECK_EVERY_MS = 30_000;
+/** A problem that has passed must be seen to end before anybody is notified of it. */
+const CONFIRM_AFTER_MS = 60_000;
+/** Spreads the requests for a large fleet over a minute or so after a takeover. */
+const NODES_PER_TURN = 200;
+
+interface HealthProbeDependencies {
+  readonly leadership: Pick<Leadership, "mustLead">;
+  readonly clusters: Pick<ClusterRegistry, "known">;
+  readonly runs: Pick<RunRegistry, "last">;
+  readonly facts: (cluster: string) => Facts;
+  readonly probeScheduler: Pick<ProbeScheduler, "request">;
+  readonly observations: ObservationStore;
+  readonly clock: Clock;
+  /** Real time, even in a rehearsal. */
+  readonly technical: Clock;
+}
+
+interface Round {
+  readonly askedAt: number;
+  readonly lastRun: string | undefined;
+  /** The nodes that were up, and those that had a binding. A rule may compare a slow probe with them. */
+  readonly layout: string;
+  checkedAt: number;
+  /** Its results have shown no problem. */
+  isClear: boolean;
+}
+
+export class HealthProbes {
+  readonly #dependencies: HealthProbeDependencies;
+  /** A new file or definition replaces the known cluster, and so begins a new round. */
+  readonly #rounds = new WeakMap<KnownCluster["cluster"], Round & { readonly digest: string }>();
+
+  constructor(dependencies: HealthProbeDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Call this every few seconds while this controller leads. It waits for no answer. */
+  requestDue(): void {
+    let checked = 0;
+    for (const known of this.#dependencies.clusters.known.values())
+      if (checked < NODES_PER_TURN && this.#check(known)) checked += known.cluster.nodes.length;
+  }
+
+  /** Returns whether it has evaluated the cluster's nodes. */
+  #check(known: KnownCluster): boolean {
+    const { runs, facts: readFacts, observations, clock } = this.#dependencies;
+    const { cluster, definition } = known;
+    const now = clock.now();
+    const last = runs.last(cluster.name);
+    const before = this.#rounds.get(cluster);
+    const round = before?.digest === definition.digest && before.lastRun === last?.id ? before : undefined;
+    if (listHealthProbes(definition).size === 0 || (round && now - round.checkedAt < CHECK_EVERY_MS)) return false;
+    const facts = readFacts(cluster.name);
+    if (listUnfinished({ cluster, facts }, { kind: "open-work" }).some(({ work }) => !work.isIdle)) return false;
+    const time = { now, wallMs: clock.wall() };
+    const readAll = readHealthObservations(observations, known, time, undefined);
+    const snapshot: ClusterSnapshot = { cluster, definition, readObservation: readAll, baseline: facts.baseline };
+    const up = listIdleNodes(snapshot, facts);
+    const layout = [...up, ...listBoundNodes(snapshot)].join();
+    if (round?.layout === layout && now - round.askedAt < SLOW_PROBES_EVERY_MS) {
+      round.checkedAt = now;
+      const sinceRun = { ...snapshot, readObservation: readHealthObservations(observations, known, time, last) };
+      round.isClear ||= listRuleProblems(sinceRun, facts, new Set(up)).length === 0;
+      if (round.isClear || now - round.askedAt < CONFIRM_AFTER_MS) return true;
+    }
+    this.#request(known, up, round === undefined);
+    const { digest } = definition;
+    this.#rounds.set(cluster, {
+      digest,
+      lastRun: last?.id,
+      layout,
+      askedAt: now,
+      checkedAt: now,
+      isClear: false,
+    });
+    return true;
+  }
+
+  /** `isFirst`: earlier results no longer count, so it does not wait for the next heartbeat of the usual probes either. */
+  #request({ cluster, definition }: KnownCluster, up: readonly string[], isFirst: boolean): void {
+    const { leadership, probeScheduler, technical } = this.#dependencies;
+    const isAsked = (probe: string): boolean =>
+      listHealthProbes(definition).has(probe) && (isFirst || definition.probes[probe]?.beats === false);
+    const names = new Set(up);
+    const wanted = cluster.nodes
+      .filter(({ name }) => names.has(name))
+      .map((node) => ({ node: node.name, probes: probesOf(definition, node).filter(isAsked) }))
+      .filter(({ probes }) => probes.length > 0);
+    if (wanted.length === 0) return;
+    const floor = leadership.mustLead().nextToken();
+    const requests = wanted.map((one) => ({ ...one, floor }));
+    void requestInSlices(technical, probeScheduler, cluster, definition, requests, 0, ROUTINE);
+  }
+}
+
+/** The nodes that are up, on hosts that are not drained and run no command of Muster's. */
+function listIdleNodes(snapshot: ClusterSnapshot, facts: Facts): string[] {
+  const known = { cluster: snapshot.cluster, facts };
+  return snapshot.cluster.nodes.flatMap((node) => {
+    const isBusy =
+      findHostDrain(known, node.host) || listUnfinished(known, { kind: "command", host: node.host }).length > 0;
+    return !isBusy && nodeStateNow(snapshot, node).isNow === "up" ? node.name : [];
+  });
+}
+
+function listBoundNodes({ cluster, definition, readObservation }: ClusterSnapshot): string[] {
+  return Object.keys(definition.bindings).map((name) => {
+    const bound = resolveBinding(cluster, definition, name, readObservation);
+    return bound.is === "seen" ? bound.node : "";
+  });
+}

@@ -1,0 +1,239 @@
+/** This controller's copy of the history, in SQLite. If it is lost or damaged, it is filled again from NATS. */
+import { mkdirSync, rmSync, statfsSync } from "node:fs";
+import { dirname } from "node:path";
+import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlite";
+import type { HistoryChanges } from "../../health/history/change-rows.ts";
+import { EVENT_SEVERITIES, type EventSeverity, eventSchema, type HistoryEvent } from "../../health/history/event.ts";
+
+/** About 250,000 events. */
+const MAX_FILE_BYTES = 128 * 2 ** 20;
+/** With less free space than this, the file stops growing: the journal is on the same disk. */
+const DISK_RESERVE_BYTES = 256 * 2 ** 20;
+/** The file may always reach this size. */
+const MIN_FILE_BYTES = 2 ** 20;
+/** So many rows are dropped in one transaction, which takes a few milliseconds. */
+const DROPPED_AT_ONCE = 250;
+/** SQLITE_CORRUPT and SQLITE_NOTADB. */
+const DAMAGED: readonly number[] = [11, 26];
+/** The scope under which every event is listed. No cluster has this name. */
+const WHOLE_FLEET = "*";
+
+/**
+ * An event has an entry for each of its clusters and for the whole fleet, at its beginning and at its last change. A page then costs one
+ * seek for each scope and severity, however many events are stored.
+ * Nothing is synced: a slow disk would block the event loop, and with it the lease. What a power cut takes is read from NATS again.
+ */
+const SCHEMA = `
+  PRAGMA synchronous = OFF;
+  PRAGMA journal_mode = WAL;
+  PRAGMA journal_size_limit = ${4 * 2 ** 20};
+  CREATE TABLE IF NOT EXISTS events (
+    id TEXT NOT NULL UNIQUE, is_open INTEGER NOT NULL, changed_ms INTEGER NOT NULL, json TEXT NOT NULL);
+  CREATE INDEX IF NOT EXISTS events_by_age ON events (is_open, changed_ms);
+  CREATE TABLE IF NOT EXISTS entries (
+    scope TEXT, severity INTEGER, at_ms INTEGER, id TEXT, changed_ms INTEGER NOT NULL,
+    PRIMARY KEY (scope, severity, at_ms, id)) WITHOUT ROWID;
+  CREATE TABLE IF NOT EXISTS marks (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;
+  CREATE TABLE IF NOT EXISTS progress (id INTEGER PRIMARY KEY, json TEXT NOT NULL);`;
+
+/** An event is listed at its last change, or at its beginning if that change is after the span. */
+const PAGE = `
+  SELECT at_ms, id FROM entries
+  WHERE scope IN (SELECT value FROM json_each(?)) AND severity IN (SELECT value FROM json_each(?))
+    AND at_ms >= ? AND (at_ms, id) < (?, ?) AND (at_ms = changed_ms OR changed_ms >= ?)
+  ORDER BY at_ms DESC, id DESC LIMIT ?`;
+
+export interface EventQuery {
+  /** Null: all events, including those of no cluster. */
+  readonly clusters: readonly string[] | null;
+  /** The lowest to list. */
+  readonly severity: EventSeverity;
+  readonly sinceMs: number;
+  /** Exclusive. */
+  readonly untilMs: number;
+  /** The time and id of the last event on the previous page. */
+  readonly after: readonly [atMs: number, id: string] | null;
+  readonly limit: number;
+}
+
+export interface ListedEvent {
+  readonly atMs: number;
+  readonly event: HistoryEvent;
+}
+
+/** Opens its file at the first use. Every method throws the errors of SQLite and of the file system. */
+export class EventIndex {
+  readonly #file: string;
+  readonly #maxBytes: number;
+  readonly #statements = new Map<string, StatementSync>();
+  #database: DatabaseSync | null = null;
+
+  constructor(file: string, maxBytes: number = MAX_FILE_BYTES) {
+    this.#file = file;
+    this.#maxBytes = maxBytes;
+  }
+
+  /** Newest first. */
+  list({ clusters, severity, sinceMs, untilMs, after, limit }: EventQuery): ListedEvent[] {
+    const scopes = JSON.stringify(clusters ?? [WHOLE_FLEET]);
+    const ranks = JSON.stringify([...EVENT_SEVERITIES.keys()].slice(EVENT_SEVERITIES.indexOf(severity)));
+    const found = new Map<string, number>();
+    let position: readonly [number, string] = after && after[0] < untilMs ? after : [untilMs, ""];
+    // An event of several clusters has several entries, so one query may not fill the page.
+    for (let hasMore = true; hasMore && found.size < limit; ) {
+      const wanted = limit - found.size;
+      const entries = this.#run(PAGE, scopes, ranks, sinceMs, ...position, untilMs, wanted);
+      for (const { at_ms, id } of entries) {
+        position = [Number(at_ms), String(id)];
+        found.set(position[1], position[0]);
+      }
+      hasMore = entries.length === wanted;
+    }
+    return [...found].flatMap(([id, atMs]) => {
+      const event = this.read(id);
+      return event ? [{ atMs, event }] : [];
+    });
+  }
+
+  read(id: string): HistoryEvent | undefined {
+    return this.#select("id = ?", id)[0];
+  }
+
+  listOpen(): HistoryEvent[] {
+    return this.#select("is_open = 1");
+  }
+
+  /** Those that are not open, newest first. */
+  listClosed(sinceMs: number, limit: number): HistoryEvent[] {
+    return this.#select("is_open = 0 AND changed_ms >= ? ORDER BY changed_ms DESC LIMIT ?", sinceMs, limit);
+  }
+
+  readMarks(): Map<string, string> {
+    return new Map(this.#run("SELECT key, value FROM marks").map(({ key, value }) => [String(key), String(value)]));
+  }
+
+  /** What `apply` was last given. Undefined in a new file. */
+  readProgress(): unknown {
+    const [row] = this.#run("SELECT json FROM progress");
+    return row && this.#decode(row.json, (value) => value);
+  }
+
+  /** Stores the changes, and in the same transaction how far the stream has been read. */
+  apply({ events, marks }: HistoryChanges, progress: object): void {
+    this.#transact(() => {
+      for (const event of events) {
+        const before = this.read(event.id);
+        if (before) this.#remove(before);
+        const { id, isOpen, changedMs } = event;
+        this.#run("INSERT INTO events VALUES (?, ?, ?, ?)", id, Number(isOpen), changedMs, encodeEvent(event));
+        for (const entry of listEntries(event))
+          this.#run("INSERT OR IGNORE INTO entries VALUES (?, ?, ?, ?, ?)", ...entry, changedMs);
+      }
+      for (const [key, value] of marks)
+        if (value === null) this.#run("DELETE FROM marks WHERE key = ?", key);
+        else this.#run("INSERT OR REPLACE INTO marks VALUES (?, ?)", key, value);
+      this.#run("INSERT OR REPLACE INTO progress VALUES (1, ?)", JSON.stringify(progress));
+    });
+  }
+
+  /** Drops some closed events: those from before `oldestMs`, or the oldest if the file is too large. Returns whether more may be due. */
+  prune(oldestMs: number): boolean {
+    const limitMs = this.#isTooLarge() ? Number.MAX_SAFE_INTEGER : oldestMs;
+    const old = this.#select("is_open = 0 AND changed_ms < ? ORDER BY changed_ms LIMIT ?", limitMs, DROPPED_AT_ONCE);
+    if (old.length > 0)
+      this.#transact(() => {
+        for (const event of old) this.#remove(event);
+      });
+    return old.length === DROPPED_AT_ONCE;
+  }
+
+  close(): void {
+    this.#statements.clear();
+    this.#database?.close();
+    this.#database = null;
+  }
+
+  #isTooLarge(): boolean {
+    const [size] = this.#run(`SELECT page_count * page_size AS total, freelist_count * page_size AS unused
+      FROM pragma_page_count, pragma_page_size, pragma_freelist_count`);
+    const [total, unused] = [Number(size?.total), Number(size?.unused)];
+    const { bavail, bsize } = statfsSync(dirname(this.#file));
+    const mustNotGrow = bavail * bsize < DISK_RESERVE_BYTES && total > MIN_FILE_BYTES;
+    return total - unused > this.#maxBytes || (mustNotGrow && unused < MIN_FILE_BYTES / 2);
+  }
+
+  #remove(event: HistoryEvent): void {
+    for (const entry of listEntries(event))
+      this.#run("DELETE FROM entries WHERE scope = ? AND severity = ? AND at_ms = ? AND id = ?", ...entry);
+    this.#run("DELETE FROM events WHERE id = ?", event.id);
+  }
+
+  #select(condition: string, ...values: SQLInputValue[]): HistoryEvent[] {
+    const rows = this.#run(`SELECT json FROM events WHERE ${condition}`, ...values);
+    return rows.map(({ json }) => this.#decode(json, (value) => eventSchema.parse(value)));
+  }
+
+  /** SQLite does not notice damage inside a value. */
+  #decode<Value>(json: unknown, parse: (value: unknown) => Value): Value {
+    try {
+      return parse(JSON.parse(String(json)));
+    } catch (error) {
+      this.#discard();
+      throw error;
+    }
+  }
+
+  #transact(work: () => void): void {
+    this.#run("BEGIN IMMEDIATE");
+    try {
+      work();
+      this.#run("COMMIT");
+    } finally {
+      if (this.#database?.isTransaction) this.#run("ROLLBACK");
+    }
+  }
+
+  #run(sql: string, ...values: SQLInputValue[]): Record<string, unknown>[] {
+    try {
+      const statement = this.#statements.get(sql) ?? (this.#database ?? this.#open()).prepare(sql);
+      this.#statements.set(sql, statement);
+      return statement.all(...values);
+    } catch (error) {
+      // The low byte is the primary result code.
+      if (DAMAGED.includes(((error as { errcode?: number }).errcode ?? 0) % 256)) this.#discard();
+      throw error;
+    }
+  }
+
+  #open(): DatabaseSync {
+    mkdirSync(dirname(this.#file), { recursive: true, mode: 0o750 });
+    const database = new DatabaseSync(this.#file);
+    try {
+      database.exec(SCHEMA);
+    } catch (error) {
+      database.close();
+      throw error;
+    }
+    this.#database = database;
+    return database;
+  }
+
+  #discard(): void {
+    this.close();
+    for (const suffix of ["-wal", "-shm", ""]) rmSync(`${this.#file}${suffix}`, { force: true });
+  }
+}
+
+/** Leaves out the empty fields, which the schema fills in again. */
+const encodeEvent = (event: HistoryEvent): string =>
+  JSON.stringify(event, (key, value: unknown) =>
+    key !== "id" && key !== "kind" && key in event && (value === "" || (Array.isArray(value) && value.length === 0))
+      ? undefined
+      : value,
+  );
+
+function listEntries({ id, clusters, severity, beganMs, changedMs }: HistoryEvent): SQLInputValue[][] {
+  const rank = EVENT_SEVERITIES.indexOf(severity);
+  const times = beganMs < changedMs ? [beganMs, changedMs] : [changedMs];
+  return [WHOLE_FLEET, ...clusters].flatMap((scope) => times.map((atMs) => [scope, rank, atMs, id]));
+}

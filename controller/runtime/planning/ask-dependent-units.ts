@@ -1,0 +1,105 @@
+/** Asks the agents which nodes systemd would stop along with those that a plan stops. Changes nothing. */
+import { findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
+import { hasOwnBootEntries, listStoppedUnits } from "../../../shared/definition/boot-setup.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { shortenText } from "../../../shared/shorten-text.ts";
+import { describeError } from "../../../shared/text.ts";
+import type { DependentNodes } from "../../../shared/wire/generated/muster/agent/v1/DependentNodes.ts";
+import {
+  describeLinks,
+  listStoppedNodes,
+  omitStoppedInTurn,
+  refuseDependentUnits,
+} from "../../cluster/plan/checks/dependent-units.ts";
+import type { Plan, PlannedNode, PlanOptions, UnitDependency } from "../../cluster/plan/plan-types.ts";
+import { isHurried } from "../../cluster/plan/urgency.ts";
+import { allNeedsOf } from "../../cluster/related/needs.ts";
+import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
+import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
+import type { Agents } from "../agents/agents.ts";
+import { Turns } from "../agents/turns.ts";
+import { needsAmong } from "./related-clusters.ts";
+
+/** Each call holds a connection. */
+const HOSTS_AT_ONCE = 128;
+const ERROR_CHARACTERS = 200;
+
+interface Sources {
+  readonly agents: Pick<Agents, "describe">;
+  readonly clusters: Pick<ClusterRegistry, "known" | "listOn">;
+  readonly observeNodes: (cluster: string, hosts: readonly string[]) => Promise<PlannedNode[]>;
+}
+
+/** Never rejects. */
+export async function askDependentNodes(agents: Sources["agents"], host: string): Promise<DependentNodes> {
+  try {
+    const { dependents } = await agents.describe(host, false, { tasks: [], cluster: "", withDependents: true });
+    if (!dependents) return { found: [], error: "its agent is of an earlier version" };
+    return { ...dependents, error: shortenText(sanitize(dependents.error), ERROR_CHARACTERS) };
+  } catch (error) {
+    return { found: [], error: describeError(error) };
+  }
+}
+
+/** `isOfOrder`: the plan stands for steps of an order, which judges what it finds by their sequence. */
+export async function addDependentUnits(
+  sources: Sources,
+  { cluster, definition }: KnownCluster,
+  plan: Plan,
+  options: PlanOptions,
+  isOfOrder: boolean,
+): Promise<Plan> {
+  if (isHurried(options)) return plan;
+  const { known } = sources.clusters;
+  const stopped = listStoppedNodes(definition, plan);
+  const silent = new Set(
+    plan.nodes.flatMap(({ node, isNow }) => (isNow === "unknown" && plan.refused.length > 0 ? node : [])),
+  );
+  const own = cluster.nodes.filter(
+    ({ name, roles }) => stopped.has(name) && !silent.has(name) && listStoppedUnits(definition, roles).length > 0,
+  );
+  const countNodes = (host: string): number =>
+    sources.clusters
+      .listOn(host)
+      .flatMap((name) => known.get(name) ?? [])
+      .flatMap((one) => listNodesOn(one.cluster, host)).length;
+  const hosts = [...new Set(own.map(({ host }) => host))].filter((host) => countNodes(host) > 1);
+  if (hosts.length === 0) return plan;
+  const turns = new Turns(HOSTS_AT_ONCE);
+  const answers = await Promise.all(
+    hosts.map(async (host) => ({ host, ...(await turns.take(() => askDependentNodes(sources.agents, host))) })),
+  );
+  const needs = needsAmong(known);
+  const reported = answers.flatMap(({ host, found }) =>
+    found.flatMap((one): UnitDependency[] => {
+      const other = known.get(one.cluster)?.cluster;
+      // An agent may still know a node that has left its cluster file.
+      if (!one.isActive || one.stoppedCluster !== cluster.name || !other) return [];
+      if (findNode(other, one.node)?.host !== host || findNode(cluster, one.stoppedNode)?.host !== host) return [];
+      const isDeclared = allNeedsOf(needs, other.name).has(cluster.name);
+      const { stoppedNode, node } = one;
+      return [{ host, stoppedNode, cluster: other.name, node, because: describeLinks(one), isDeclared }];
+    }),
+  );
+  const found = omitStoppedInTurn(definition, plan, await omitStopped(sources, reported), Boolean(options.ofHost));
+  const failed = answers.filter(({ error }) => error !== "");
+  const unchecked = [...Map.groupBy(failed, ({ error }) => error)].map(
+    ([why, same]) =>
+      `Not checked: which other nodes systemd stops on ${shortList(same.map(({ host }) => host))}: ${why}`,
+  );
+  const warned = { ...plan, warnings: [...plan.warnings, ...unchecked] };
+  if (found.length === 0) return warned;
+  return isOfOrder ? { ...warned, unitDependencies: found } : refuseDependentUnits(warned, found, options.overrides);
+}
+
+/** The unit of a node that runs outside it stays active after the node's stop. */
+async function omitStopped({ clusters, observeNodes }: Sources, found: UnitDependency[]): Promise<UnitDependency[]> {
+  const running = [...Map.groupBy(found, ({ cluster }) => cluster)].map(async ([name, own]) => {
+    const definition = clusters.known.get(name)?.definition;
+    if (!definition || !hasOwnBootEntries(definition)) return own;
+    const nodes = await observeNodes(name, [...new Set(own.map(({ host }) => host))]);
+    const stopped = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : [])));
+    return own.filter(({ node }) => !stopped.has(node));
+  });
+  return (await Promise.all(running)).flat();
+}

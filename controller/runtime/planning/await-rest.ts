@@ -1,0 +1,24 @@
+/** An abort waits for commands, but not for their effect. A plan right after it would stop a node again that is only slow to end. */
+
+import type { Clock } from "../../../shared/clock.ts";
+import type { PlannedNode, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { isHurried } from "../../cluster/plan/urgency.ts";
+import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+
+/** Counted from the abort. Most servers end sooner, and a client waits much longer for a plan. */
+const RESTS_WITHIN_MS = 12_000;
+const AGAIN_MS = 1_000;
+
+/** Returns once no node is between up and stopped, or that time has passed. Nothing delays a stop with a deadline. */
+export async function awaitRest(
+  clock: Clock,
+  last: RunOutline | undefined,
+  options: PlanOptions,
+  observeNodes: () => Promise<readonly PlannedNode[]>,
+): Promise<void> {
+  if (isHurried(options) || last?.life.is !== "ended" || last.life.how !== "aborted") return;
+  const sinceMs = Math.abs(clock.wall() - last.life.atMs);
+  const untilMs = clock.now() + RESTS_WITHIN_MS - sinceMs;
+  while (clock.now() < untilMs && (await observeNodes()).some(({ isNow }) => isNow === "partial"))
+    await clock.sleep(AGAIN_MS);
+}

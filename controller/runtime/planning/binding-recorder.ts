@@ -1,0 +1,109 @@
+/** Writes to the journal which nodes hold a binding, when observations outside a run show a change. */
+
+import type { Clock } from "../../../shared/clock.ts";
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { candidates, resolveBinding } from "../../cluster/observations/bindings.ts";
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import { latestObservations, type ObservationStore } from "../../cluster/observations/observation-store.ts";
+import { evaluateState, goalOf, isSeenFalse } from "../../cluster/plan/node-states.ts";
+import type { BindingFact, Facts } from "../../cluster/plan/plan-types.ts";
+import type { FactEvent } from "../../cluster/run/model/facts.ts";
+import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import type { EventStore } from "../../store/event-store.ts";
+import { factsLog } from "../../store/projection.ts";
+import type { RunRegistry } from "../run-registry.ts";
+
+export interface BindingRecorderDependencies {
+  readonly store: EventStore;
+  readonly clusters: ClusterRegistry;
+  readonly runs: RunRegistry;
+  readonly observations: ObservationStore;
+  readonly facts: (cluster: string) => Facts;
+  readonly clock: Clock;
+}
+
+export class BindingRecorder {
+  readonly #dependencies: BindingRecorderDependencies;
+  /** By cluster and binding: when the bound node was last observed. */
+  readonly #lastSeen = new Map<string, Map<string, number>>();
+
+  constructor(dependencies: BindingRecorderDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Leaves out clusters with an open run, which records its own bindings. */
+  async record(): Promise<void> {
+    const { store, clusters, runs, observations, facts, clock } = this.#dependencies;
+    for (const { cluster, definition } of clusters.known.values()) {
+      const { name } = cluster;
+      if (runs.openOf(name)) continue;
+      // Observations from before the end of the last run say nothing about now.
+      const floor = runs.last(name)?.floor ?? 0;
+      const readObservation = latestObservations(observations, name, clock.now(), { floor, digest: definition.digest });
+      const lastSeen = this.#lastSeen.get(name) ?? new Map<string, number>();
+      this.#lastSeen.set(name, lastSeen);
+      const changes = bindingChanges(cluster, definition, facts(name), readObservation, clock.wall(), lastSeen);
+      for (const event of changes) await store.write(factsLog(name), event);
+    }
+  }
+}
+
+/**
+ * Records a binding again after this time even if it did not change. One event a day per binding keeps the journal
+ * short.
+ */
+const RECORDED_AGAIN_MS = 24 * 3_600_000;
+/**
+ * When a binding is no longer observed, records its last observation if it differs by this much, so that a flaky
+ * listing writes little.
+ */
+const LAST_SEEN_WORTH_MS = 10 * 60_000;
+
+/**
+ * Decides which changes of bindings to record outside a run, and when each was last observed. Pure.
+ * `lastSeen`: by binding, when this controller last observed the recorded value. Updated here.
+ */
+export function bindingChanges(
+  cluster: Cluster,
+  definition: Definition,
+  facts: Facts,
+  readObservation: ObservationReader,
+  atMs: number,
+  lastSeen: Map<string, number> = new Map(),
+): FactEvent[] {
+  return Object.entries(definition.bindings).flatMap(([binding, declared]): FactEvent[] => {
+    const known = facts.bindings[binding];
+    const seen = resolveBinding(cluster, definition, binding, readObservation);
+    if (seen.is === "seen") {
+      const { node, identity, detail } = seen;
+      // Another identity means another database. A plan refuses it, so the recorded value stays.
+      if (known?.identity && identity && known.identity !== identity) return [];
+      const seenMs = atMs - (seen.ageMs ?? 0);
+      lastSeen.set(binding, seenMs);
+      const same =
+        known?.node === node && known.identity === identity && known.detail === detail && known.standing === "seen";
+      const fresh = same && seenMs - known.atMs < RECORDED_AGAIN_MS;
+      return fresh ? [] : [{ type: "fact-seen", atMs: seenMs, binding, node, identity, detail }];
+    }
+    const until = lastSeen.get(binding);
+    if (known?.standing === "seen" && until !== undefined && until - known.atMs >= LAST_SEEN_WORTH_MS)
+      return [stillSeenAt(known, until)];
+    if (known?.standing !== "confirmed-at-stop") return [];
+    const stopped = goalOf(definition, "stop");
+    const up = candidates(cluster, declared).find((node) => {
+      const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
+      return isSeenFalse(evaluateState(snapshot, node, stopped));
+    });
+    return up ? [{ type: "fact-doubted", atMs, binding, node: up.name }] : [];
+  });
+}
+
+const stillSeenAt = ({ binding, node, identity, detail }: BindingFact, atMs: number): FactEvent => ({
+  type: "fact-seen",
+  atMs,
+  binding,
+  node,
+  identity,
+  detail,
+});

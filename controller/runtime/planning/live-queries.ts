@@ -1,0 +1,77 @@
+/** Answers from new observations whether hosts can go down. Changes nothing. */
+
+import type { OrchestratorApi } from "../../api/orchestrator-api.ts";
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import { describeObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
+import { needsOf } from "../../cluster/related/needs.ts";
+import type { StopVerdict } from "../../cluster/related/ok-to-stop.ts";
+import { decideOkToStop, findClustersOn } from "../../cluster/related/ok-to-stop.ts";
+import type { KnownCluster } from "../../store/cluster-registry.ts";
+import { refuseMajorityLoss } from "../replication/judge-redundancy.ts";
+import { checkHostPower, type HostPowerDependencies } from "./check-host-power.ts";
+
+type Fleet = Pick<
+  OrchestratorApi,
+  "clusters" | "listUnusable" | "observations" | "facts" | "occupied" | "drainedHosts" | "redundancy"
+>;
+
+/**
+ * Answers `ok-to-stop` from new observations of every cluster on the hosts.
+ */
+export async function checkOkToStop(
+  fleet: Fleet,
+  observe: (known: KnownCluster) => Promise<ObservationReader>,
+  hosts: readonly string[],
+): Promise<StopVerdict> {
+  const all = fleet.clusters();
+  const controllers = fleet.redundancy()?.controllers.filter(({ votes }) => votes) ?? [];
+  const known = new Map<string, unknown>(fleet.observations.agents);
+  for (const { name } of controllers) known.set(name, null);
+  const affected = findClustersOn(all, hosts, known);
+  // A run that ends while the probes run may have changed a node that had already answered.
+  const wereDrained = [...fleet.drainedHosts().keys()];
+  const observed = await Promise.all(
+    affected.map(async (known) => ({
+      ...known,
+      wasBusy: fleet.occupied(known.cluster.name),
+      readObservation: await observe(known),
+    })),
+  );
+  const needs = needsOf(all.map(({ cluster }) => cluster));
+  const names = new Set(affected.map(({ cluster }) => cluster.name));
+  return decideOkToStop({
+    hosts,
+    drained: new Set([...wereDrained, ...fleet.drainedHosts().keys()]),
+    needs,
+    ofMuster: refuseMajorityLoss(fleet.redundancy(), hosts, wereDrained),
+    clusters: observed.map(({ cluster, definition, readObservation, wasBusy }) => ({
+      cluster,
+      definition,
+      readObservation,
+      probing: "live",
+      facts: fleet.facts(cluster.name),
+      busy: (fleet.occupied(cluster.name) ?? wasBusy)?.message ?? null,
+    })),
+    // The hosts of a cluster whose file cannot be read are not known.
+    unusable: fleet.listUnusable().filter(({ cluster }) => names.has(cluster) || (cluster && !needs.has(cluster))),
+  });
+}
+
+/** Answers `ok-to-stop --power-off`. An open run may start a node at any moment. */
+export async function checkOkToPowerOff(
+  fleet: Fleet,
+  dependencies: HostPowerDependencies,
+  hosts: readonly string[],
+): Promise<StopVerdict> {
+  const clusters = findClustersOn(fleet.clusters(), hosts, fleet.observations.agents).map(
+    ({ cluster }) => cluster.name,
+  );
+  const obstacles = await checkHostPower(dependencies, { hosts: [...new Set(hosts)], counts: "all" });
+  const reasons = obstacles.map((one) => ({
+    cluster: one.cluster,
+    rule: one.rule,
+    message: describeObstacle(one),
+    passesWhen: `that is resolved (${one.remedy})`,
+  }));
+  return { ok: reasons.length === 0, reasons, notes: [], clusters, powerOff: true };
+}

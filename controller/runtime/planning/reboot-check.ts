@@ -1,0 +1,120 @@
+/**
+ * What other clusters allow on a host that goes down. A run that reboots by its definition's own action drains none of them, so it is
+ * refused where a patch would drain.
+ */
+
+import { formatVerb } from "../../../shared/advice/format-request.ts";
+import type { Clock } from "../../../shared/clock.ts";
+import { describeError } from "../../../shared/text.ts";
+import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
+import { clusterState } from "../../cluster/plan/node-states.ts";
+import type { Plan, PlannedNode, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import { listOthersOn, listRebootedHosts } from "../../cluster/plan/reboots.ts";
+import type { Run } from "../../cluster/run/model/run.ts";
+import { applyWindowRule } from "../../cluster/windows/window-rule.ts";
+import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import { findRefusal, type OpenWork } from "../../store/jobs/occupancy.ts";
+import { type MemberRecords, refuseUndeclaredMembers } from "./check-host-power.ts";
+
+export interface RebootCheckDependencies extends MemberRecords {
+  readonly orderRegistry: OpenWork;
+  readonly observeNodes: (cluster: string, hosts?: readonly string[]) => Promise<PlannedNode[]>;
+  readonly clock: Clock;
+}
+
+export async function addRebootChecks(
+  dependencies: RebootCheckDependencies,
+  plan: Plan,
+  options: PlanOptions,
+): Promise<Plan> {
+  const { clusters, clock } = dependencies;
+  const hosts = options.ofHost ? [] : listRebootedHosts(plan, clusters.get(plan.cluster));
+  if (hosts.length === 0) return plan;
+  const others = listOthersOn(hosts, plan.cluster, clusters.all());
+  const { refused, overridden } = await judgeHosts(dependencies, plan.cluster, hosts, options.overrides);
+  return others.reduce<Plan>((judged, other) => applyWindowRule(judged, other, options, null, clock.wall()), {
+    ...plan,
+    ...(others.length > 0 && { neighbours: others.map(({ name }) => name) }),
+    refused: [...plan.refused, ...refused],
+    overridden: [...plan.overridden, ...overridden],
+  });
+}
+
+/** Right before the command, from new observations: hours may have passed since the plan. Null if the host may be rebooted. */
+export async function findRebootObstacle(
+  dependencies: RebootCheckDependencies,
+  { cluster, plan }: Run,
+  node: string,
+  host: string,
+): Promise<string | null> {
+  try {
+    const hasTwin = cluster.nodes.some((one) => one.host === host && one.name !== node);
+    const own = hasTwin ? await dependencies.observeNodes(cluster.name, [host]) : [];
+    const { refused } = await judgeHosts(dependencies, cluster.name, [host], plan.overrides ?? []);
+    const obstacles = [
+      ...listRunning(
+        own.filter((one) => one.node !== node),
+        cluster.name,
+      ),
+      ...refused.map(({ message }) => message),
+    ];
+    return obstacles.join("; ") || null;
+  } catch (error) {
+    return `the other nodes on ${host} cannot be checked: ${describeError(error)}`;
+  }
+}
+
+async function judgeHosts(
+  dependencies: RebootCheckDependencies,
+  own: string,
+  hosts: readonly string[],
+  overrides: readonly string[],
+): Promise<ReturnType<typeof applyOverrides>> {
+  const { clusters, orderRegistry, observeNodes } = dependencies;
+  const refusals = listOthersOn(hosts, own, clusters.all()).map(async ({ name }): Promise<Refusal[]> => {
+    const nodes = await observeNodes(name);
+    const busy = findRefusal(orderRegistry, name, { order: null });
+    if (busy) return [{ rule: busy.code, message: busy.message, passesWhen: "that has ended", override: null }];
+    if (clusterState(nodes) === "stopped")
+      return [{ ...refuseStopped(name), passesWhen: "its hosts are left out (--nodes)" }];
+    const passesWhen = `its host is left out (--nodes). To drain every cluster there, patch and reboot: ${formatVerb("patch", own, { reboot: "always" })}`;
+    return listRunning(
+      nodes.filter(({ host }) => hosts.includes(host)),
+      name,
+    ).map((message) => ({
+      rule: "host-shared",
+      message,
+      passesWhen,
+      override: null,
+    }));
+  });
+  const all = [...(await Promise.all(refusals)).flat(), ...refuseUndeclaredMembers(dependencies, hosts)];
+  const { refused, overridden } = applyOverrides(all, overrides);
+  return { refused: [...refuseUnreadClusters(clusters, overrides), ...refused], overridden };
+}
+
+const listRunning = (nodes: readonly PlannedNode[], cluster: string): string[] =>
+  nodes.flatMap(({ node, host, isNow }) =>
+    isNow === "stopped" ? [] : `${node} of ${cluster} is ${isNow}, and the reboot of ${host} would take it down`,
+  );
+
+/** Where the nodes of a cluster are is unknown while its file cannot be read. */
+export function refuseUnreadClusters(clusters: ClusterRegistry, overrides: readonly string[]): readonly Refusal[] {
+  const unread = clusters.listUnusable().filter(({ cluster }) => cluster !== "" && !clusters.known.has(cluster));
+  const refusals = unread.map(({ cluster, message, command }) => ({
+    rule: "cluster-unread",
+    message: `${cluster} may have nodes on these hosts, and its ${message}`,
+    passesWhen: `that is corrected (${command})`,
+    override: `cluster-unread:${cluster}`,
+    risk: "its nodes on these hosts go down unchecked",
+  }));
+  return applyOverrides(refusals, overrides).refused;
+}
+
+export const refuseStopped = (name: string): Refusal => ({
+  rule: "cluster-stopped",
+  message: `${name} is stopped, and a node that starts at boot would come up alone`,
+  passesWhen: `it was started (${formatVerb("start", name)}), or with --reboot never`,
+  override: `cluster-stopped:${name}`,
+  risk: "only if none of its services starts at boot: an older copy could take the lead",
+});

@@ -1,0 +1,111 @@
+import type { Verb } from "../../../shared/verbs.ts";
+import type { Facts, Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import {
+  checksNeeds,
+  dependentsOf,
+  type Needs,
+  needsOf,
+  type RelatedCluster,
+  type RelatedClusters,
+  relateCluster,
+  unknownNeeds,
+  withNeedsRefusals,
+} from "../../cluster/related/needs.ts";
+import type { KnownCluster, Unusable } from "../../store/cluster-registry.ts";
+import { type LivePlannerDependencies, liveNodes, livePlan } from "./live-planner.ts";
+
+interface DependencyCheckDependencies extends LivePlannerDependencies {
+  readonly known: ReadonlyMap<string, KnownCluster>;
+  /** Their state is unknown. */
+  readonly unusable: readonly Unusable[];
+  readonly facts: (name: string) => Facts;
+  readonly openRun: (name: string) => string | null;
+  readonly findStartingOrder: (name: string) => string | undefined;
+}
+
+interface PlanParameters {
+  readonly verb: Verb;
+  readonly options: PlanOptions;
+  /** Clusters that the same order stops or starts first: they are not probed. */
+  readonly handled: ReadonlySet<string>;
+}
+
+/**
+ * Probes the related clusters of a plan: those that the cluster needs and its dependents. Always probes again, because heartbeats may be half a minute old.
+ * Plans a cluster and adds refusals for the state of its related clusters.
+ */
+export async function planWithDependencyCheck(
+  dependencies: DependencyCheckDependencies,
+  { cluster, definition }: KnownCluster,
+  { verb, options, handled }: PlanParameters,
+): Promise<Plan> {
+  const needs = new Map([
+    ...needsAmong(dependencies.known),
+    ...dependencies.unusable.map((one) => [one.cluster, one.needs] as const),
+  ]);
+  const { name } = cluster;
+  const [plan, related] = await Promise.all([
+    livePlan(dependencies, cluster, definition, verb, dependencies.facts(name), options),
+    checksNeeds(verb) ? relatedClusters(dependencies, needs, name, handled) : { dependents: [], needs: [] },
+  ]);
+  const followsNeeds = verb === "return" && cluster.needs.some((needed) => handled.has(needed));
+  return withNeedsRefusals(
+    followsNeeds ? deferHealth(plan, definition) : plan,
+    related,
+    unknownNeeds(needs, [name]),
+    options.overrides,
+  );
+}
+
+/** A cluster may be unwell only until the one under it has returned. Its step is planned again then, with all refusals. */
+function deferHealth(plan: Plan, { requirements }: KnownCluster["definition"]): Plan {
+  const later = plan.refused.filter(({ rule }) => rule === "cluster-down" || Object.hasOwn(requirements, rule));
+  return {
+    ...plan,
+    refused: plan.refused.filter((refusal) => !later.includes(refusal)),
+    warnings: [
+      ...plan.warnings,
+      ...later.map(({ message }) => `The job pauses if this is still so in its turn: ${message}`),
+    ],
+  };
+}
+
+export const needsAmong = (known: ReadonlyMap<string, KnownCluster>): Needs =>
+  needsOf([...known.values()].map(({ cluster }) => cluster));
+
+async function relatedClusters(
+  dependencies: DependencyCheckDependencies,
+  needs: Needs,
+  name: string,
+  handled: ReadonlySet<string>,
+): Promise<RelatedClusters> {
+  const findRelated = async (names: readonly string[]) => {
+    const others = names.filter((other) => other !== name && !handled.has(other));
+    const unusable = others.filter((other) => dependencies.unusable.some(({ cluster }) => cluster === other));
+    const known = others.flatMap((other) => (unusable.includes(other) ? [] : (dependencies.known.get(other) ?? [])));
+    return [
+      ...(await Promise.all(known.map((other) => relatedCluster(dependencies, other)))),
+      ...unusable.map((cluster): RelatedCluster => ({ cluster, state: "unknown", run: null })),
+    ];
+  };
+  const [readers, needed] = await Promise.all([
+    findRelated(dependentsOf(needs, name)),
+    findRelated(needs.get(name) ?? []),
+  ]);
+  return { dependents: readers, needs: needed };
+}
+
+async function relatedCluster(
+  dependencies: DependencyCheckDependencies,
+  { cluster, definition }: KnownCluster,
+): Promise<RelatedCluster> {
+  const nodes = await liveNodes(dependencies, cluster, definition, dependencies.facts(cluster.name));
+  return {
+    ...relateCluster(
+      { cluster, definition, facts: dependencies.facts(cluster.name) },
+      nodes,
+      dependencies.openRun(cluster.name),
+    ),
+    startingOrder: dependencies.findStartingOrder(cluster.name),
+  };
+}

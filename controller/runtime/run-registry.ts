@@ -1,0 +1,285 @@
+/**
+ * The runs of the journal as the API shows them. What a run does now is known only where it is executed. One that has
+ * ended is read from its log when somebody asks.
+ */
+
+import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
+import { MusterError } from "../../shared/errors.ts";
+import { LIMITS } from "../../shared/limits.ts";
+import { readNodeCommand } from "../../shared/node-command.ts";
+import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import { parseTaskAction } from "../../shared/tasks.ts";
+import type { ClusterRuns } from "../../shared/wire/generated/muster/state/v1/ClusterRuns.ts";
+import type { RunRecord } from "../api/orchestrator-api.ts";
+import type { ObservationStore } from "../cluster/observations/observation-store.ts";
+import { select } from "../cluster/plan/phases/select.ts";
+import type { Facts } from "../cluster/plan/plan-types.ts";
+import { listAttempts } from "../cluster/plan/unfinished/changes.ts";
+import { addLostTask, doubtUnfinishedJobs, type LostTask } from "../cluster/plan/unfinished/update-changes.ts";
+import type { RunSearch } from "../cluster/run/earlier/run-outline.ts";
+import { compareNewestFirst, outlineOf, type RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import { fold } from "../cluster/run/model/evolve-run.ts";
+import type { Run } from "../cluster/run/model/run.ts";
+import type { RunEvent } from "../cluster/run/model/run-events.ts";
+import { numberNext, numberOf } from "../journal/chain.ts";
+import type { Journal } from "../journal/journal-api.ts";
+import type { ClusterRegistry, KnownCluster } from "../store/cluster-registry.ts";
+import type { EventStore } from "../store/event-store.ts";
+import { outlineIn, type StoredState } from "../store/projection.ts";
+import type { ExecutorRegistry } from "./execution/executor-registry.ts";
+
+export interface RunRegistryDependencies {
+  readonly store: EventStore;
+  readonly journal: Pick<Journal, "readForDisplay" | "peek">;
+  readonly executors: ExecutorRegistry;
+  readonly clusters: ClusterRegistry;
+  readonly definitions: ReadonlyMap<string, Definition>;
+  readonly held: HeldDefinitions;
+  readonly speed: number;
+  /** Address of the leader, if another controller leads and is known. */
+  readonly leader: () => string | null;
+}
+
+export class RunRegistry {
+  readonly #dependencies: RunRegistryDependencies;
+
+  constructor(dependencies: RunRegistryDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** The open runs and the last that have ended, newest first. `cluster`: only those of that one. */
+  all(cluster: string | null): readonly RunOutline[] {
+    const ended = [...this.#dependencies.store.state.ended.values()];
+    return [...this.allOpen().map(outlineOf), ...ended]
+      .filter((run) => cluster === null || run.cluster === cluster)
+      .toSorted(compareNewestFirst);
+  }
+
+  /** The open or last run of a cluster. */
+  last = (cluster: string): RunOutline | null =>
+    outlineIn(this.#dependencies.store.state, `${cluster}.${this.#newest(cluster)}`);
+
+  /** The newest runs, at most so many, newest first. Reads from the journal those that are not remembered. */
+  async list(cluster: string | null, most: number, search?: RunSearch): Promise<readonly RunOutline[]> {
+    const named = cluster === null ? [...this.#dependencies.store.state.newest.keys()] : [cluster];
+    const clusters = search ? named.filter(search.hasCluster) : named;
+    const listed: RunOutline[] = [];
+    // The newest run of each cluster that is not listed yet.
+    const next = await Promise.all(clusters.map((name) => this.#before(name, this.#newest(name) + 1)));
+    for (;;) {
+      const [run] = next.filter((one) => one !== null).sort(compareNewestFirst);
+      if (!run || (search && run.startedAtMs < search.sinceMs)) return listed;
+      if (!search || search.matches(run)) listed.push(run);
+      if (listed.length === most) return listed;
+      next[next.indexOf(run)] = await this.#before(run.cluster, numberOf(run.id).number ?? 0);
+    }
+  }
+
+  /**
+   * The runs of an order in one cluster, oldest first, from the journal. Its log does not name them, so they are searched among those that
+   * began between two places in the stream.
+   */
+  async readOfOrder(order: string, cluster: string, first: number, last: number): Promise<RunOutline[]> {
+    const peek = (n: number) => this.#dependencies.journal.peek(`${cluster}.${n}`, 1);
+    let [low, high] = [0, this.#newest(cluster) + 1];
+    while (high - low > 1) {
+      const middle = Math.floor((low + high) / 2);
+      if (((await peek(this.#skipGap(cluster, middle)))?.sequence ?? 0) > last) high = middle;
+      else low = middle;
+    }
+    const runs: RunOutline[] = [];
+    // From the first run after them, which may have been on its way when the order was aborted.
+    for (let n = high; n > 0; n = this.#skipGap(cluster, n - 1)) {
+      const { sequence = first, event } = (await peek(n)) ?? {};
+      if (sequence < first) break;
+      const run = (event as Partial<Run> | undefined)?.order?.id === order && (await this.#readRun(`${cluster}.${n}`));
+      if (run) runs.unshift(outlineOf(run));
+    }
+    return runs;
+  }
+
+  /** This number, or the last one before it if a restore or a loss has skipped it. */
+  #skipGap(cluster: string, n: number): number {
+    for (const [id, before] of this.#dependencies.store.state.follows) {
+      const { series, number } = numberOf(id);
+      if (series === cluster && before < n && n < (number ?? 0)) return before;
+    }
+    return n;
+  }
+
+  /** By id, or the open or last one of a cluster by its name. Throws MusterError("not-found"). */
+  async get(name: string): Promise<RunRecord> {
+    const { store, clusters, executors } = this.#dependencies;
+    const id = this.clusterOf(name) === name ? `${name}.${this.#newest(name)}` : name;
+    const open = executors.of(id)?.run ?? store.state.runs.get(id);
+    const known = open ?? (executors.lastEnded?.id === id ? executors.lastEnded : null);
+    const run = known ?? (this.clusterOf(id) === null ? null : await this.#readRun(id));
+    if (run) return this.#record(run);
+    const hint = clusters.known.has(name)
+      ? `${name} has no runs yet`
+      : `there is no run or cluster "${name}"${suggestCluster(name, clusters.all())}`;
+    throw new MusterError("not-found", hint);
+  }
+
+  /** The cluster of a run, by the run's id or the cluster's name. Null if there is no such run. */
+  clusterOf(name: string): string | null {
+    const { series, number } = numberOf(name);
+    if (this.#newest(name) > 0) return name;
+    return number !== null && number > 0 && number <= this.#newest(series) ? series : null;
+  }
+
+  /** The open runs as they are executed. `cluster`: only that of this one, which has at most one. */
+  open(cluster: string | null): readonly RunRecord[] {
+    return this.allOpen()
+      .filter((run) => cluster === null || run.cluster.name === cluster)
+      .map((run) => this.#record(run));
+  }
+
+  allOpen(): readonly Run[] {
+    return [...this.#dependencies.store.state.runs.values()];
+  }
+
+  /** The open run of a cluster, which has at most one. */
+  openOf(cluster: string): Run | null {
+    return findOpenRun(this.#dependencies.store.state, cluster);
+  }
+
+  /** `wh.12` if the last run of `wh` was `wh.11`. `used`: the highest number that hosts know. */
+  nextId = (cluster: string, used = 0): ReturnType<typeof numberNext> =>
+    numberNext(cluster, this.#newest(cluster), Math.max(used, this.#dependencies.store.state.restored?.skipTo ?? 0));
+
+  #newest = (cluster: string): number => this.#dependencies.store.state.newest.get(cluster) ?? 0;
+
+  /** The newest run of a cluster with a lower number. */
+  async #before(cluster: string, number: number): Promise<RunOutline | null> {
+    for (let n = this.#dependencies.store.state.follows.get(`${cluster}.${number}`) ?? number - 1; n > 0; n -= 1) {
+      const id = `${cluster}.${n}`;
+      const known = outlineIn(this.#dependencies.store.state, id);
+      if (known) return known;
+      const run = await this.#readRun(id);
+      if (run) return outlineOf(run);
+    }
+    return null;
+  }
+
+  async #readRun(id: string): Promise<Run | null> {
+    return fold((await this.#dependencies.journal.readForDisplay(id)) as readonly RunEvent[]);
+  }
+
+  #record(run: Run): RunRecord {
+    const { executors, definitions, held, speed } = this.#dependencies;
+    const executor = executors.of(run.id);
+    const { product } = run.cluster;
+    const definition = executor?.definition ?? held.find(product, run.digest) ?? definitions.get(product);
+    if (!definition) throw new MusterError("unknown-product", `${product} of run ${run.id} is not installed here`);
+    const sentence = executor?.sentence ?? (run.life.is === "ended" ? run.life.verdict : this.#drivenElsewhere(run));
+    const { versionChanges } = this.#dependencies.store.state.facts.get(run.cluster.name) ?? {};
+    return { run: executor?.run ?? run, sentence, definition, speed, movedAt: executor?.movedAt, versionChanges };
+  }
+
+  #drivenElsewhere({ id }: Run): string {
+    const leader = this.#dependencies.leader();
+    if (leader === null) return "No known controller is executing it.";
+    return `Another controller drives it, and says what it waits for: muster why ${id} --controller ${leader}`;
+  }
+}
+
+export const findOpenRun = ({ runs }: StoredState, cluster: string): Run | null =>
+  runs.values().find((run) => run.cluster.name === cluster) ?? null;
+
+/**
+ * Runs that the hosts' ledgers know and the journal does not: NATS lost them, or the journal comes from a backup. Their numbers must not be used again, and what they switched off is still owed. Pure.
+ * `journal.newest`: the number of the cluster's newest run in the journal. A host is believed only about its own nodes.
+ */
+export function addLostRuns(
+  facts: Facts,
+  { cluster, definition }: Pick<KnownCluster, "cluster" | "definition">,
+  journal: {
+    readonly id: string;
+    readonly newest: number;
+    /** A restore skipped the numbers up to this one. */
+    readonly skipTo?: number;
+    /** A restore ended the newest run, so the journal may lack its last commands. */
+    readonly isCutOff?: boolean;
+  },
+  agents: ObservationStore["agents"],
+): Facts {
+  let last = journal.newest;
+  const debts = [...facts.debts];
+  const lostTasks: LostTask[] = [];
+  const reports: ClusterRuns[] = [];
+  for (const { name, host } of cluster.nodes) {
+    const heartbeat = agents.get(host)?.heartbeat;
+    const runs = heartbeat?.journal === journal.id && heartbeat.runs.find((one) => one.cluster === cluster.name);
+    // The other hosts would refuse to close a run that is further ahead.
+    if (!runs || runs.newest >= Math.max(journal.newest, journal.skipTo ?? 0) + LIMITS.runsAhead) continue;
+    last = Math.max(last, runs.newest);
+    reports.push(runs);
+    // A hold outlasts the ledger's record of its task.
+    const held = heartbeat.holds.map(readNodeCommand).filter((one) => one.cluster === cluster.name);
+    const ofHolds = held.map(({ number, node, action }) => ({ run: number, node, action, atMs: heartbeat.atMs }));
+    for (const { run, node, action, atMs } of [...runs.started, ...ofHolds]) {
+      const isLost = run > journal.newest || (run === journal.newest && journal.isCutOff);
+      const task = isLost && node === name && parseTaskAction(action);
+      if (task) lostTasks.push({ ...task, run: `${cluster.name}.${run}`, node, host, atMs });
+      const owes = isLost && node === name && definition.actions[action]?.owes;
+      if (!owes) continue;
+      const isNew = (owed: string): boolean => !debts.some((debt) => debt.node === owed && debt.what === owes.what);
+      const debt = { what: owes.what, was: "", paidBy: owes.paidBy, run: `${cluster.name}.${run}`, atMs };
+      const subjects = new Set(listSubjects({ cluster, definition }, node, action).filter(isNew));
+      debts.push(...[...subjects].map((owed) => ({ node: owed, ...debt })));
+    }
+  }
+  const doubted = hasForgottenRun(reports, journal, facts) ? doubtChanges(facts) : facts;
+  const known =
+    lostTasks.length === 0
+      ? doubted
+      : { ...doubted, lostTasks, changes: lostTasks.reduce(addLostTask, doubted.changes ?? []) };
+  if (last === journal.newest && debts.length === facts.debts.length) return known;
+  const unconfirmed = Object.values(facts.bindings).map(
+    (fact) => [fact.binding, { ...fact, standing: "seen" }] as const,
+  );
+  return { ...known, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
+}
+
+const omitAttempt = (command: string): string => command.slice(0, command.lastIndexOf("/"));
+
+const doubtChanges = (facts: Facts): Facts => ({
+  ...facts,
+  ...(facts.changes && { changes: doubtUnfinishedJobs(facts.changes) }),
+  hasForgottenRuns: true,
+});
+
+/** Whether a lost run may have had tasks that no host lists any more. Of its closed runs, a host tells only the newest one's tasks. */
+function hasForgottenRun(
+  reports: readonly ClusterRuns[],
+  journal: { readonly newest: number; readonly isCutOff?: boolean },
+  { changes }: Facts,
+): boolean {
+  const first = journal.newest + (journal.isCutOff ? 0 : 1);
+  const last = reports.reduce((most, { newest }) => Math.max(most, newest), 0);
+  if (last < first) return false;
+  const listed = new Set(reports.flatMap(({ started }) => started.map(({ run }) => run)));
+  const onRecord = new Map(listAttempts(changes).map(({ attempt }) => [omitAttempt(attempt.command), attempt]));
+  const isOnRecord = (id: string): boolean => {
+    const known = onRecord.get(omitAttempt(id));
+    return known !== undefined && readNodeCommand(known.command).attempt >= readNodeCommand(id).attempt;
+  };
+  if (reports.every(({ newest, tasks }) => newest < last || tasks.every(isOnRecord))) listed.add(last);
+  return [...listed].filter((run) => run >= first).length <= last - first;
+}
+
+/** An agent reports only the node that ran a command. If it did so for another node, that may be any to which the action applies. */
+function listSubjects(
+  { cluster, definition }: Pick<KnownCluster, "cluster" | "definition">,
+  node: string,
+  action: string,
+): string[] {
+  if (!definition.actions[action]?.via) return [node];
+  const phases = Object.keys(definition.procedures).flatMap((verb) => {
+    const procedure = definition.procedures[verb];
+    return procedure && "phases" in procedure ? procedure.phases : [];
+  });
+  return phases.flatMap((phase) => (phase.do === action ? select(cluster, phase.on, {}).map(({ name }) => name) : []));
+}

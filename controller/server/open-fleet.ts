@@ -1,0 +1,90 @@
+/**
+ * What a controller does for its fleet before NATS is there, and what it then shares with the other controllers: hosts can join at any time,
+ * callers learn what is missing, and NATS learns its users.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import type { Bus } from "../../shared/bus/bus.ts";
+import { systemClock } from "../../shared/clock.ts";
+import { type ControllerConfig, DEFAULT_NATS_USERS } from "../../shared/config/controller.ts";
+import { formatEveryAddress } from "../../shared/grpc/server.ts";
+import { Certificates } from "../../shared/identity/certificates.ts";
+import { natsOf } from "../../shared/identity/nats-servers.ts";
+import { ownCertificates } from "../../shared/identity/own-certificates.ts";
+import type { Logger } from "../../shared/log.ts";
+import { FleetIdentity } from "../access/fleet-identity.ts";
+import { exchangeMembers } from "../access/member-exchange.ts";
+import { keepNatsUsers, knowsUser } from "../access/nats-users-file.ts";
+import { type Api, openApi } from "../api/api-server.ts";
+import type { HttpServer } from "../api/http/http-server.ts";
+import { webConsole } from "../api/http/web-console.ts";
+import type { Doctor } from "../doctor/doctor.ts";
+import { Peers } from "../runtime/replication/peers.ts";
+
+/** Where other hosts reach the controller. */
+const ANYWHERE = formatEveryAddress(7410);
+
+export interface OpenFleet {
+  readonly api: Api;
+  /** Null where it is off. */
+  readonly http: HttpServer | null;
+  /** Undefined in a rehearsal, which has no members either. */
+  readonly certificates: Certificates | undefined;
+  readonly fleet: FleetIdentity | null;
+  readonly peers: Peers | null;
+  /** Call this once the journal is there. */
+  share(bus: Bus): Promise<void>;
+}
+
+export async function openFleet(
+  config: ControllerConfig,
+  log: Logger,
+  stopping: AbortController,
+  doctor: Doctor,
+): Promise<OpenFleet> {
+  const { signal } = stopping;
+  const vouchedFor = config.tls ? new Certificates(config.tls).identity : null;
+  const fleet = config.rehearsal ? null : new FleetIdentity(config.state, vouchedFor, log);
+  await fleet?.create(config.name, systemClock.wall());
+  const certificates = (fleet && ownCertificates(config.tls, config.state)) ?? undefined;
+  const peers =
+    fleet && certificates ? new Peers({ config, certificates, members: fleet.members, log, stopping }) : null;
+  doctor.readRedundancy = peers?.describe;
+  const socket = `unix:${config.socket}`;
+  const pages = webConsole(config, certificates, () => fleet?.members.all ?? new Map());
+  const api = await openApi({
+    listen: config.listen ?? (certificates ? ANYWHERE : socket),
+    socket: certificates && socket,
+    certificates,
+    fleet,
+    peers,
+    doctor,
+    natsServers: natsOf(config).servers,
+    log,
+    signal,
+    consoleLink: pages?.link,
+  });
+  const http = pages && (await pages.open(api, log, signal));
+  if (!fleet || !certificates) return { api, http, certificates, fleet: null, peers, share: async () => {} };
+  void peers?.keepExchanging(api.reachedAt);
+  const { members } = fleet;
+  const { file, pidFile } = config.natsUsers;
+  // A controller that keeps its state elsewhere does not create the default folder.
+  const hasUsers = file !== DEFAULT_NATS_USERS || existsSync(file) || dirname(file) === config.state;
+  const keepUsers = () =>
+    hasUsers && keepNatsUsers({ members, fleet: certificates.identity.fleet, file, pidFile, log, signal });
+  // A list that was lost is first read from the other controllers: NATS would turn everybody away who is not in it.
+  const waits = fleet.listWasLost && knowsUser(file, readFileSync(certificates.config.cert));
+  if (!waits) await keepUsers();
+  return {
+    api,
+    http,
+    certificates,
+    fleet,
+    peers,
+    share: async (bus) => {
+      await exchangeMembers(bus, { members, fleet: certificates.identity.fleet }, log, signal);
+      if (waits) await keepUsers();
+    },
+  };
+}

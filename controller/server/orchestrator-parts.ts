@@ -1,0 +1,248 @@
+/** Creates the parts of the orchestrator and connects them. Each knows only those that were created before it. */
+
+import { type Clock, systemClock } from "../../shared/clock.ts";
+import { powerSchema } from "../../shared/config/power.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
+import type { Logger } from "../../shared/log.ts";
+import { type HeldDefinitions, onlyInstalled } from "../../shared/products/held-definitions.ts";
+import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
+import type { FleetIdentity } from "../access/fleet-identity.ts";
+import { hostsWithout } from "../cluster/observations/held-by-host.ts";
+import { ROLL_CALL_PROBE } from "../cluster/observations/node-evaluation.ts";
+import type { ObservationStore } from "../cluster/observations/observation-store.ts";
+import type { Facts } from "../cluster/plan/plan-types.ts";
+import { OrderExecutor } from "../jobs/engine/order-executor.ts";
+import { OrderRegistry } from "../jobs/engine/order-registry.ts";
+import { Orders, planOrder } from "../jobs/engine/orders.ts";
+import { StepRunner } from "../jobs/engine/step-runner.ts";
+import { checkOrderHosts } from "../jobs/hosts/inspect-hosts.ts";
+import { AutostartExecutor } from "../jobs/power/autostart/autostart-executor.ts";
+import { UpsExecutor } from "../jobs/power/ups/ups-executor.ts";
+import type { UpsSetup } from "../jobs/power/ups/ups-monitor.ts";
+import type { Journal } from "../journal/journal-api.ts";
+import type { Agents } from "../runtime/agents/agents.ts";
+import { connectPower, type PowerSetup } from "../runtime/agents/power-devices.ts";
+import type { PresenceCollector } from "../runtime/agents/presence-collector.ts";
+import type { ProbeScheduler } from "../runtime/agents/probe-scheduler.ts";
+import { Approvals, approvalCheck } from "../runtime/approvals.ts";
+import { ChangeKeeper } from "../runtime/change-keeper.ts";
+import { ExecutorRegistry } from "../runtime/execution/executor-registry.ts";
+import { Neighbours } from "../runtime/execution/neighbours.ts";
+import type { RunExecutorDependencies } from "../runtime/execution/run-executor.ts";
+import { RunStarter } from "../runtime/execution/run-starter.ts";
+import { HealthProbes } from "../runtime/health-probes.ts";
+import { HoldKeeper } from "../runtime/holds/hold-keeper.ts";
+import { Leadership } from "../runtime/leadership.ts";
+import { assignNodes, NodeRefresher, repeatLostAssignments } from "../runtime/node-assignment.ts";
+import { BindingRecorder } from "../runtime/planning/binding-recorder.ts";
+import { checkHostPower } from "../runtime/planning/check-host-power.ts";
+import { spareObservingHosts } from "../runtime/planning/observing-hosts.ts";
+import { Planner } from "../runtime/planning/planner.ts";
+import { findRebootObstacle } from "../runtime/planning/reboot-check.ts";
+import { readFacts } from "../runtime/read-facts.ts";
+import { findOpenRun, RunRegistry } from "../runtime/run-registry.ts";
+import type { AskSite } from "../runtime/site-checks/ask-site.ts";
+import type { JobThread } from "../runtime/thread/job-thread.ts";
+import { ClusterRegistry } from "../store/cluster-registry.ts";
+import { EventStore } from "../store/event-store.ts";
+import { listDrainedHosts } from "../store/jobs/drained-hosts.ts";
+
+export interface OrchestratorDependencies {
+  readonly name: string;
+  readonly journal: Journal;
+  readonly agents: Agents;
+  /** Default: no power devices. */
+  readonly power?: PowerSetup;
+  /** Null or left out where there are no members, as in a rehearsal. */
+  readonly fleet?: Pick<FleetIdentity, "members" | "audit"> | null;
+  readonly probeScheduler: ProbeScheduler;
+  readonly observations: ObservationStore;
+  /** Without it, only heartbeats show which agents are there. */
+  readonly presence?: Pick<PresenceCollector, "collecting" | "collect">;
+  readonly clock: Clock;
+  readonly speed: number;
+  /** See EventStoreDependencies. */
+  readonly snapshotEvery?: number;
+  /**
+   * For the lease, calls and polls: real time, even in a rehearsal. The system clock, unless a simulation replaces it.
+   */
+  readonly technical?: Clock;
+  /** Takes its place for everything but the lease: a rehearsal's time, which slows down on a busy machine. */
+  readonly paced?: Clock;
+  /** The decision function of runs. The simulation replaces it to test deliberate bugs. */
+  readonly decider?: RunExecutorDependencies["decider"];
+  /** The installed ones, by product. */
+  readonly definitions: ReadonlyMap<string, Definition>;
+  /** Also those of earlier versions; only the installed if left out. */
+  readonly held?: HeldDefinitions;
+  /** Without it, as in virtual time, large clusters are parsed and planned on the event loop. */
+  readonly thread?: JobThread;
+  /** Default: no check exists. */
+  readonly askSite?: AskSite | undefined;
+  readonly ups?: UpsSetup | undefined;
+  readonly log: Logger;
+  /** What hinders this controller, such as a missing NATS or lease. For display. */
+  readonly degraded: () => string;
+  readonly whyUnwritable?: () => string;
+  readonly busIsLocal: () => boolean;
+  /** Milliseconds since 1970, null while NATS answers. */
+  readonly natsAwaySince: () => number | null;
+  readonly redundancy?: (() => Redundancy) | undefined;
+  /** The names in controller.yaml. Left out in a rehearsal, which plays any. */
+  readonly siteChecks?: readonly string[] | undefined;
+  readonly leader: () => string | null;
+  readonly signal: AbortSignal;
+  /** Called when another controller leads: this one must stop. */
+  readonly onLost: (reason: unknown) => void;
+}
+
+export type OrchestratorParts = ReturnType<typeof connectParts>;
+
+export function connectParts(given: OrchestratorDependencies) {
+  const dependencies = { ...given, held: given.held ?? onlyInstalled(given.definitions) };
+  const { observations, technical: real = systemClock, paced: technical = real } = dependencies;
+  const { onChange, announce } = new Changes();
+  const leadership = new Leadership({ ...dependencies, technical: real });
+  const mayIssue = () => leadership.mayIssue();
+  const store = new EventStore(dependencies);
+  const clusters = new ClusterRegistry({
+    ...dependencies,
+    inUse: (cluster) => findOpenRun(store.state, cluster)?.digest ?? null,
+    without: ({ nodes, product }, digest) =>
+      hostsWithout(
+        observations,
+        nodes.map(({ host }) => host),
+        product,
+        digest,
+      ),
+  });
+  const neighbours = new Neighbours({ ...dependencies, technical, store, clusters, facts: (name) => facts(name) });
+  const executors: ExecutorRegistry = new ExecutorRegistry({
+    ...dependencies,
+    agents: {
+      ...dependencies.agents,
+      execute: (host, request) => {
+        const execute = () => dependencies.agents.execute(host, request);
+        return holds.prepareCommand(host, request)?.then(execute) ?? execute();
+      },
+    },
+    neighbours,
+    callClock: technical,
+    // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
+    nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
+    mayIssue,
+    checkHostPower: (question) => checkHostPower(context, question),
+    findRebootObstacle: (...reboot) =>
+      findRebootObstacle({ ...context, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
+    onEvent: (run, event) => {
+      if (event) store.applyWritten(run.id, event, run);
+      // A person may type the command at once.
+      if (event?.type === "command-shown") void holds.review();
+      announce();
+    },
+  });
+  const runs = new RunRegistry({ ...dependencies, store, executors, clusters });
+  const drainedHosts = (cluster?: string) => listDrainedHosts(store.state, clusters.known, cluster);
+  const sources = { ...dependencies, store, clusters, runs };
+  const facts = (cluster: string): Facts => readFacts(sources, cluster);
+  const holds: HoldKeeper = new HoldKeeper({ ...sources, facts, mayIssue, announce });
+  const shared = {
+    ...dependencies,
+    holds,
+    power: spareObservingHosts(given.power ?? connectPower(powerSchema.parse({})), observations),
+    technical,
+    leadership,
+    store,
+    clusters,
+    facts,
+    drainedHosts,
+    executors,
+    runs,
+    onChange,
+  };
+  const orderRegistry = new OrderRegistry(shared);
+  const planner = new Planner({ ...shared, orderRegistry });
+  const context = { ...shared, planner, orderRegistry, mayIssue, announce, mustLead: () => leadership.mustLead() };
+  const approved = approvalCheck(shared);
+  const changes = new ChangeKeeper(context);
+  const starter = new RunStarter({ ...context, changes, neighbours, mustBeApproved: approved.ofRun });
+  const executor = new OrderExecutor({
+    ...context,
+    checkHosts: (order) => checkOrderHosts(context, order),
+    steps: new StepRunner({ ...context, starter }),
+  });
+  const orders = new Orders({
+    ...context,
+    executor,
+    plan: (scope) => planOrder(context, scope),
+    mustBeApproved: approved.ofOrder,
+  });
+  const approvals = new Approvals({
+    ...context,
+    mustBeFree: (wants) => {
+      orderRegistry.mustAdmitUndo(wants.options.undo);
+      if (wants.kind === "order") orders.mustAdmit(wants);
+      else
+        for (const name of wants.clusters) orderRegistry.mustBeFree(clusters.get(name).cluster.name, { order: null });
+    },
+    plan: async ({ kind, clusters: names, verb, options }) => {
+      if (kind === "order") return await orders.plan(names, verb, options);
+      const plan = await planner.plan(names[0] ?? "", verb, options);
+      return { id: plan.id, plans: [plan] };
+    },
+    start: async ({ kind, clusters: names, ...about }, pin, approval) => {
+      if (kind === "order") {
+        const { order, plan } = await orders.start({ ...about, clusters: names, pin, approval });
+        return order ? null : plan.plans;
+      }
+      const { run, plan } = await starter.start({ ...about, cluster: names[0] ?? "", pin, approval });
+      return run ? null : [plan];
+    },
+    onChange: announce,
+  });
+  executors.on("ended", (run) => {
+    clusters.review(run.cluster.name);
+    // Only the roll call: hosts that were just taken down should run no programs of the product, and the next heartbeat
+    // is seconds away.
+    assignNodes(shared, run.cluster.name, { probes: [ROLL_CALL_PROBE] });
+    changes.closeRun(run);
+    void holds.review(run);
+    executor.turn();
+    announce();
+  });
+  const bindings = new BindingRecorder(shared);
+  const refresher = new NodeRefresher(shared);
+  const healthProbes = new HealthProbes(shared);
+  const reassign = repeatLostAssignments(shared);
+  const ups = new UpsExecutor({ ...context, orders });
+  const autostart = new AutostartExecutor({ ...context, orders, ups });
+  return {
+    ...context,
+    ups,
+    autostart,
+    starter,
+    orders,
+    executor,
+    approvals,
+    bindings,
+    refresher,
+    healthProbes,
+    reassign,
+    changes,
+  };
+}
+
+/** Calls the handlers that want to know of every change: an observation, an event, a sentence. */
+class Changes {
+  readonly #handlers = new Set<() => void>();
+
+  /** Returns a function that removes the handler. */
+  onChange = (handler: () => void): (() => void) => {
+    this.#handlers.add(handler);
+    return () => this.#handlers.delete(handler);
+  };
+
+  announce = (): void => {
+    for (const handler of this.#handlers) handler();
+  };
+}

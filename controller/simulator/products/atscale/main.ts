@@ -1,7 +1,0 @@
-/**
- * One simulated AtScale cluster as a process; see controller/simulator/main.ts for its usage.
- */
-import { runMain } from "../../main.ts";
-import { simulator } from "./start.ts";
-
-await runMain(simulator);

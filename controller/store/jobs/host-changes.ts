@@ -1,0 +1,143 @@
+/** The part of the record of changes that belongs to hosts: their patches, and the commands that may still run on them. Pure. */
+
+import { nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { isHostAction, isQuestion } from "../../../shared/config/patching.ts";
+import { parseTaskAction } from "../../../shared/tasks.ts";
+import { isStanding } from "../../cluster/approvals/approval.ts";
+import { halfOf } from "../../cluster/plan/drain/roll-halves.ts";
+import type { Facts } from "../../cluster/plan/plan-types.ts";
+import { listPhaseNodes } from "../../cluster/plan/tasks/task-phases.ts";
+import { listTaskNodes } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import type { PatchChange, RunningCommand, TaskChanges } from "../../cluster/plan/unfinished/changes.ts";
+import { type ChangeEnding, dropPending, mapAttempts } from "../../cluster/plan/unfinished/update-changes.ts";
+import { judgeEnding, nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { type FactEvent, updateChanges } from "../../cluster/run/model/facts.ts";
+import { getActingNode, type Life, type Run } from "../../cluster/run/model/run.ts";
+import type { RunEvent } from "../../cluster/run/model/run-events.ts";
+import { isRun, listRuns, type Order, pickSteps } from "./order.ts";
+import type { IssuedCommand, OrderEvent } from "./order-events.ts";
+
+export interface HostChanges {
+  /** By host. */
+  readonly patches: Map<string, PatchChange>;
+  /** By id. */
+  readonly commands: Map<string, RunningCommand>;
+}
+
+type Records = HostChanges & { readonly facts: Map<string, Facts> };
+
+/** `order`: its state after the event. */
+export function learnChangesFromOrder(records: Records, order: Order, event: OrderEvent): void {
+  if (event.type === "host-command-issued") beginCommand(records, order, event);
+  else if (event.type === "host-command-ended") endCommand(records, event.id, judgeEnding(event.ended));
+  else if (event.type === "order-skipped") {
+    for (const step of pickSteps(order, [event.step, ...(event.also ?? [])]))
+      if (step.verb === "patch" && step.work?.life.is === "ended") records.patches.delete(step.host);
+  } else if (event.type === "order-ended" && event.how === "done")
+    updateTasks(records, order, (changes) => finishJob(changes, order));
+}
+
+/** Drops the nodes that a person has skipped. Still owed: a task for the whole cluster, and nodes that the cluster file lacked at the plan. */
+function finishJob(changes: TaskChanges, order: Order): TaskChanges {
+  const job = nameJob({ ...order, order: null });
+  return dropPending(changes, (change, node) => {
+    if (change.job !== job || change.scope !== "node") return false;
+    const run = listRuns(order).find(({ id }) => id === change.run);
+    if (!run) return true;
+    const tasks = order.steps.filter(isRun).flatMap((step) => (step.cluster === run.cluster && step.tasks) || []);
+    return tasks.some((task) => listTaskNodes(task).includes(node));
+  });
+}
+
+function beginCommand(records: Records, order: Order, issued: IssuedCommand): void {
+  const { commands, patches } = records;
+  const { id, host, action, boot, argv } = issued;
+  if (isHostAction(action) && isQuestion(action)) return;
+  for (const earlier of commands.values()) if (earlier.host === host && !earlier.target) commands.delete(earlier.id);
+  const job = order.id;
+  if (action === "reboot" || action === "power-off") commands.set(id, { id, job, host, action, boot });
+  if (action !== "patch") return;
+  commands.set(id, { id, job, host, action });
+  const previous = patches.get(host);
+  const versionsBefore = previous?.versionsBefore ?? listVersions(order, issued);
+  patches.set(host, {
+    job,
+    host,
+    command: id,
+    argv,
+    atMs: order.lastAtMs,
+    result: "open",
+    versionsBefore,
+    ...(previous && { previous }),
+  });
+  const ownJob = nameJob({ ...order, order: null });
+  updateTasks(records, order, (changes) =>
+    mapAttempts(changes, ({ change, attempt }) => {
+      const isCovered = change.job !== ownJob && (attempt.host === host || change.scope === "cluster");
+      return isCovered ? { ...attempt, patchedBy: job } : attempt;
+    }),
+  );
+}
+
+/** As the runs that took the host's nodes down have found them. */
+function listVersions({ steps }: Order, { step: index }: IssuedCommand): Record<string, string> {
+  const runs = steps.filter(isRun).filter(({ unit }) => unit === steps[index]?.unit);
+  const versions = runs.flatMap(({ cluster, nodes, work }) =>
+    Object.entries(work?.rollout?.releases ?? {})
+      .filter(([node]) => nodes?.includes(node) ?? true)
+      .map(([node, { version }]) => [`${cluster}/${node}`, version]),
+  );
+  return Object.fromEntries(versions);
+}
+
+function updateTasks({ facts }: Records, { clusters }: Order, update: (changes: TaskChanges) => TaskChanges): void {
+  for (const cluster of clusters) {
+    const known = facts.get(cluster);
+    if (known?.changes) facts.set(cluster, updateChanges(known, update));
+  }
+}
+
+function endCommand({ commands, patches }: HostChanges, id: string, result: ChangeEnding): void {
+  commands.delete(id);
+  const found = patches.values().find(({ command }) => command === id);
+  if (!found) return;
+  const { previous, ...patch } = found;
+  if (result === "failed" || result === "unknown") patches.set(patch.host, { ...patch, result });
+  else if (result === "never-began" && previous) patches.set(patch.host, previous);
+  else patches.delete(patch.host);
+}
+
+export function learnChangesFromFact(records: HostChanges, event: FactEvent): void {
+  if (event.type === "command-settled") endCommand(records, event.id, judgeEnding(event.ended));
+  if (event.type !== "change-accepted") return;
+  for (const host of event.hosts) records.patches.delete(host);
+}
+
+/** `run`: its state after the event. `life`: before it. */
+export function learnChangesFromRun(
+  { commands, patches }: HostChanges,
+  run: Run,
+  event: RunEvent,
+  life: Life | undefined,
+): void {
+  const { id: job, cluster } = run;
+  if (event.type === "run-created" && patches.size > 0 && !isStanding(run.approval))
+    for (const node of listBroughtBack(run)) patches.delete(nodeNamed(cluster, node).host);
+  if (event.type !== "run-ended") return;
+  const leavesCommands = life?.is === "aborting" && life.leavesCommands;
+  for (const { id, action } of [...run.open.values(), ...(event.lostCommands ?? [])]) {
+    const { host, name: node } = nodeNamed(cluster, getActingNode(id));
+    if (leavesCommands || parseTaskAction(action))
+      commands.set(id, { id, job, host, action, target: { cluster: cluster.name, node } });
+  }
+}
+
+/** A person who brings these nodes back has been told of their hosts' unfinished patches. */
+function listBroughtBack(run: Run): Iterable<string> {
+  const { verb, phases, nodes } = run.plan;
+  if (halfOf(run) === "return") return run.options?.nodes ?? [];
+  if (verb === "restart" || verb === "roll") return listPhaseNodes(phases);
+  // A start that finds a node up does nothing to it.
+  const included = verb === "start" ? listPhaseNodes(phases) : new Set();
+  return nodes.flatMap(({ node, isNow }) => (isNow !== "up" && included.has(node) ? node : []));
+}

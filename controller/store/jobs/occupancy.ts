@@ -1,0 +1,169 @@
+/** Which run or order has a cluster, the errors for somebody else who wants it, and which of them can be waited out. Pure. */
+
+import { formatSteering } from "../../../shared/advice/format-request.ts";
+import type { Procedure } from "../../../shared/definition/procedures.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { isDisruptive } from "../../../shared/order-need.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import type { Run } from "../../cluster/run/model/run.ts";
+import type { Order, OrderStep, Unit } from "./order.ts";
+import { listOpenCommands, pickSteps } from "./order.ts";
+import { readOrderNumber } from "./past-orders.ts";
+import { isSettled } from "./steps.ts";
+
+export interface OpenWork {
+  /** Newest first. */
+  readonly openOrders: readonly Order[];
+  readonly findOpenRun: (cluster: string) => Run | null;
+}
+
+export interface HeldStep {
+  readonly order: Order;
+  readonly step: OrderStep;
+  /** The order waits for windows, and leaves the cluster to others until its next unit there begins. */
+  readonly rests?: boolean;
+}
+
+/** Who wants a cluster: a new order, or a run, possibly as a step of the order with this id. */
+export type Wanting = "a job" | "a return" | "a removal" | { readonly order: string | null };
+
+export const waitsForWindows = ({ verb, options }: { readonly verb: Verb } & Pick<Order, "options">): boolean =>
+  options.inWindow === true && isDisruptive(verb);
+
+/** A drain or stop that found nothing running, and is to be repeated, has taken nothing down. No window need have been open for it. */
+const wasWithoutEffect = ({ forgotten }: Order, { id, verb, foundStopped }: RunOutline): boolean =>
+  foundStopped === true && (verb === "drain" || verb === "stop") && forgotten.has(id);
+
+/** Also if its runs are being repeated. */
+export const hasBegun = (order: Order, { steps }: Unit): boolean =>
+  pickSteps(order, steps).some((step) =>
+    step.kind === "run" ? step.runs.some((run) => !wasWithoutEffect(order, run)) : step.work !== null,
+  );
+
+/** Whether a unit has begun and is not finished; with `cluster`, one that may concern it. */
+export function isUnderWay(order: Order, cluster = ""): boolean {
+  // A patch has no run of a stopped cluster.
+  const own = order.units.filter(({ clusters }) => clusters.includes(cluster));
+  return (own.length > 0 ? own : order.units).some(
+    (unit) => hasBegun(order, unit) && !pickSteps(order, unit.steps).every(isSettled),
+  );
+}
+
+export const isResting = (order: Order, cluster?: string): boolean =>
+  waitsForWindows(order) && !isUnderWay(order, cluster);
+
+/** The open order with an unfinished step of this cluster; one that rests only if there is no other. */
+export function findHolder(openOrders: readonly Order[], cluster: string): HeldStep | null {
+  let resting: HeldStep | null = null;
+  // An order with a deadline is admitted beside older ones, and waits for those that run.
+  let queued: HeldStep | null = null;
+  const isOwnRun = (step: OrderStep) => step.kind === "run" && step.cluster === cluster;
+  for (const order of openOrders) {
+    if (!order.clusters.includes(cluster) || (queued && order.life.is === "paused")) continue;
+    const step = order.steps.find((one) => {
+      if (!isOwnRun(one) && !(one.verb === "power-off" && !one.leftOn && one.clusters.includes(cluster))) return false;
+      // A cluster that only shares the host is held while that host goes down.
+      return one.state === "open" || (one.state === "ahead" && order.steps.some(isOwnRun));
+    });
+    if (!step) continue;
+    if (order.deadline) queued = { order, step };
+    else if (isResting(order, cluster)) resting = { order, step, rests: true };
+    else return { order, step };
+  }
+  return queued ?? resting;
+}
+
+/** Null if the cluster is free. A paused order leaves its clusters to others, so that a person can fix what paused it. */
+export function findRefusal(
+  { openOrders, findOpenRun }: OpenWork,
+  cluster: string,
+  wanting: Wanting,
+): MusterError | null {
+  const run = findOpenRun(cluster);
+  if (run) return refuseByRun(run);
+  const held = findHolder(openOrders, cluster);
+  if (!held || (held.rests && wanting !== "a removal")) return null;
+  const { order, step } = held;
+  const isPaused = order.life.is === "paused";
+  if (wanting === "a return" && isPaused && listOpenCommands(order).length === 0) return null;
+  if (wanting === "a removal" && isPaused) return null;
+  if (typeof wanting !== "string") {
+    // A person may stop by hand what an order with a deadline cannot.
+    const isStuck = order.deadline && !order.options.unattended && step.waiting;
+    if (isPaused || wanting.order === order.id || (wanting.order === null && isStuck)) return null;
+  }
+  const { id, verb, who, startedAtMs } = order;
+  const text = `${id} will ${verb === "patch" ? verb : step.verb} ${cluster} in its turn, started at ${formatTime(startedAtMs)} by ${who}`;
+  const next = isPaused ? `it is paused and needs a person: muster why ${id}` : `follow it: muster watch ${id}`;
+  return new MusterError("in-order", `${text}; ${next}`);
+}
+
+/** For a new order, or one that has rested. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */
+export function findOrderRefusal(work: OpenWork, cluster: string, verb: Verb, own = ""): MusterError | null {
+  const refusal = findRefusal(work, cluster, verb === "return" ? "a return" : "a job");
+  if (refusal || verb !== "patch") return refusal;
+  const { id } =
+    work.openOrders.find(
+      (one) => one.id !== own && one.verb === verb && one.clusters.includes(cluster) && !isResting(one, cluster),
+    ) ?? {};
+  return id ? new MusterError("in-order", `${id} patches ${cluster}; follow it: muster watch ${id}`) : null;
+}
+
+/** An order that is paused, or waits for a window, would later give the other nodes the task that was undone. */
+export function findUndoRefusal({ openOrders }: OpenWork, job: string | undefined): MusterError | null {
+  const { id } = openOrders.find((one) => !one.options.undo && nameJob({ ...one, order: null }) === job) ?? {};
+  if (!id) return null;
+  const undo = formatSteering({ do: "undo", target: id });
+  return new MusterError("in-order", `${id} is still open, and would go on with its tasks; end and undo it: ${undo}`);
+}
+
+/** Times are in UTC, as everywhere. */
+export function refuseByRun({ id, cluster, plan, who, startedAtMs, life }: Run): MusterError {
+  const doing = DOING[plan.verb] ?? `running "${plan.verb}" on this cluster`;
+  const next =
+    life.is === "paused"
+      ? `it is paused and needs a person: muster why ${cluster.name}`
+      : `follow it: muster watch ${cluster.name}`;
+  return new MusterError("run-open", `${id} is ${doing} since ${formatTime(startedAtMs)}, started by ${who}; ${next}`);
+}
+
+const DOING: Readonly<Record<string, string>> = {
+  stop: "stopping this cluster",
+  start: "starting this cluster",
+  restart: "restarting this cluster",
+  roll: "restarting this cluster node by node",
+  quiesce: "quiescing a node of this cluster",
+} satisfies Record<Procedure, string>;
+
+const formatTime = (wallMs: number) => new Date(wallMs).toISOString().slice(11, 16);
+
+/**
+ * Each attempt of a waiting drain or return probes every node of the host's clusters. Waiting holds nothing and is not journalled, so that a
+ * caller who has left never drains a host, and a waiting drain never blocks the return that it waits for.
+ */
+export const TURN_EVERY_MS = 5_000;
+
+/** Only another request or another file changes these. An order waits for a window by itself, with `inWindow`. */
+const LASTING: readonly string[] = [
+  "window",
+  "cluster-unread",
+  "no-procedure",
+  "cannot-roll",
+  "no-such-node",
+  "no-selection",
+  "definition-invalid",
+];
+
+export const mayPassLater = (refused: readonly { readonly rule?: string }[]): boolean =>
+  refused.length > 0 && refused.every(({ rule = "" }) => !LASTING.includes(rule));
+
+export const isOthersTurn = (error: unknown): boolean =>
+  error instanceof MusterError && ["run-open", "in-order", "plan-changed"].includes(error.code);
+
+/** An agent closes all earlier orders along with this one, so none of them may still have a command for its host. */
+export function mayCloseOrder(openOrders: Iterable<Order>, id: string, host: string): boolean {
+  const isForHost = (step: OrderStep): boolean => step.kind !== "run" && step.host === host;
+  return ![...openOrders].some((open) => readOrderNumber(open.id) <= readOrderNumber(id) && open.steps.some(isForHost));
+}

@@ -1,0 +1,379 @@
+/** The state of an order: its typed steps, folded from its own events and from the outlines of its runs. Pure. */
+
+import type { HostAction } from "../../../shared/config/patching.ts";
+import { isHostAction } from "../../../shared/config/patching.ts";
+import type { Backing } from "../../cluster/approvals/lost-rights.ts";
+import { RIGHTS_LOST } from "../../cluster/approvals/lost-rights.ts";
+import type { PowerObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
+import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import { numberOf } from "../../journal/chain.ts";
+import type {
+  IssuedCommand,
+  OrderEvent,
+  OrderPauseRule,
+  PlannedStep,
+  Power,
+  RunsBefore,
+  RunVerb,
+} from "./order-events.ts";
+
+export type OrderLife =
+  | { readonly is: "running" }
+  | {
+      readonly is: "paused";
+      readonly rule: OrderPauseRule;
+      readonly reason: string;
+      readonly step: number | null;
+      readonly atMs: number;
+    }
+  | Ending;
+
+interface Ending {
+  readonly is: "ended";
+  readonly how: "done" | "failed" | "aborted";
+  readonly verdict: string;
+  readonly powerObstacles?: readonly PowerObstacle[];
+  readonly atMs: number;
+}
+
+export interface HostCommand extends IssuedCommand {
+  readonly life: { readonly is: "running" } | Ending;
+  readonly startedAtMs: number;
+  /** Null unless it has exited. */
+  readonly exit: number | null;
+}
+
+/** A power step that has ended without a command. Its id lets a resume repeat it. */
+interface PowerCheck extends Pick<HostCommand, "id" | "attempt" | "startedAtMs"> {
+  readonly life: Ending;
+}
+
+export interface KnownPower {
+  readonly power: Power;
+  /** All its nodes were seen stopped before it was told to shut down. */
+  readonly stopped: boolean;
+  readonly detail: string;
+}
+
+/** `open`, `done` and `broken` follow from the step's work. */
+export type StepState = "ahead" | "open" | "done" | "broken" | "unneeded" | "given-up" | "skipped";
+
+interface AnyStep
+  extends Pick<PlannedStep, "after" | "unit" | "opens" | "alone" | "usualMs" | "expectedMs" | "asks" | "neededIf"> {
+  readonly index: number;
+  readonly state: StepState;
+  /** Why it was skipped, and why it was given up. */
+  readonly skipped?: string;
+  readonly givenUp?: string;
+  /** Why it waits although it is due. */
+  readonly waiting: { readonly reason: string; readonly sinceMs: number } | null;
+  /** The runs that follow no longer wait for it. */
+  readonly isOvertaken?: true;
+  /** How often its work was repeated since the last resume. */
+  readonly repeats: number;
+}
+
+export interface RunStep
+  extends AnyStep,
+    Pick<PlannedStep, "cluster" | "clusters" | "host" | "nodes" | "overrides" | "tasks"> {
+  readonly kind: "run";
+  readonly verb: RunVerb;
+  /** Oldest first, each as it was when it last began, paused, resumed or ended. */
+  readonly runs: readonly RunOutline[];
+  /** The newest of them that still counts. */
+  readonly work: RunOutline | null;
+  /** Nodes that its later runs leave out. */
+  readonly without?: readonly string[];
+}
+
+export interface CommandStep
+  extends AnyStep,
+    Pick<PlannedStep, "wave" | "triesOneFirst" | "staggerMs" | "gates" | "needsDisabledUnits" | "holds"> {
+  readonly kind: "command";
+  readonly verb: Exclude<HostAction, "power-off">;
+  readonly host: string;
+  /** The newest, even if it no longer counts. */
+  readonly work: HostCommand | null;
+}
+
+export interface PowerStep extends AnyStep, Pick<PlannedStep, "boot" | "leftOn" | "last" | "leaderHosts" | "holds"> {
+  readonly kind: "power";
+  readonly verb: "power-off" | "power-on";
+  readonly host: string;
+  readonly clusters: readonly string[];
+  /** The newest, even if it no longer counts. */
+  readonly work: HostCommand | PowerCheck | null;
+  readonly known?: KnownPower;
+  /** When a person decided to cut the power, until that is issued. */
+  readonly hardOffAtMs?: number | null;
+}
+
+export type OrderStep = RunStep | CommandStep | PowerStep;
+
+/** Steps that are finished once one has begun. An order rests only between units. */
+export interface Unit {
+  readonly name: string;
+  /** Indexes in the order. */
+  readonly steps: readonly number[];
+  /** Those in which it has a run. */
+  readonly clusters: readonly string[];
+  /** Those that it takes as a whole. */
+  readonly hosts: readonly string[];
+}
+
+type Created = Extract<OrderEvent, { steps: unknown }>;
+
+export interface Order
+  extends Omit<Created, "type" | "atMs" | "order" | "follows" | "steps">,
+    Pick<Backing, "adoptedBy"> {
+  readonly id: string;
+  /** All that it concerns. */
+  readonly clusters: readonly string[];
+  readonly steps: readonly OrderStep[];
+  readonly units: readonly Unit[];
+  readonly life: OrderLife;
+  /** Ids of work that no longer counts, so that its step is repeated. */
+  readonly forgotten: ReadonlySet<string>;
+  /** The digests of its creation, once a pause has replaced them. A cluster may change back. */
+  readonly firstDigests?: Readonly<Record<string, string>>;
+  /** The pause that was last resumed. */
+  readonly resumedFrom?: { readonly rule: string; readonly step: number | null };
+  readonly runsBeforeResume?: RunsBefore;
+  /** Time limits of commands count from here at the earliest. */
+  readonly resumedAtMs: number;
+  readonly startedAtMs: number;
+  readonly lastAtMs: number;
+}
+
+export const GOES_LAST = "unconfirmed: it is told to shut down after this job has ended, because Muster depends on it";
+
+/** Throws TypeError if the log does not begin with `order-created`. */
+export function evolveOrder(order: Order | null, event: OrderEvent): Order {
+  if ("steps" in event) return createOrder(event);
+  if (!order) throw new TypeError("the order's log does not begin with order-created");
+  return { ...applyEvent(order, event), lastAtMs: event.atMs };
+}
+
+/** Call it whenever the life of one of its runs has changed. */
+export const recordRun = (order: Order, run: RunOutline): Order =>
+  changeSteps(order, [run.order?.step ?? -1], (step) => {
+    if (step.kind !== "run") return step;
+    const index = step.runs.findIndex(({ id }) => id === run.id);
+    return { ...step, runs: index < 0 ? [...step.runs, run] : step.runs.with(index, run) };
+  });
+
+export const listClusters = ({ clusters, steps }: Pick<Created, "clusters" | "steps">): readonly string[] =>
+  clusters ?? [...new Set(steps.flatMap((step) => step.clusters ?? step.cluster))];
+
+function createOrder({ type: _type, follows: _follows, order: id, atMs, ...about }: Created): Order {
+  const steps = readSteps(about.steps);
+  return {
+    id,
+    ...about,
+    clusters: listClusters(about),
+    steps,
+    units: listUnits(steps),
+    life: { is: "running" },
+    forgotten: new Set(),
+    resumedAtMs: 0,
+    startedAtMs: atMs,
+    lastAtMs: atMs,
+  };
+}
+
+export const readSteps = (planned: readonly PlannedStep[]): OrderStep[] =>
+  planned.map(({ cluster, verb, ...rest }, index) => {
+    const step = { ...rest, index, state: "ahead", waiting: null, repeats: 0, work: null } as const;
+    const { host = "", clusters = [] } = rest;
+    if (verb === "power-off" || verb === "power-on") return { ...step, kind: "power", verb, host, clusters };
+    if (isHostAction(verb)) return { ...step, kind: "command", verb, host };
+    return { ...step, kind: "run", verb, cluster, runs: [] };
+  });
+
+/** Steps that name no unit form one with all that they wait for: clusters that need each other go down and up together. */
+export function listUnits(steps: readonly OrderStep[]): Unit[] {
+  let names: string[] = [];
+  for (const step of steps) {
+    const name = step.unit ?? (step.kind === "run" ? step.cluster : `host ${step.host}`);
+    // A roll leaves its cluster whole, so nothing has to follow it at once.
+    const joined = step.unit === undefined && step.verb !== "roll" ? step.after.map((i) => names[i]) : [];
+    if (joined.length > 0) names = names.map((other) => (joined.includes(other) ? name : other));
+    names.push(name);
+  }
+  return [...Map.groupBy(steps, ({ index }) => names[index] ?? "")].map(([name, own]) => ({
+    name,
+    steps: own.map(({ index }) => index),
+    clusters: [...new Set(own.filter(isRun).map(({ cluster }) => cluster))].sort(),
+    hosts: [
+      ...new Set(own.flatMap((step) => (step.verb === "roll" && !step.clusters ? [] : (step.host?.split(", ") ?? [])))),
+    ],
+  }));
+}
+
+function applyEvent(order: Order, event: Exclude<OrderEvent, Created>): Order {
+  const { atMs } = event;
+  const running = { ...order, life: { is: "running" } } as const;
+  switch (event.type) {
+    case "order-paused": {
+      const { rule, reason, step, digests } = event;
+      const steps = order.steps.map((one) => (one.waiting ? { ...one, waiting: null } : one));
+      const accepted = digests && { digests, firstDigests: order.firstDigests ?? order.digests ?? {} };
+      return { ...order, steps, life: { is: "paused", rule, reason, step, atMs }, ...accepted };
+    }
+    case "order-waiting":
+      return changeSteps(order, [event.step], (step) => ({
+        ...step,
+        waiting: event.reason ? { reason: event.reason, sinceMs: step.waiting?.sinceMs ?? atMs } : null,
+      }));
+    case "order-gave-up":
+      return changeSteps(order, [event.step], (step) => ({ ...step, givenUp: event.reason }));
+    case "order-overtook":
+      return changeSteps(order, [event.step], (step) => ({ ...step, isOvertaken: true }));
+    case "order-resumed": {
+      const steps = order.steps.map((step) => (step.repeats > 0 ? { ...step, repeats: 0 } : step));
+      const isAdopted = order.life.is === "paused" && order.life.rule === RIGHTS_LOST;
+      const adoption = isAdopted && { adoptedBy: [...(order.adoptedBy ?? []), event.who] };
+      const from = order.life.is === "paused" && { resumedFrom: { rule: order.life.rule, step: order.life.step } };
+      const before = event.runsBefore && { runsBeforeResume: event.runsBefore };
+      return forgetWork({ ...running, ...adoption, ...from, ...before, steps, resumedAtMs: atMs }, event.anew);
+    }
+    case "order-skipped":
+      return changeSteps(running, [event.step, ...(event.also ?? [])], (step) => ({ ...step, skipped: event.reason }));
+    case "order-repeated": {
+      const hosts = order.steps.filter(({ kind, work }) => kind === "power" && work && event.anew.includes(work.id));
+      const repeated = [...new Set([event.step, ...hosts.map(({ index }) => index)])];
+      return changeSteps(forgetWork(order, event.anew), repeated, (step) => ({
+        ...step,
+        repeats: step.repeats + 1,
+        ...(step.kind === "run" && event.without && { without: [...(step.without ?? []), ...event.without] }),
+      }));
+    }
+    case "power-checked":
+      return changeSteps(order, [event.step], (step) => {
+        if (step.kind !== "power") return step;
+        const { how, verdict, power } = event;
+        const checked = learnPower(step, power, verdict);
+        if (how === "skipped") return { ...checked, skipped: verdict };
+        const life = { is: "ended", how, verdict, atMs } as const;
+        return { ...checked, work: { ...nameAttempt(order, step, "check"), startedAtMs: atMs, life } };
+      });
+    case "hard-off-asked": {
+      const resumed = forgetWork({ ...running, resumedAtMs: atMs }, [order.steps[event.step]?.work?.id ?? ""]);
+      return changeSteps(resumed, [event.step], (step) => ({ ...step, hardOffAtMs: atMs }));
+    }
+    case "host-command-issued": {
+      const { type: _, atMs: startedAtMs, ...issued } = event;
+      const work: HostCommand = { ...issued, startedAtMs, life: { is: "running" }, exit: null };
+      return changeSteps(order, [event.step], (step) => {
+        if (step.kind !== "power") return step.kind === "command" ? { ...step, work } : step;
+        const detail = work.last ? GOES_LAST : (work.note ?? `${work.action} has no result`);
+        const known = { power: "unconfirmed", stopped: step.verb === "power-off", detail } as const;
+        return { ...step, work, known, ...("hardOffAtMs" in step && { hardOffAtMs: null }) };
+      });
+    }
+    case "host-command-ended": {
+      const { id, ended, how, verdict, power } = event;
+      const changed = changeSteps(order, [event.step], (step) => {
+        const command = findCommand(step);
+        if (step.kind === "run" || command?.id !== id) return step;
+        const exit = ended.outcome === "exited" ? ended.code : null;
+        const work: HostCommand = { ...command, exit, life: { is: "ended", how, verdict, atMs } };
+        return { ...(step.kind === "power" && power ? learnPower(step, power, verdict) : step), work };
+      });
+      // It never started and never will, so the step begins again.
+      return ended.outcome === "void" || event.again ? forgetWork(changed, [id]) : changed;
+    }
+    case "order-ended": {
+      const { how, verdict, powerObstacles } = event;
+      return { ...order, life: { is: "ended", how, verdict, atMs, ...(powerObstacles && { powerObstacles }) } };
+    }
+  }
+}
+
+const learnPower = (step: PowerStep, power: Power, detail: string): PowerStep => ({
+  ...step,
+  known: { power, stopped: power !== "on" && step.known?.stopped === true, detail },
+});
+
+function forgetWork(order: Order, ids: readonly string[]): Order {
+  const forgotten = new Set([...order.forgotten, ...ids]);
+  const affected = order.steps.flatMap(({ work, index }) => (work && forgotten.has(work.id) ? index : []));
+  return changeSteps({ ...order, forgotten }, affected, (step) => step);
+}
+
+/** The only place that sets the state of a step. That of the next step may depend on it, and of all that a question decides. */
+function changeSteps(order: Order, indexes: readonly number[], change: (step: OrderStep) => OrderStep): Order {
+  const steps = [...order.steps];
+  for (const index of indexes) {
+    const decided = steps[index]?.asks ? steps.filter(({ neededIf }) => neededIf?.includes(index)) : [];
+    for (const { index: at } of [...steps.slice(Math.max(0, index), index + 2), ...decided]) {
+      const step = steps[at] as OrderStep;
+      let next = step.index === index ? change(step) : step;
+      if (next.kind === "run")
+        next = { ...next, work: next.runs.findLast(({ id }) => !order.forgotten.has(id)) ?? null };
+      steps[step.index] = { ...next, state: deriveState(next, steps, order.forgotten) };
+    }
+  }
+  return { ...order, steps };
+}
+
+function deriveState(step: OrderStep, steps: readonly OrderStep[], forgotten: ReadonlySet<string>): StepState {
+  if (step.skipped !== undefined) return "skipped";
+  const before = steps[step.index - 1];
+  if (before?.verb === "reboot-needed" && !before.asks && saysNo(before)) return "unneeded";
+  if (step.neededIf?.every((i) => steps[i]?.state === "skipped" || saysNo(steps[i]))) return "unneeded";
+  const life = step.work && !forgotten.has(step.work.id) ? step.work.life : null;
+  // A person may have resumed its run since.
+  const hasRecovered = life?.is === "ended" ? life.how === "done" : life?.is === "running" && step.kind === "run";
+  if (step.givenUp !== undefined && !hasRecovered) return "given-up";
+  if (!life) return "ahead";
+  if (life.is !== "ended") return findCommand(step)?.last ? "done" : "open";
+  return life.how === "done" ? "done" : "broken";
+}
+
+const saysNo = (step?: OrderStep): boolean => step?.kind === "command" && step.work?.exit === 1;
+
+export const isRun = (step: OrderStep): step is RunStep => step.kind === "run";
+export const isPower = (step: OrderStep): step is PowerStep => step.kind === "power";
+export const pickSteps = ({ steps }: Pick<Order, "steps">, indexes: readonly number[]): OrderStep[] =>
+  indexes.flatMap((index) => steps[index] ?? []);
+export const listRuns = ({ steps }: Order): RunOutline[] => steps.filter(isRun).flatMap(({ runs }) => runs);
+export const findCommand = ({ work }: OrderStep): HostCommand | null => (work && "action" in work ? work : null);
+
+/** Whether its state is that of its work. */
+export const hasWork = ({ state }: OrderStep): boolean => state === "open" || state === "done" || state === "broken";
+/** Whether it was neither skipped nor given up. */
+export const isWanted = ({ skipped, givenUp }: OrderStep): boolean => skipped === undefined && givenUp === undefined;
+
+/** Those that the order waits for, oldest first. */
+export const listOpenCommands = ({ steps }: Order): HostCommand[] =>
+  steps
+    .flatMap((step) => (step.work?.life.is === "running" && isWanted(step) && findCommand(step)) || [])
+    .sort((a, b) => a.startedAtMs - b.startedAtMs);
+
+/** Of the step's next command. Derived, so that no command can run twice. */
+export function nameAttempt(
+  { id }: Order,
+  { index, work }: CommandStep | PowerStep,
+  action: string,
+): { id: string; attempt: number } {
+  const attempt = (work?.attempt ?? 0) + 1;
+  return { id: `${id}/${index + 1}/host/${action}/${attempt}`, attempt };
+}
+
+/** The rule of the pause in which an order gives way to autostart. */
+export const INTERRUPTED_RULE = "host-rebooted";
+
+/** Whether the run began after the order was created. Run numbers decide where they are recorded, because the clock may have been set. */
+export function beganAfter(
+  run: RunOutline,
+  { runsBefore, startedAtMs }: Pick<Order, "runsBefore" | "startedAtMs">,
+): boolean {
+  const newest = runsBefore?.[run.cluster];
+  return newest === undefined ? run.startedAtMs >= startedAtMs : (numberOf(run.id).number ?? 0) > newest;
+}
+
+/** Whether the run began after the order was created, and after its last resume. */
+export const beganAfterResume = (run: RunOutline, order: Order): boolean =>
+  beganAfter(run, order) &&
+  beganAfter(run, { runsBefore: order.runsBeforeResume ?? {}, startedAtMs: order.resumedAtMs });

@@ -1,0 +1,135 @@
+/** The events of the UPS log, and the state folded from them. Event shapes never change. Pure. */
+
+import type { PowerObstacle } from "../cluster/plan/hosts-down/host-power.ts";
+import { isPowerCut, type PowerSource } from "../jobs/power/ups/nut-protocol.ts";
+
+export const UPS_LOG = "_fleet.ups";
+/** `who` of the orders that the UPS causes. */
+export const UPS_ACTOR = "the UPS";
+
+/** A cluster that was not known to be stopped when the stop was decided. */
+export interface StoppedCluster {
+  readonly cluster: string;
+  /** The number of its newest run then. */
+  readonly afterRun: number;
+  /** Nodes that were down on purpose, and stay down. */
+  readonly without: readonly string[];
+  /** Nodes that still ran on a drained host, as in an unfinished drain. One of them may hold the newest data. */
+  readonly draining: readonly string[];
+  /** `stopping`: by a person, so it stays down. `unknown`: it is started only if the stop finds it running. */
+  readonly was: "running" | "stopping" | "unknown";
+}
+
+export type UpsEventBody =
+  /** `settings`: the configuration that was approved, for the audit. */
+  | { readonly type: "ups-armed"; readonly who: string; readonly reason: string; readonly settings: object }
+  | { readonly type: "ups-disarmed"; readonly who: string; readonly reason: string; readonly byRestore?: true }
+  | {
+      readonly type: "ups-power-changed";
+      readonly ignorable: true;
+      readonly source: PowerSource;
+      readonly runtimeMs: number | null;
+    }
+  /** In place of a stop, while not armed. */
+  | { readonly type: "ups-would-stop"; readonly ignorable: true; readonly verdict: string }
+  /** Names each cluster before an order stops it. `afterOrder`: the number of the newest order then. */
+  | {
+      readonly type: "ups-stop-decided";
+      readonly reason: string;
+      readonly clusters: readonly StoppedCluster[];
+      readonly afterOrder: number;
+    }
+  /** `running`, `unknown`: the clusters that were not seen stopped. */
+  | {
+      readonly type: "ups-stop-ended";
+      readonly verdict: string;
+      /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
+      readonly powerObstacles?: readonly PowerObstacle[];
+      /** Missing in older logs. */
+      readonly stopped?: readonly string[];
+      readonly running: readonly string[];
+      readonly unknown: readonly string[];
+    }
+  | { readonly type: "ups-start-decided"; readonly afterOrder: number }
+  | {
+      readonly type: "ups-outage-ended";
+      readonly verdict: string;
+      /** Missing in older logs. */
+      readonly started?: readonly string[];
+      readonly failed: readonly string[];
+    };
+
+export type UpsEvent = { readonly atMs: number } & UpsEventBody;
+type EventOf<Type> = Extract<UpsEvent, { type: Type }>;
+
+/** From the decision to stop until everything was started again. */
+export interface Outage {
+  readonly phase: "stopping" | "stopped" | "starting";
+  readonly sinceMs: number;
+  readonly reason: string;
+  readonly clusters: readonly StoppedCluster[];
+  /** Later orders belong to this phase. */
+  readonly afterOrder: number;
+  /** Power has failed again or the shutdown was forced since the last decision, so the stop must be checked again. */
+  readonly isOutdated: boolean;
+  /** Mains power has been back after a finished stop. */
+  readonly mayHaveBooted?: true;
+  readonly stop: EventOf<"ups-stop-ended"> | null;
+}
+
+export interface UpsState {
+  readonly arming: EventOf<"ups-armed" | "ups-disarmed"> | null;
+  readonly power: (EventOf<"ups-power-changed"> & { readonly isReported?: true }) | null;
+  readonly outage: Outage | null;
+  readonly last: EventOf<"ups-would-stop" | "ups-outage-ended"> | null;
+}
+
+export const NO_UPS_STATE: UpsState = { arming: null, power: null, outage: null, last: null };
+
+export const isArmed = ({ arming }: UpsState): boolean => arming?.type === "ups-armed";
+
+export function evolveUps(state: UpsState, event: UpsEvent): UpsState {
+  const { outage, power } = state;
+  const change = (to: Partial<Outage>): UpsState => ({ ...state, outage: outage && { ...outage, ...to } });
+  switch (event.type) {
+    case "ups-armed":
+    case "ups-disarmed":
+      return { ...state, arming: event };
+    case "ups-power-changed":
+      if (event.source === "mains" && outage?.phase === "stopped")
+        return { ...change({ mayHaveBooted: true }), power: event };
+      return { ...change(isPowerCut(event.source) ? { isOutdated: true } : {}), power: event };
+    case "ups-would-stop":
+      return { ...state, last: event, power: power && { ...power, isReported: true } };
+    case "ups-stop-decided": {
+      const clusters = new Map([...(outage?.clusters ?? []), ...event.clusters].map((one) => [one.cluster, one]));
+      const continues = outage?.phase === "stopping" && !outage.isOutdated;
+      return {
+        ...state,
+        outage: {
+          phase: "stopping",
+          sinceMs: outage?.sinceMs ?? event.atMs,
+          reason: event.reason,
+          clusters: [...clusters.values()],
+          afterOrder: continues ? outage.afterOrder : event.afterOrder,
+          isOutdated: false,
+          ...(outage?.mayHaveBooted && { mayHaveBooted: true }),
+          stop: outage?.phase === "starting" ? null : (outage?.stop ?? null),
+        },
+      };
+    }
+    case "ups-stop-ended":
+      return change({ phase: "stopped", stop: event });
+    case "ups-start-decided":
+      return change({ phase: "starting", afterOrder: event.afterOrder });
+    case "ups-outage-ended":
+      return { ...state, outage: null, last: event, power: power && { ...power, isReported: true } };
+  }
+}
+
+/** Whether NUT may go on with a forced shutdown. Reads only this log, so that standbys agree with the leader. */
+export function releasesPower(state: UpsState): boolean {
+  const { outage, power } = state;
+  if (!outage) return !isArmed(state);
+  return power?.source === "forced" && outage.phase === "stopped" && !outage.isOutdated;
+}

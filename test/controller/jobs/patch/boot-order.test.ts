@@ -1,0 +1,27 @@
+/** The check before a reboot, for the steps that an earlier release has planned. */
+import { expect, test } from "vitest";
+import type { OrderContext } from "../../../../controller/jobs/hosts/inspect-hosts.ts";
+import { checkBootOrder } from "../../../../controller/jobs/patch/boot-order.ts";
+import { type CommandStep, type Order, readSteps } from "../../../../controller/store/jobs/order.ts";
+
+test.for([
+  { state: "disabled", holds: [], rules: [] },
+  { state: "enabled", holds: [], rules: ["starts-at-boot"] },
+  { state: "", holds: [], rules: ["starts-at-boot"] },
+  { state: "enabled", holds: ["db"], rules: [] },
+])("a reboot in no order needs a hold, or a unit that is seen disabled: %o", async ({ state, holds, rules }) => {
+  const steps = readSteps([
+    { cluster: "db", verb: "stop", unit: "outage", after: [] },
+    { cluster: "", verb: "reboot", host: "a", unit: "outage", needsDisabledUnits: true, holds, after: [0] },
+  ]);
+  const context = {
+    clusters: { all: () => [{ cluster: { name: "db", nodes: [{ name: "n", host: "a" }] } }] },
+    agents: { hostFacts: async () => ({ bootUnits: [{ cluster: "db", state }] }) },
+  } as unknown as OrderContext;
+  const refused = await checkBootOrder(
+    context,
+    { steps, options: { overrides: [] } } as unknown as Order,
+    steps[1] as CommandStep,
+  );
+  expect(refused.map(({ rule }) => rule)).toEqual(rules);
+});
