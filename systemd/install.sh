@@ -96,7 +96,9 @@ install_config() {
 # These only name the ports, and open none.
 install_firewall() {
   install_file "$source/systemd/firewall/$1.xml" "$dest/usr/lib/firewalld/services/$1.xml"
-  install_file "$source/systemd/firewall/$1.ufw" "$dest/etc/ufw/applications.d/$1"
+  # A changed profile is kept. It gets no sample, which ufw would read as a second profile of that name.
+  profile=$dest/etc/ufw/applications.d/$1
+  [ -e "$profile" ] || install_file "$source/systemd/firewall/$1.ufw" "$profile"
 }
 
 install_command() { install -D -m 755 "$source/systemd/bin/$1" "$dest/usr/bin/$1"; }

@@ -29,6 +29,9 @@ import { fileName, type Release, type Staged } from "./release.ts";
 import { makeRpm, signRpms } from "./rpm.ts";
 import { billOfMaterials } from "./sbom.ts";
 
+/** Where the tarball has the files of /etc. */
+const SAMPLES = "usr/lib/muster/samples";
+
 /** `root`: the clone. `natsServer`: the program to pack. `out`: an empty folder for the packages. */
 export async function buildPackages(root: string, release: Release, natsServer: string, out: string): Promise<void> {
   const env = { PATH: `${process.env.PATH}${delimiter}${join(root, ".tools/packaging/bin")}` };
@@ -77,14 +80,29 @@ async function inTurn<T>(all: readonly T[], work: (one: T) => Promise<void>): Pr
 }
 
 /** For hosts without dpkg or rpm. gzip, because every tar reads it. */
-async function makeTarball(release: Release, tree: string, out: string): Promise<void> {
+export async function makeTarball(release: Release, installation: string, out: string): Promise<void> {
+  const tree = `${installation}.tarball`;
+  await execa("cp", ["--archive", "--link", installation, tree]);
+  turnConfigurationIntoSamples(tree);
+  settle(tree, release.epoch);
   const how = ["--no-recursion", "--format=gnu", "--numeric-owner", "--owner=0", "--group=0"];
   const input = withoutHostFolders(tree).join("\n");
   await execa("tar", [...how, "-c", "-f", `${tree}.tar`, "-C", tree, "-T", "-"], { input });
   // From a file, not a pipe: how it comes in pieces can change the result.
   const packed = createWriteStream(join(out, fileName(release, "muster", "tar.gz")));
   await pipeline(createReadStream(`${tree}.tar`), createGzip({ level: release.quick ? 0 : 6 }), packed);
-  rmSync(`${tree}.tar`);
+  for (const path of [tree, `${tree}.tar`]) rmSync(path, { recursive: true });
+}
+
+/** tar overwrites whatever it unpacks, so the tarball has nothing in /etc. systemd-tmpfiles copies a sample only if its file is missing. */
+function turnConfigurationIntoSamples(tree: string): void {
+  renameSync(join(tree, "etc"), join(tree, SAMPLES));
+  const copies = filesBelow(join(tree, SAMPLES)).map((file) => `C /etc/${file} - - - - /${SAMPLES}/${file}\n`);
+  const rules = join(tree, "usr/lib/tmpfiles.d/muster.conf");
+  const text = `${readFileSync(rules, "utf8")}# A missing configuration file is copied from its sample.\n${copies.join("")}`;
+  // The file is a hard link to that of the packages, which must not change.
+  rmSync(rules);
+  writeFileSync(rules, text);
 }
 
 /**
