@@ -12,7 +12,7 @@ stop_and_disable() {
   systemctl --quiet disable "$@" || true
 }
 
-# What tmpfiles.d/muster.conf has made, as far as nobody has used it. The last package to be purged leaves nothing.
+# What tmpfiles.d/muster.conf has made, as far as nobody has used it. The last package to be purged removes it.
 remove_unused() {
   if [ -e /usr/lib/muster/node ]; then return; fi
   state=/var/lib/muster
@@ -23,6 +23,6 @@ remove_unused() {
 
 remove_empty() {
   for folder in "$@"; do
-    if [ -d "$folder" ]; then rmdir --ignore-fail-on-non-empty "$folder"; fi
+    if [ -d "$folder" ] && [ ! -L "$folder" ]; then rmdir --ignore-fail-on-non-empty "$folder"; fi
   done
 }

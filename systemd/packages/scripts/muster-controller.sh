@@ -15,11 +15,21 @@ before_remove() { stop_and_disable muster-controller.service muster-nats.service
 
 after_remove() { reload_units; }
 
+# The authority and the journal may exist nowhere else. The other files describe them, so the state is kept whole.
 after_purge() {
-  rm -rf /var/lib/muster/identity /var/lib/muster/journal /var/lib/muster/nats /var/lib/muster/nats-users.conf
-  rm -rf /var/lib/muster/before-restore-* /var/lib/muster/unpacking-* /var/lib/muster/restoring
-  rm -f /var/lib/muster/controllers.json /var/lib/muster/nats-group.conf /var/lib/muster/nats-group-servers
+  rm -rf /var/lib/muster/unpacking-*
   remove_unused
+  if has_state; then
+    echo "Kept the fleet's certificate authority, with its key, and the journal in /var/lib/muster. A later installation uses them."
+    echo "To delete them for good: find /var/lib/muster/ -mindepth 1 -maxdepth 1 ! -name agent -exec rm -r {} +"
+  fi
+}
+
+has_state() {
+  for folder in /var/lib/muster/identity /var/lib/muster/journal /var/lib/muster/nats /var/lib/muster/before-restore-*; do
+    if [ -n "$(ls -A "$folder" 2>/dev/null)" ]; then return 0; fi
+  done
+  return 1
 }
 
 # Whether this package brings the host's newest nats-server, and another one is running; or an earlier unit started it, which can
