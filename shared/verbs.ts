@@ -1,4 +1,4 @@
-/** What each verb does with each option. A new verb or option does not compile until every cell is answered. */
+/** What each verb acts on, and what it does with each option. A new verb or option does not compile until every cell is answered. */
 import type { Procedure } from "./definition/procedures.ts";
 import { dropUnset, nameFlag, type OptionName, PLAN_OPTIONS } from "./plan-options.ts";
 import { TASK_OPTIONS } from "./tasks.ts";
@@ -19,21 +19,25 @@ export const isVerbAmong = <Name extends string>(verb: Name, names: readonly NoI
   names.includes(verb);
 
 interface VerbTraits {
-  /** It takes nodes down so that something can change, so a failed trial holds it. */
+  /** What it acts on at a time: whole clusters, single nodes of a cluster, or all nodes of some hosts. */
+  readonly takes: "clusters" | "nodes" | "hosts";
+  /** How it leaves those nodes. `restarted`: it takes them down and brings them back. */
+  readonly leaves: "down" | "up" | "restarted" | "unknown";
+  /** It takes nodes down so that something can change, so a failed trial blocks it. */
   readonly isChange: boolean;
   /** Its cell in each row of the options. */
   readonly column: Exclude<keyof Row, keyof unknown[]>;
 }
 
 export const VERBS: Readonly<Record<KnownVerb, VerbTraits>> = {
-  stop: { isChange: false, column: "0" },
-  start: { isChange: false, column: "1" },
-  restart: { isChange: true, column: "2" },
-  roll: { isChange: true, column: "3" },
-  quiesce: { isChange: true, column: "4" },
-  patch: { isChange: true, column: "5" },
-  drain: { isChange: true, column: "6" },
-  return: { isChange: false, column: "7" },
+  stop: { takes: "clusters", leaves: "down", isChange: false, column: "0" },
+  start: { takes: "clusters", leaves: "up", isChange: false, column: "1" },
+  restart: { takes: "clusters", leaves: "restarted", isChange: true, column: "2" },
+  roll: { takes: "nodes", leaves: "restarted", isChange: true, column: "3" },
+  quiesce: { takes: "nodes", leaves: "unknown", isChange: true, column: "4" },
+  patch: { takes: "hosts", leaves: "restarted", isChange: true, column: "5" },
+  drain: { takes: "hosts", leaves: "down", isChange: true, column: "6" },
+  return: { takes: "hosts", leaves: "up", isChange: false, column: "7" },
 };
 
 const YES = "honoured";
@@ -85,6 +89,18 @@ const OPTIONS_BY_VERB: Readonly<Record<OptionName, Row>> = {
 /** A definition's own procedure counts as a quiesce. */
 export const describeVerb = (verb: Verb): VerbTraits =>
   VERBS[Object.hasOwn(VERBS, verb) ? (verb as KnownVerb) : "quiesce"];
+
+export const takesHosts = (verb: Verb): boolean => describeVerb(verb).takes === "hosts";
+export const takesClusters = (verb: Verb): boolean => describeVerb(verb).takes === "clusters";
+export const leavesDown = (verb: Verb): boolean => describeVerb(verb).leaves === "down";
+export const leavesUp = (verb: Verb): boolean => describeVerb(verb).leaves === "up";
+export const bringsBack = (verb: Verb): boolean => describeVerb(verb).leaves === "restarted";
+
+/** Whether it takes whole clusters down and brings them back. */
+export const restartsClusters = (verb: Verb): boolean => takesClusters(verb) && bringsBack(verb);
+
+/** Whether it runs commands on hosts while their nodes are down. */
+export const changesHosts = (verb: Verb): boolean => takesHosts(verb) && bringsBack(verb);
 
 export const findEffect = (option: OptionName, verb: Verb): Cell => OPTIONS_BY_VERB[option][describeVerb(verb).column];
 

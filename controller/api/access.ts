@@ -8,15 +8,14 @@ import { MusterError, NotLeaderError } from "../../shared/errors.ts";
 import type { Admission } from "../../shared/grpc/admission.ts";
 import { type Caller, callerText, isPerson } from "../../shared/identity/caller.ts";
 import { type Identity, identityUri } from "../../shared/identity/identity.ts";
-import { readVerb } from "../../shared/verbs.ts";
+import { readVerb, takesHosts } from "../../shared/verbs.ts";
 import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import { mayAct, type Rights, ROLES, type Role } from "../access/roles.ts";
 import type { Approval } from "../cluster/approvals/approval.ts";
 import { listRebootNeighbours } from "../cluster/plan/reboots.ts";
 import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
-import { listNeighbours, type OrderScope, resolveScope } from "../jobs/engine/scope.ts";
-import { isHostOrder } from "../store/jobs/order-events.ts";
+import { listNeighbours, type OrderScope, resolveScope } from "../store/jobs/scope.ts";
 import { decodePlanOptions } from "./messages/plan-options.ts";
 import type { OrchestratorApi } from "./orchestrator-api.ts";
 
@@ -110,7 +109,7 @@ export function rightsOfCaller({ rightsOf }: AccessRules, caller: Caller): Right
 
 type Orchestrator = Pick<
   OrchestratorApi,
-  "clusterOf" | "openRuns" | "orders" | "clusters" | "approvals" | "leading" | "facts"
+  "kinds" | "clusterOf" | "openRuns" | "orders" | "clusters" | "approvals" | "leading" | "facts"
 >;
 
 /** `orchestrator` null: there is none yet, so no run is known either. */
@@ -231,7 +230,8 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
   const verb = readVerb(request.verb ?? "");
   if (all || options?.wholeSite) return [null];
   const scope = { verb, clusters: cluster ? [cluster, ...clusters] : clusters, options: decodePlanOptions(options) };
-  if (request.clusters && isHostOrder(verb)) return resolveScope(scope, orchestrator.clusters()).clusters;
+  if (request.clusters && takesHosts(verb))
+    return resolveScope(orchestrator.kinds, scope, orchestrator.clusters()).clusters;
   return scope.clusters.length > 0 ? listAffected(orchestrator, scope) : [null];
 }
 

@@ -21,13 +21,13 @@ import { IDENTITY_KINDS } from "../../shared/identity/identity.ts";
 import type { Logger } from "../../shared/log.ts";
 import { FLEET_SERVICE, FleetClient } from "../../shared/wire/fleet-client.ts";
 import type { DiagnoseRequest } from "../../shared/wire/generated/muster/controller/v1/DiagnoseRequest.ts";
+import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import type { JoiningHandlers } from "../../shared/wire/generated/muster/controller/v1/Joining.ts";
 import { JOINING_SERVICE, JoiningClient } from "../../shared/wire/joining-client.ts";
 import { PROTO_FOLDER } from "../../shared/wire/load-proto.ts";
 import type { FleetIdentity } from "../access/fleet-identity.ts";
 import { rightsOf, rightsOfActor } from "../access/members.ts";
 import type { Rights } from "../access/roles.ts";
-import type { Doctor } from "../doctor/doctor.ts";
 import type { Peers } from "../runtime/replication/peers.ts";
 import { fleetAdmission, rightsOfCaller } from "./access.ts";
 import { fleetHandlers } from "./fleet-service.ts";
@@ -53,7 +53,7 @@ export interface ApiOptions {
   /** Stops the servers, streams first. */
   readonly signal: AbortSignal;
   readonly clock?: Clock;
-  readonly doctor?: Doctor;
+  readonly doctor?: { diagnose(request: DiagnoseRequest): Promise<Diagnosis> };
   /** Makes links to the web console. Left out where there is none. */
   readonly consoleLink?: ConsoleLink | undefined;
 }

@@ -28,7 +28,7 @@ import type { PresenceCollector } from "../runtime/agents/presence-collector.ts"
 import { ROUTINE } from "../runtime/agents/probe-scheduler.ts";
 import { Turns } from "../runtime/agents/turns.ts";
 import { askDependentNodes } from "../runtime/planning/ask-dependent-units.ts";
-import type { Orchestrator } from "../server/orchestrator.ts";
+import type { Planner } from "../runtime/planning/planner.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
 import { attempt, type ClusterFact, type FleetFacts, type HostFact } from "./facts.ts";
 
@@ -36,7 +36,7 @@ import { attempt, type ClusterFact, type FleetFacts, type HostFact } from "./fac
 const HOSTS_AT_ONCE = 64;
 
 export interface FleetAccess {
-  readonly orchestrator: OrchestratorApi & Pick<Orchestrator, "probe">;
+  readonly orchestrator: OrchestratorApi & Pick<Planner, "probe">;
   readonly agents: Pick<Agents, "describe" | "hostFacts">;
   readonly presence: Pick<PresenceCollector, "collect">;
   readonly certificates: Pick<Certificates, "validUntil"> | undefined;

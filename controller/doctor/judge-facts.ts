@@ -8,7 +8,7 @@ import { workTogether } from "../cluster/observations/version-gap.ts";
 import { describeLinks } from "../cluster/plan/checks/dependent-units.ts";
 import { clusterState } from "../cluster/plan/node-states.ts";
 import { shortList } from "../cluster/run/model/truncate-evidence.ts";
-import type { UpsProblemCode } from "../jobs/power/ups/ups-problems.ts";
+import type { UpsProblemCode } from "../health/problems.ts";
 import type { HostFacts } from "../runtime/agents/agents.ts";
 import type {
   CertificateFact,

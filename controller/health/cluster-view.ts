@@ -10,9 +10,9 @@ import type { PlannedNode } from "../cluster/plan/plan-types.ts";
 import type { ClusterFacts } from "../cluster/plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
 import type { Run } from "../cluster/run/model/run.ts";
-import type { AutostartDecision } from "../jobs/power/autostart/decide-autostart.ts";
 import type { WantedRecord } from "../store/desired-state/wanted-record.ts";
 import type { Order } from "../store/jobs/order.ts";
+import type { AutostartStatus } from "./autostart-status.ts";
 
 /** The one view of a node, which the status, the list of nodes and the metrics all show. */
 export interface CurrentNode extends PlannedNode {
@@ -55,7 +55,7 @@ export interface ClusterView extends ClusterFacts {
   readonly open: { readonly run: Run; readonly definition: Definition } | null;
   /** What continues on the hosts although the open run is paused, in sentences. */
   readonly ongoingWork: string;
-  readonly autostart: AutostartDecision | null;
+  readonly autostart: AutostartStatus | null;
   readonly wanted: WantedRecord;
   /** The runs that are remembered, newest first. */
   readonly listRuns: () => readonly RunOutline[];

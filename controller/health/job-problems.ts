@@ -4,6 +4,7 @@ import { formatSteering } from "../../shared/advice/format-request.ts";
 import { findNode } from "../../shared/cluster/cluster.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { inOneUnit } from "../../shared/duration-text.ts";
+import { bringsBack } from "../../shared/verbs.ts";
 import type { Approval } from "../cluster/approvals/approval.ts";
 import { describeDrain } from "../cluster/plan/drain/drained-nodes.ts";
 import { isRollHalf } from "../cluster/plan/drain/roll-halves.ts";
@@ -16,7 +17,7 @@ import {
   listUnfinished,
 } from "../cluster/plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
-import { isLeftToAutostart, QUIET_FOR_MS } from "../jobs/power/autostart/decide-autostart.ts";
+import { isLeftToAutostart, QUIET_FOR_MS } from "./autostart-status.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
 import type { Problem } from "./problem.ts";
 import { isExpectedDown } from "./shutdowns.ts";
@@ -109,8 +110,8 @@ function describeBusyHost({ hosts }: ClusterView, text: string, host: string): P
 function listOverdueDrains(view: ClusterView): Problem[] {
   return listHostDrains(view).flatMap((drain): Problem[] => {
     // Nobody is working on a host that an aborted patch has left drained.
-    const { verb, life } = view.findOrder(drain.by) ?? {};
-    const isAbandoned = verb === "patch" && life?.is === "ended" && life.how !== "done";
+    const order = view.findOrder(drain.by);
+    const isAbandoned = order && bringsBack(order.verb) && order.life.is === "ended" && order.life.how !== "done";
     if (isExpectedDown(drain, view.wallMs) && !isAbandoned) return [];
     const how =
       drain.state === "incomplete" ? `its ${drain.verb} is incomplete, so nodes may run there` : "it has not returned";

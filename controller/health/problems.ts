@@ -333,3 +333,5 @@ export const PROBLEMS = {
 export type ProblemCode = keyof typeof PROBLEMS;
 
 export const PROBLEM_CODES = Object.keys(PROBLEMS) as ProblemCode[];
+
+export type UpsProblemCode = Extract<ProblemCode, `ups-${string}`>;

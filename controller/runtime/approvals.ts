@@ -6,7 +6,6 @@
 import type { Clock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { hasTasks } from "../../shared/tasks.ts";
-import type { ApprovalApi, StartOrderRequest, StartRunRequest } from "../api/orchestrator-api.ts";
 import {
   APPROVAL_WITHIN_MS,
   type Approval,
@@ -26,11 +25,11 @@ import {
 import type { Plan } from "../cluster/plan/plan-types.ts";
 import { listRebootNeighbours } from "../cluster/plan/reboots.ts";
 import { validateWindowOptions } from "../cluster/windows/window-rule.ts";
-import { listReadable } from "../jobs/engine/orders.ts";
-import { hasDeadline, mustFitRun } from "../jobs/engine/scope.ts";
-import type { ClusterRegistry } from "../store/cluster-registry.ts";
+import { type ClusterRegistry, listReadable } from "../store/cluster-registry.ts";
 import { findOrder } from "../store/jobs/order-projection.ts";
+import { hasDeadline, mustFitRun } from "../store/jobs/scope.ts";
 import type { StoredState } from "../store/projection.ts";
+import type { StartOrderRequest, StartRunRequest } from "./run-requests.ts";
 
 export interface ApprovalsDependencies {
   readonly store: { readonly state: StoredState; write(log: string, event: object): Promise<void> };
@@ -183,4 +182,18 @@ export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependenc
     if (needing.length > 0) throw approvalNeeded(verb, needing);
     return given;
   }
+}
+
+/** Asks a second person, and starts what that person approves. */
+export interface ApprovalApi {
+  /** Those that wait and the last that are over, newest first. */
+  all(): readonly Approval[];
+  /** By its id, or the name of a cluster for which one waits. Throws MusterError("not-found"). */
+  get(name: string): Approval;
+  /** Plans the change; starts nothing. If the same plan waits already, returns that. Throws plan-refused, plan-changed, and planning errors. */
+  ask(wants: WantedChange, pin: string): Promise<Approval>;
+  /** Starts the change. `shown`: id of the plan that this person has seen; empty: as asked. Throws own-approval, approval-over, plan-changed, and what starting throws. */
+  approve(name: string, by: { readonly who: string; readonly shown: string }): Promise<Approval>;
+  /** Throws approval-over. */
+  decline(name: string, by: { readonly who: string; readonly reason: string }): Promise<Approval>;
 }

@@ -11,14 +11,12 @@ import { readNodeCommand } from "../../shared/node-command.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
 import type { ClusterRuns } from "../../shared/wire/generated/muster/state/v1/ClusterRuns.ts";
-import type { RunRecord } from "../api/orchestrator-api.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
 import { select } from "../cluster/plan/phases/select.ts";
 import type { Facts } from "../cluster/plan/plan-types.ts";
 import { listAttempts } from "../cluster/plan/unfinished/changes.ts";
 import { addLostTask, doubtUnfinishedJobs, type LostTask } from "../cluster/plan/unfinished/update-changes.ts";
-import type { RunSearch } from "../cluster/run/earlier/run-outline.ts";
-import { compareNewestFirst, outlineOf, type RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import { compareNewestFirst, outlineOf, type RunOutline, type RunSearch } from "../cluster/run/earlier/run-outline.ts";
 import { fold } from "../cluster/run/model/evolve-run.ts";
 import type { Run } from "../cluster/run/model/run.ts";
 import type { RunEvent } from "../cluster/run/model/run-events.ts";
@@ -28,6 +26,7 @@ import type { ClusterRegistry, KnownCluster } from "../store/cluster-registry.ts
 import type { EventStore } from "../store/event-store.ts";
 import { outlineIn, type StoredState } from "../store/projection.ts";
 import type { ExecutorRegistry } from "./execution/executor-registry.ts";
+import type { RunRecord } from "./run-requests.ts";
 
 export interface RunRegistryDependencies {
   readonly store: EventStore;

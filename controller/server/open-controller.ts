@@ -18,13 +18,11 @@ import type { FleetIdentity } from "../access/fleet-identity.ts";
 import { removedControllerKeys } from "../access/members.ts";
 import { attachHistory } from "../api/events/attached-history.ts";
 import { emptyObservations } from "../cluster/observations/observation-store.ts";
-import { NutClient } from "../jobs/power/ups/nut-client.ts";
 import { openJournal } from "../journal/journal.ts";
 import type { Journal } from "../journal/journal-api.ts";
 import { markJournalFormat } from "../journal/journal-format.ts";
 import { checkStoredFormat } from "../journal/leadership/epochs.ts";
 import { proveWritable } from "../journal/prove-writable.ts";
-import { announceRuns } from "../rehearsal/announce-runs.ts";
 import { type Agents, connectAgents } from "../runtime/agents/agents.ts";
 import { judgeRefusal } from "../runtime/agents/judge-refusal.ts";
 import { connectPower } from "../runtime/agents/power-devices.ts";
@@ -38,6 +36,7 @@ import { readServerHost } from "../runtime/replication/local-nats.ts";
 import type { Peers } from "../runtime/replication/peers.ts";
 import { connectSiteChecks, passInRehearsal } from "../runtime/site-checks/ask-site.ts";
 import { JobThread } from "../runtime/thread/job-thread.ts";
+import { announceRuns } from "./announce-runs.ts";
 import { Orchestrator } from "./orchestrator.ts";
 
 /** What a controller is started with. */
@@ -137,7 +136,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     siteChecks: config.rehearsal ? undefined : Object.keys(config.checks),
     askSite:
       config.rehearsal && Object.keys(config.checks).length === 0 ? passInRehearsal : connectSiteChecks(config.checks),
-    ups: config.ups && { config: config.ups, port: new NutClient(config.ups) },
+    ups: config.ups && { config: config.ups },
     degraded: status.degraded,
     whyUnwritable: status.whyUnwritable,
     redundancy: peers?.describe,

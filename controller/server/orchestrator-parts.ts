@@ -11,14 +11,14 @@ import { hostsWithout } from "../cluster/observations/held-by-host.ts";
 import { ROLL_CALL_PROBE } from "../cluster/observations/node-evaluation.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
 import type { Facts } from "../cluster/plan/plan-types.ts";
+import type { JobKind } from "../jobs/engine/kind.ts";
 import { OrderExecutor } from "../jobs/engine/order-executor.ts";
 import { OrderRegistry } from "../jobs/engine/order-registry.ts";
 import { Orders, planOrder } from "../jobs/engine/orders.ts";
+import { IDLE_SERVICES, type Services, type UpsSetup } from "../jobs/engine/services.ts";
 import { StepRunner } from "../jobs/engine/step-runner.ts";
-import { checkOrderHosts } from "../jobs/hosts/inspect-hosts.ts";
-import { AutostartExecutor } from "../jobs/power/autostart/autostart-executor.ts";
-import { UpsExecutor } from "../jobs/power/ups/ups-executor.ts";
-import type { UpsSetup } from "../jobs/power/ups/ups-monitor.ts";
+import { checkOrderHosts } from "../jobs/hosts/power-verdict.ts";
+import { JOB_KINDS } from "../jobs/kinds.ts";
 import type { Journal } from "../journal/journal-api.ts";
 import type { Agents } from "../runtime/agents/agents.ts";
 import { connectPower, type PowerSetup } from "../runtime/agents/power-devices.ts";
@@ -49,6 +49,8 @@ import { listDrainedHosts } from "../store/jobs/drained-hosts.ts";
 
 export interface OrchestratorDependencies {
   readonly name: string;
+  /** Default: JOB_KINDS. */
+  readonly kinds?: readonly JobKind[];
   readonly journal: Journal;
   readonly agents: Agents;
   /** Default: no power devices. */
@@ -99,7 +101,11 @@ export interface OrchestratorDependencies {
 export type OrchestratorParts = ReturnType<typeof connectParts>;
 
 export function connectParts(given: OrchestratorDependencies) {
-  const dependencies = { ...given, held: given.held ?? onlyInstalled(given.definitions) };
+  const dependencies = {
+    ...given,
+    kinds: given.kinds ?? JOB_KINDS,
+    held: given.held ?? onlyInstalled(given.definitions),
+  };
   const { observations, technical: real = systemClock, paced: technical = real } = dependencies;
   const { onChange, announce } = new Changes();
   const leadership = new Leadership({ ...dependencies, technical: real });
@@ -214,12 +220,11 @@ export function connectParts(given: OrchestratorDependencies) {
   const refresher = new NodeRefresher(shared);
   const healthProbes = new HealthProbes(shared);
   const reassign = repeatLostAssignments(shared);
-  const ups = new UpsExecutor({ ...context, orders });
-  const autostart = new AutostartExecutor({ ...context, orders, ups });
+  const provided = dependencies.kinds.map((kind) => kind.createServices?.({ ...context, orders }));
+  const services: Services = Object.assign({}, IDLE_SERVICES, ...provided);
   return {
     ...context,
-    ups,
-    autostart,
+    ...services,
     starter,
     orders,
     executor,

@@ -10,7 +10,7 @@ import type { Verb } from "../../shared/verbs.ts";
 import { VERSION } from "../../shared/version.ts";
 import type { AuditEntry } from "../access/audit-queue.ts";
 import { memberId } from "../access/members.ts";
-import type { HostDeadRequest, OrchestratorApi, RunRecord } from "../api/orchestrator-api.ts";
+import type { OrchestratorApi } from "../api/orchestrator-api.ts";
 import { agentPresence } from "../cluster/observations/agent-presence.ts";
 import {
   MISSED_HEARTBEATS,
@@ -20,23 +20,15 @@ import {
 import type { Facts, Plan, PlanOptions } from "../cluster/plan/plan-types.ts";
 import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import type { OperatorRequest } from "../cluster/run/operator-request.ts";
+import type { JobKind } from "../jobs/engine/kind.ts";
 import type { Lease } from "../journal/leadership/lease.ts";
 import type { Agents } from "../runtime/agents/agents.ts";
 import { askHosts } from "../runtime/agents/ask-hosts.ts";
-import { endRunPausedAtTask } from "../runtime/execution/end-paused-run.ts";
 import { prepareOverruling } from "../runtime/execution/overrule-gate.ts";
-import {
-  listMissingClusters,
-  prepareClusterFiles,
-  prepareNewFile,
-  previewClusterFile,
-  releaseNodes,
-  removeCluster,
-  storeClusterFile,
-} from "../runtime/inventory.ts";
 import { type Assignment, assignNodes } from "../runtime/node-assignment.ts";
 import { checkOkToPowerOff, checkOkToStop } from "../runtime/planning/live-queries.ts";
 import { recordSightings } from "../runtime/planning/record-sightings.ts";
+import type { HostDeadRequest, RunRecord } from "../runtime/run-requests.ts";
 import type { KnownCluster, Unusable } from "../store/cluster-registry.ts";
 import type { WantedRecord } from "../store/desired-state/wanted-record.ts";
 import type { EventStore, Since } from "../store/event-store.ts";
@@ -46,6 +38,16 @@ import type { NotifiedEvent } from "../store/notified.ts";
 import { mutesLog, notifiedLog, readWanted } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { isArmed, UPS_LOG, type UpsEvent } from "../store/ups-state.ts";
+import { endRunPausedAtTask } from "./end-paused-run.ts";
+import {
+  listMissingClusters,
+  prepareClusterFiles,
+  prepareNewFile,
+  previewClusterFile,
+  releaseNodes,
+  removeCluster,
+  storeClusterFile,
+} from "./inventory.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
 
 /** Interval for recording changed bindings. Plans do not depend on it, because they probe for themselves. */
@@ -57,6 +59,7 @@ const NO_RESULTS: RunResults = {};
 export class Orchestrator implements OrchestratorApi {
   readonly name: string;
   readonly observations: ObservationStore;
+  readonly kinds: readonly JobKind[];
   readonly orders: OrchestratorParts["orders"];
   readonly approvals: OrchestratorParts["approvals"];
   readonly ups: OrchestratorParts["ups"];
@@ -71,6 +74,7 @@ export class Orchestrator implements OrchestratorApi {
     this.#parts = connectParts(dependencies);
     this.name = dependencies.name;
     this.observations = dependencies.observations;
+    this.kinds = this.#parts.kinds;
     this.orders = this.#parts.orders;
     this.approvals = this.#parts.approvals;
     this.ups = this.#parts.ups;

@@ -28,13 +28,13 @@ import { type Lease, takeLease } from "../journal/leadership/lease.ts";
 import { retryWhileUnavailable } from "../journal/retry-while-unavailable.ts";
 import { subscribe } from "../runtime/agents/subscriptions.ts";
 import { chooseEpochSkip, clearPendingRestore, readPendingRestore } from "../runtime/backup/restore-backup.ts";
-import { importClusterFiles } from "../runtime/import-cluster-files.ts";
 import { assignNodesOnRestart } from "../runtime/node-assignment.ts";
-import { replayOnStandby } from "../runtime/standby-replay.ts";
 import { FLEET_LOG, type FleetEvent, type Restore } from "../store/fleet-events.ts";
+import { importClusterFiles } from "./import-cluster-files.ts";
 import { keepRedundancy, yieldToFullerCopy } from "./keep-redundancy.ts";
 import { type Controller, openController } from "./open-controller.ts";
 import { openFleet } from "./open-fleet.ts";
+import { replayOnStandby } from "./standby-replay.ts";
 
 /** Exit code for systemd, which then restarts this controller as a standby. EX_TEMPFAIL. */
 const EXIT_LOST_LEASE = 75;

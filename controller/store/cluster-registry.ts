@@ -2,6 +2,7 @@
  * The known clusters: each stored file, read with one of the definitions that this controller holds. It is that of the cluster's open run, or
  * the newest that all its hosts hold: so a fleet that is upgraded host by host can still be stopped.
  */
+
 import { type Cluster, listNodesOn } from "../../shared/cluster/cluster.ts";
 import { productOf, readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
 import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
@@ -239,4 +240,22 @@ export class ClusterRegistry {
     const common = findCommonDigest(held, cluster.product, (digest) => without(cluster, digest).length === 0);
     return common === undefined ? { digest: installed, behind: [] } : { digest: common, behind };
   }
+}
+
+/** Without the clusters that cannot be read, unless no other is left. */
+export function listReadable(
+  clusters: Pick<ClusterRegistry, "known" | "listUnusable">,
+  names: readonly string[],
+): readonly string[] {
+  const unusable = clusters.listUnusable().map(({ cluster }) => cluster);
+  const readable = [...new Set(names)].filter((name) => clusters.known.has(name) || !unusable.includes(name));
+  return readable.length > 0 ? readable : names;
+}
+
+export interface FilePreview {
+  /** The cluster as it would be. */
+  readonly known: KnownCluster;
+  readonly changed: boolean;
+  /** Undefined for a new cluster. */
+  readonly storedText: string | undefined;
 }

@@ -1,7 +1,7 @@
 /** The events of the UPS log, and the state folded from them. Event shapes never change. Pure. */
 
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { PowerObstacle } from "../cluster/plan/hosts-down/host-power.ts";
-import { isPowerCut, type PowerSource } from "../jobs/power/ups/nut-protocol.ts";
 
 export const UPS_LOG = "_fleet.ups";
 /** `who` of the orders that the UPS causes. */
@@ -132,4 +132,33 @@ export function releasesPower(state: UpsState): boolean {
   const { outage, power } = state;
   if (!outage) return !isArmed(state);
   return power?.source === "forced" && outage.phase === "stopped" && !outage.isOutdated;
+}
+
+/** `forced`: NUT will cut the power, even if mains is back. `test`: a calibration, which discharges the battery on purpose. */
+export type PowerSource = "mains" | "test" | "battery" | "forced";
+
+export interface UpsReading {
+  readonly source: PowerSource;
+  /** The words of `ups.status`. */
+  readonly flags: readonly string[];
+  readonly runtimeMs: number | null;
+  /** In percent. */
+  readonly charge: number | null;
+}
+
+export const isPowerCut = (source: string | undefined): boolean => source === "battery" || source === "forced";
+
+/** For a controller without `ups` in its configuration. */
+export function describeMissingUps(state: UpsState): Ups {
+  const { arming, outage, last } = state;
+  const sentence = "This controller has no `ups` in controller.yaml.";
+  return {
+    ...{ name: "", power: "unknown", flags: [], loggedIn: false, charge: -1, runtimeMs: -1 },
+    ...{ stopMs: -1, reserveMs: 0, fits: "unknown", fitSentence: "", hostsyncSeconds: 0 },
+    ...{ armed: isArmed(state), who: arming?.who ?? "", reason: arming?.reason ?? "", atMs: arming?.atMs ?? 0 },
+    ...{ phase: outage?.phase ?? "idle", sentence, clusters: [], powerOff: false, toStart: [], orders: [] },
+    lastVerdict: last?.verdict ?? "",
+    lastAtMs: last?.atMs ?? 0,
+    alarms: [],
+  };
 }

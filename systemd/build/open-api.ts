@@ -14,10 +14,9 @@ import type { ApprovalLife } from "../../controller/cluster/approvals/approval.t
 import type { ClusterState } from "../../controller/cluster/plan/node-states.ts";
 import type { DrainedHost, PlannedNode } from "../../controller/cluster/plan/plan-types.ts";
 import type { RunPhase } from "../../controller/cluster/run/model/run.ts";
-import type { AutostartDecision } from "../../controller/jobs/power/autostart/decide-autostart.ts";
-import type { PowerSource } from "../../controller/jobs/power/ups/nut-protocol.ts";
+import type { AutostartStatus } from "../../controller/health/autostart-status.ts";
 import type { Power } from "../../controller/store/jobs/order-events.ts";
-import type { UpsState } from "../../controller/store/ups-state.ts";
+import type { PowerSource, UpsState } from "../../controller/store/ups-state.ts";
 import { PROTO_FOLDER } from "../../shared/wire/load-proto.ts";
 
 /** Lists the values of a type; one that is missing or foreign does not compile. */
@@ -73,7 +72,7 @@ const STATES: Readonly<Record<string, readonly string[]>> = {
   "NodeStatus.state": NODE_STATES,
   "NodeRow.state": NODE_STATES,
   "DrainedHost.state": listAll<DrainedHost["state"]>()("draining", "drained", "returning", "incomplete"),
-  "Autostart.state": listAll<AutostartDecision["state"]>()("ready", "starting", "waiting", "blocked"),
+  "Autostart.state": listAll<AutostartStatus["state"]>()("ready", "starting", "waiting", "blocked"),
   "HostPower.power": listAll<Power>()("on", "off", "unconfirmed"),
   "Ups.power": listAll<PowerSource | "unknown">()("mains", "battery", "forced", "test", "unknown"),
   "Ups.phase": listAll<NonNullable<UpsState["outage"]>["phase"] | "idle">()("idle", "stopping", "stopped", "starting"),

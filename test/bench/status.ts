@@ -7,6 +7,7 @@ import { statusView } from "../../controller/api/messages/status-message.ts";
 import { recordHeartbeat, recordObservation } from "../../controller/cluster/observations/observation-store.ts";
 import { OrderRegistry } from "../../controller/jobs/engine/order-registry.ts";
 import { Orders } from "../../controller/jobs/engine/orders.ts";
+import { JOB_KINDS } from "../../controller/jobs/kinds.ts";
 import { RunRegistry } from "../../controller/runtime/run-registry.ts";
 import { applyEvent, emptyState } from "../../controller/store/projection.ts";
 import { silentLogger } from "../../shared/log.ts";
@@ -43,7 +44,10 @@ export async function measureStatus(clusters: number, orders = ENDED_ORDERS): Pr
   if ((store.state.orders.newest[0] ?? 0) !== orders) throw new Error("the orders were not folded");
   // A status reads only the stored state of both.
   const runs = new RunRegistry({ store } as never);
-  office.orders = new Orders({ orderRegistry: new OrderRegistry({ store } as never) } as never);
+  office.orders = new Orders({
+    kinds: JOB_KINDS,
+    orderRegistry: new OrderRegistry({ kinds: JOB_KINDS, store } as never),
+  } as never);
   office.runs = (cluster) => [...runs.all(cluster)];
   let now = 1_000_000;
   office.now = () => now;

@@ -5,8 +5,7 @@
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { offlinePlan } from "../../controller/cli/offline/offline-plan.ts";
-import { describeMissingUps } from "../../controller/jobs/power/ups/describe-ups.ts";
-import { NO_UPS_STATE } from "../../controller/store/ups-state.ts";
+import { describeMissingUps, NO_UPS_STATE } from "../../controller/store/ups-state.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { type FakeOffice, fleetOf } from "../controller/api/fake-orchestrator.ts";
 import { stoppedNode } from "../support/atscale-sight.ts";

@@ -1,8 +1,8 @@
-import type { RunRecord } from "../../controller/api/orchestrator-api.ts";
 import type { Plan } from "../../controller/cluster/plan/plan-types.ts";
 import type { RunOutline } from "../../controller/cluster/run/earlier/run-outline.ts";
 import type { OperatorRequest } from "../../controller/cluster/run/operator-request.ts";
 import { choicesOf } from "../../controller/cluster/run/pause-options.ts";
+import type { RunRecord } from "../../controller/runtime/run-requests.ts";
 import type { Orchestrator } from "../../controller/server/orchestrator.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { describeError } from "../../shared/text.ts";

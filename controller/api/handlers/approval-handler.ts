@@ -1,11 +1,10 @@
 /** Handles approvals by a second person: list, watch, ask, approve and decline. */
 
 import { MusterError } from "../../../shared/errors.ts";
-import { readVerb } from "../../../shared/verbs.ts";
+import { readVerb, takesHosts } from "../../../shared/verbs.ts";
 import type { AskApprovalRequest as AskApproval } from "../../../shared/wire/generated/muster/controller/v1/AskApprovalRequest.ts";
 import type { Approval, WantedChange } from "../../cluster/approvals/approval.ts";
-import { resolveScope } from "../../jobs/engine/scope.ts";
-import { isHostOrder } from "../../store/jobs/order-events.ts";
+import { resolveScope } from "../../store/jobs/scope.ts";
 import { type Answers, type ApiContext, leading, requireFields, selectClusters } from "../context.ts";
 import { approvalView } from "../messages/approval-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
@@ -44,7 +43,8 @@ export function approvalCalls(
       leading(orchestrator, async () => {
         requireFields({ verb: request.verb, who: request.who });
         const wants = wantedBy(orchestrator, request);
-        const resolved = wants.kind === "order" ? resolveScope(wants, orchestrator.clusters()) : wants;
+        const resolved =
+          wants.kind === "order" ? resolveScope(orchestrator.kinds, wants, orchestrator.clusters()) : wants;
         return view(await orchestrator.approvals.ask(resolved, request.pin));
       }),
     Approve: ({ approval, who, shown }) =>
@@ -63,7 +63,7 @@ export function approvalCalls(
 function wantedBy(orchestrator: OrchestratorApi, request: AskApproval): WantedChange {
   const { cluster, clusters, all, who, reason, ticket } = request;
   const verb = readVerb(request.verb);
-  const several = all || clusters.length > 0 || isHostOrder(verb);
+  const several = all || clusters.length > 0 || takesHosts(verb);
   if (several === (cluster !== ""))
     throw new MusterError("bad-input", "name one `cluster`, or several in `clusters`, or set `all`");
   return {

@@ -2,20 +2,18 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
-import type { Verb } from "../../../shared/verbs.ts";
+import { takesHosts, type Verb } from "../../../shared/verbs.ts";
 import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
 import { CANNOT_ROLL } from "../../cluster/plan/drain/roll-halves.ts";
 import { NOTHING_TO_UNDO } from "../../cluster/plan/tasks/add-tasks.ts";
 import { listUndoRequests, type PresentCluster, type UndoRequest } from "../../cluster/plan/tasks/choose-undo.ts";
 import { listUndoable } from "../../cluster/plan/unfinished/changes.ts";
 import { listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
-import { needsOf } from "../../cluster/related/needs.ts";
+import { needsOf, sortDependentsFirst } from "../../cluster/related/needs.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
-import { sequenceClusters } from "../../jobs/engine/sequence-clusters.ts";
 import { isOrderId } from "../../store/jobs/order-events.ts";
-import type { Answers } from "../context.ts";
-import { type ApiContext, leading, requireFields } from "../context.ts";
+import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { currentCluster } from "../messages/cluster-state.ts";
 import { encodePlanOptions } from "../messages/plan-options.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
@@ -37,8 +35,8 @@ async function findUndo(orchestrator: OrchestratorApi, name: string): Promise<Fo
   const job = nameJob({ order: null, ...work });
   const names = "clusters" in work ? work.clusters : [work.cluster.name];
   const needs = needsOf(orchestrator.clusters().map(({ cluster }) => cluster));
-  const [cluster, ...later] = sequenceClusters("start", names, needs)
-    .map((step) => step.cluster)
+  const [cluster, ...later] = sortDependentsFirst(names, needs)
+    .toReversed()
     .filter((one) => listUndoable(orchestrator.facts(one).changes, job).length > 0);
   if (cluster === undefined)
     throw new MusterError(
@@ -63,7 +61,7 @@ async function findUndo(orchestrator: OrchestratorApi, name: string): Promise<Fo
     open: open.map((one) => one.work.id).reverse(),
     isMoving: run ? run.life.is !== "paused" || run.open.size > 0 : open.some((one) => !one.work.isIdle),
     stopsService: verb === "restart" && nodes.some(({ isNow }) => isNow === "up") && isServing(present),
-    hasMore: later.length > 0 && verb !== "patch",
+    hasMore: later.length > 0 && !takesHosts(verb),
   };
 }
 

@@ -17,13 +17,14 @@ import { buildTimeline, type Timeline } from "../../cluster/run/log/timeline.ts"
 import type { RunEvent } from "../../cluster/run/model/run-events.ts";
 import { buildOrderLog, buildOrderTimeline, listOrderNews, type TimedRun } from "../../jobs/engine/order-history.ts";
 import { checkLogName } from "../../journal/journal-entry.ts";
+import type { RunRecord } from "../../runtime/run-requests.ts";
 import { listRuns, type Order } from "../../store/jobs/order.ts";
 import { isOrderId, type OrderEvent } from "../../store/jobs/order-events.ts";
 import { type Answers, type ApiContext, requireFields } from "../context.ts";
 import { invoked } from "../messages/invocations.ts";
 import { logEntryView } from "../messages/log-message.ts";
 import { stateOf } from "../messages/run-message.ts";
-import type { OrchestratorApi, RunRecord } from "../orchestrator-api.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { type StreamFrame, streamView } from "../stream-view.ts";
 
 /** Keeps a page well below the message size limit, even if every command failed and printed a lot. */

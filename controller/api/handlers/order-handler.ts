@@ -3,7 +3,7 @@
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
-import { readVerb, type Verb } from "../../../shared/verbs.ts";
+import { changesHosts, readVerb, type Verb } from "../../../shared/verbs.ts";
 import type { AskOrderRequest as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlanInput } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
@@ -13,10 +13,10 @@ import type { StartOrderResponseInput } from "../../../shared/wire/generated/mus
 import { needsApproval } from "../../cluster/approvals/second-person.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { OperatorOrderRequest } from "../../jobs/engine/order-request.ts";
-import type { PlannedOrder } from "../../jobs/engine/scope.ts";
-import { hasDeadline, resolveScope } from "../../jobs/engine/scope.ts";
+import type { PlannedOrder } from "../../jobs/engine/planned-order.ts";
 import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../store/jobs/occupancy.ts";
 import type { Order } from "../../store/jobs/order.ts";
+import { hasDeadline, resolveScope } from "../../store/jobs/scope.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { NO_AGE } from "../messages/age.ts";
 import { addOrderAdvice } from "../messages/order-choices.ts";
@@ -100,7 +100,7 @@ async function planNow(
     clusters: namesOf(orchestrator, clusters, all),
     options: decodePlanOptions(options, all),
   };
-  const scope = resolveScope(asked, orchestrator.clusters());
+  const scope = resolveScope(orchestrator.kinds, asked, orchestrator.clusters());
   if (toRun && !hasDeadline(scope.options)) mustBeFree(orchestrator, scope.clusters);
   return orderPlanView(
     context,
@@ -182,7 +182,7 @@ function orderPlanView(
       return {
         ...planView(plan, known.cluster, known.definition, {
           ...aboutPlan(context, plan),
-          ...(verb === "patch" && { earlier: null }),
+          ...(changesHosts(verb) && { earlier: null }),
         }),
         next: adviseInstead(context, plan),
       };

@@ -9,8 +9,8 @@ import { describeStage } from "../../health/advice/judge-offers.ts";
 import type { Stage } from "../../health/advice/next-step.ts";
 import { listResumeStages } from "../../health/advice/resume-job.ts";
 import { listOwnClusters } from "../../health/advice/resume-order.ts";
-import { needsOrder, resolveScope } from "../../jobs/engine/scope.ts";
 import { isOrderId } from "../../store/jobs/order-events.ts";
+import { needsOrder, resolveScope } from "../../store/jobs/scope.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { adviseOn, readFleetState } from "../messages/next-steps.ts";
 import { encodePlanOptions } from "../messages/plan-options.ts";
@@ -123,6 +123,6 @@ async function chooseStage(orchestrator: OrchestratorApi, first: Stage, others: 
 
 async function listRefusals(orchestrator: OrchestratorApi, stage: Stage): Promise<readonly Refusal[]> {
   if (!needsOrder(stage)) return (await orchestrator.plan(stage.clusters[0] ?? "", stage.verb, stage.options)).refused;
-  const { clusters, verb, options } = resolveScope(stage, orchestrator.clusters());
+  const { clusters, verb, options } = resolveScope(orchestrator.kinds, stage, orchestrator.clusters());
   return (await orchestrator.orders.plan(clusters, verb, options)).plans.flatMap(({ refused }) => refused);
 }

@@ -1,6 +1,7 @@
 /** Collects what the model of health reads from the orchestrator and the node table. It decides nothing. */
 
 import { listNodesOn } from "../../../shared/cluster/cluster.ts";
+import { leavesUp, takesClusters } from "../../../shared/verbs.ts";
 import type { Approval } from "../../cluster/approvals/approval.ts";
 import { type AgentPresence, agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { isDone } from "../../health/advice/fleet-state.ts";
@@ -81,7 +82,10 @@ function describeObstacle(orchestrator: OrchestratorApi, approval: Approval, wal
     .clusters()
     .flatMap(({ cluster: { name } }) => (wants.clusters.includes(name) ? orchestrator.runs(name).slice(0, 1) : []))
     .find(
-      (run) => run.verb === (wants.verb === "start" ? "start" : "stop") && isDone(run) && run.startedAtMs > askedAtMs,
+      (run) =>
+        run.verb === (takesClusters(wants.verb) && leavesUp(wants.verb) ? "start" : "stop") &&
+        isDone(run) &&
+        run.startedAtMs > askedAtMs,
     );
   return overtaking && `Its plan was made before the ${overtaking.verb} ${overtaking.id}`;
 }

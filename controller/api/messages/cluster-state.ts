@@ -6,12 +6,13 @@
 import type { ObservationStore, ReceivedObservation } from "../../cluster/observations/observation-store.ts";
 import { type ClusterSnapshot, type ClusterState, clusterState } from "../../cluster/plan/node-states.ts";
 import { currentPhase, type Run } from "../../cluster/run/model/run.ts";
+import type { AutostartStatus } from "../../health/autostart-status.ts";
 import { type CurrentNode, isOnItsWayUp, type Starting } from "../../health/cluster-view.ts";
-import type { AutostartDecision } from "../../jobs/power/autostart/decide-autostart.ts";
+import type { RunRecord } from "../../runtime/run-requests.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { findAgeMs } from "../nodes/node-entry.ts";
 import { getNodeTable, takeSnapshot } from "../nodes/node-table.ts";
-import type { OrchestratorApi, RunRecord } from "../orchestrator-api.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 export interface CurrentCluster {
   readonly known: KnownCluster;
@@ -26,7 +27,7 @@ export interface CurrentCluster {
   readonly open: RunRecord | null;
   readonly state: ClusterState;
   /** Null if the cluster has none. */
-  readonly autostart: AutostartDecision | null;
+  readonly autostart: AutostartStatus | null;
 }
 
 export function currentCluster(orchestrator: OrchestratorApi, known: KnownCluster): CurrentCluster {

@@ -4,7 +4,7 @@ import type { Definitions } from "../../../shared/products/load-products.ts";
 import type { DiscoverResponseInput } from "../../../shared/wire/generated/muster/controller/v1/DiscoverResponse.ts";
 import { listSupplies, writeClusterFile } from "../../cluster/discovery/cluster-file.ts";
 import type { DiscoveredHost, DiscoveredSite } from "../../cluster/discovery/discovered-site.ts";
-import type { DiscoveryRequest } from "../orchestrator-api.ts";
+import type { DiscoveryRequest } from "../../runtime/planning/live-discovery.ts";
 
 /** `name`: for the file, if there is only one. */
 export function discoveryView(

@@ -5,6 +5,7 @@
 
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { bringsBack } from "../../../shared/verbs.ts";
 import type { DrainedHostInput } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import { type AgentPresence, agentPresence } from "../../cluster/observations/agent-presence.ts";
@@ -13,6 +14,7 @@ import { ROLL_CALL_PROBE } from "../../cluster/observations/node-evaluation.ts";
 import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
 import { returnCommand } from "../../cluster/plan/drain/drained-nodes.ts";
 import type { DrainedHost } from "../../cluster/plan/plan-types.ts";
+import { isDone } from "../../health/advice/fleet-state.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { Order } from "../../store/jobs/order.ts";
 import { findPendingWork, type Pending } from "../../store/jobs/pending-work.ts";
@@ -107,8 +109,8 @@ function runnerOf(observations: ObservationStore, host: string): string {
 export function drainedHostView(drain: DrainedHost, orders: Pick<OrchestratorApi["orders"], "find">): DrainedHostInput {
   const { host, state, who, reason, job, atMs, by, clusters } = drain;
   // A patch that has not finished returns its hosts itself, or says what is left. Before that, a host may be half patched.
-  const { verb, life } = orders.find(by) ?? {};
-  const isInPatch = verb === "patch" && !(life?.is === "ended" && life.how === "done");
+  const order = orders.find(by);
+  const isInPatch = order && bringsBack(order.verb) && !isDone(order);
   return {
     ...{ host, state, who, job, reason: sanitize(reason), sinceMs: atMs, order: by },
     clusters: Object.keys(clusters),

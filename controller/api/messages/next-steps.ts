@@ -17,8 +17,8 @@ import type { ClusterNow, FleetState } from "../../health/advice/fleet-state.ts"
 import { judgeRequest, judgeStep } from "../../health/advice/judge-request.ts";
 import type { Judge, NextStep } from "../../health/advice/next-step.ts";
 import { rankOrderChoices } from "../../health/advice/paused-order.ts";
-import { hasDeadline, type OrderScope } from "../../jobs/engine/scope.ts";
 import { isPower, type Order } from "../../store/jobs/order.ts";
+import { hasDeadline, type OrderScope } from "../../store/jobs/scope.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { type CurrentCluster, currentCluster } from "./cluster-state.ts";
@@ -70,9 +70,9 @@ export function readFleetState(
     read.set(name, now);
     return now;
   };
-  const { orders } = orchestrator;
+  const { kinds, orders } = orchestrator;
   const refuseUnfitWindows = (order: Order): Refusal | undefined => orders.refuseUnfitWindows?.(order);
-  return { clusters: [...known.values()], readCluster, orders: orders.all(), refuseUnfitWindows };
+  return { kinds, clusters: [...known.values()], readCluster, orders: orders.all(), refuseUnfitWindows };
 }
 
 function listHostsOff({ orders, observations }: OrchestratorApi, cluster: string): string[] {

@@ -12,10 +12,10 @@ import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { decideOrder } from "../../jobs/engine/decide-order.ts";
 import { estimateOrderLeft } from "../../jobs/engine/estimate-order.ts";
 import type { HeldStep } from "../../store/jobs/occupancy.ts";
-import type { OrderStep } from "../../store/jobs/order.ts";
-import { findCommand, GOES_LAST, type HostCommand, type Order } from "../../store/jobs/order.ts";
+import { findCommand, GOES_LAST, type HostCommand, type Order, type OrderStep } from "../../store/jobs/order.ts";
 import { NO_CLUSTER } from "../../store/jobs/order-events.ts";
 import { judgeOrderResult } from "../../store/jobs/results.ts";
+import { getKind } from "../../store/jobs/scope.ts";
 import { describeWait, listHostPower } from "../../store/jobs/steps.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { NO_AGE, wireAge } from "./age.ts";
@@ -44,16 +44,16 @@ export function orderView(orchestrator: OrchestratorApi, order: Order, wallMs: n
     state: wholeState(order, steps),
     ...judgeOrderResult(order, orchestrator.clusters()),
     endedMs: life.is === "ended" ? life.atMs : 0,
-    sentence: sanitize(decideOrder(order).sentence),
+    sentence: sanitize(decideOrder(orchestrator.kinds, order).sentence),
     verdict: life.is === "ended" ? sanitize(life.verdict) : "",
     ...describeOrderPower(orchestrator, order),
-    ...(life.is === "paused" ? { pause: pauseView(order, life) } : {}),
+    ...(life.is === "paused" ? { pause: pauseView(orchestrator.kinds, order, life) } : {}),
   };
 }
 
 /** Not part of `orderView`, which lists and the status use. */
 export function findTimeLeft(orchestrator: OrchestratorApi, order: Order, wallMs: number): number {
-  const leftMs = estimateOrderLeft(order, wallMs, ({ cluster }) => {
+  const leftMs = estimateOrderLeft(getKind(orchestrator.kinds, order), order, wallMs, ({ cluster }) => {
     const run = orchestrator.openRuns(cluster)[0]?.run;
     return run ? estimateTimeLeft(run, listUsualTimes(run, orchestrator.runs(cluster)), wallMs) : null;
   });

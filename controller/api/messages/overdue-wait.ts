@@ -9,7 +9,7 @@ import { listShown } from "../../cluster/run/model/evolve-manual.ts";
 import { findSoak, isInCanary } from "../../cluster/run/model/evolve-rollout.ts";
 import { currentPhase } from "../../cluster/run/model/run.ts";
 import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
-import type { RunRecord } from "../orchestrator-api.ts";
+import type { RunRecord } from "../../runtime/run-requests.ts";
 import { isActive } from "./step-message.ts";
 
 /** Report a phase that takes more than this many times its typical duration. */

@@ -1,14 +1,14 @@
 /** What the verdict of an ended stop or drain is worth now. */
 import { listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { leavesDown, takesHosts } from "../../../shared/verbs.ts";
 import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
 import { SAFE_TO_POWER_OFF } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { readRunNumber } from "../../store/desired-state/boot-record.ts";
 import { readIntent } from "../../store/desired-state/wanted-record.ts";
-import type { Order } from "../../store/jobs/order.ts";
-import { listRuns } from "../../store/jobs/order.ts";
-import { judgeOrderResult, judgesHostPower, listOrderHosts } from "../../store/jobs/results.ts";
+import { listRuns, type Order } from "../../store/jobs/order.ts";
+import { judgeOrderResult, listOrderHosts } from "../../store/jobs/results.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 /** Replaces these fields of a message. */
@@ -35,10 +35,10 @@ export function describeRunPower(
 
 export function describeOrderPower(orchestrator: OrchestratorApi, order: Order): PowerFields {
   const { life } = order;
-  if (life.is !== "ended" || !judgesHostPower(order)) return {};
+  if (life.is !== "ended" || !leavesDown(order.verb)) return {};
   if (life.how !== "done") return describeEnding(life, null);
   const hosts = listOrderHosts(order, orchestrator.clusters());
-  if (order.verb === "stop")
+  if (!takesHosts(order.verb))
     return describeEnding(life, findLaterStart(orchestrator, hosts, life.atMs, listRuns(order)));
   const drained = orchestrator.drainedHosts();
   const back = hosts.find((host) => drained.get(host)?.verb !== "drain");
@@ -65,7 +65,7 @@ function findLaterStart(
     const stop = stops.findLast((one) => one.cluster === cluster.name);
     const [start] = orchestrator
       .runs(cluster.name)
-      .filter((run) => !judgesHostPower(run) && !(run.verb === "return" && run.foundStopped))
+      .filter((run) => !leavesDown(run.verb) && !(run.verb === "return" && run.foundStopped))
       .filter((run) => (stop ? readRunNumber(run) > readRunNumber(stop) : run.startedAtMs >= sinceMs))
       .sort((a, b) => readRunNumber(a) - readRunNumber(b));
     if (start) return stop ? `started again by ${start.id}` : `${start.id} has started nodes on its hosts`;

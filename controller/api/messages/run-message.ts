@@ -5,6 +5,7 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { sanitize, sanitizeLines } from "../../../shared/parsers/sanitize.ts";
 import { nameCommandPlace } from "../../../shared/text.ts";
+import { leavesDown } from "../../../shared/verbs.ts";
 import type { DebtInput as DebtMessage } from "../../../shared/wire/generated/muster/controller/v1/Debt.ts";
 import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { RolesChangedInput } from "../../../shared/wire/generated/muster/controller/v1/RolesChanged.ts";
@@ -33,10 +34,11 @@ import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
 import { quoteErrors } from "../../cluster/run/nodes/logged-errors.ts";
 import { describeBlockedIo, describeHoldUp } from "../../cluster/run/nodes/stalled-wait.ts";
 import { choicesOf } from "../../cluster/run/pause-options.ts";
+import type { RunRecord } from "../../runtime/run-requests.ts";
 import type { Order } from "../../store/jobs/order.ts";
 import { judgeRunResult } from "../../store/jobs/results.ts";
 import { natsAway, type RefusedPlan } from "../context.ts";
-import type { OrchestratorApi, RunRecord } from "../orchestrator-api.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { runBindings } from "./bindings-message.ts";
 import { manualView } from "./manual-message.ts";
@@ -252,7 +254,7 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, s
       .filter(
         ({ id, life, deadline, verb, clusters }) =>
           deadline &&
-          verb === "stop" &&
+          leavesDown(verb) &&
           life.is === "running" &&
           id !== run.order?.id &&
           clusters.includes(run.cluster.name),

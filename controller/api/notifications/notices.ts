@@ -11,12 +11,13 @@ import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import { isLeftToAutostart } from "../../health/autostart-status.ts";
 import { PROBLEMS } from "../../health/problems.ts";
-import { switchesPower } from "../../jobs/engine/scope.ts";
-import { isLeftToAutostart } from "../../jobs/power/autostart/decide-autostart.ts";
+import type { JobKind } from "../../jobs/engine/kind.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { Order } from "../../store/jobs/order.ts";
 import { judgeOrderResult, judgeRunResult } from "../../store/jobs/results.ts";
+import { findKind } from "../../store/jobs/scope.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import type { Notice } from "./notice.ts";
 
@@ -92,15 +93,19 @@ export function finishedNotices(
   });
 }
 
+export const selectNotices = (kinds: readonly JobKind[], order: Order): "runs" | "order" | "both" =>
+  findKind(kinds, order)?.selectNotices?.(order) ?? "runs";
+
 /** Told with each of its clusters, because receivers choose by cluster. */
 export function finishedPatchNotices(
+  kinds: readonly JobKind[],
   orders: readonly Order[],
   wallMs: number,
   clusters: readonly KnownCluster[] = [],
 ): Notice[] {
   return orders.flatMap((order) => {
-    const { id, life, verb, options, startedAtMs } = order;
-    if (life.is !== "ended" || (verb !== "patch" && verb !== "stop" && !switchesPower(options))) return [];
+    const { id, life, verb, startedAtMs } = order;
+    if (life.is !== "ended" || selectNotices(kinds, order) === "runs") return [];
     const result = judgeOrderResult(order, clusters);
     const ended = order.clusters.map((cluster) => ({ id, verb, startedAtMs, life, cluster, order: null, ...result }));
     return finishedNotices(ended, wallMs).map((notice) => ({

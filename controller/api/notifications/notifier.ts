@@ -22,6 +22,7 @@ import {
   finishedPatchNotices,
   pausedNotices,
   powerCutNotices,
+  selectNotices,
   TOLD_WITHIN_MS,
 } from "./notices.ts";
 import { muteNotices, type Problems } from "./problem-notices.ts";
@@ -102,7 +103,9 @@ export class Notifier {
     const { orchestrator } = this.#dependencies;
     const orders = orchestrator.orders.all();
     // An order may be forgotten before its end was told.
-    const patches = new Set(orders.flatMap(({ id, verb }) => (verb === "patch" ? id : [])));
+    const patches = new Set(
+      orders.flatMap((order) => (selectNotices(orchestrator.kinds, order) === "order" ? order.id : [])),
+    );
     for (const { run } of this.#finished) if (run && this.#patches.has(run)) patches.add(run);
     this.#patches = patches;
     const fresh = orchestrator.clusters().flatMap(({ cluster: { name } }) => {
@@ -118,10 +121,11 @@ export class Notifier {
       });
     });
     const known = new Map(
-      [...finishedPatchNotices(orders, wallMs, orchestrator.clusters()), ...this.#finished, ...fresh].map((notice) => [
-        notice.id,
-        notice,
-      ]),
+      [
+        ...finishedPatchNotices(orchestrator.kinds, orders, wallMs, orchestrator.clusters()),
+        ...this.#finished,
+        ...fresh,
+      ].map((notice) => [notice.id, notice]),
     );
     this.#finished = [...known.values()].filter(({ atMs }) => wallMs - atMs <= TOLD_WITHIN_MS);
     return this.#finished;

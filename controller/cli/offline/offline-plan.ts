@@ -24,9 +24,10 @@ import { runbookWork } from "../../cluster/plan/runbook/runbook-work.ts";
 import { addTasks } from "../../cluster/plan/tasks/add-tasks.ts";
 import { validateTaskOptions } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import { needsOf, unknownNeeds } from "../../cluster/related/needs.ts";
-import { digestPlan, resolveScope } from "../../jobs/engine/scope.ts";
-import { addCanarySteps, sequenceClusters } from "../../jobs/engine/sequence-clusters.ts";
+import { addCanarySteps, sequenceClusters } from "../../jobs/clusters/sequence-clusters.ts";
+import { digestPlan } from "../../jobs/engine/planned-order.ts";
 import { CLUSTER_VERBS } from "../../store/jobs/order-events.ts";
+import { mustFitOrder } from "../../store/jobs/scope.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import { isOneFile } from "./given-files.ts";
 import { knownProducts } from "./known-products.ts";
@@ -61,7 +62,7 @@ export function planSite(
   const site = loadSite(paths, warn);
   const names = site.map(({ cluster }) => cluster.name);
   const needs = needsOf(site.map(({ cluster }) => cluster));
-  resolveScope({ verb, clusters: names, options: request.options }, site);
+  mustFitOrder({ verb, clusters: names, options: request.options }, site);
   const sequenced = sequenceClusters(verb, names, needs);
   const findPlace = ({ cluster }: SiteFile): number => sequenced.findIndex((step) => step.cluster === cluster.name);
   const planned = site

@@ -2,7 +2,7 @@
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { canDrain } from "../../cluster/plan/drain/roll-halves.ts";
-import { listNodesOn } from "../../jobs/engine/scope.ts";
+import { listNodesOn } from "../../store/jobs/scope.ts";
 import { type PlanFlags, planOptions } from "../commands/plan-flags.ts";
 import { offlinePlan } from "../offline/offline-plan.ts";
 import { BLACKOUT, type RehearseOptions } from "./rehearsal-options.ts";

@@ -2,6 +2,7 @@
  * Applies options that a person sets for one run to the cluster file's. Validates them against the definition and
  * reports all errors at once. Pure.
  */
+
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../../shared/cluster/names.ts";
@@ -78,3 +79,6 @@ export function warnOfUnusedOptions({ definition, verb, options }: PlanRequest):
     ...unused.map((name) => `The option ${name} changes no phase of a ${verb}.`),
   ];
 }
+
+/** The flag by which a definition allows a stop of nodes that run without a leader. One of its rules refuses that while any node takes writes. */
+export const LEADERLESS = "leaderless";

@@ -4,7 +4,7 @@ import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { inspectClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
 import { listManagers } from "../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
-import type { Problem } from "../../../shared/errors.ts";
+import { MusterError, type Problem } from "../../../shared/errors.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import { clusterState } from "../plan/node-states.ts";
@@ -204,4 +204,17 @@ function stands({ state, run, startingOrder }: RelatedCluster): string {
     case "unknown":
       return "is in an unknown state";
   }
+}
+
+/** By level: clusters without dependents among them first, then as they were named. Throws needs-cycle. */
+export function sortDependentsFirst(named: readonly string[], needs: Needs): string[] {
+  const cycle = cycleThrough(needs, named);
+  if (cycle) throw new MusterError("needs-cycle", `dependency cycle: ${cycleText(cycle)}`);
+  const names = [...new Set(named)];
+  const sorted: string[] = [];
+  while (sorted.length < names.length) {
+    const left = names.filter((name) => !sorted.includes(name));
+    sorted.push(...left.filter((name) => !left.some((other) => allNeedsOf(needs, other).has(name))));
+  }
+  return sorted;
 }

@@ -2,9 +2,10 @@
 
 import { listManagers } from "../../../shared/definition/coordinator.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
-import { isVerbAmong } from "../../../shared/verbs.ts";
+import { changesHosts, takesClusters } from "../../../shared/verbs.ts";
 import { candidates, resolveBinding } from "../../cluster/observations/bindings.ts";
 import type { BindingFact, PlannedNode, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { LEADERLESS } from "../../cluster/plan/run-options.ts";
 import { isTaskNode } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import {
   findHostDrain,
@@ -13,9 +14,8 @@ import {
   type Unfinished,
 } from "../../cluster/plan/unfinished/unfinished.ts";
 import { judgeStartWithout } from "../../cluster/plan/walk/start-without.ts";
-import type { OrderScope } from "../../jobs/engine/scope.ts";
-import { LEADERLESS } from "../../jobs/power/autostart/leaderless-stop.ts";
 import { readIntent } from "../../store/desired-state/wanted-record.ts";
+import type { OrderScope } from "../../store/jobs/scope.ts";
 import { type ClusterNow, type FleetState, NO_OPTIONS, readState } from "./fleet-state.ts";
 import { explainNeed, isNeededForDebts, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
 
@@ -112,7 +112,7 @@ export function addLeaderlessWays<Request extends OrderScope>(
     const { verb, clusters } = request;
     // Only a start powers hosts on. While one is off, the restart is refused.
     const { powerOn: _, ...options } = request.options;
-    const isFitting = clusters.length === 1 && isVerbAmong(verb, ["stop", "start", "restart", "patch"]);
+    const isFitting = clusters.length === 1 && (takesClusters(verb) || changesHosts(verb));
     const now = isFitting ? fleet.readCluster(clusters[0] ?? "") : undefined;
     const remembered = now && findLastLeader(now);
     if (!now?.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp(now)) return [];

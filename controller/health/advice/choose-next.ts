@@ -11,9 +11,9 @@ import {
   listTrials,
   listUnfinished,
 } from "../../cluster/plan/unfinished/unfinished.ts";
-import type { OrderScope } from "../../jobs/engine/scope.ts";
 import { isResting } from "../../store/jobs/occupancy.ts";
 import { listRuns } from "../../store/jobs/order.ts";
+import type { OrderScope } from "../../store/jobs/scope.ts";
 import { lacksNeededNode, listMissing } from "./bring-back.ts";
 import { offerRebuild, offerRepair, offerSilentHosts } from "./by-hand.ts";
 import {

@@ -2,6 +2,7 @@
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { changesHosts, restartsClusters } from "../../../shared/verbs.ts";
 import { isStanding } from "../../cluster/approvals/approval.ts";
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
 import type { PlannedNode, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
@@ -10,6 +11,8 @@ import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { WantedRecord } from "../../store/desired-state/wanted-record.ts";
 import { beganAfter, type Order } from "../../store/jobs/order.ts";
+import type { OrderScope, RequestedWork, ScopedKind } from "../../store/jobs/scope.ts";
+import type { Stage } from "./next-step.ts";
 
 export const NO_OPTIONS: PlanOptions = { overrides: [], without: [], leader: null };
 
@@ -26,12 +29,38 @@ export interface ClusterNow extends ClusterFacts {
 }
 
 export interface FleetState {
+  readonly kinds: readonly AdvisedKind[];
   readonly clusters: readonly { readonly cluster: Cluster }[];
   /** Undefined for a cluster that was removed, or whose file cannot be used. */
   readonly readCluster: (name: string) => ClusterNow | undefined;
   /** Those that are remembered, newest first. */
   readonly orders: readonly Order[];
   readonly refuseUnfitWindows?: (order: Order) => Refusal | undefined;
+}
+
+/** What the advice asks a kind of job. */
+export interface AdvisedKind extends ScopedKind {
+  /** Default: a run with the request's own verb and options. `scope` is resolved. */
+  readonly previewRun?: (fleet: FleetState, now: ClusterNow, scope: OrderScope) => RunPreview;
+  /** The requests that could continue an ended order, best first. Empty if nothing is left. `now`: any of its clusters. */
+  readonly listResumes: (fleet: FleetState, now: ClusterNow, order: Order) => Stage[];
+  /** The same for a job whose clusters each continue alone; undefined for any other. `first`: the order that began it. */
+  readonly listResumesByCluster?: (fleet: FleetState, first: Order) => Stage[] | undefined;
+  /** Why a paused order has nothing left to do. */
+  readonly explainSuperseded?: (order: Order, clusters: readonly ClusterNow[]) => string | undefined;
+  /** Why a paused order cannot go on as it was planned. */
+  readonly explainOutdated?: (fleet: FleetState, order: Order) => string | undefined;
+  /** Whether a paused order may have done its work, although the journal has lost its end. */
+  readonly mayHaveFinished?: (order: Order, clusters: readonly ClusterNow[]) => boolean;
+}
+
+/** The run that stands for a request in one cluster, as in the plan of an order. */
+export interface RunPreview extends RequestedWork {
+  /** The clusters whose present state refuses nothing that needs them. Default: all of the request. */
+  readonly handled?: readonly string[];
+  /** What the kind itself refuses, ahead of the run's refusals and after them. */
+  readonly refusedFirst?: readonly Refusal[];
+  readonly refusedLater?: readonly Refusal[];
 }
 
 export type Work = RunOutline | Order;
@@ -108,6 +137,7 @@ export function findUnfinishedOutage(
   // A patch has no start for a cluster that it leaves stopped.
   const hasStart =
     work && "steps" in work && work.steps.some((step) => step.verb === "start" && step.cluster === cluster);
-  const wasToReturn = work?.verb === "restart" || (work?.verb === "patch" && (hasStart || !run?.foundStopped));
+  const wasToReturn =
+    work && (restartsClusters(work.verb) || (changesHosts(work.verb) && (hasStart || !run?.foundStopped)));
   return isUnfinished && wasToReturn ? work.id : undefined;
 }

@@ -6,35 +6,25 @@ import { copiesOf } from "../../cluster/observations/furthest.ts";
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
 import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
 import { plan } from "../../cluster/plan/create-plan.ts";
-import { canDrain, refuseUnacceptedOutage } from "../../cluster/plan/drain/roll-halves.ts";
-import { clusterState, evaluateState, goalOf, isSeenFalse } from "../../cluster/plan/node-states.ts";
+import { evaluateState, goalOf, isSeenFalse } from "../../cluster/plan/node-states.ts";
 import { issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
-import { refuseTrialsInOutage } from "../../cluster/plan/rollout/trials.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
 import { refuseCanary } from "../../cluster/plan/tasks/add-tasks.ts";
 import { narrowToUndo } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import { dependentsOf, needsOf, needsRefusals, relateCluster } from "../../cluster/related/needs.ts";
 import { applyWindowRule, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
-import { addTaskJob } from "../../jobs/engine/order-tasks.ts";
-import {
-  listHandledClusters,
-  listNodesOn,
-  listOutageHosts,
-  type OrderScope,
-  omitPower,
-  resolveScope,
-  selectRunOptions,
-} from "../../jobs/engine/scope.ts";
 import type { Order, RunStep } from "../../store/jobs/order.ts";
-import { isHostOrder } from "../../store/jobs/order-events.ts";
+import { addTaskJob } from "../../store/jobs/order-tasks.ts";
+import { findKind, getKind, omitPower, resolveScope } from "../../store/jobs/scope.ts";
 import { type ClusterNow, type FleetState, findJob, readState } from "./fleet-state.ts";
 import { isRunningOn, listAiling } from "./leave-out.ts";
 import { type Judge, type JudgedRequest, ONLY_WAITS } from "./next-step.ts";
 
 /** Throws MusterError if the request does not fit the fleet. */
 export function judgeRequest(fleet: FleetState, request: JudgedRequest, wallMs: number): ReturnType<Judge> {
-  const scope = isHostOrder(request.verb) ? resolveScope(request, fleet.clusters) : request;
+  const kind = findKind(fleet.kinds, request);
+  const scope = kind?.resolveScope ? resolveScope(fleet.kinds, request, fleet.clusters) : request;
   const resumed = scope.options.inWindow
     ? fleet.orders.find((one) => findJob(one) === scope.options.resumes)
     : undefined;
@@ -44,25 +34,12 @@ export function judgeRequest(fleet: FleetState, request: JudgedRequest, wallMs: 
     const now = fleet.readCluster(name);
     // While its hosts are off, a start is planned only once they answer.
     if (!now || (scope.options.powerOn && mayHaveHostsOff(now))) return [];
-    const { verb, options } = selectRun(scope, now);
-    const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, listHandledClusters(scope)), options.overrides);
-    const outageHosts = verb === "roll" ? listOutageHosts(scope, fleet.clusters) : [];
-    const late = refuseTrialsInOutage({ ...now, verb, options }, outageHosts);
-    return [
-      ...judgeOutage(scope, now),
-      ...judgeRun(now, verb, options, wallMs, request.isAdvice),
-      ...late,
-      ...ofNeeds.refused,
-    ].map((one) => ({
-      ...one,
-      cluster: name,
-    }));
+    const preview = kind?.previewRun?.(fleet, now, scope) ?? { verb: scope.verb, options: omitPower(scope.options) };
+    const { verb, options, handled = scope.clusters, refusedFirst = [], refusedLater = [] } = preview;
+    const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, handled), options.overrides);
+    const ofRun = judgeRun(now, verb, options, wallMs, request.isAdvice);
+    return [...refusedFirst, ...ofRun, ...refusedLater, ...ofNeeds.refused].map((one) => ({ ...one, cluster: name }));
   });
-}
-
-function judgeOutage({ verb, options }: OrderScope, { cluster, definition, nodes }: ClusterNow): Refusal[] {
-  if (verb !== "patch" || canDrain(definition) || options.outage?.includes(cluster.name)) return [];
-  return ["up", "partial"].includes(clusterState(nodes)) ? [refuseUnacceptedOutage(definition, cluster.name)] : [];
 }
 
 const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>
@@ -72,20 +49,15 @@ const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>
 export function judgeStep(fleet: FleetState, order: Order, step: RunStep, wallMs: number): Refusal[] {
   const now = fleet.readCluster(step.cluster);
   if (!now || isLarge(now.cluster)) return [];
-  const own = addTaskJob(selectRunOptions(order, now.cluster, step.nodes), order, step, now.cluster);
+  const own = addTaskJob(
+    getKind(fleet.kinds, order).selectRunOptions(order, now.cluster, step.nodes),
+    order,
+    step,
+    now.cluster,
+  );
   const options = { ...own, overrides: [...own.overrides, ...(step.overrides ?? [])] };
   const ofNeeds = applyOverrides(judgeNeeds(fleet, step.cluster, step.verb, []), options.overrides);
   return [...judgeRun(now, step.verb, options, wallMs), ...ofNeeds.refused].filter(({ rule }) => rule !== WINDOW_RULE);
-}
-
-/** The run that stands for the request in one cluster, as in the plan of an order. */
-function selectRun(scope: OrderScope, { cluster, definition }: ClusterNow): { verb: Verb; options: PlanOptions } {
-  const { verb, options } = scope;
-  if (!isHostOrder(verb)) return { verb, options: omitPower(options) };
-  const isOutage = verb === "patch" && (options.outage?.includes(cluster.name) || !canDrain(definition));
-  const nodes = isOutage ? [] : listNodesOn(cluster, options.hosts ?? []);
-  const ofPatch = isOutage ? "restart" : "roll";
-  return { verb: verb === "patch" ? ofPatch : verb, options: selectRunOptions(scope, cluster, nodes) };
 }
 
 function judgeRun(

@@ -2,7 +2,7 @@
 
 import type { SteeringRequest } from "../../../shared/advice/format-request.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
-import type { OrderScope } from "../../jobs/engine/scope.ts";
+import type { OrderScope } from "../../store/jobs/scope.ts";
 
 export interface Stage extends OrderScope {
   /** What is still left after it, for display. Missing if it finishes the job. */

@@ -2,20 +2,20 @@
 
 import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import { isVerbAmong, type Verb } from "../../../shared/verbs.ts";
+import { bringsBack, isVerbAmong, takesClusters, type Verb } from "../../../shared/verbs.ts";
 import { rankChoices } from "../../cluster/plan/chooser.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
-import { findHostDrain, listHostDrains, omitOpenWork } from "../../cluster/plan/unfinished/unfinished.ts";
+import { listHostDrains, omitOpenWork } from "../../cluster/plan/unfinished/unfinished.ts";
 import { CANNOT_FINISH } from "../../cluster/plan/walk/dead-ends.ts";
 import { askFor, type Choice } from "../../cluster/run/base/choice.ts";
-import { listRisenLeftOut } from "../../jobs/engine/windows.ts";
+import { listRisenLeftOut } from "../../store/jobs/left-out-nodes.ts";
 import { beganAfter, isRun, listRuns, type Order, type OrderStep, type RunStep } from "../../store/jobs/order.ts";
-import { isHostOrder, type OrderPauseRule } from "../../store/jobs/order-events.ts";
+import type { OrderPauseRule } from "../../store/jobs/order-events.ts";
+import { findKind } from "../../store/jobs/scope.ts";
 import { isSettled, listDue, listInState } from "../../store/jobs/steps.ts";
-import { findUnplannedNode } from "../../store/jobs/unplanned-nodes.ts";
 import { isWantedDown, listMissing } from "./bring-back.ts";
 import { listNextSteps } from "./choose-next.ts";
-import { type ClusterNow, type FleetState, NO_OPTIONS, readState } from "./fleet-state.ts";
+import { type ClusterNow, type FleetState, NO_OPTIONS } from "./fleet-state.ts";
 import { choosePassing } from "./judge-offers.ts";
 import type { Judge, NextStep } from "./next-step.ts";
 import { offerReturn, offerStart } from "./ways-on.ts";
@@ -39,8 +39,8 @@ export function rankOrderChoices(fleet: FleetState, order: Order, choices: Choic
   });
   const [usual] = choices;
   if (life.is !== "paused" || !usual) return choices;
-  if (isSuperseded(order, clusters))
-    return [{ ...end("its hosts have returned since", "no node is touched"), recommended: true }];
+  const superseded = findKind(fleet.kinds, order)?.explainSuperseded?.(order, clusters);
+  if (superseded) return [{ ...end(superseded, "no node is touched"), recommended: true }];
   const overtaken = explainOvertaken(fleet, order);
   const small = clusters.filter(({ cluster }) => !isLarge(cluster));
   const mayNeedStep = !overtaken && life.rule !== "asked";
@@ -75,12 +75,6 @@ const offerPreparation = ({ command, says, risk }: NextStep): Choice => ({
   follows: sanitize([says, risk, "Then resume the job"].filter(Boolean).join(". ")),
 });
 
-/** A drain that has begun, and of which no host is drained any more. */
-function isSuperseded(order: Order, clusters: readonly ClusterNow[]): boolean {
-  const isDrained = (host: string): boolean => clusters.some((now) => findHostDrain(now, host));
-  return order.verb === "drain" && listRuns(order).length > 0 && !order.options.hosts?.some(isDrained);
-}
-
 /** The same run could not begin, for the same reason as before the last resume. */
 function isRefusedAgain({ life, steps, resumedFrom }: Order): boolean {
   if (life.is !== "paused" || life.rule !== resumedFrom?.rule || life.step !== resumedFrom.step) return false;
@@ -95,16 +89,14 @@ function findPrerequisite(
   clusters: readonly ClusterNow[],
   judge: Judge,
 ): NextStep | undefined {
-  const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
   const { rule = "", step: index = null } = order.life.is === "paused" ? order.life : {};
   const paused = order.steps[index ?? -1];
   const judgeHosts = (verb: Verb, hosts: readonly string[]): readonly Refusal[] =>
     hosts.length > 0
       ? judge({ verb, clusters: [], options: { ...NO_OPTIONS, hosts, job: order.options.job ?? "" } })
       : [];
-  // The journal may have lost the end of this drain, and its host may be under maintenance already.
-  const mayBeDrained = order.verb === "drain" && clusters.some(({ facts }) => facts.lastLostRun);
-  if (mayBeDrained && judgeHosts("drain", order.options.hosts ?? []).length === 0) return undefined;
+  const mayHaveFinished = findKind(fleet.kinds, order)?.mayHaveFinished?.(order, clusters);
+  if (mayHaveFinished && judgeHosts(order.verb, order.options.hosts ?? []).length === 0) return undefined;
   const drains = clusters.flatMap((now) => listHostDrains(now));
   const ownHosts = drains.flatMap(({ by, host }) => (by === order.id ? host : []));
   const isDrainRefused = paused?.verb === "drain" && judgeHosts("drain", paused.host?.split(", ") ?? []).length > 0;
@@ -122,7 +114,7 @@ function findPrerequisite(
     judgeHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
   const fallen = clusters.filter(
     (now) =>
-      isOfHosts &&
+      !takesClusters(order.verb) &&
       !order.options.outage?.includes(now.cluster.name) &&
       now.runs.every(({ life }) => life.is === "ended") &&
       listMissing(now).some(({ node }) => needsEveryNode || !isWantedDown(now, node)),
@@ -164,12 +156,8 @@ function imagineEnded(fleet: FleetState, order: Order): FleetState {
 
 /** Why the order cannot go on as it was planned, because of what other jobs have done since. */
 function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
-  const declared = fleet.clusters.map(({ cluster }) => cluster);
-  const unplanned = findUnplannedNode(order, declared, (cluster, node) => {
-    const now = fleet.readCluster(cluster);
-    return now !== undefined && readState(now, node) === "stopped";
-  });
-  if (unplanned) return unplanned.why;
+  const outdated = findKind(fleet.kinds, order)?.explainOutdated?.(fleet, order);
+  if (outdated) return outdated;
   const [risen] = listRisenLeftOut(order);
   if (risen && listRuns(order).length === 0) return `it leaves out ${risen}, which runs again`;
   const isRolling = (cluster: string): boolean =>
@@ -180,7 +168,7 @@ function explainOvertaken(fleet: FleetState, order: Order): string | undefined {
         isVerbAmong(step.verb, ["return", "roll"]) &&
         !isSettled(step),
     );
-  for (const name of isVerbAmong(order.verb, ["patch", "roll"]) ? order.clusters.filter(isRolling) : []) {
+  for (const name of bringsBack(order.verb) && !takesClusters(order.verb) ? order.clusters.filter(isRolling) : []) {
     const [last] = fleet.readCluster(name)?.runs ?? [];
     const isOfOthers = last && last.order?.id !== order.id && !last.isUnattended && beganAfter(last, order);
     if (isOfOthers && last.verb === "stop") return `${last.id} has stopped ${name} in the meantime`;

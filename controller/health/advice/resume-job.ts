@@ -1,17 +1,16 @@
 /** What is left of a job, from its runs and orders and from the present state. Pure. */
 
-import { listNames } from "../../../shared/document/nearest.ts";
 import { dropUnset } from "../../../shared/plan-options.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
+import { changesHosts } from "../../../shared/verbs.ts";
 import { startsLeaderFirst } from "../../cluster/plan/drain/drained-nodes.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { listUndoRequests } from "../../cluster/plan/tasks/choose-undo.ts";
 import { listUndoable } from "../../cluster/plan/unfinished/changes.ts";
 import { findStartHold, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
-import { selectRunOptions } from "../../jobs/engine/scope.ts";
 import { readIntent } from "../../store/desired-state/wanted-record.ts";
-import { isRun, listRuns, type Order } from "../../store/jobs/order.ts";
-import { isSettled } from "../../store/jobs/steps.ts";
+import { listRuns } from "../../store/jobs/order.ts";
+import { findKind } from "../../store/jobs/scope.ts";
 import { addLeaderlessWays, keepRestrictions, listStarts } from "./bring-back.ts";
 import {
   type ClusterNow,
@@ -25,10 +24,10 @@ import {
   type Work,
 } from "./fleet-state.ts";
 import type { Stage } from "./next-step.ts";
-import { continueOrder, listOwnClusters, wasStartedSince } from "./resume-order.ts";
-import { addAfterwards, continueRun, inheritOptions, listRepairStarts } from "./resume-run.ts";
+import { wasStartedSince } from "./resume-order.ts";
+import { addAfterwards, continueRun, listRepairStarts } from "./resume-run.ts";
 
-const isUndo = (work: Work): boolean => Boolean(isOrder(work) ? work.options.undo : work.isUndo);
+export const isUndo = (work: Work): boolean => Boolean(isOrder(work) ? work.options.undo : work.isUndo);
 
 /** The job's last run or order in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
 export function findLastWork(fleet: FleetState, now: ClusterNow, job: string): Work | undefined {
@@ -44,9 +43,8 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string
   if (last && isUndo(last)) return continueUndo(now, last);
   const order = fleet.orders.findLast((one) => findJob(one) === job);
   const stages =
-    order && isClusterByCluster(order)
-      ? continueEachCluster(fleet, order)
-      : addLeaderlessWays(fleet, continueWork(fleet, now, last));
+    (order && findKind(fleet.kinds, order)?.listResumesByCluster?.(fleet, order)) ??
+    addLeaderlessWays(fleet, continueWork(fleet, now, last));
   if (stages.some((stage) => revivesUndoneTasks(fleet, stage, job))) return listUndos(now, job);
   const current = stages.flatMap((stage) => fitToFiles(fleet, includeReturned(fleet, stage, last)));
   if (current.length > 0) return [...current, ...current.flatMap((stage) => includeCopies(fleet, stage))];
@@ -96,7 +94,7 @@ function listUndos(now: ClusterNow, job: string): Stage[] {
 function includeReturned(fleet: FleetState, stage: Stage, last: Work | undefined): Stage {
   if (!last) return stage;
   // The stop of an outage deals with a booted node itself, and then leaves it down.
-  const runs = stage.verb === "patch" ? [] : isOrder(last) ? listRuns(last) : [last];
+  const runs = changesHosts(stage.verb) ? [] : isOrder(last) ? listRuns(last) : [last];
   const unfinished = runs.flatMap(({ left }) => left ?? []);
   const clusters = stage.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
   const isReturned = (node: string): boolean =>
@@ -127,24 +125,14 @@ function includeCopies(fleet: FleetState, stage: Stage): Stage[] {
   return includes.length > 0 && stage.verb !== "stop" ? [{ ...stage, options, includes }] : [];
 }
 
-function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined): Stage[] {
+export function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined): Stage[] {
   if (work?.life.is !== "ended" || isDone(work)) return [];
-  if (isOrder(work)) return continueLatest(fleet, now, work);
+  if (isOrder(work)) return findKind(fleet.kinds, work)?.listResumes(fleet, now, work) ?? [];
   const { verb, left } = work;
   return left ? continueRun(now, { job: findJob(work), verb, left, wasStartedSince: wasStartedSince(now, work) }) : [];
 }
 
-/** The resume of a restart leaves out the clusters that are back, so only the others know what has become of it. */
-function continueLatest(fleet: FleetState, now: ClusterNow, order: Order): Stage[] {
-  const stages = continueOrder(fleet, order);
-  const { clusters = [] } = stages[0] ?? {};
-  if (order.verb !== "restart" || clusters.includes(now.cluster.name)) return stages;
-  const other = fleet.readCluster(clusters[0] ?? "");
-  const latest = other && findLastWork(fleet, other, findJob(order));
-  return other && latest && latest.id !== order.id && !isUndo(latest) ? continueWork(fleet, other, latest) : stages;
-}
-
-function continueUndo(now: ClusterNow, work: Work): Stage[] {
+export function continueUndo(now: ClusterNow, work: Work): Stage[] {
   const job = findJob(work);
   // A node that the undo has left out cannot start before it is undone too.
   const isHalfChanged = listUnfinished(now, { kind: "half-changed" }).some((one) => one.job === job);
@@ -176,65 +164,4 @@ function continueUndo(now: ClusterNow, work: Work): Stage[] {
   const beginsWithStart = now.nodes.every(({ node, isNow }) => isNow === "up" || isLeftAlone(node));
   const firstStarts = beginsWithStart ? listStarts(now, options) : [];
   return [...addAfterwards(firstStarts, "the undo"), ...undos, ...addAfterwards(starts, "the undo")];
-}
-
-/** A roll, and a restart of clusters that do not need each other, have a run of their own verb for each cluster. */
-const isClusterByCluster = ({ verb, steps }: Order): boolean =>
-  verb === "roll" || (verb === "restart" && steps.some((step) => step.verb === verb));
-
-/** `first`: the order that began the job. Each of its clusters continues alone, in the same sequence. */
-function continueEachCluster(fleet: FleetState, first: Order): Stage[] {
-  const continueSteps = (now: ClusterNow, order: Order): Stage[] =>
-    first.verb === "roll" ? continueRollSteps(now, order) : continueRestartStep(fleet, now, order);
-  const [next, ...later] = listOwnClusters(first).flatMap((name) => {
-    const now = fleet.readCluster(name);
-    const last = now && findLastWork(fleet, now, first.id);
-    if (!now || !last) return [];
-    const stages = isUndo(last)
-      ? continueUndo(now, last)
-      : addLeaderlessWays(fleet, isOrder(last) ? continueSteps(now, last) : continueWork(fleet, now, last));
-    return stages.length > 0 ? { name, stages } : [];
-  });
-  if (!next || later.length === 0) return next?.stages ?? [];
-  return addAfterwards(next.stages, `the ${first.verb} of ${listNames(later.map(({ name }) => name))}`);
-}
-
-/** Clusters that need each other have a stop and a start instead, and continue together. */
-function continueRestartStep(fleet: FleetState, now: ClusterNow, order: Order): Stage[] {
-  const job = findJob(order);
-  const step = order.steps.filter(isRun).find(({ cluster }) => cluster === now.cluster.name);
-  if (step?.verb !== "restart") return continueWork(fleet, now, order);
-  if (order.life.is !== "ended" || isSettled(step)) return [];
-  const run = step.runs.at(-1);
-  if (run?.left)
-    return continueRun(now, { job, verb: "restart", left: run.left, wasStartedSince: wasStartedSince(now, run) });
-  return [
-    {
-      verb: "restart",
-      clusters: [now.cluster.name],
-      options: inheritOptions(selectRunOptions(order, now.cluster), job),
-    },
-  ];
-}
-
-/** An order that waits for windows has a run for each turn; any other has one for the cluster. */
-function continueRollSteps(now: ClusterNow, order: Order): Stage[] {
-  const job = findJob(order);
-  const steps = order.steps.filter(isRun).filter(({ cluster }) => cluster === now.cluster.name);
-  const unfinished = steps.filter((step) => !isSettled(step));
-  if (order.life.is !== "ended" || unfinished.length === 0) return [];
-  const begun = unfinished.flatMap(({ runs }) => runs.at(-1)?.left ?? []);
-  const turns = unfinished.flatMap(({ runs, nodes }) => runs.at(-1)?.left?.turns ?? nodes ?? []);
-  const options = inheritOptions(order.options, job);
-  if (begun.length === 0 && turns.length === 0) return [{ verb: "roll", clusters: [now.cluster.name], options }];
-  const left = {
-    options,
-    turns,
-    hasFinishedTurn: unfinished.length < steps.length || begun.some(({ hasFinishedTurn }) => hasFinishedTurn),
-    progress: Object.assign({}, ...begun.map(({ progress }) => progress)),
-    onceTasks: steps.flatMap(({ tasks = [] }) => tasks.flatMap(({ name, isOnce }) => (isOnce ? name : []))),
-    hasStopped: false,
-    hasPassedCanary: false,
-  };
-  return continueRun(now, { job, verb: "roll", left, wasStartedSince: wasStartedSince(now, order) });
 }

@@ -2,6 +2,7 @@
 
 import { listNames } from "../../../shared/document/nearest.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
+import { leavesUp } from "../../../shared/verbs.ts";
 import { PATCH_JOB } from "../../cluster/plan/drain/drained-nodes.ts";
 import { canDrain } from "../../cluster/plan/drain/roll-halves.ts";
 import { partsOf } from "../../cluster/plan/phases/phases.ts";
@@ -58,12 +59,12 @@ export function offerResume(fleet: FleetState, now: ClusterNow, job: string): Of
  */
 export function mendsAlarm(fleet: FleetState, now: ClusterNow, job: string, stages: readonly Stage[]): boolean {
   const onlyStarts = ({ verb, options, afterwards }: Stage): boolean =>
-    (verb === "start" || verb === "return") && !hasTasks(options) && afterwards === undefined;
+    leavesUp(verb) && !hasTasks(options) && afterwards === undefined;
   const isOfJob = (one: Unfinished): boolean =>
     one.kind === "trial" ? one.trial.is === "failed" : isUnfinishedChange(one) && findJobOf(fleet, one.job) === job;
   const clusters = [now, ...(stages[0]?.clusters ?? []).flatMap((name) => fleet.readCluster(name) ?? [])];
   const hasPatched = fleet.orders.some(
-    (order) => findJob(order) === job && order.steps.some(({ verb, work }) => verb === "patch" && work),
+    (order) => findJob(order) === job && order.steps.some((step) => step.verb === "patch" && step.work),
   );
   const isLeftDown = ({ cluster, facts, nodes }: ClusterNow): boolean =>
     facts.takenDown &&

@@ -6,14 +6,16 @@ import { capitalize } from "../../../shared/text.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { RunOutline, StopOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
-import type { Order, OrderStep, RunStep } from "../../store/jobs/order.ts";
-import { isPower, isRun, pickSteps } from "../../store/jobs/order.ts";
-import type { Deadline, OrderEventBody } from "../../store/jobs/order-events.ts";
-import { nameStep } from "../../store/jobs/order-events.ts";
+import { isPower, isRun, type Order, type OrderStep, pickSteps, type RunStep } from "../../store/jobs/order.ts";
+import {
+  type ClusterTiming,
+  type Deadline,
+  nameStep,
+  type OrderEventBody,
+  type Shortcut,
+} from "../../store/jobs/order-events.ts";
 import { endOrder, isSettled, listInState, listReached } from "../../store/jobs/steps.ts";
-import type { OrderEffect, Policy, Situation } from "../engine/policy.ts";
-import { append } from "../engine/policy.ts";
-import type { ClusterTiming, Shortcut } from "./estimate-stop.ts";
+import { append, type OrderEffect, type Policy, type Situation } from "../engine/policy.ts";
 import { listOverriddenRules, mergeFlags, needsShortcuts } from "./estimate-stop.ts";
 import { cutWaitsShort, makeWay } from "./make-way.ts";
 

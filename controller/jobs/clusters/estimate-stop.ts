@@ -3,11 +3,12 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { inTwoUnits } from "../../../shared/duration-text.ts";
-import type { Needs } from "../../cluster/related/needs.ts";
-import { allNeedsOf, needsOf } from "../../cluster/related/needs.ts";
+import { allNeedsOf, type Needs, needsOf } from "../../cluster/related/needs.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { RUNS_COUNTED } from "../../cluster/run/earlier/typical-duration.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import type { ClusterTiming, Shortcut } from "../../store/jobs/order-events.ts";
+import type { Forecast } from "../engine/planned-order.ts";
 
 /** A run is planned before it begins, and the journal does not show how long that took. */
 const PLANNING_MS = 2_000;
@@ -17,20 +18,6 @@ const POWER_OFF_MS = 60_000;
 interface DefinedCluster {
   readonly cluster: Cluster;
   readonly definition: Definition;
-}
-
-export type Shortcut = NonNullable<Definition["shortcuts"]>[string] & { readonly name: string };
-
-/** Durations are null without a comparable run. */
-export interface ClusterTiming {
-  readonly shortcuts: readonly Shortcut[];
-  /** Without shortcuts, and with all of them. */
-  readonly fullMs: number | null;
-  readonly shortestMs: number | null;
-  /** What follows its stop: the clusters that it needs, with their shortcuts, and the power-off. */
-  readonly afterMs: number | null;
-  /** The longest chain of stops through this cluster, without shortcuts. */
-  readonly chainMs: number | null;
 }
 
 interface StopEstimate {
@@ -168,16 +155,6 @@ const add = (...spans: (number | null | undefined)[]): number | null =>
 
 const findLongest = (spans: (number | null)[]): number | null =>
   spans.every((ms) => ms !== null) ? Math.max(0, ...spans) : null;
-
-export interface Forecast {
-  readonly withinMs: number;
-  readonly verdict: "fits" | "does-not-fit" | "unknown";
-  readonly expectedMs: number | null;
-  readonly sentence: string;
-  /** One that is not `taken` is taken if the cluster's turn shows that it is needed. */
-  readonly shortcuts: { cluster: string; name: string; cost: string; taken: boolean }[];
-  readonly held: { cluster: string; reason: string }[];
-}
 
 /** `overrides`: whether a cluster's plan passes only because this rule is overridden. */
 export function forecastStop(

@@ -5,6 +5,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import { readPauseRule } from "../../cluster/run/model/pause-reasons.ts";
+import { awaitWithin } from "../../runtime/await-within.ts";
 import type { OrderStep } from "../../store/jobs/order.ts";
 import type { OrderEventBody } from "../../store/jobs/order-events.ts";
 import type { Obstacle } from "../../store/jobs/steps.ts";
@@ -118,13 +119,3 @@ export const refuse = (rule: string, message: string, passesWhen: string): Refus
   passesWhen,
   override: null,
 });
-
-/** Null if the work takes longer. It goes on. */
-export async function awaitWithin<T>(work: Promise<T>, ms: number, clock: Pick<Clock, "sleep">): Promise<T | null> {
-  const ended = new AbortController();
-  try {
-    return await Promise.race([work, clock.sleep(ms, ended.signal).then(() => null)]);
-  } finally {
-    ended.abort();
-  }
-}

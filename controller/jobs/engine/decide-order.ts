@@ -3,13 +3,19 @@
  * Recovery after a crash is folding the logs and calling this; there is no other recovery code.
  */
 
+import { leavesDown } from "../../../shared/verbs.ts";
 import { REVERIFY_GAP_MS } from "../../cluster/run/decide/reverify.ts";
 import { isResting } from "../../store/jobs/occupancy.ts";
-import type { Order, OrderStep } from "../../store/jobs/order.ts";
-import { beganAfterResume, evolveOrder, INTERRUPTED_RULE, isRun, listOpenCommands } from "../../store/jobs/order.ts";
+import {
+  beganAfterResume,
+  evolveOrder,
+  INTERRUPTED_RULE,
+  isRun,
+  listOpenCommands,
+  type Order,
+  type OrderStep,
+} from "../../store/jobs/order.ts";
 import { FAILED_STEP_RULE, nameStep } from "../../store/jobs/order-events.ts";
-import { judgesHostPower } from "../../store/jobs/results.ts";
-import type { Obstacle } from "../../store/jobs/steps.ts";
 import {
   describeWait,
   endOrder,
@@ -20,11 +26,10 @@ import {
   mayStillBoot,
   nameSubject,
   nameWork,
+  type Obstacle,
   withdrawCommand,
 } from "../../store/jobs/steps.ts";
-import type { Decide, OrderEffect, Situation } from "./policy.ts";
-import { append } from "./policy.ts";
-import { selectPolicy } from "./select-policy.ts";
+import { append, type Decide, type OrderEffect, type PolicyKind, type Situation, selectPolicy } from "./policy.ts";
 
 export interface OrderDecision {
   readonly sentence: string;
@@ -32,14 +37,18 @@ export interface OrderDecision {
 }
 
 /** The decisions of one turn. Each is made on what those before it have written. */
-export const listDecisions = (order: Order): readonly Decide[] => [
+export const listDecisions = (kinds: readonly PolicyKind[], order: Order): readonly Decide[] => [
   decideOverdue,
-  ...selectPolicy(order).decisions,
-  (current, { isBeginning }) => decideOrder(current, (step) => isBeginning({ id: order.id, step })).effects,
+  ...selectPolicy(kinds, order).decisions,
+  (current, { isBeginning }) => decideOrder(kinds, current, (step) => isBeginning({ id: order.id, step })).effects,
 ];
 
 /** `isBeginning`: whether a step is being checked and planned, which is not in the journal. */
-export function decideOrder(order: Order, isBeginning: (step: number) => boolean = () => false): OrderDecision {
+export function decideOrder(
+  kinds: readonly PolicyKind[],
+  order: Order,
+  isBeginning: (step: number) => boolean = () => false,
+): OrderDecision {
   const { life } = order;
   if (life.is === "ended") return { sentence: life.verdict, effects: [] };
   const open = listInState(order, "open").map(nameWork).join(", ");
@@ -49,7 +58,7 @@ export function decideOrder(order: Order, isBeginning: (step: number) => boolean
     const rest = open && ` Still running: ${open}.`;
     return { sentence: `Paused: ${life.reason}. No further cluster is touched.${rest}`, effects: [] };
   }
-  const policy = selectPolicy(order);
+  const policy = selectPolicy(kinds, order);
   const ahead = listInState(order, "ahead");
   const [broken] = listInState(order, "broken");
   if (broken && !policy.persists && ahead.length > 0) return holdAfterFailure(order, broken, ahead);
@@ -72,23 +81,28 @@ export function decideOrder(order: Order, isBeginning: (step: number) => boolean
 }
 
 /** After a step could not begin, or its command is overdue. */
-export function decideObstacle(order: Order, index: number, obstacle: Obstacle): OrderEffect[] {
+export function decideObstacle(
+  kinds: readonly PolicyKind[],
+  order: Order,
+  index: number,
+  obstacle: Obstacle,
+): OrderEffect[] {
   const step = order.steps[index];
   if (order.life.is !== "running" || !step || step.state === "skipped") return [];
   // Other work came first while the order rested: the next turn says so.
   if (obstacle.rule === "run-open" && isResting(order, step.kind === "run" ? step.cluster : "")) return [];
-  return [append(selectPolicy(order).block(order, step, obstacle))];
+  return [append(selectPolicy(kinds, order).block(order, step, obstacle))];
 }
 
-function decideOverdue(order: Order, { wallMs, countWatchedMs }: Situation): OrderEffect[] {
+function decideOverdue(order: Order, { kinds, wallMs, countWatchedMs }: Situation): OrderEffect[] {
   const command = listOpenCommands(order).find(
     (one) => !mayStillBoot(one, countWatchedMs(one)) && wallMs > findTimeLimit(order, one),
   );
-  return command ? decideObstacle(order, command.step, explainOverdue(command)) : [];
+  return command ? decideObstacle(kinds, order, command.step, explainOverdue(command)) : [];
 }
 
 /** What a new leader does first: an order that had no leader for long does not simply go on. */
-export function decideTakeover(order: Order, { wallMs, findOpenRun }: Situation): OrderEffect[] {
+export function decideTakeover(order: Order, { kinds, wallMs, findOpenRun }: Situation): OrderEffect[] {
   const commands = listOpenCommands(order);
   const withdrawals = commands.filter(({ last }) => last).map(withdrawCommand);
   const withdrawn = withdrawals.map(append);
@@ -108,7 +122,7 @@ export function decideTakeover(order: Order, { wallMs, findOpenRun }: Situation)
     gapMs < 0
       ? "the clock ran backwards since its last event, so it is unknown how long no controller was active"
       : `no controller was active: ${Math.round(gapMs / 60_000)} min have passed since its last event`;
-  return [...withdrawn, ...selectPolicy(order).answerGap(settled, reason).map(append)];
+  return [...withdrawn, ...selectPolicy(kinds, order).answerGap(settled, reason).map(append)];
 }
 
 /** No other step begins until a person has decided. */
@@ -132,7 +146,7 @@ const end = (order: Order, how: "done" | "failed" | "aborted", verdict: string):
 });
 
 function conclude(order: Order, how: "done" | "failed", verdict: string): OrderDecision {
-  if (!judgesHostPower(order)) return end(order, how, verdict);
+  if (!leavesDown(order.verb)) return end(order, how, verdict);
   return {
     sentence: "Checking what else runs on each host.",
     effects: [{ do: "conclude", event: endOrder(order, how, verdict) }],

@@ -1,28 +1,32 @@
 /** How long an order takes: its steps, each by its own history, played through as the order would begin them. Pure. */
 
+import { isHostAction, isQuestion } from "../../../shared/config/patching.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { takesDown } from "../../cluster/plan/checks/stop-checks.ts";
 import { isRollHalf } from "../../cluster/plan/drain/roll-halves.ts";
 import { isOwnPhase, issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan } from "../../cluster/plan/plan-types.ts";
 import { findMoment } from "../../cluster/plan/tasks/task-phases.ts";
-import type { Estimate, FindTime, TimedPhase, Timing } from "../../cluster/run/earlier/estimate-run.ts";
 import {
+  type Estimate,
+  type FindTime,
   findOutage,
   readHistory,
   subtractSpent,
   sumTimings,
+  type TimedPhase,
+  type Timing,
   timePhases,
 } from "../../cluster/run/earlier/estimate-run.ts";
 import { nameWholeRun } from "../../cluster/run/earlier/phase-times.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { median } from "../../cluster/run/earlier/typical-duration.ts";
-import type { Order, OrderStep, RunStep } from "../../store/jobs/order.ts";
-import { isRun, listUnits, readSteps } from "../../store/jobs/order.ts";
+import { isRun, listUnits, type Order, type OrderStep, type RunStep, readSteps } from "../../store/jobs/order.ts";
 import { measureStepTimes, type PastOrders, readStepHistory } from "../../store/jobs/past-orders.ts";
 import { isSettled } from "../../store/jobs/steps.ts";
+import type { JobKind } from "./kind.ts";
+import type { PlannedOrder } from "./planned-order.ts";
 import { scheduleSteps } from "./schedule-steps.ts";
-import type { PlannedOrder } from "./scope.ts";
 
 export interface OrderHistory {
   readonly past: PastOrders;
@@ -37,7 +41,12 @@ interface TimedStep extends Timing {
 }
 
 /** Adds the estimate, and to each step its share of it. The id stays. */
-export function estimateOrder(planned: PlannedOrder, options: Order["options"], history: OrderHistory): PlannedOrder {
+export function estimateOrder(
+  kind: JobKind,
+  planned: PlannedOrder,
+  options: Order["options"],
+  history: OrderHistory,
+): PlannedOrder {
   if (planned.plans.some(({ mode }) => mode)) return planned;
   const steps = readSteps(planned.steps);
   const findStepTime = readStepHistory(history.past, listUnits(steps));
@@ -53,7 +62,8 @@ export function estimateOrder(planned: PlannedOrder, options: Order["options"], 
     return { ms: ms ?? 0, unmeasured: ms === null ? [nameCommand(step)] : [] };
   });
   const { beginsMs, totalMs } = scheduleSteps(
-    { verb: planned.verb, options, steps },
+    kind,
+    { options, steps },
     timed.map(({ ms }) => ms),
   );
   const findMoments = (own: readonly RunStep[], key: "fromMs" | "untilMs"): number[] =>
@@ -75,7 +85,7 @@ export function estimateOrder(planned: PlannedOrder, options: Order["options"], 
 }
 
 const nameCommand = ({ verb }: OrderStep): string =>
-  verb === "has-updates" || verb === "reboot-needed" ? `the check ${verb}` : `the ${verb}`;
+  isHostAction(verb) && isQuestion(verb) ? `the check ${verb}` : `the ${verb}`;
 
 const delay = ({ ms, unmeasured, fromMs = null, untilMs = null }: TimedStep, byMs: number): TimedStep => ({
   ms: ms + byMs,
@@ -164,6 +174,7 @@ function timeHalf(plan: Plan, { verb, nodes = [] }: RunStep, timed: readonly Tim
  * `findRunLeft`: the time left of an open run.
  */
 export function estimateOrderLeft(
+  kind: JobKind,
   order: Order,
   wallMs: number,
   findRunLeft: (step: RunStep) => number | null,
@@ -172,7 +183,7 @@ export function estimateOrderLeft(
     return null;
   const nameKind = (step: OrderStep): string => (isRun(step) ? `${step.verb} ${step.cluster}` : step.verb);
   const finished = Map.groupBy(measureStepTimes(order), ({ step }) => nameKind(step));
-  const soFar = new Map([...finished].map(([kind, own]) => [kind, median(own.map(({ ms }) => ms))]));
+  const soFar = new Map([...finished].map(([name, own]) => [name, median(own.map(({ ms }) => ms))]));
   const durations = order.steps.map((step) => {
     if (isSettled(step)) return 0;
     const seenMs = soFar.get(nameKind(step));
@@ -183,5 +194,5 @@ export function estimateOrderLeft(
     const byStep = usualMs === null ? null : subtractSpent(usualMs, wallMs - step.work.startedAtMs);
     return (isRun(step) ? findRunLeft(step) : null) ?? byStep;
   });
-  return durations.every((ms) => ms !== null) ? scheduleSteps(order, durations).totalMs : null;
+  return durations.every((ms) => ms !== null) ? scheduleSteps(kind, order, durations).totalMs : null;
 }

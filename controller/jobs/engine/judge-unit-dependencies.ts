@@ -2,7 +2,7 @@
 import { refuseDependentUnits } from "../../cluster/plan/checks/dependent-units.ts";
 import type { UnitDependency } from "../../cluster/plan/plan-types.ts";
 import type { PlannedStep } from "../../store/jobs/order-events.ts";
-import type { PlannedOrder } from "./scope.ts";
+import type { PlannedOrder } from "./planned-order.ts";
 
 export function judgeUnitDependencies(planned: PlannedOrder, overrides: readonly string[]): PlannedOrder {
   if (planned.plans.every(({ unitDependencies }) => !unitDependencies)) return planned;

@@ -5,18 +5,14 @@ import { memoizeLast } from "../../../shared/memoize-last.ts";
 import type { OfOrder } from "../../cluster/run/model/run-events.ts";
 import type { ExecutorRegistry } from "../../runtime/execution/executor-registry.ts";
 import type { EventStore } from "../../store/event-store.ts";
-import type { Order } from "../../store/jobs/order.ts";
-import { listClusters, listOpenCommands } from "../../store/jobs/order.ts";
+import { listClusters, listOpenCommands, type Order } from "../../store/jobs/order.ts";
 import type { OrderEventBody } from "../../store/jobs/order-events.ts";
 import { addPowerVerdict, type OrderEnd } from "../../store/jobs/results.ts";
-import type { Attempt, AttemptClocks } from "./begin-step.ts";
-import { beginStep } from "./begin-step.ts";
+import { type Attempt, type AttemptClocks, beginStep } from "./begin-step.ts";
 import { decideObstacle, decideTakeover, listDecisions } from "./decide-order.ts";
 import type { OrderRegistry } from "./order-registry.ts";
-import type { OperatorOrderRequest } from "./order-request.ts";
-import { validateOrderRequest } from "./order-request.ts";
-import type { Decide } from "./policy.ts";
-import { selectPolicy } from "./select-policy.ts";
+import { type OperatorOrderRequest, validateOrderRequest } from "./order-request.ts";
+import { type Decide, type PolicyKind, selectPolicy } from "./policy.ts";
 import type { StepRunner } from "./step-runner.ts";
 
 /** A command that was not sent this soon after its checks is settled, and checked again. */
@@ -24,6 +20,7 @@ const SEND_WITHIN_MS = 10_000;
 
 export interface OrderExecutorDependencies extends AttemptClocks {
   readonly store: Pick<EventStore, "write" | "state">;
+  readonly kinds: readonly PolicyKind[];
   readonly orderRegistry: OrderRegistry;
   readonly executors: Pick<ExecutorRegistry, "of">;
   readonly steps: Pick<StepRunner, "attempt" | "follow" | "close">;
@@ -76,7 +73,7 @@ export class OrderExecutor {
       for (const order of this.#orders.openOrders) {
         if (!this.#dependencies.mayIssue() || this.#reread(order).life.is === "ended") continue;
         this.#followCommands(order);
-        for (const decide of listDecisions(order)) await this.#carryOut(order, decide);
+        for (const decide of listDecisions(this.#dependencies.kinds, order)) await this.#carryOut(order, decide);
       }
     }).catch((err: unknown) => this.#dependencies.log.error({ err }, "cannot continue open work"));
   }
@@ -133,12 +130,12 @@ export class OrderExecutor {
   }
 
   async #answer(order: Order, request: OperatorOrderRequest): Promise<void> {
-    const event = validateOrderRequest(this.#reread(order), request);
+    const event = validateOrderRequest(this.#dependencies.kinds, this.#reread(order), request);
     if (event) await this.write(order.id, event);
   }
 
   #begin(order: Order, index: number): void {
-    const { mayIssue, signal, log, announce } = this.#dependencies;
+    const { kinds, mayIssue, signal, log, announce } = this.#dependencies;
     const [step, of] = [order.steps[index], { id: order.id, step: index }];
     if (!step || this.isBeginning(of)) return;
     this.#beginning.set(keyOf(of), "");
@@ -147,7 +144,7 @@ export class OrderExecutor {
       this.#inTurn(async () => {
         if (isWanted() && mayIssue()) await this.write(order.id, { type: "order-waiting", step: index, reason });
       });
-    beginStep(this.#dependencies, selectPolicy(order), step, {
+    beginStep(this.#dependencies, selectPolicy(kinds, order), step, {
       step: index,
       causes: this.#causesOf(order.units),
       attempt: () => this.#attempt(order, of),
@@ -157,7 +154,7 @@ export class OrderExecutor {
       .then(async (obstacle) => {
         // A stopping controller cannot probe any more, which says nothing about the step. A new hold is for the next turn to record.
         if (!obstacle || signal.aborted || this.#orders.findHold(of) !== null) return;
-        await this.#inTurn(() => this.#carryOut(order, (current) => decideObstacle(current, index, obstacle)));
+        await this.#inTurn(() => this.#carryOut(order, (current) => decideObstacle(kinds, current, index, obstacle)));
       })
       .catch((err: unknown) => log.error({ order: order.id, err }, "cannot begin a step"))
       .finally(() => {
@@ -192,7 +189,7 @@ export class OrderExecutor {
         this.turn();
       });
     for (const command of listOpenCommands(this.#reread(order)))
-      steps.follow(command, () => mayIssue() && maySend(command.step), record);
+      steps.follow(order, command, () => mayIssue() && maySend(command.step), record);
   }
 
   /** An order that is forgotten has ended, whatever was last seen of it. */

@@ -1,20 +1,15 @@
 /** The history of an order for people: its log, and the timeline of where its time went. Pure. */
 
 import { formatOptions } from "../../../shared/advice/format-request.ts";
-import type { Span, TimeKind } from "../../../shared/timeline/spans.ts";
-import { appendSpan, TIME_KINDS } from "../../../shared/timeline/spans.ts";
+import { appendSpan, type Span, TIME_KINDS, type TimeKind } from "../../../shared/timeline/spans.ts";
+import { changesHosts } from "../../../shared/verbs.ts";
 import { readRequestOptions } from "../../cluster/plan/repeat-request.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
-import { compareNewestFirst } from "../../cluster/run/earlier/run-outline.ts";
+import { compareNewestFirst, type RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { commandEntry } from "../../cluster/run/log/command-entry.ts";
-import type { LogEntry } from "../../cluster/run/log/log-entry.ts";
-import { approvedEntry, because } from "../../cluster/run/log/log-entry.ts";
-import type { Timeline } from "../../cluster/run/log/timeline.ts";
-import { KIND_BY_OUTCOME } from "../../cluster/run/log/timeline.ts";
-import type { Order, OrderStep } from "../../store/jobs/order.ts";
-import { listRuns } from "../../store/jobs/order.ts";
-import type { OrderEvent } from "../../store/jobs/order-events.ts";
-import { FAILED_STEP_RULE, nameStep } from "../../store/jobs/order-events.ts";
+import { approvedEntry, because, type LogEntry } from "../../cluster/run/log/log-entry.ts";
+import { KIND_BY_OUTCOME, type Timeline } from "../../cluster/run/log/timeline.ts";
+import { listRuns, type Order, type OrderStep } from "../../store/jobs/order.ts";
+import { FAILED_STEP_RULE, nameStep, type OrderEvent } from "../../store/jobs/order-events.ts";
 
 /** Operator requests, commands on hosts, and when each run began and ended. Each run has a log of its own. */
 export const buildOrderLog = (order: Order, events: readonly OrderEvent[]): LogEntry[] =>
@@ -71,7 +66,7 @@ function describeEvent(
       const { who, reason, ticket } = event;
       const { text, ...approved } = approvedEntry(event.approval);
       const asked = steps
-        .filter(({ verb }) => event.verb !== "patch" || verb === "patch")
+        .filter((one) => !changesHosts(event.verb) || one.verb === event.verb)
         .map(nameStep)
         .join(", ");
       // The steps name the hosts.

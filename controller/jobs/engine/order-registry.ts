@@ -7,34 +7,41 @@ import type { Verb } from "../../../shared/verbs.ts";
 import type { FleetIdentity } from "../../access/fleet-identity.ts";
 import { rightsOfActor } from "../../access/members.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
-import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
-import { latestObservations } from "../../cluster/observations/observation-store.ts";
+import { latestObservations, type ObservationStore } from "../../cluster/observations/observation-store.ts";
 import { readStateForStop } from "../../cluster/plan/node-states.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import type { OfOrder } from "../../cluster/run/model/run-events.ts";
 import { numberNext } from "../../journal/chain.ts";
 import type { Journal } from "../../journal/journal-api.ts";
-import type { RunRegistry } from "../../runtime/run-registry.ts";
-import { findOpenRun } from "../../runtime/run-registry.ts";
+import { findOpenRun, type RunRegistry } from "../../runtime/run-registry.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { findChangeSinceTry } from "../../store/desired-state/boot-record.ts";
 import { listHeldBy, selectStartable } from "../../store/desired-state/wanted-record.ts";
-import type { OpenWork, Wanting } from "../../store/jobs/occupancy.ts";
-import { findOrderRefusal, findRefusal, findUndoRefusal } from "../../store/jobs/occupancy.ts";
-import type { HostCommand, Order } from "../../store/jobs/order.ts";
-import { evolveOrder, isPower, isWanted, listRuns, recordRun } from "../../store/jobs/order.ts";
-import type { OrderEvent } from "../../store/jobs/order-events.ts";
-import { isOrderId, ORDER } from "../../store/jobs/order-events.ts";
-import type { StoredOrders } from "../../store/jobs/order-projection.ts";
-import { findOrder } from "../../store/jobs/order-projection.ts";
+import {
+  findOrderRefusal,
+  findRefusal,
+  findUndoRefusal,
+  type OpenWork,
+  type Wanting,
+} from "../../store/jobs/occupancy.ts";
+import {
+  evolveOrder,
+  type HostCommand,
+  isPower,
+  isWanted,
+  listRuns,
+  type Order,
+  recordRun,
+} from "../../store/jobs/order.ts";
+import { isOrderId, ORDER, type OrderEvent } from "../../store/jobs/order-events.ts";
+import { findOrder, type StoredOrders } from "../../store/jobs/order-projection.ts";
 import { listSwitches, readOrderNumber, traceHost } from "../../store/jobs/past-orders.ts";
 import { isKnown } from "../../store/known-events.ts";
-import type { StoredState } from "../../store/projection.ts";
-import { readWanted } from "../../store/projection.ts";
-import type { Situation } from "./policy.ts";
-import { selectPolicy } from "./select-policy.ts";
+import { readWanted, type StoredState } from "../../store/projection.ts";
+import { type PolicyKind, type Situation, selectPolicy } from "./policy.ts";
 
 export interface OrderRegistryDependencies {
+  readonly kinds: readonly PolicyKind[];
   readonly store: { readonly state: StoredState };
   readonly journal: Pick<Journal, "readForDisplay" | "peek">;
   readonly runs: Pick<RunRegistry, "readOfOrder" | "last">;
@@ -124,8 +131,9 @@ export class OrderRegistry implements OpenWork {
   ];
 
   readSituation(isBeginning: Situation["isBeginning"] = () => false): Situation {
-    const { store, clusters, observations, clock, fleet } = this.#dependencies;
+    const { kinds, store, clusters, observations, clock, fleet } = this.#dependencies;
     return {
+      kinds,
       wallMs: clock.wall(),
       countWatchedMs: (command) => {
         const sinceMs = this.#watchedSinceMs.get(command) ?? clock.now();
@@ -192,7 +200,7 @@ export class OrderRegistry implements OpenWork {
   /** Why the step must not begin now, such as a window that has closed; null if it may. */
   findHold({ id, step }: OfOrder): string | null {
     const order = this.find(id);
-    return order ? selectPolicy(order).findHold(order, step, this.readSituation()) : null;
+    return order ? selectPolicy(this.#dependencies.kinds, order).findHold(order, step, this.readSituation()) : null;
   }
 
   /** Right before a run is journalled, because planning takes time. Throws wrong-run-state. */

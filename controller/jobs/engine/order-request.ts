@@ -1,11 +1,10 @@
 /** Validates what operators ask of an order, and returns the event to record. Pure. */
 
 import { MusterError } from "../../../shared/errors.ts";
-import type { Order, OrderStep } from "../../store/jobs/order.ts";
-import { isPower, pickSteps } from "../../store/jobs/order.ts";
+import { isPower, type Order, type OrderStep, pickSteps } from "../../store/jobs/order.ts";
 import type { OrderEventBody, OrderPauseRule } from "../../store/jobs/order-events.ts";
 import { endOrder, listInState, mayCutPower, nameSubject } from "../../store/jobs/steps.ts";
-import { selectPolicy } from "./select-policy.ts";
+import { type PolicyKind, selectPolicy } from "./policy.ts";
 
 export type OperatorOrderRequest =
   /** `rule`: Muster itself pauses the order. */
@@ -16,7 +15,11 @@ export type OperatorOrderRequest =
   | { readonly do: "abort"; readonly who: string; readonly reason: string };
 
 /** Null if there is nothing to do. Throws wrong-run-state, not-found. */
-export function validateOrderRequest(order: Order, request: OperatorOrderRequest): OrderEventBody | null {
+export function validateOrderRequest(
+  kinds: readonly PolicyKind[],
+  order: Order,
+  request: OperatorOrderRequest,
+): OrderEventBody | null {
   const { id, life, steps } = order;
   const { who } = request;
   if (life.is === "ended") throw new MusterError("wrong-run-state", `${id} has ended: ${life.how}`);
@@ -42,13 +45,13 @@ export function validateOrderRequest(order: Order, request: OperatorOrderRequest
           "wrong-run-state",
           `${id} has no failed step of ${request.cluster}; see: muster why ${id}`,
         );
-      return validateOrderRequest(order, { do: "resume", who });
+      return validateOrderRequest(kinds, order, { do: "resume", who });
     }
     case "skip":
       return {
         type: "order-skipped",
         who,
-        ...selectPolicy(order).skip(order, request.cluster),
+        ...selectPolicy(kinds, order).skip(order, request.cluster),
         reason: request.reason,
       };
     case "hard-off": {
@@ -63,7 +66,7 @@ export function validateOrderRequest(order: Order, request: OperatorOrderRequest
     }
     case "abort": {
       const reason = request.reason === "" ? "" : ` (${request.reason})`;
-      return endOrder(order, "aborted", `Aborted by ${who}${reason}${selectPolicy(order).describeAbort(order)}`);
+      return endOrder(order, "aborted", `Aborted by ${who}${reason}${selectPolicy(kinds, order).describeAbort(order)}`);
     }
   }
 }

@@ -10,14 +10,12 @@ import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import type { OfOrder } from "../../cluster/run/model/run-events.ts";
 import type { OperatorRequest } from "../../cluster/run/operator-request.ts";
 import type { OpenWork } from "../../store/jobs/occupancy.ts";
-import type { HostCommand, Order, OrderStep } from "../../store/jobs/order.ts";
-import { isRun } from "../../store/jobs/order.ts";
-import type { OrderEventBody, OrderPauseRule } from "../../store/jobs/order-events.ts";
-import { nameStep } from "../../store/jobs/order-events.ts";
+import { type HostCommand, isRun, type Order, type OrderStep } from "../../store/jobs/order.ts";
+import { nameStep, type OrderEventBody, type OrderPauseRule } from "../../store/jobs/order-events.ts";
 import type { PastOrders } from "../../store/jobs/past-orders.ts";
 import type { OrderEnd } from "../../store/jobs/results.ts";
-import type { Obstacle } from "../../store/jobs/steps.ts";
-import { endOrder, isSettled, listInState, nameSubject, nameWork } from "../../store/jobs/steps.ts";
+import { getKind, type ScopedKind } from "../../store/jobs/scope.ts";
+import { endOrder, isSettled, listInState, nameSubject, nameWork, type Obstacle } from "../../store/jobs/steps.ts";
 
 export type OrderEffect =
   | { readonly do: "append"; readonly event: OrderEventBody }
@@ -37,6 +35,7 @@ export const append = (event: OrderEventBody): OrderEffect => ({ do: "append", e
 
 /** All that a decision reads beside its order, at one moment. */
 export interface Situation extends OpenWork {
+  readonly kinds: readonly PolicyKind[];
   readonly wallMs: number;
   /** For how long this controller has waited for the command, by its monotonic clock. */
   readonly countWatchedMs: (command: HostCommand) => number;
@@ -87,6 +86,13 @@ export interface Policy {
   /** Once no step is left. */
   readonly conclude: (order: Order) => readonly [how: "done" | "failed", verdict: string];
 }
+
+export interface PolicyKind extends ScopedKind {
+  readonly selectPolicy: (order: Order) => Policy;
+}
+
+export const selectPolicy = (kinds: readonly PolicyKind[], order: Order): Policy =>
+  getKind(kinds, order).selectPolicy(order);
 
 /** A late observation can refuse a plan too, so a refused step is planned again before a person is asked. */
 const MOST_TRIES = 3;

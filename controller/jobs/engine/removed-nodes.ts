@@ -5,9 +5,9 @@ import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import { listTaskNodes } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { type CommandStep, isRun, type Order, type RunStep } from "../../store/jobs/order.ts";
-import type { OrderContext } from "../hosts/inspect-hosts.ts";
+import { listLeftOut } from "../../store/jobs/order-tasks.ts";
 import { refuse } from "./begin-step.ts";
-import { listLeftOut } from "./order-tasks.ts";
+import type { OrderContext } from "./kind.ts";
 
 /** No probe reaches such a node, and it may run again. */
 export function refuseUncheckedHost(context: OrderContext, order: Order, step: CommandStep): Refusal[] {

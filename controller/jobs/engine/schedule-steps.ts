@@ -1,7 +1,7 @@
 /** When each step of an order would begin, if each took a given time: by what it waits for, and by how many hosts may go at once. Pure. */
 
 import type { Order, OrderStep } from "../../store/jobs/order.ts";
-import { countUnitsAtOnce } from "../patch/policy.ts";
+import type { JobKind } from "./kind.ts";
 
 interface Schedule {
   readonly beginsMs: readonly number[];
@@ -9,14 +9,15 @@ interface Schedule {
 }
 
 export function scheduleSteps(
-  order: Pick<Order, "verb" | "options" | "steps">,
+  kind: Pick<JobKind, "countUnitsAtOnce">,
+  order: Pick<Order, "options" | "steps">,
   durations: readonly number[],
 ): Schedule {
   const { steps } = order;
   const awaited = steps.map(({ after }) => after.length);
   const followers = steps.map((): OrderStep[] => []);
   for (const step of steps) for (const index of step.after) followers[index]?.push(step);
-  const units = trackUnits(order);
+  const units = trackUnits(kind, order);
   const beginsMs = steps.map(() => 0);
   const findEnd = ({ index }: OrderStep): number => (beginsMs[index] ?? 0) + (durations[index] ?? 0);
   const running: OrderStep[] = [];
@@ -46,8 +47,10 @@ export function scheduleSteps(
   }
 }
 
-/** Only a patch limits its units. */
-function trackUnits({ verb, options, steps }: Pick<Order, "verb" | "options" | "steps">): {
+function trackUnits(
+  { countUnitsAtOnce }: Pick<JobKind, "countUnitsAtOnce">,
+  { options, steps }: Pick<Order, "options" | "steps">,
+): {
   readonly admit: (step: OrderStep) => boolean;
   readonly finish: (step: OrderStep) => void;
 } {
@@ -56,8 +59,9 @@ function trackUnits({ verb, options, steps }: Pick<Order, "verb" | "options" | "
   const active = new Set<OrderStep["unit"]>();
   return {
     admit: ({ unit }) => {
-      if (verb !== "patch" || active.has(unit)) return true;
-      if (active.size >= countUnitsAtOnce(options, [unit, ...active], solitary)) return false;
+      if (!countUnitsAtOnce || active.has(unit)) return true;
+      const hasSolitary = [unit, ...active].some((one) => solitary.has(one));
+      if (active.size >= countUnitsAtOnce(options, hasSolitary)) return false;
       active.add(unit);
       return true;
     },

@@ -2,20 +2,15 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
-import type { CommandDelivery } from "../../runtime/agents/command-delivery.ts";
 import { sendCommand } from "../../runtime/agents/command-delivery.ts";
-import type { PowerSetup } from "../../runtime/agents/power-devices.ts";
 import type { RunStarter } from "../../runtime/execution/run-starter.ts";
 import { mayCloseOrder } from "../../store/jobs/occupancy.ts";
-import type { HostCommand, Order } from "../../store/jobs/order.ts";
-import { findCommand, listOpenCommands } from "../../store/jobs/order.ts";
+import { findCommand, type HostCommand, listOpenCommands, type Order } from "../../store/jobs/order.ts";
 import type { OrderEventBody } from "../../store/jobs/order-events.ts";
-import type { OrderContext } from "../hosts/inspect-hosts.ts";
-import { attemptCommand, followHostCommand } from "../patch/command-step.ts";
-import { attemptPowerOff, attemptPowerOn, followPowerOff, followPowerOn, holdCommand } from "../power/power-step.ts";
+import { getKind, switchesPower } from "../../store/jobs/scope.ts";
 import type { Attempt } from "./begin-step.ts";
+import type { HostStepHandler, OrderContext } from "./kind.ts";
 import { attemptRun } from "./run-step.ts";
-import { switchesPower } from "./scope.ts";
 
 /** Lets those who watch an order receive its end before the controller's host goes down. */
 const LAST_DELAY_MS = 1_000;
@@ -34,8 +29,6 @@ interface StepRunnerDependencies extends OrderContext {
 export class StepRunner {
   readonly #dependencies: StepRunnerDependencies;
   readonly #following = new Map<string, { readonly over: AbortController; readonly sendByMs: number }>();
-  /** Resolves when the next host may be switched on. */
-  #switching: Promise<unknown> = Promise.resolve();
 
   constructor(dependencies: StepRunnerDependencies) {
     this.#dependencies = dependencies;
@@ -47,34 +40,31 @@ export class StepRunner {
     const step = order.steps[index];
     if (!step) throw new TypeError(`${order.id} has no step ${index}`);
     if (step.kind === "run") return attemptRun(context, context.starter, order, step);
-    if (step.kind === "command") return attemptCommand(context, order, step);
-    return step.verb === "power-off"
-      ? attemptPowerOff(context, order, step)
-      : this.#stagger(attemptPowerOn(context, order, step));
+    return this.#findHandler(order).attempt(context, order, step);
   }
 
-  /** Hosts are checked together, and switched on in the order of their steps. */
-  #stagger(checking: Promise<Attempt>): Promise<Attempt> {
-    const { clock, power, signal } = this.#dependencies;
-    const attempt = Promise.allSettled([checking, this.#switching]).then(() => checking);
-    this.#switching = attempt
-      .then(({ event }) =>
-        event && "action" in event && event.action === "power-on" ? clock.sleep(power.staggerMs, signal) : undefined,
-      )
-      .catch(() => undefined);
-    return attempt;
+  #findHandler(order: Order): HostStepHandler {
+    const { hostSteps } = getKind(this.#dependencies.kinds, order);
+    if (!hostSteps) throw new TypeError(`the kind of ${order.id} has no steps on hosts`);
+    return hostSteps;
   }
 
   /** Does nothing if the command is followed already. After a failure, the next call begins again. */
-  follow(command: HostCommand, maySend: () => boolean, record: (end: OrderEventBody) => Promise<void>): void {
-    const { agents, technical: clock, log, onLost, power } = this.#dependencies;
+  follow(
+    order: Order,
+    command: HostCommand,
+    maySend: () => boolean,
+    record: (end: OrderEventBody) => Promise<void>,
+  ): void {
+    const { agents, technical: clock, log, onLost } = this.#dependencies;
     const { id, host } = command;
     if (this.#following.has(id)) return;
     const over = new AbortController();
     this.#following.set(id, { over, sendByMs: clock.now() + (maySend() ? LAST_WITHIN_MS : 0) });
     const signal = AbortSignal.any([over.signal, this.#dependencies.signal]);
     const delivery = { agents, host, id, signal, clock, onAway: () => undefined };
-    followCommand(delivery, power, command, maySend)
+    this.#findHandler(order)
+      .follow(this.#dependencies, delivery, command, maySend)
       .then((end) => end && record(end))
       .catch((err: unknown) => {
         if (err instanceof MusterError && (err.code === "stale-epoch" || err.code === "other-journal")) onLost(err);
@@ -119,17 +109,4 @@ export class StepRunner {
     );
     log.warn({ cmd: id, host, ...outcome }, "power-off of a host that Muster depends on");
   }
-}
-
-function followCommand(
-  delivery: CommandDelivery,
-  { devices }: PowerSetup,
-  command: HostCommand,
-  maySend: () => boolean,
-) {
-  const { action, last } = command;
-  if (last) return holdCommand(delivery, command, maySend);
-  if (action === "power-off" || action === "hard-off") return followPowerOff(delivery, devices, command, maySend);
-  if (action === "power-on" || action === "await-agent") return followPowerOn(delivery, devices, command, maySend);
-  return followHostCommand(delivery, command, maySend);
 }

@@ -7,29 +7,43 @@ import { hash } from "node:crypto";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { isDisruptive } from "../../../shared/order-need.ts";
-import { isVerbAmong, type Verb } from "../../../shared/verbs.ts";
+import {
+  changesHosts,
+  isVerbAmong,
+  leavesUp,
+  restartsClusters,
+  takesClusters,
+  type Verb,
+} from "../../../shared/verbs.ts";
 import { findLostRights, RIGHTS_LOST } from "../../cluster/approvals/lost-rights.ts";
 import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { sumSoaks } from "../../cluster/plan/rollout/soak-phases.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { typicalDuration } from "../../cluster/run/earlier/typical-duration.ts";
-import type { WindowVerdict } from "../../cluster/windows/window-rule.ts";
 import {
   assumeDuration,
   judgeWindow,
   refuseByWindow,
   UNMEASURED_MS,
   WINDOW_RULE,
+  type WindowVerdict,
 } from "../../cluster/windows/window-rule.ts";
+import { hasRisen, nameLeftOutKey, RUNNING } from "../../store/jobs/left-out-nodes.ts";
 import { findOrderRefusal, hasBegun, isUnderWay, waitsForWindows } from "../../store/jobs/occupancy.ts";
-import type { Order, OrderStep, Unit } from "../../store/jobs/order.ts";
-import { beganAfterResume, listUnits, pickSteps, readSteps } from "../../store/jobs/order.ts";
+import {
+  beganAfterResume,
+  listUnits,
+  type Order,
+  type OrderStep,
+  pickSteps,
+  readSteps,
+  type Unit,
+} from "../../store/jobs/order.ts";
 import type { OrderPauseRule, PlannedStep } from "../../store/jobs/order-events.ts";
 import { estimateUnit } from "../../store/jobs/past-orders.ts";
 import { isSettled, listDue } from "../../store/jobs/steps.ts";
-import type { OrderEffect, Policy, Situation } from "./policy.ts";
-import { append, pauseAt } from "./policy.ts";
-import type { PlannedOrder } from "./scope.ts";
+import type { PlannedOrder } from "./planned-order.ts";
+import { append, type OrderEffect, type Policy, pauseAt, type Situation } from "./policy.ts";
 
 interface Hold {
   readonly reason: string;
@@ -72,7 +86,7 @@ function findHolds(order: Order, due: readonly OrderStep[], situation: Situation
   const holds = new Map<number, Hold>();
   // The first steps of such an order begin together, right after its plans passed the rule.
   const isFirst = order.lastAtMs === order.startedAtMs && due.every(({ after }) => after.length === 0);
-  const isAdmitted = !order.options.inWindow && order.verb !== "patch" && isFirst;
+  const isAdmitted = !order.options.inWindow && !changesHosts(order.verb) && isFirst;
   if (isAdmitted) return holds;
   const lost = situation.rightsOf && findLostRights(order, order.clusters, situation.rightsOf);
   if (!lost && order.options.overrides.includes(WINDOW_RULE)) return holds;
@@ -91,10 +105,10 @@ function describeChange(order: Order, cluster: Cluster, situation: Situation): s
   const { name } = cluster;
   const agreed = [order.digests, order.firstDigests].map((known) => known?.[name]?.split(" ") ?? []);
   const [layout, state] = digestCluster(cluster, order.verb, situation).split(" ");
-  const last = order.verb === "restart" ? situation.findLastRun(name) : null;
+  const last = restartsClusters(order.verb) ? situation.findLastRun(name) : null;
   // A stop of a cluster that was stopped already changes no digest.
   const wasStoppedSince = last?.verb === "stop" && !last.isUnattended && beganAfterResume(last, order);
-  const hasAgreedState = agreed.some((one) => one.length > 0 && one[1] === state) || order.verb !== "restart";
+  const hasAgreedState = agreed.some((one) => one.length > 0 && one[1] === state) || !restartsClusters(order.verb);
   const changes = [
     ...(wasStoppedSince || !hasAgreedState ? ["was stopped or started"] : []),
     ...(agreed.some(([one]) => one === layout) ? [] : ["has had its cluster file changed"]),
@@ -150,7 +164,7 @@ export function reviewWindows(
   const { verb } = planned;
   const waits = waitsForWindows({ verb, options });
   // The plans of the clusters have applied the rule, except for a stopped cluster whose hosts are patched.
-  if (!waits && (verb !== "patch" || options.overrides.includes(WINDOW_RULE))) return planned;
+  if (!waits && (!changesHosts(verb) || options.overrides.includes(WINDOW_RULE))) return planned;
   const units = listUnits(readSteps(planned.steps));
   const steps = waits ? addEstimates(planned, units, situation, runsOf) : planned.steps;
   const draft = { id: "", verb, steps: readSteps(steps), options };
@@ -197,7 +211,7 @@ function addEstimates(
     const soakMs = sumSoaks(own.flatMap((index) => listSoakedPhases(steps[index], plans)));
     const usualMs = Math.ceil(clusters.reduce((sum, name) => sum + (shares.get(name) ?? 0), 0));
     // A part of the work can only show that it takes longer than is assumed anyway.
-    const isComplete = verb !== "patch" && clusters.every((name) => shares.has(name));
+    const isComplete = !changesHosts(verb) && clusters.every((name) => shares.has(name));
     if (soakMs === 0) return usualMs > (isComplete ? 0 : UNMEASURED_MS) ? { ...step, usualMs } : step;
     return { ...step, usualMs: soakMs + Math.max(usualMs, isComplete ? 0 : estimateUnsoaked(verb, unit, situation)) };
   });
@@ -229,23 +243,6 @@ export function digestClusters(
   ]);
 }
 
-/** The digest of a running node whose boot is not known. */
-const RUNNING = "running";
-
-/** A node counts as running for a while after its host has lost power, so another boot also shows that it was down. */
-const hasRisen = (before: string | undefined, now: string | undefined): boolean =>
-  now !== undefined && now !== before && before !== RUNNING;
-
-const nameLeftOutKey = (cluster: string, node: string): string => `${cluster}/${node}`;
-
-/** The left-out nodes that a pause has found running, and that were down when the order was asked for. */
-export const listRisenLeftOut = ({ clusters, options, digests, firstDigests }: Order): string[] =>
-  options.without.filter((node) =>
-    clusters
-      .map((name) => nameLeftOutKey(name, node))
-      .some((key) => firstDigests && hasRisen(firstDigests[key], digests?.[key])),
-  );
-
 /** The left-out nodes that run, although they were down when a person last agreed to the order. */
 export const listNewlyRunning = (order: Order, clusters: readonly Cluster[], situation: Situation): string[] =>
   listLeftOutRunning(order, clusters, situation).flatMap(({ node, key, digest }) =>
@@ -258,7 +255,8 @@ function listLeftOutRunning(
   clusters: readonly Cluster[],
   { observeNode, findBoot }: Situation,
 ): { node: string; key: string; digest: string }[] {
-  const leftOut = verb === "stop" || verb === "restart" || options.outage?.length ? options.without : [];
+  const stopsClusters = takesClusters(verb) && !leavesUp(verb);
+  const leftOut = stopsClusters || options.outage?.length ? options.without : [];
   return clusters.flatMap(({ name, nodes }) =>
     nodes
       .filter((node) => leftOut.includes(node.name) && observeNode(name, node.name) === "running")
@@ -276,7 +274,7 @@ function findClusters({ clusters, hosts }: Unit, situation: Situation): Cluster[
 
 /** A restart would start a cluster that somebody has stopped meanwhile. */
 const digestCluster = (cluster: Cluster, verb: Verb, { isTakenDown }: Situation): string =>
-  `${digestLayout(cluster)}${verb === "restart" && isTakenDown(cluster.name) ? " stopped" : ""}`;
+  `${digestLayout(cluster)}${restartsClusters(verb) && isTakenDown(cluster.name) ? " stopped" : ""}`;
 
 const listHosts = memoizeLast(({ nodes }: Cluster) => new Set(nodes.map(({ host }) => host)));
 

@@ -5,12 +5,13 @@ import { type Cluster, type ClusterNode, listNodesOn } from "../../../shared/clu
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { NOT_HELD } from "../../cluster/run/tasks/shared-holds.ts";
 import { nodeMessage } from "../../runtime/agents/node-message.ts";
 import { type CommandStep, isRun, type Order, type PowerStep } from "../../store/jobs/order.ts";
+import { getKind } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import { selectRunOptions } from "../engine/scope.ts";
-import type { OrderContext } from "./inspect-hosts.ts";
+import type { OrderContext } from "../engine/kind.ts";
 
 /** By the units of an order, which stay the same object. Each request resolves to the reason of its failure. */
 const recallHolds = memoizeLast((_: Order["units"]) => ({
@@ -53,13 +54,13 @@ export async function placeBootHolds(
 
 /** A cluster that is down is held as a whole. Otherwise a power cut would start only the nodes that must come last. */
 function listNodesToHold(
-  { orderRegistry }: OrderContext,
+  { kinds, orderRegistry }: OrderContext,
   order: Order,
   step: CommandStep | PowerStep,
   cluster: Cluster,
 ): readonly ClusterNode[] {
   const { observeNode, findPresence } = orderRegistry.readSituation();
-  const { without } = selectRunOptions(order, cluster);
+  const { without } = getKind(kinds, order).selectRunOptions(order, cluster);
   const members = cluster.nodes.filter(({ name }) => !without.includes(name));
   const isDrained = order.steps
     .filter(isRun)
@@ -104,3 +105,9 @@ function placeHold(
   requests.set(id, request);
   return request;
 }
+
+/** "a and b: its agent is silent; c: ...". `obstacles`: by host. */
+export const describeObstacles = (obstacles: ReadonlyMap<string, string>): string =>
+  [...Map.groupBy(obstacles, ([, why]) => why)]
+    .map(([why, same]) => `${listed(same.map(([host]) => host))}: ${why}`)
+    .join("; ");

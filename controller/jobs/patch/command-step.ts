@@ -8,22 +8,20 @@ import { isQuestion } from "../../../shared/config/patching.ts";
 import type { PlannedNode } from "../../cluster/plan/plan-types.ts";
 import { outcomeOf } from "../../cluster/run/log/command-entry.ts";
 import { awaitOutcome, awaitReboot } from "../../runtime/agents/await-reboot.ts";
-import type { CommandDelivery } from "../../runtime/agents/command-delivery.ts";
-import { sendCommand } from "../../runtime/agents/command-delivery.ts";
+import { type CommandDelivery, sendCommand } from "../../runtime/agents/command-delivery.ts";
 import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
-import type { CommandStep, HostCommand, Order } from "../../store/jobs/order.ts";
-import { nameAttempt } from "../../store/jobs/order.ts";
+import { type CommandStep, type HostCommand, nameAttempt, type Order } from "../../store/jobs/order.ts";
 import type { OrderEventBody } from "../../store/jobs/order-events.ts";
-import type { Attempt } from "../engine/begin-step.ts";
-import { refuse } from "../engine/begin-step.ts";
-import { listLeftOut } from "../engine/order-tasks.ts";
+import { listLeftOut } from "../../store/jobs/order-tasks.ts";
+import { type Attempt, refuse } from "../engine/begin-step.ts";
+import type { OrderContext } from "../engine/kind.ts";
 import { refuseUncheckedHost } from "../engine/removed-nodes.ts";
-import { selectRunOptions } from "../engine/scope.ts";
 import { placeBootHolds } from "../hosts/boot-holds.ts";
-import type { OrderContext } from "../hosts/inspect-hosts.ts";
-import { inspectHost, refuseOwnMajority } from "../hosts/inspect-hosts.ts";
-import { checkBootOrder, refuseFreshBoot } from "./boot-order.ts";
-import { repeatStops, STILL_STARTING } from "./policy.ts";
+import { checkBootOrder, refuseFreshBoot, STILL_STARTING } from "../hosts/boot-order.ts";
+import { refuseOwnMajority } from "../hosts/plan-hosts.ts";
+import { inspectHost } from "./inspect-host.ts";
+import { selectPatchRunOptions } from "./patch-scope.ts";
+import { repeatStops } from "./policy.ts";
 
 /** Other hosts may answer long after the one that gets the command. */
 const PROBE_AGAIN_AFTER_MS = 1_000;
@@ -110,7 +108,10 @@ async function findRunningNodes({ clusters, planner, orderRegistry }: OrderConte
     const { start } = definition.procedures;
     const isDrained = order.steps.some((one) => one.unit === step.unit && one.verb === "drain" && one.cluster === name);
     const isWhole = !isDrained && !(start && "adopts" in start && start.adopts);
-    const without = [...selectRunOptions(order, cluster).without, ...listLeftOut(order, name).map(({ node }) => node)];
+    const without = [
+      ...selectPatchRunOptions(order, cluster).without,
+      ...listLeftOut(order, name).map(({ node }) => node),
+    ];
     const nodes = await planner.observeNodes(
       name,
       isDrained && order.options.byGroup ? [host] : listObservedHosts(order, step, cluster, isWhole),

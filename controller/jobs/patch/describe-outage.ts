@@ -7,10 +7,9 @@ import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { listUnits, readSteps } from "../../store/jobs/order.ts";
 import type { PlannedStep, StepVerb } from "../../store/jobs/order-events.ts";
 import { type PastOrders, readStepHistory } from "../../store/jobs/past-orders.ts";
+import { describeObstacles } from "../hosts/boot-holds.ts";
+import { REBOOT_ORDER } from "../hosts/boot-order.ts";
 import { isHeld, type PatchedCluster, type PatchLayout, sequencePatch } from "./sequence-patch.ts";
-
-/** The override by which a person says that no node of an outage starts at boot. */
-export const REBOOT_ORDER = "reboot-order";
 
 interface OutageLines {
   readonly warnings: readonly string[];
@@ -72,12 +71,6 @@ export function describeHolds(one: PatchedCluster): string[] {
   const where = one.mode === "roll" ? " on some hosts" : "";
   return [`Nodes of ${cluster.name} may start at boot${where}. ${describeObstacles(unheld)}.`];
 }
-
-/** "a and b: its agent is silent; c: ...". `obstacles`: by host. */
-export const describeObstacles = (obstacles: ReadonlyMap<string, string>): string =>
-  [...Map.groupBy(obstacles, ([, why]) => why)]
-    .map(([why, same]) => `${listed(same.map(([host]) => host))}: ${why}`)
-    .join("; ");
 
 function describeReboots(
   outage: PatchedCluster,

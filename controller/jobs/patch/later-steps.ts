@@ -6,9 +6,10 @@ import { hasTasks } from "../../../shared/tasks.ts";
 import { startsLeaderFirst } from "../../cluster/plan/drain/drained-nodes.ts";
 import { runsAction } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan, Refusal } from "../../cluster/plan/plan-types.ts";
+import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import { listNodesOn, type OrderScope, selectRunOptions } from "../engine/scope.ts";
-import type { OrderContext } from "../hosts/inspect-hosts.ts";
+import type { OrderContext } from "../engine/kind.ts";
+import { selectPatchRunOptions } from "./patch-scope.ts";
 
 /** A host whose nodes are down already goes first. Its drain changes nothing, so the rules of its return can be judged now. */
 export async function refuseFirstReturn(
@@ -21,7 +22,7 @@ export async function refuseFirstReturn(
   const own = nodes.filter(({ host }) => host === nodes.find(({ node }) => node === first)?.host);
   const isDown = own.length > 0 && own.every(({ isNow }) => isNow === "stopped");
   if (!isDown || scope.options.resumes || hasTasks(scope.options)) return [];
-  const options = selectRunOptions(scope, cluster, listNodesOn(cluster, [own[0]?.host ?? ""]));
+  const options = selectPatchRunOptions(scope, cluster, listNodesOn(cluster, [own[0]?.host ?? ""]));
   return (await planner.plan(cluster.name, "return", options, new Set(scope.clusters))).refused;
 }
 

@@ -1,8 +1,7 @@
-/** Plans a drain, a return or a patch from new observations, and from what each agent says that it may run. Changes nothing. */
+/** Plans a patch from new observations, and from what each agent says that it may run. Changes nothing. */
 
 import { type Cluster, findNode } from "../../../shared/cluster/cluster.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
-import { warnOfIgnoredOptions } from "../../../shared/verbs.ts";
 import { noObservations } from "../../cluster/observations/observation-reader.ts";
 import { isBootCheck } from "../../cluster/plan/checks/boot-checks.ts";
 import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
@@ -16,103 +15,46 @@ import { addSoaks } from "../../cluster/plan/rollout/soak-phases.ts";
 import { refuseTrialsInOutage } from "../../cluster/plan/rollout/trials.ts";
 import { findMoment, listPhaseNodes } from "../../cluster/plan/tasks/task-phases.ts";
 import { HOST_BUSY } from "../../cluster/plan/unfinished/judge-unfinished.ts";
-import { unknownNeeds } from "../../cluster/related/needs.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { refuseUndeclaredMembers } from "../../runtime/planning/check-host-power.ts";
-import { refuseStopped, refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
+import { refuseStopped } from "../../runtime/planning/reboot-check.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import type { HostOrderVerb, PlannedStep, StepVerb } from "../../store/jobs/order-events.ts";
+import type { PlannedStep, StepVerb } from "../../store/jobs/order-events.ts";
+import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import {
-  digestPlan,
-  listHandledClusters,
-  listNodesOn,
-  listOutageHosts,
-  type OrderScope,
-  type PlannedOrder,
-  selectRunOptions,
-} from "../engine/scope.ts";
+import type { OrderContext } from "../engine/kind.ts";
+import type { PlannedOrder } from "../engine/planned-order.ts";
 import { findHoldObstacles } from "../hosts/boot-holds.ts";
-import { inspectHost, type OrderContext, refuseOwnMajority } from "../hosts/inspect-hosts.ts";
-import { describeHolds, describeOutages, REBOOT_ORDER } from "./describe-outage.ts";
+import { REBOOT_ORDER } from "../hosts/boot-order.ts";
+import { finishHostsPlan, type HostsDraft, refuseHostsDown, refuseOwnMajority } from "../hosts/plan-hosts.ts";
+import { describeHolds, describeOutages } from "./describe-outage.ts";
 import { listBootTiers } from "./host-waves.ts";
+import { inspectHost } from "./inspect-host.ts";
 import { refuseFirstReturn, refuseLeftOutLeader } from "./later-steps.ts";
 import { listFinishedCommands } from "./patch-progress.ts";
-import { ACTIONS_FOR, type PatchedCluster, QUESTIONS_FOR, sequenceDrain, sequencePatch } from "./sequence-patch.ts";
+import { listHandledClusters, listOutageHosts, selectPatchRunOptions } from "./patch-scope.ts";
+import { ACTIONS_FOR, type PatchedCluster, QUESTIONS_FOR, sequencePatch } from "./sequence-patch.ts";
 
 /** `scope` is resolved. Throws needs-cycle, and planning errors. */
-export async function planHostOrder(
-  context: OrderContext,
-  scope: OrderScope & { readonly verb: HostOrderVerb },
-): Promise<PlannedOrder> {
-  const { verb } = scope;
-  const { steps, plans, warnings } = await (verb === "patch"
-    ? planPatch(context, scope)
-    : planDrain(context, verb, scope));
-  const id = digestPlan(
-    steps,
-    plans.map((plan) => plan.id),
-    scope.options.parallel,
-  );
-  const unknown = unknownNeeds(needsAmong(context.clusters.known), scope.clusters);
-  const ofHosts =
-    verb === "return"
-      ? []
-      : [
-          ...refuseUnreadClusters(context.clusters, scope.options.overrides),
-          ...refuseControlHosts(context, scope),
-          ...refuseOpenRuns(context, scope),
-        ];
-  const { hosts = [], overrides } = scope.options;
-  const ofMembers = applyOverrides(verb === "patch" ? refuseUndeclaredMembers(context, hosts) : [], overrides);
-  return {
-    id,
-    verb,
-    steps,
-    plans: plans.map((plan) => ({
-      ...plan,
-      refused: [...ofHosts, ...plan.refused, ...ofMembers.refused],
-      overridden: [...plan.overridden, ...ofMembers.overridden],
-    })),
-    warnings: [...warnings, ...unknown, ...warnOfIgnoredOptions(verb, scope.options)],
-  };
+export async function planPatch(context: OrderContext, scope: OrderScope): Promise<PlannedOrder> {
+  const { options } = scope;
+  const { hosts = [], reboot, overrides } = options;
+  const draft = await draftPatch(context, scope);
+  const ofMembers = applyOverrides(refuseUndeclaredMembers(context, hosts), overrides);
+  const plans = draft.plans.map((plan) => ({
+    ...plan,
+    refused: [...plan.refused, ...ofMembers.refused],
+    overridden: [...plan.overridden, ...ofMembers.overridden],
+  }));
+  // A patch takes Muster's own hosts one at a time.
+  const ofControlHosts =
+    reboot === "never" ? [] : hosts.flatMap((host) => refuseOwnMajority(context, [host], options)).slice(0, 1);
+  return finishHostsPlan(context, scope, { ...draft, plans }, refuseHostsDown(context, scope, ofControlHosts));
 }
 
-/** A run keeps the cluster file that it began with, so it may still start a node that the present file lacks. */
-function refuseOpenRuns({ clusters, runs }: OrderContext, scope: OrderScope): Refusal[] {
-  return clusters.all().flatMap(({ cluster: { name } }) => {
-    const run = scope.clusters.includes(name) ? undefined : runs.openOf(name);
-    const nodes = run ? listNodesOn(run.cluster, scope.options.hosts ?? []) : [];
-    const message = `${run?.id} is still open, and its cluster file has ${listed(nodes)} on these hosts`;
-    return nodes.length > 0 ? refuse("run-open", message, `${run?.id} has ended`) : [];
-  });
-}
-
-/** A patch takes Muster's own hosts one at a time. */
-function refuseControlHosts(context: OrderContext, { verb, options }: OrderScope): Refusal[] {
-  const { hosts = [], reboot } = options;
-  if (verb === "drain") return refuseOwnMajority(context, hosts, options);
-  return reboot === "never" ? [] : hosts.flatMap((host) => refuseOwnMajority(context, [host], options)).slice(0, 1);
-}
-
-type Draft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;
-
-async function planDrain(
-  { clusters, planner }: OrderContext,
-  verb: "drain" | "return",
-  scope: OrderScope,
-): Promise<Draft> {
-  const affected = scope.clusters.map((name) => clusters.get(name).cluster);
-  const steps = sequenceDrain(verb, scope.options.hosts ?? [], affected, needsAmong(clusters.known));
-  const plans = steps.map(({ cluster, nodes }) =>
-    planner.plan(cluster, verb, selectRunOptions(scope, clusters.get(cluster).cluster, nodes), new Set(scope.clusters)),
-  );
-  return { steps, plans: await Promise.all(plans), warnings: [] };
-}
-
-async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draft> {
+async function draftPatch(context: OrderContext, scope: OrderScope): Promise<HostsDraft> {
   const { clusters, agents, name } = context;
   const { reboot = "if-needed", parallel, undo } = scope.options;
   const previews = await Promise.all(scope.clusters.map((one) => previewCluster(context, clusters.get(one), scope)));
@@ -248,7 +190,7 @@ async function previewCluster(
   const { hosts = [], outage = [] } = scope.options;
   const { roll, restart } = definition.procedures;
   const rolling = roll && "phases" in roll && canDrain(definition) && !outage.includes(cluster.name) ? roll : null;
-  const options = selectRunOptions(scope, cluster, rolling ? listNodesOn(cluster, hosts) : []);
+  const options = selectPatchRunOptions(scope, cluster, rolling ? listNodesOn(cluster, hosts) : []);
   const verb = rolling ? "roll" : restart && "parts" in restart ? "restart" : "stop";
   const plan = await context.planner.plan(cluster.name, verb, options, new Set(listHandledClusters(scope)));
   const nodes = plan.phases.flatMap((phase) => (runsAction(phase) && phase.part !== "stop" ? phase.nodes : []));

@@ -1,42 +1,25 @@
-/** The policies of orders that work on hosts: how many at once, how long a boot is waited for, and what a skip leaves out. Pure. */
+/** The policy of a patch: how many hosts go at once, what a skip leaves out, and what its verdict says. Pure. */
 
 import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import type { Order, OrderStep, RunStep } from "../../store/jobs/order.ts";
-import { beganAfterResume, hasWork, isRun, listRuns } from "../../store/jobs/order.ts";
-import type { OrderEventBody } from "../../store/jobs/order-events.ts";
-import { nameStep } from "../../store/jobs/order-events.ts";
+import { hasWork, isRun, listRuns, type Order, type OrderStep, type RunStep } from "../../store/jobs/order.ts";
+import { nameStep, type OrderEventBody } from "../../store/jobs/order-events.ts";
+import { listLeftOut } from "../../store/jobs/order-tasks.ts";
 import { listDue, listInState, nameSubject } from "../../store/jobs/steps.ts";
-import { findUnplannedNode } from "../../store/jobs/unplanned-nodes.ts";
-import { listLeftOut } from "../engine/order-tasks.ts";
-import { append, describeOpen, type OrderEffect, type Policy, pauseAt, type Situation } from "../engine/policy.ts";
+import { append, BASE_POLICY, describeOpen, type OrderEffect, type Policy, type Situation } from "../engine/policy.ts";
 import { WINDOW_POLICY } from "../engine/windows.ts";
+import { BOOT_POLICY } from "../hosts/boot-order.ts";
+import { MOST_REPEATS, repeatUndoneDrains } from "../hosts/undone-drains.ts";
+import { pauseForUnplannedNode } from "../hosts/unplanned-nodes.ts";
 
 /** Bounds how many hosts a bad patch reaches before its first failure pauses the order. */
 const HOSTS_AT_ONCE = 10;
-/** After a boot, agents reconnect and services start by themselves: that takes minutes rather than seconds. */
-const MOST_TRIES_AFTER_BOOT = 36;
-/** The refusal that waits for a whole start: about 20 minutes. */
-export const STILL_STARTING = "still-starting";
-const MOST_TRIES_FOR_START = 240;
-/** Whatever starts a node more often than this before one step needs a person. */
-const MOST_REPEATS = 2;
-
-export const BOOT_POLICY: Partial<Policy> = {
-  countTries: (rule) => (rule === STILL_STARTING ? MOST_TRIES_FOR_START : MOST_TRIES_AFTER_BOOT),
-};
-
-export const DRAIN_POLICY: Partial<Policy> = {
-  decisions: [repeatUndoneDrains, ...(WINDOW_POLICY.decisions ?? []), pauseForUnplannedNode],
-  // Whoever waits for a drain takes its end as leave to reboot.
-  skip: ({ id }) => {
-    throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${id}`);
-  },
-};
-
-export const PATCH_POLICY: Partial<Policy> = {
-  decisions: [skipLeftOutHosts, repeatUndoneDrains, ...(WINDOW_POLICY.decisions ?? []), pauseForUnplannedNode],
+export const PATCH_POLICY: Policy = {
+  ...BASE_POLICY,
+  ...BOOT_POLICY,
+  decisions: [skipLeftOutHosts, repeatDrainsOfOpenHosts, ...(WINDOW_POLICY.decisions ?? []), pauseForUnplannedNode],
   admit: (order, due, isBeginning) => admitUnits(order, admitCommands(order, due, isBeginning), isBeginning),
   findHold: (order, step, situation) =>
     findRepeatedStop(order, step) ?? WINDOW_POLICY.findHold?.(order, step, situation) ?? null,
@@ -46,37 +29,12 @@ export const PATCH_POLICY: Partial<Policy> = {
   conclude: (order) => [listInState(order, "broken").length > 0 ? "failed" : "done", summarizePatch(order)],
 };
 
-/** Another run or a boot may have started a node that the order had drained. A patch also checks that before each command. */
-function repeatUndoneDrains(order: Order, { findLastRun, observeNode }: Situation): OrderEffect[] {
-  const drains = order.life.is === "running" ? order.steps.filter(isRun).filter(({ verb }) => verb === "drain") : [];
-  const unfinishedHosts = new Set(drains.flatMap(({ state, host }) => (state === "ahead" ? host : [])));
-  const events = drains.flatMap((step): OrderEventBody | OrderEventBody[] => {
-    const { state, host, cluster, nodes = [], work, index, repeats } = step;
-    if (state !== "done" || !work || (order.verb === "patch" && !unfinishedHosts.has(host))) return [];
-    const last = findLastRun(cluster);
-    const other = last && last.order?.id !== order.id ? last : null;
-    const isProofOld = other !== null || !beganAfterResume(work, order);
-    const risen = nodes.filter((node) => {
-      const seen = observeNode(cluster, node);
-      return (other || !work.unverified?.includes(node)) && (isProofOld ? seen !== "stopped" : seen === "running");
-    });
-    if (risen.length === 0) return [];
-    const reason = other
-      ? `${other.id} may have started ${listed(risen)} since the drain`
-      : `no longer seen stopped since the drain: ${listed(risen)}`;
-    if (repeats < MOST_REPEATS) return { type: "order-repeated", step: index, anew: [work.id], reason };
-    const why = `${reason}, although the drain was repeated. Make sure that nothing else starts nodes there, then resume`;
-    return pauseAt(order, step, { rule: "cluster-changed", why });
-  });
-  const pause = events.find(({ type }) => type !== "order-repeated");
-  return (pause ? [pause] : events).map(append);
-}
-
-function pauseForUnplannedNode(order: Order, { clusters, observeNode }: Situation): OrderEffect[] {
-  if (order.life.is !== "running") return [];
-  const declared = [...clusters.values()].map(({ cluster }) => cluster);
-  const found = findUnplannedNode(order, declared, (cluster, node) => observeNode(cluster, node) === "stopped");
-  return found ? [append(pauseAt(order, found.step, { rule: "cluster-changed", why: found.why }))] : [];
+/** Once all nodes of a host are drained, the check before each command takes over. */
+function repeatDrainsOfOpenHosts(order: Order, situation: Situation): OrderEffect[] {
+  const open = new Set(
+    order.steps.flatMap(({ verb, state, host }) => (verb === "drain" && state === "ahead" ? host : [])),
+  );
+  return repeatUndoneDrains(order, situation, ({ host }) => open.has(host));
 }
 
 /** No further host begins while a run waits for a person. */
@@ -94,18 +52,15 @@ function admitUnits(
   const isPaused = steps.some(({ state, work }) => state === "open" && work?.life.is === "paused");
   return due.filter(({ unit }) => {
     if (active.has(unit)) return true;
-    if (isPaused || active.size >= countUnitsAtOnce(options, [unit, ...active], solitary)) return false;
+    const hasSolitary = [unit, ...active].some((one) => solitary.has(one));
+    if (isPaused || active.size >= countUnitsAtOnce(options, hasSolitary)) return false;
     active.add(unit);
     return true;
   });
 }
 
-/** How many units may be under way, if these are among them. */
-export const countUnitsAtOnce = (
-  { parallel = HOSTS_AT_ONCE }: Order["options"],
-  units: readonly OrderStep["unit"][],
-  solitary: ReadonlySet<OrderStep["unit"]>,
-): number => (units.some((one) => solitary.has(one)) ? 1 : parallel);
+export const countUnitsAtOnce = ({ parallel = HOSTS_AT_ONCE }: PlanOptions, hasSolitary: boolean): number =>
+  hasSolitary ? 1 : parallel;
 
 /** Within a unit: a canary goes alone, staggered reboots are checked one by one, and no stop is repeated under a running command. */
 function admitCommands(

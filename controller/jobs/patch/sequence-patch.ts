@@ -1,14 +1,12 @@
-/** Puts the steps of a drain, a return or a patch in sequence. Pure. */
+/** Puts the steps of a patch in sequence. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { HostAction } from "../../../shared/config/patching.ts";
 import type { RebootPolicy } from "../../../shared/plan-options.ts";
-import type { Needs } from "../../cluster/related/needs.ts";
-import { allNeedsOf } from "../../cluster/related/needs.ts";
-import type { PlannedStep } from "../../store/jobs/order-events.ts";
-import { NO_CLUSTER } from "../../store/jobs/order-events.ts";
-import { listNodesOn } from "../engine/scope.ts";
-import { sequenceClusters } from "../engine/sequence-clusters.ts";
+import { allNeedsOf, type Needs } from "../../cluster/related/needs.ts";
+import { NO_CLUSTER, type PlannedStep } from "../../store/jobs/order-events.ts";
+import { listNodesOn } from "../../store/jobs/scope.ts";
+import { sortClusters } from "../hosts/host-scope.ts";
 import {
   ANY_TIME,
   addBootGates,
@@ -77,21 +75,6 @@ export const QUESTIONS_FOR: Readonly<Record<RebootPolicy, readonly HostAction[]>
   "if-needed": ["has-updates", "reboot-needed"],
   never: ["has-updates"],
 };
-
-/** Dependents are drained first and returned last. Throws needs-cycle. */
-export function sequenceDrain(
-  verb: "drain" | "return",
-  hosts: readonly string[],
-  clusters: readonly Cluster[],
-  needs: Needs,
-): PlannedStep[] {
-  const host = hosts.join(", ");
-  const sorted = sortDependentsFirst(clusters, needs);
-  return (verb === "drain" ? sorted : sorted.toReversed()).map((cluster, i) => ({
-    ...{ cluster: cluster.name, verb, host, unit: host, nodes: listNodesOn(cluster, hosts) },
-    ...(i === 0 ? { opens: true, after: [] } : { after: [i - 1] }),
-  }));
-}
 
 /** The steps of a unit form a chain. A unit waits for earlier ones of the same cluster, or of one related by `needs`. */
 export function sequencePatch(layout: PatchLayout): PlannedStep[] {
@@ -203,7 +186,7 @@ function listHostSteps(
   clusters: readonly PatchedCluster[],
 ): ChainedStep[] {
   const rolling = clusters.flatMap(({ mode, cluster }) => (mode !== "outage" ? [cluster] : []));
-  const runs = sortDependentsFirst(rolling, needs).map((one) => ({
+  const runs = sortClusters(rolling, needs).map((one) => ({
     cluster: one.name,
     host: hosts.join(", "),
     nodes: listNodesOn(one, hosts),
@@ -238,7 +221,7 @@ function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: 
     // In the order of their start: a service that starts at boot then never runs before those that it must follow.
     const all = new Set(group.flatMap(({ hosts }) => hosts));
     if (sorted.findLast((one) => all.has(one)) !== host) return [];
-    const stopped = sortDependentsFirst(
+    const stopped = sortClusters(
       group.map(({ cluster }) => cluster),
       layout.needs,
     ).map(({ name }) => name);
@@ -255,7 +238,7 @@ const hasNodeDown = (onHost: ClustersByHost, host: string): boolean =>
 /** Hosts on trial go first, then those of stopped nodes. Leaders go last, and very last that of the cluster closest to the clients: it changes its leader only once. */
 function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: ClustersByHost): string[] {
   const byNotice = clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)).map(({ cluster }) => cluster);
-  const weights = new Map(sortDependentsFirst(byNotice, needs).map((cluster, i) => [cluster, clusters.length - i]));
+  const weights = new Map(sortClusters(byNotice, needs).map((cluster, i) => [cluster, clusters.length - i]));
   const ranked = hosts.map((host) => {
     const here = onHost.get(host) ?? [];
     const leads = Math.max(0, ...here.map((one) => (one.leaderHost === host ? (weights.get(one.cluster) ?? 0) : 0)));
@@ -278,9 +261,4 @@ function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: 
         a.place - b.place,
     )
     .map(({ host }) => host);
-}
-
-function sortDependentsFirst(clusters: readonly Cluster[], needs: Needs): Cluster[] {
-  const byName = new Map(clusters.map((cluster) => [cluster.name, cluster]));
-  return sequenceClusters("stop", [...byName.keys()], needs).flatMap(({ cluster }) => byName.get(cluster) ?? []);
 }

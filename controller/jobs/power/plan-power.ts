@@ -11,23 +11,22 @@ import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { NOT_HELD } from "../../cluster/run/tasks/shared-holds.ts";
 import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
+import { listNodesOn } from "../../store/jobs/scope.ts";
+import { sequenceClusters } from "../clusters/sequence-clusters.ts";
 import { refuse } from "../engine/begin-step.ts";
-import type { PlannedOrder } from "../engine/scope.ts";
-import { digestPlan, holdsAutostart, listNodesOn } from "../engine/scope.ts";
-import { sequenceClusters } from "../engine/sequence-clusters.ts";
-import { findHoldObstacles } from "../hosts/boot-holds.ts";
-import type { InspectedHost, OrderContext } from "../hosts/inspect-hosts.ts";
+import type { OrderContext } from "../engine/kind.ts";
+import { digestPlan, type PlannedOrder } from "../engine/planned-order.ts";
+import { describeObstacles, findHoldObstacles } from "../hosts/boot-holds.ts";
 import {
   describeAgent,
+  type InspectedHost,
   inspectPower,
   isControlHost,
   refusePowerOff,
   whyCannotPowerOff,
-} from "../hosts/inspect-hosts.ts";
-import { describeObstacles } from "../patch/describe-outage.ts";
-import type { PoweredHost } from "./sequence-power.ts";
-import { sequencePowerOff, sequencePowerOn } from "./sequence-power.ts";
-import { refuseUnsafeBoots } from "./unsafe-boots.ts";
+} from "./inspect-power.ts";
+import { type PoweredHost, sequencePowerOff, sequencePowerOn } from "./sequence-power.ts";
+import { holdsAutostart, refuseUnsafeBoots } from "./unsafe-boots.ts";
 
 /** Refusals of a start that no boot ends. The others are checked when the hosts are up. */
 const LASTING = ["no-procedure", "no-such-node", "no-selection", "definition-invalid", "host-drained", "needs-down"];

@@ -4,21 +4,23 @@ import { listOngoingWork } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import { outcomeOf } from "../../cluster/run/log/command-entry.ts";
 import type { Ended } from "../../cluster/run/model/run-events.ts";
-import type { CommandDelivery, Outcome } from "../../runtime/agents/command-delivery.ts";
-import { sendCommand, TRY_AGAIN_MS } from "../../runtime/agents/command-delivery.ts";
+import {
+  type CommandDelivery,
+  type Outcome,
+  sendCommand,
+  TRY_AGAIN_MS,
+} from "../../runtime/agents/command-delivery.ts";
 import type { PowerDevices, PowerReading } from "../../runtime/agents/power-devices.ts";
+import { awaitWithin } from "../../runtime/await-within.ts";
 import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
-import type { HostCommand, Order, PowerStep } from "../../store/jobs/order.ts";
-import { isPower, nameAttempt } from "../../store/jobs/order.ts";
+import { type HostCommand, isPower, nameAttempt, type Order, type PowerStep } from "../../store/jobs/order.ts";
 import type { IssuedCommand, OrderEventBody, Power } from "../../store/jobs/order-events.ts";
 import { endPowerCommand, withdrawCommand } from "../../store/jobs/steps.ts";
-import type { Attempt } from "../engine/begin-step.ts";
-import { awaitWithin, refuse } from "../engine/begin-step.ts";
+import { type Attempt, refuse } from "../engine/begin-step.ts";
+import type { OrderContext } from "../engine/kind.ts";
 import { placeBootHolds } from "../hosts/boot-holds.ts";
-import type { InspectedHost, OrderContext } from "../hosts/inspect-hosts.ts";
-import { describeAgent, refusePowerOff, whyCannotPowerOff } from "../hosts/inspect-hosts.ts";
-import { checkBootOrder } from "../patch/boot-order.ts";
-import { STILL_STARTING } from "../patch/policy.ts";
+import { checkBootOrder, STILL_STARTING } from "../hosts/boot-order.ts";
+import { describeAgent, type InspectedHost, refusePowerOff, whyCannotPowerOff } from "./inspect-power.ts";
 
 /** How long a person's decision to cut the power holds, and how long the device may then take. */
 const HARD_OFF_MS = 120_000;

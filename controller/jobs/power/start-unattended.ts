@@ -1,9 +1,9 @@
 /** The one way in which Muster stops or starts clusters without a person: for the UPS, and for autostart. */
 import { MusterError } from "../../../shared/errors.ts";
-import type { OrderApi } from "../../api/orchestrator-api.ts";
 import type { GivenApproval } from "../../cluster/approvals/approval.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { Order } from "../../store/jobs/order.ts";
+import type { OrderApi } from "../engine/order-api.ts";
 
 interface UnattendedRequest {
   readonly verb: "stop" | "start";

@@ -4,19 +4,17 @@ import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { isStanding } from "../../cluster/approvals/approval.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
-import type { Run, Step } from "../../cluster/run/model/run.ts";
-import { currentPhase } from "../../cluster/run/model/run.ts";
+import { currentPhase, type Run, type Step } from "../../cluster/run/model/run.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { isResting } from "../../store/jobs/occupancy.ts";
-import type { Order, RunStep } from "../../store/jobs/order.ts";
-import { beganAfter, isPower, isRun } from "../../store/jobs/order.ts";
+import { beganAfter, isPower, isRun, type Order, type RunStep } from "../../store/jobs/order.ts";
 import { readOrderNumber } from "../../store/jobs/past-orders.ts";
 import { endOrder } from "../../store/jobs/steps.ts";
 import { decideDeadline } from "../clusters/deadline.ts";
 import { mergeFlags } from "../clusters/estimate-stop.ts";
 import { cutWaitsShort, makeWay } from "../clusters/make-way.ts";
-import type { OrderEffect, Policy, Situation } from "../engine/policy.ts";
-import { append } from "../engine/policy.ts";
+import { listSilentNodes } from "../clusters/plan-deadline.ts";
+import { append, type OrderEffect, type Policy, type Situation } from "../engine/policy.ts";
 
 /** A pause is checked again after this time. */
 const RESUME_AFTER_MS = 10_000;
@@ -185,18 +183,4 @@ function mustYield(
   if (life.is === "paused")
     return verb === "stop" || ((isUnattended || plan.verb === "stop") && !isCausedBy(life, "person"));
   return life.is === "running" && verb === "stop" && plan.verb !== "stop";
-}
-
-/** None if all are silent. `wasAsked`: a new leader has not heard every agent before it has probed them. */
-export function listSilentNodes(
-  { clusters, findPresence, observeNode }: Situation,
-  cluster: string,
-  wasAsked: boolean,
-): string[] {
-  const nodes = clusters.get(cluster)?.cluster.nodes ?? [];
-  const isUnheard = (host: string): boolean =>
-    findPresence(host) === "silent" || (wasAsked && findPresence(host) === "never-seen");
-  // After a boot, an agent may answer calls before its first heartbeat has arrived.
-  const silent = nodes.filter(({ name, host }) => isUnheard(host) && observeNode(cluster, name) !== "running");
-  return silent.length < nodes.length ? silent.map(({ name }) => name) : [];
 }

@@ -1,10 +1,10 @@
 /** Refuses to power hosts off whose next boot would start a cluster in no order, where its definition says what that can cost. */
 
-import { findNode } from "../../../shared/cluster/cluster.ts";
+import { type Cluster, findNode } from "../../../shared/cluster/cluster.ts";
 import { adviseBootSetup } from "../../../shared/definition/boot-setup.ts";
 import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import type { OrderContext } from "../hosts/inspect-hosts.ts";
+import type { OrderContext } from "../engine/kind.ts";
 import type { PoweredHost } from "./sequence-power.ts";
 
 const BOOT_UNSAFE = "boot-unsafe";
@@ -50,3 +50,7 @@ export async function refuseUnsafeBoots(
   });
   return new Map(refusals);
 }
+
+/** Whether a power-off holds the cluster's units. A definition with an option of that name keeps them from starting by itself. */
+export const holdsAutostart = ({ set }: PlanOptions, { options }: Cluster): boolean =>
+  set?.holdAutostart === true && !("holdAutostart" in options);

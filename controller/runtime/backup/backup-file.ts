@@ -2,6 +2,7 @@
  * Writes and reads a backup: gzip of JSON lines. First a header, then state files and journal events, last the SHA-256 of all lines
  * before. Both directions stream.
  */
+
 import { createHash } from "node:crypto";
 import { createReadStream, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,8 +13,7 @@ import { InputError, MusterError, tryOr } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { BUILD } from "../../../shared/version.ts";
-import type { OrchestratorApi } from "../../api/orchestrator-api.ts";
-import { checkLogName } from "../../journal/journal-entry.ts";
+import { checkLogName, type StoredEvent } from "../../journal/journal-entry.ts";
 
 const FORMAT = 1;
 /** The longest line is the list of members: 10,000 hosts take 3 MB. */
@@ -135,11 +135,27 @@ async function* readLines(file: string): AsyncIterable<Buffer> {
   if (size > 0) yield Buffer.concat(parts);
 }
 
-// Streams a backup of the leading controller. Events come from NATS in the order of writing, so they show one instant even during a run.
+export interface BackupSource {
+  readonly name: string;
+  /** Records who takes a backup. `heads`: how many events of these logs it must hold at least. */
+  beginBackup(who: string): Promise<{
+    takenMs: number;
+    journal: string;
+    epoch: number;
+    clusters: string[];
+    open: string[];
+    heads: ReadonlyMap<string, number>;
+  }>;
+  /** Every event of a cluster, or of all, exactly as the journal has it. Works on a standby too. */
+  stored(cluster: string | null): AsyncIterable<StoredEvent>;
+}
 
-/** `state`: the controller's state folder. */
+/**
+ * Streams a backup of the leading controller. Events come from NATS in the order of writing, so they show one instant even during a run.
+ * `state`: the controller's state folder.
+ */
 export async function createBackup(
-  orchestrator: OrchestratorApi,
+  orchestrator: BackupSource,
   state: string,
   who: string,
 ): Promise<AsyncIterable<Buffer>> {

@@ -1,7 +1,7 @@
 /** Finds the other clusters that a run may hurt, records their baselines, and collects what its decisions need to compare with them. */
 import type { Clock } from "../../../shared/clock.ts";
 import { type Cluster, type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
-import type { Verb } from "../../../shared/verbs.ts";
+import { describeVerb, type Verb } from "../../../shared/verbs.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import {
   freshObservations,
@@ -24,12 +24,12 @@ import {
   type Neighbour,
   recordBaseline,
 } from "../../health/neighbour-losses.ts";
-import { awaitWithin } from "../../jobs/engine/begin-step.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { listRuns, type Order } from "../../store/jobs/order.ts";
 import { findOrder } from "../../store/jobs/order-projection.ts";
 import { readWanted, type StoredState } from "../../store/projection.ts";
 import { type ProbeScheduler, USUAL } from "../agents/probe-scheduler.ts";
+import { awaitWithin } from "../await-within.ts";
 import type { Planner } from "../planning/planner.ts";
 import { needsAmong } from "../planning/related-clusters.ts";
 import { findOpenRun } from "../run-registry.ts";
@@ -162,7 +162,8 @@ export class Neighbours {
     const onHosts = new Set([own.name, ...own.nodes.flatMap(({ host }) => clusters.listOn(host))]);
     const needs = needsAmong(clusters.known);
     const dependents = [...needs.keys()].filter((name) => [...allNeedsOf(needs, name)].some((one) => onHosts.has(one)));
-    const names = new Set([...onHosts, ...dependents, ...(order?.verb === "roll" ? order.clusters : [])]);
+    const ofOrder = order && describeVerb(order.verb).takes === "nodes" ? order.clusters : [];
+    const names = new Set([...onHosts, ...dependents, ...ofOrder]);
     const isWaived = (name: string): boolean =>
       overrides.includes(NEIGHBOUR_DOWN) || overrides.includes(`${NEIGHBOUR_DOWN}:${name}`);
     return [...names].filter((name) => name !== own.name && !isWaived(name));

@@ -1,12 +1,12 @@
 /** Collects what the probes of a shut gate print, so that a person's disagreement is journalled with its evidence. */
 import { LIMITS } from "../../../shared/limits.ts";
-import type { RunRecord } from "../../api/orchestrator-api.ts";
 import { findShutGate, isOverruling } from "../../cluster/run/attended/person-word.ts";
 import type { DecisionInput } from "../../cluster/run/base/decision.ts";
 import { freshTimers } from "../../cluster/run/base/timers.ts";
 import { aboutNode, readMarks } from "../../cluster/run/nodes/evaluate-node.ts";
 import type { OperatorRequest } from "../../cluster/run/operator-request.ts";
 import type { Planner } from "../planning/planner.ts";
+import type { RunRecord } from "../run-requests.ts";
 
 /** Any other request is returned as it is. Throws wrong-run-state. */
 export async function prepareOverruling(

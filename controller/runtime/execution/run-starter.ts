@@ -7,7 +7,6 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import type { Verb } from "../../../shared/verbs.ts";
-import type { RunRecord, StartRunRequest } from "../../api/orchestrator-api.ts";
 import type { GivenApproval } from "../../cluster/approvals/approval.ts";
 import { isRollHalf } from "../../cluster/plan/drain/roll-halves.ts";
 import { encodePlan } from "../../cluster/plan/journalled-plan.ts";
@@ -15,19 +14,22 @@ import type { Facts, Plan } from "../../cluster/plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
 import type { UnstampedEvent } from "../../cluster/run/base/decision.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
+import type { OfOrder } from "../../cluster/run/model/run-events.ts";
 import { validateWindowOptions, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
-import type { OrderRegistry } from "../../jobs/engine/order-registry.ts";
-import { mustFitRun } from "../../jobs/engine/scope.ts";
 import type { Lease } from "../../journal/leadership/lease.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import { refuseStoppedSinceTry } from "../../store/desired-state/boot-record.ts";
 import { selectStartable } from "../../store/desired-state/wanted-record.ts";
 import { type EventStore, stampEvent } from "../../store/event-store.ts";
+import type { Wanting } from "../../store/jobs/occupancy.ts";
+import type { Order } from "../../store/jobs/order.ts";
+import { mustFitRun } from "../../store/jobs/scope.ts";
 import { readWanted } from "../../store/projection.ts";
 import type { ChangeKeeper } from "../change-keeper.ts";
 import type { Leadership } from "../leadership.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
+import type { RunRecord, StartRunRequest } from "../run-requests.ts";
 import type { ExecutorRegistry } from "./executor-registry.ts";
 import type { Neighbours } from "./neighbours.ts";
 
@@ -45,7 +47,15 @@ export interface RunStarterDependencies {
   readonly planner: Planner;
   readonly changes: Pick<ChangeKeeper, "recordLostTasks">;
   readonly neighbours: Pick<Neighbours, "recordBaselines">;
-  readonly orderRegistry: OrderRegistry;
+  readonly orderRegistry: {
+    find(id: string): Order | undefined;
+    /** Throws run-open or in-order. */
+    mustBeFree(cluster: string, wanting: Wanting): void;
+    /** Throws in-order. */
+    mustAdmitUndo(job: string | undefined): void;
+    /** Throws wrong-run-state. */
+    mustStillWant(step: OfOrder): void;
+  };
   /** Null if the run needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
   readonly log: Logger;

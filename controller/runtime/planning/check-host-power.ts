@@ -2,6 +2,7 @@
 import type { Clock } from "../../../shared/clock.ts";
 import { estimateCallQueueMs, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { describeError } from "../../../shared/text.ts";
+import { leavesDown } from "../../../shared/verbs.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { compareLayout, listUndeclared } from "../../cluster/observations/layout/compare-layout.ts";
 import { sameHost } from "../../cluster/observations/match-member.ts";
@@ -16,7 +17,6 @@ import {
 import type { Facts, PlannedNode, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
-import { judgesHostPower } from "../../store/jobs/results.ts";
 import type { Agents } from "../agents/agents.ts";
 import { Turns } from "../agents/turns.ts";
 
@@ -111,7 +111,7 @@ export async function checkHostPower(
           cluster: known.cluster.name,
         })),
       )
-      .filter((one) => question.counts === "all" || one.kind !== "open-work" || !judgesHostPower(one.work));
+      .filter((one) => question.counts === "all" || one.kind !== "open-work" || !leavesDown(one.work.verb));
     return judgeHostPower({ host, nodes, unread, servers, commands, unfinished });
   });
   return [...ofHosts, ...listUndeclaredMembers(dependencies, question)];

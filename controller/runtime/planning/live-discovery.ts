@@ -1,10 +1,10 @@
 /** Has the agents look for the servers of each product and probe them as provisional nodes. Changes nothing. */
+
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { readOptionValues, resolveOptions } from "../../../shared/definition/options.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { DISCOVERY, readSite, type Site, type Stray } from "../../../shared/state/found-server.ts";
-import type { DiscoveryRequest } from "../../api/orchestrator-api.ts";
 import type { DiscoveredHost, DiscoveredSite, ProxySighting } from "../../cluster/discovery/discovered-site.ts";
 import { groupClusters, markUnsupported, type ProductSightings } from "../../cluster/discovery/group-clusters.ts";
 import { readProxySightings, readSightings } from "../../cluster/discovery/read-sightings.ts";
@@ -229,4 +229,13 @@ function describeStray(definitions: readonly Definition[], { server, pid, why, u
   if (why === "no-unit") return `${what} runs without a unit file of systemd`;
   const pin = `pinnedOptions, ${either(({ product }) => product)}, ${definitions[0]?.servers?.[server]?.unit}`;
   return `${what} runs in the unit ${unit}, whose file does not start it. If that is its own unit, pin it in agent.yaml (${pin})`;
+}
+
+export interface DiscoveryRequest {
+  /** Empty: all. */
+  readonly product: string;
+  /** Empty: every host with an agent. */
+  readonly hosts: readonly string[];
+  /** Options of the definition that differ from their defaults. */
+  readonly options: Readonly<Record<string, unknown>>;
 }

@@ -1,25 +1,35 @@
 /** Answers from new observations whether hosts can go down. Changes nothing. */
 
-import type { OrchestratorApi } from "../../api/orchestrator-api.ts";
+import type { MusterError } from "../../../shared/errors.ts";
+import type { Redundancy } from "../../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
 import { describeObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
+import type { DrainedHost, Facts } from "../../cluster/plan/plan-types.ts";
 import { needsOf } from "../../cluster/related/needs.ts";
-import type { StopVerdict } from "../../cluster/related/ok-to-stop.ts";
-import { decideOkToStop, findClustersOn } from "../../cluster/related/ok-to-stop.ts";
-import type { KnownCluster } from "../../store/cluster-registry.ts";
+import { decideOkToStop, findClustersOn, type StopVerdict } from "../../cluster/related/ok-to-stop.ts";
+import type { KnownCluster, Unusable } from "../../store/cluster-registry.ts";
 import { refuseMajorityLoss } from "../replication/judge-redundancy.ts";
 import { checkHostPower, type HostPowerDependencies } from "./check-host-power.ts";
 
-type Fleet = Pick<
-  OrchestratorApi,
-  "clusters" | "listUnusable" | "observations" | "facts" | "occupied" | "drainedHosts" | "redundancy"
->;
+export interface FleetReader {
+  readonly observations: ObservationStore;
+  clusters(): readonly KnownCluster[];
+  /** Invalid definitions, and the clusters that cannot be planned. */
+  listUnusable(): readonly Unusable[];
+  facts(cluster: string): Facts;
+  drainedHosts(cluster?: string): ReadonlyMap<string, DrainedHost>;
+  /** Null in a rehearsal. */
+  redundancy(): Redundancy | null;
+  /** The error that names the open run or order of this cluster and who started it. Null if the cluster is free. */
+  occupied(cluster: string): MusterError | null;
+}
 
 /**
  * Answers `ok-to-stop` from new observations of every cluster on the hosts.
  */
 export async function checkOkToStop(
-  fleet: Fleet,
+  fleet: FleetReader,
   observe: (known: KnownCluster) => Promise<ObservationReader>,
   hosts: readonly string[],
 ): Promise<StopVerdict> {
@@ -59,7 +69,7 @@ export async function checkOkToStop(
 
 /** Answers `ok-to-stop --power-off`. An open run may start a node at any moment. */
 export async function checkOkToPowerOff(
-  fleet: Fleet,
+  fleet: FleetReader,
   dependencies: HostPowerDependencies,
   hosts: readonly string[],
 ): Promise<StopVerdict> {

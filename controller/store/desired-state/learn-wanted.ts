@@ -1,21 +1,18 @@
 /** What the events of runs, orders and the UPS change in the record of what should run. Pure. */
 
 import { findNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
-import { isVerbAmong, type Verb } from "../../../shared/verbs.ts";
+import { bringsBack, isVerbAmong, leavesUp, type Verb } from "../../../shared/verbs.ts";
 import { isStanding } from "../../cluster/approvals/approval.ts";
 import { halfOf } from "../../cluster/plan/drain/roll-halves.ts";
 import { issuesCommands } from "../../cluster/plan/phase-kinds.ts";
-import type { Life, Run } from "../../cluster/run/model/run.ts";
-import { AUTOSTART_ACTOR } from "../../cluster/run/model/run.ts";
+import { LEADERLESS } from "../../cluster/plan/run-options.ts";
+import { AUTOSTART_ACTOR, type Life, type Run } from "../../cluster/run/model/run.ts";
 import type { IssuedCommand, RunEvent } from "../../cluster/run/model/run-events.ts";
 import { findTurn, listRunTurns } from "../../cluster/run/model/run-turns.ts";
-import { LEADERLESS } from "../../jobs/power/autostart/leaderless-stop.ts";
 import type { Order } from "../jobs/order.ts";
 import type { OrderEvent } from "../jobs/order-events.ts";
-import type { UpsEvent, UpsState } from "../ups-state.ts";
-import { UPS_ACTOR } from "../ups-state.ts";
+import { UPS_ACTOR, type UpsEvent, type UpsState } from "../ups-state.ts";
 import { countStarts } from "./boot-record.ts";
-import type { NodeIntent, WantedRecord, WantedRecords } from "./wanted-record.ts";
 import {
   changeNodes,
   findHoldingWork,
@@ -23,10 +20,13 @@ import {
   isWatched,
   listHeldBy,
   NO_WANTED_RECORD,
+  type NodeIntent,
   oweStart,
   readIntent,
   releaseNode,
   START_OWED,
+  type WantedRecord,
+  type WantedRecords,
 } from "./wanted-record.ts";
 
 export interface RunChange {
@@ -111,7 +111,7 @@ function followPersonsRun(record: WantedRecord, change: RunChange): WantedRecord
 /** An order holds a node from the step that takes it down to the step that brings it back. */
 function nameHolder({ run, orderVerb }: RunChange): string {
   const spansRuns =
-    halfOf(run) !== null || orderVerb === "patch" || (orderVerb === "restart" && run.plan.verb !== "roll");
+    halfOf(run) !== null || (orderVerb !== undefined && bringsBack(orderVerb) && run.plan.verb !== "roll");
   return spansRuns ? (run.order?.id ?? run.id) : run.id;
 }
 
@@ -238,7 +238,7 @@ export function learnWantedFromOrder(
     records.set(cluster, changeNodes(record, listHeldBy(record, id), change));
   }
   // A person who aborts an unattended start, or the stop before it, takes its clusters. The UPS aborts one only for a stop.
-  const isUnattendedStart = options.unattended && (verb === "start" || options.set?.[LEADERLESS]);
+  const isUnattendedStart = options.unattended && (leavesUp(verb) || options.set?.[LEADERLESS]);
   if (event.type === "order-ended" && event.how === "aborted" && isUnattendedStart && outage?.phase !== "stopping")
     for (const cluster of clusters) forgetRunning(records, cluster);
 }

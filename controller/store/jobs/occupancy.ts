@@ -4,12 +4,11 @@ import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { isDisruptive } from "../../../shared/order-need.ts";
-import type { Verb } from "../../../shared/verbs.ts";
+import { changesHosts, leavesUp, takesHosts, type Verb } from "../../../shared/verbs.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
-import type { Order, OrderStep, Unit } from "./order.ts";
-import { listOpenCommands, pickSteps } from "./order.ts";
+import { isRun, listOpenCommands, type Order, type OrderStep, pickSteps, type Unit } from "./order.ts";
 import { readOrderNumber } from "./past-orders.ts";
 import { isSettled } from "./steps.ts";
 
@@ -95,15 +94,15 @@ export function findRefusal(
     if (isPaused || wanting.order === order.id || (wanting.order === null && isStuck)) return null;
   }
   const { id, verb, who, startedAtMs } = order;
-  const text = `${id} will ${verb === "patch" ? verb : step.verb} ${cluster} in its turn, started at ${formatTime(startedAtMs)} by ${who}`;
+  const text = `${id} will ${changesHosts(verb) ? verb : step.verb} ${cluster} in its turn, started at ${formatTime(startedAtMs)} by ${who}`;
   const next = isPaused ? `it is paused and needs a person: muster why ${id}` : `follow it: muster watch ${id}`;
   return new MusterError("in-order", `${text}; ${next}`);
 }
 
 /** For a new order, or one that has rested. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */
 export function findOrderRefusal(work: OpenWork, cluster: string, verb: Verb, own = ""): MusterError | null {
-  const refusal = findRefusal(work, cluster, verb === "return" ? "a return" : "a job");
-  if (refusal || verb !== "patch") return refusal;
+  const refusal = findRefusal(work, cluster, takesHosts(verb) && leavesUp(verb) ? "a return" : "a job");
+  if (refusal || !changesHosts(verb)) return refusal;
   const { id } =
     work.openOrders.find(
       (one) => one.id !== own && one.verb === verb && one.clusters.includes(cluster) && !isResting(one, cluster),
@@ -167,3 +166,18 @@ export function mayCloseOrder(openOrders: Iterable<Order>, id: string, host: str
   const isForHost = (step: OrderStep): boolean => step.kind !== "run" && step.host === host;
   return ![...openOrders].some((open) => readOrderNumber(open.id) <= readOrderNumber(id) && open.steps.some(isForHost));
 }
+
+/** Not by `who`: a user may have any name. */
+export const isByUps = (order: Order | undefined): boolean => order?.approval?.is === "armed";
+
+export const listOpenUpsOrders = (orders: readonly Order[]): Order[] =>
+  orders.filter((order) => isByUps(order) && order.life.is !== "ended");
+
+/** The running order of the UPS that has yet to start this cluster. */
+export const findUpsStart = (orders: readonly Order[], name: string): Order | undefined =>
+  listOpenUpsOrders(orders).find(
+    ({ verb, life, steps }) =>
+      leavesUp(verb) &&
+      life.is === "running" &&
+      steps.filter(isRun).some(({ cluster, state }) => cluster === name && state === "ahead"),
+  );

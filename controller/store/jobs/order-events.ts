@@ -3,8 +3,10 @@
  * that run's own `run-created`, so that no crash can separate the two. Event shapes never change: later versions must
  * read the logs of this one.
  */
+
 import type { HostAction } from "../../../shared/config/patching.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import type { GivenApproval } from "../../cluster/approvals/approval.ts";
 import type { PowerObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
@@ -12,18 +14,12 @@ import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { PlannedTask } from "../../cluster/plan/tasks/task-types.ts";
 import type { PauseRule } from "../../cluster/run/model/pause-reasons.ts";
 import type { Ended } from "../../cluster/run/model/run-events.ts";
-import type { ClusterTiming } from "../../jobs/clusters/estimate-stop.ts";
 
 /** Those that an order can carry out over several clusters. */
 export const CLUSTER_VERBS = ["stop", "start", "restart", "roll"] as const satisfies readonly Procedure[];
 export type ClusterVerb = (typeof CLUSTER_VERBS)[number];
 
-const HOST_ORDER_VERBS = ["drain", "return", "patch"] as const;
-export type HostOrderVerb = (typeof HOST_ORDER_VERBS)[number];
-export const isHostOrder = (verb: Verb): verb is HostOrderVerb => HOST_ORDER_VERBS.some((one) => one === verb);
-
-export type OrderVerb = ClusterVerb | HostOrderVerb;
-export type RunVerb = Exclude<OrderVerb, "patch">;
+export type RunVerb = ClusterVerb | "drain" | "return";
 export type StepVerb = RunVerb | HostAction | "power-on";
 
 /** An order has reasons of its own. A refusal that holds up a step is named here only if code asks for it. */
@@ -135,7 +131,7 @@ export type OrderEventBody =
       readonly deadline?: Deadline;
       /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
       readonly follows?: number;
-      readonly verb: OrderVerb;
+      readonly verb: Verb;
       /** Of an order of hosts: every cluster on them. */
       readonly clusters?: readonly string[];
       readonly steps: readonly PlannedStep[];
@@ -261,3 +257,17 @@ export const isOrderId = (name: string): boolean => /^order\.\d+$/.test(name);
 
 /** By cluster: the number of its newest run when the event was written. Missing in older logs. */
 export type RunsBefore = Readonly<Record<string, number>>;
+
+export type Shortcut = NonNullable<Definition["shortcuts"]>[string] & { readonly name: string };
+
+/** Durations are null without a comparable run. */
+export interface ClusterTiming {
+  readonly shortcuts: readonly Shortcut[];
+  /** Without shortcuts, and with all of them. */
+  readonly fullMs: number | null;
+  readonly shortestMs: number | null;
+  /** What follows its stop: the clusters that it needs, with their shortcuts, and the power-off. */
+  readonly afterMs: number | null;
+  /** The longest chain of stops through this cluster, without shortcuts. */
+  readonly chainMs: number | null;
+}

@@ -7,13 +7,11 @@ import { LIMITS } from "../../../shared/limits.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { judgeEnding } from "../../cluster/run/model/evolve-changes.ts";
 import type { FactEvent } from "../../cluster/run/model/facts.ts";
-import { isByUps } from "../../jobs/power/ups/decide-ups.ts";
 import type { Outage } from "../ups-state.ts";
-import type { Order } from "./order.ts";
-import { evolveOrder, recordRun } from "./order.ts";
+import { isByUps } from "./occupancy.ts";
+import { evolveOrder, type Order, recordRun } from "./order.ts";
 import type { OrderEvent } from "./order-events.ts";
-import type { PastOrders } from "./past-orders.ts";
-import { learnFromOrder, readOrderNumber } from "./past-orders.ts";
+import { learnFromOrder, type PastOrders, readOrderNumber } from "./past-orders.ts";
 
 /** So many orders are listed, of the fleet or of a cluster, and so many ended ones are kept whole. */
 export const ORDERS_REMEMBERED = 50;

@@ -28,6 +28,8 @@ export type OrderLife =
     }
   | Ending;
 
+export type OrderPause = Extract<OrderLife, { is: "paused" }>;
+
 interface Ending {
   readonly is: "ended";
   readonly how: "done" | "failed" | "aborted";

@@ -2,11 +2,20 @@
 
 import { LIMITS } from "../../../shared/limits.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
+import type { Verb } from "../../../shared/verbs.ts";
 import { median, RUNS_COUNTED } from "../../cluster/run/earlier/typical-duration.ts";
 import { numberOf } from "../../journal/chain.ts";
-import type { HostCommand, Order, OrderStep, PowerStep, Unit } from "./order.ts";
-import { findCommand, isPower, isRun, pickSteps } from "./order.ts";
-import type { StepVerb } from "./order-events.ts";
+import {
+  findCommand,
+  type HostCommand,
+  isPower,
+  isRun,
+  type Order,
+  type OrderStep,
+  type PowerStep,
+  pickSteps,
+  type Unit,
+} from "./order.ts";
 
 /** A longer time between two steps was a pause, not planning. */
 const LONGEST_GAP_MS = 60_000;
@@ -122,7 +131,7 @@ export function estimateUnit(
   return earlier === null ? null : Math.max(earlier, findMedian((sample) => sample.order === readOrderNumber(id)) ?? 0);
 }
 
-const nameGroup = (verb: StepVerb, { clusters }: Unit): string => `${verb} ${clusters.join()}`;
+const nameGroup = (verb: Verb, { clusters }: Unit): string => `${verb} ${clusters.join()}`;
 const sortSamples = (samples: UnitSample[]): UnitSample[] => samples.sort((a, b) => b.order - a.order);
 
 const measureUnits = memoizeLast((order: Order): ReadonlyMap<string, readonly UnitSample[]> => {

@@ -1,11 +1,10 @@
 /** What a program may rely on after a run or an order. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
-import type { Verb } from "../../../shared/verbs.ts";
+import { leavesDown, takesClusters } from "../../../shared/verbs.ts";
 import { type PowerObstacle, SAFE_TO_POWER_OFF, warnOfObstacles } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
-import type { Order } from "./order.ts";
-import { evolveOrder, isRun } from "./order.ts";
+import { evolveOrder, isRun, type Order } from "./order.ts";
 import type { OrderEventBody } from "./order-events.ts";
 
 export interface Result {
@@ -27,8 +26,6 @@ export function judgeRunResult(
   return { unverified, safeToPowerOff: isComplete && !run.order && !hasObstacles(run) };
 }
 
-export const judgesHostPower = ({ verb }: { readonly verb: Verb }): boolean => verb === "stop" || verb === "drain";
-
 /** The hosts that the verdict of a stop or drain is about. */
 export function listOrderHosts(
   { options, clusters: names }: Order,
@@ -44,7 +41,7 @@ export function addPowerVerdict(order: Order, end: OrderEnd, powerObstacles: rea
   if (powerObstacles.length > 0)
     return { ...end, powerObstacles, verdict: `${end.verdict}. ${warnOfObstacles(powerObstacles)}` };
   const { safeToPowerOff } = judgeOrderResult(evolveOrder(order, { ...end, atMs: order.lastAtMs }), []);
-  const saysSafe = safeToPowerOff && order.verb === "stop" && !order.options.powerOff;
+  const saysSafe = safeToPowerOff && takesClusters(order.verb) && !order.options.powerOff;
   return saysSafe ? { ...end, verdict: `${end.verdict}. ${SAFE_TO_POWER_OFF}` } : end;
 }
 
@@ -60,6 +57,6 @@ export function judgeOrderResult(order: Order, clusters: readonly { readonly clu
   const isComplete = isDone(order) && unverified.length === 0 && steps.every(({ state }) => state === "done");
   return {
     unverified: [...new Set(unverified)],
-    safeToPowerOff: isComplete && judgesHostPower(order) && !hasObstacles(order),
+    safeToPowerOff: isComplete && leavesDown(order.verb) && !hasObstacles(order),
   };
 }

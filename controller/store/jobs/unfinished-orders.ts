@@ -1,5 +1,6 @@
 /** Which ended orders stay in memory beyond the newest, because the advice for their clusters still depends on them. Pure. */
 
+import { changesHosts } from "../../../shared/verbs.ts";
 import type { DrainRecord, Facts } from "../../cluster/plan/plan-types.ts";
 import { isUnresolved, listApplied } from "../../cluster/plan/unfinished/changes.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
@@ -61,5 +62,5 @@ function hasUnfinishedTask(facts: Facts | undefined, order: Order): boolean {
 
 /** A patch has left the host drained, or half patched. */
 const holdsHost = ({ patches, drained }: JobRecords, { id, verb, options }: Order): boolean =>
-  verb === "patch" &&
+  changesHosts(verb) &&
   (options.hosts ?? []).some((host) => patches.get(host)?.job === id || drained.get(host)?.by === id);

@@ -2,12 +2,13 @@
 
 import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
 import { outlineOf } from "../../../controller/cluster/run/earlier/run-outline.ts";
-import { resolveScope } from "../../../controller/jobs/engine/scope.ts";
+import { JOB_KINDS } from "../../../controller/jobs/kinds.ts";
 import { sequencePatch } from "../../../controller/jobs/patch/sequence-patch.ts";
 import type { HostFacts } from "../../../controller/runtime/agents/agents.ts";
 import { findHolder } from "../../../controller/store/jobs/occupancy.ts";
 import { evolveOrder, type Order, recordRun } from "../../../controller/store/jobs/order.ts";
 import type { OrderEvent, OrderEventBody, PlannedStep } from "../../../controller/store/jobs/order-events.ts";
+import { resolveScope } from "../../../controller/store/jobs/scope.ts";
 import { isHostAction } from "../../../shared/config/patching.ts";
 import { FakeOffice, fleetOf, noOrders, planned, runOf } from "../../controller/api/fake-orchestrator.ts";
 import { atscale, clusterOf, leader, listing, replica, upNode } from "../../support/atscale-sight.ts";
@@ -81,7 +82,11 @@ export class PatchSite extends FakeOffice {
   }
 
   #sequence(names: readonly string[], asked: PlanOptions): PlannedStep[] {
-    const { clusters, options } = resolveScope({ verb: "patch", clusters: names, options: asked }, this.known);
+    const { clusters, options } = resolveScope(
+      JOB_KINDS,
+      { verb: "patch", clusters: names, options: asked },
+      this.known,
+    );
     const { hosts = [], reboot = "if-needed", outage = [] } = options;
     const steps = sequencePatch({
       ...{ hosts, reboot, needs: new Map(), controlHosts: new Set(), askedHosts: new Set(hosts) },

@@ -2,14 +2,7 @@
  * An in-memory orchestrator for tests of the API: no journal, no bus, no agents. Its observations are those that probes would yield.
  */
 
-import type {
-  ApprovalApi,
-  HostDeadRequest,
-  OrchestratorApi,
-  OrderApi,
-  RunRecord,
-  StartRunRequest,
-} from "../../../controller/api/orchestrator-api.ts";
+import type { OrchestratorApi } from "../../../controller/api/orchestrator-api.ts";
 import {
   emptyObservations,
   type ObservationStore,
@@ -19,15 +12,17 @@ import {
 import { plan } from "../../../controller/cluster/plan/create-plan.ts";
 import { encodePlan } from "../../../controller/cluster/plan/journalled-plan.ts";
 import { type Facts, noFacts, type Plan, type PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
-import type { RunSearch } from "../../../controller/cluster/run/earlier/run-outline.ts";
-import { outlineOf } from "../../../controller/cluster/run/earlier/run-outline.ts";
+import { outlineOf, type RunSearch } from "../../../controller/cluster/run/earlier/run-outline.ts";
 import { evolve, fold } from "../../../controller/cluster/run/model/evolve-run.ts";
 import type { Run } from "../../../controller/cluster/run/model/run.ts";
 import type { RunEvent, RunEventBody } from "../../../controller/cluster/run/model/run-events.ts";
 import { type OperatorRequest, validateRequest } from "../../../controller/cluster/run/operator-request.ts";
-import { describeMissingUps } from "../../../controller/jobs/power/ups/describe-ups.ts";
+import type { OrderApi } from "../../../controller/jobs/engine/order-api.ts";
+import { JOB_KINDS } from "../../../controller/jobs/kinds.ts";
 import { Durations } from "../../../controller/journal/append-times.ts";
 import type { StoredEvent } from "../../../controller/journal/journal-entry.ts";
+import type { ApprovalApi } from "../../../controller/runtime/approvals.ts";
+import type { HostDeadRequest, RunRecord, StartRunRequest } from "../../../controller/runtime/run-requests.ts";
 import { declareHostDead } from "../../../controller/server/orchestrator.ts";
 import type { KnownCluster } from "../../../controller/store/cluster-registry.ts";
 import { NO_WANTED_RECORD } from "../../../controller/store/desired-state/wanted-record.ts";
@@ -35,7 +30,7 @@ import { refuseByRun } from "../../../controller/store/jobs/occupancy.ts";
 import { applyMuteEvent, type Mute } from "../../../controller/store/mutes.ts";
 import { applyNotified, type Notified } from "../../../controller/store/notified.ts";
 import type { RunResults } from "../../../controller/store/run-results.ts";
-import { NO_UPS_STATE } from "../../../controller/store/ups-state.ts";
+import { describeMissingUps, NO_UPS_STATE } from "../../../controller/store/ups-state.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -238,6 +233,7 @@ export class FakeOffice implements OrchestratorApi {
   orders: OrderApi = noOrders;
   approvals: ApprovalApi = noApprovals;
   autostart: OrchestratorApi["autostart"] = { describe: () => null };
+  readonly kinds = JOB_KINDS;
   ups: OrchestratorApi["ups"] = {
     describe: () => describeMissingUps(NO_UPS_STATE),
     arm: async () => {},

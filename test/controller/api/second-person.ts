@@ -1,8 +1,8 @@
 /** Makes the cluster of an in-memory orchestrator need a second person for its stop, with the real approvals. */
 
-import type { RunRecord, StartRunRequest } from "../../../controller/api/orchestrator-api.ts";
 import { type ApprovalEvent, applyApprovalEvent, endApproval } from "../../../controller/cluster/approvals/approval.ts";
 import { Approvals, approvalCheck } from "../../../controller/runtime/approvals.ts";
+import type { RunRecord, StartRunRequest } from "../../../controller/runtime/run-requests.ts";
 import { emptyState } from "../../../controller/store/projection.ts";
 import { systemClock as clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";

@@ -3,8 +3,8 @@
  * ever started there.
  */
 import { beforeEach, expect, test } from "vitest";
-import type { StartRunRequest } from "../../../controller/api/orchestrator-api.ts";
 import { APPROVAL_WITHIN_MS, type WantedChange } from "../../../controller/cluster/approvals/approval.ts";
+import type { StartRunRequest } from "../../../controller/runtime/run-requests.ts";
 import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import { dice } from "../../simulation/kernel/dice.ts";
 import { product } from "../../simulation/products/atscale.ts";

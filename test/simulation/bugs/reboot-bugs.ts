@@ -1,5 +1,6 @@
 /** The deliberate bugs that only reboots with autostart show. */
 import { unknown } from "../../../agent/probes/probe-answer.ts";
+import type { AutostartDecision } from "../../../controller/jobs/power/autostart/decide-autostart.ts";
 import type { Journal } from "../../../controller/journal/journal-api.ts";
 import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import type { ControlData } from "../../../shared/parsers/controldata.ts";
@@ -39,7 +40,8 @@ function ignoreLeftOut(): Partial<ControllerFlaws> {
       return office;
     },
     observation(seen, retained) {
-      const isLeftOut = leader?.autostart.describe(seen.cluster)?.start?.without.includes(seen.node);
+      const decision = leader?.autostart.describe(seen.cluster) as AutostartDecision | null;
+      const isLeftOut = decision?.start?.without.includes(seen.node);
       return { observation: isLeftOut ? { ...seen, yields: unknown("it is left out") } : seen, retained };
     },
   };

@@ -1,8 +1,8 @@
 /** Starts a patch on a stage and answers it, as an operator would. */
 import { orderView } from "../../../controller/api/messages/order-message.ts";
 import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
-import { switchesPower } from "../../../controller/jobs/engine/scope.ts";
 import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
+import { switchesPower } from "../../../controller/store/jobs/scope.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import { dice } from "../kernel/dice.ts";
 import type { Stage } from "../stage.ts";

@@ -11,7 +11,7 @@ import {
   recordObservation,
 } from "../../../controller/cluster/observations/observation-store.ts";
 import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
-import type { UpsSetup } from "../../../controller/jobs/power/ups/ups-monitor.ts";
+import type { UpsSetup } from "../../../controller/jobs/engine/services.ts";
 import { openJournal } from "../../../controller/journal/journal.ts";
 import type { Journal } from "../../../controller/journal/journal-api.ts";
 import { type Lease, takeLease } from "../../../controller/journal/leadership/lease.ts";
@@ -82,7 +82,7 @@ export class SimController {
   /** False loses the observation on its way. */
   receives: (observation: Observation, retained: boolean) => boolean = () => true;
   /** Connects each new process to a UPS. Set it before time passes. */
-  connectUps: ((process: SimProcess) => UpsSetup) | null = null;
+  connectUps: ((process: SimProcess) => Required<UpsSetup>) | null = null;
   readonly #ports: ControllerPorts;
   readonly #disk: ControllerDisk = blankDisk();
   #hearer: Hearer | null = null;

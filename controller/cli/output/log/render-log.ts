@@ -1,7 +1,6 @@
 /** A run's log for the terminal: one line per event, in order. */
 import { took } from "../../../../shared/duration-text.ts";
-import { readVerb } from "../../../../shared/verbs.ts";
-import { isHostOrder } from "../../../store/jobs/order-events.ts";
+import { readVerb, takesHosts } from "../../../../shared/verbs.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
@@ -13,7 +12,7 @@ export function renderLog(message: Log, style: TextStyle): string {
   const log = sanitizeMessage(message);
   const { verb, cluster, title, run, who, reason, ticket, state, startedMs, endedMs } = log;
   const parts = [
-    `${verb.toUpperCase()} ${cluster || (isHostOrder(readVerb(verb)) ? "hosts" : "in order")}`,
+    `${verb.toUpperCase()} ${cluster || (takesHosts(readVerb(verb)) ? "hosts" : "in order")}`,
     title,
     run,
     who,

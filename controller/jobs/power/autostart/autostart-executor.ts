@@ -3,7 +3,6 @@
 import type { Clock } from "../../../../shared/clock.ts";
 import type { Logger } from "../../../../shared/log.ts";
 import { describeError } from "../../../../shared/text.ts";
-import type { AutostartApi, OrderApi } from "../../../api/orchestrator-api.ts";
 import { agentPresence } from "../../../cluster/observations/agent-presence.ts";
 import type { ObservationReader } from "../../../cluster/observations/observation-reader.ts";
 import {
@@ -22,13 +21,18 @@ import { assignNodes, type NodeAssignmentDependencies } from "../../../runtime/n
 import type { Planner } from "../../../runtime/planning/planner.ts";
 import type { KnownCluster } from "../../../store/cluster-registry.ts";
 import { bootsLog } from "../../../store/desired-state/boot-record.ts";
-import type { BootEventBody } from "../../../store/desired-state/wanted-record.ts";
-import { isWatched, START_OWED, selectStartable } from "../../../store/desired-state/wanted-record.ts";
+import {
+  type BootEventBody,
+  isWatched,
+  START_OWED,
+  selectStartable,
+} from "../../../store/desired-state/wanted-record.ts";
 import type { EventStore } from "../../../store/event-store.ts";
-import type { Order } from "../../../store/jobs/order.ts";
-import { INTERRUPTED_RULE } from "../../../store/jobs/order.ts";
+import { INTERRUPTED_RULE, type Order } from "../../../store/jobs/order.ts";
 import { readWanted } from "../../../store/projection.ts";
 import { refuse } from "../../engine/begin-step.ts";
+import type { OrderApi } from "../../engine/order-api.ts";
+import type { AutostartApi } from "../../engine/services.ts";
 import { startUnattended } from "../start-unattended.ts";
 import type { UpsExecutor } from "../ups/ups-executor.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
@@ -42,8 +46,7 @@ import {
   STOPPED_FOR_MS,
   type StartRequest,
 } from "./decide-autostart.ts";
-import type { Interruption } from "./interrupt-work.ts";
-import { mayRelease, mayYield } from "./interrupt-work.ts";
+import { type Interruption, mayRelease, mayYield } from "./interrupt-work.ts";
 import { chooseLeaderlessStop } from "./leaderless-stop.ts";
 
 const TURN_MS = 1_000;

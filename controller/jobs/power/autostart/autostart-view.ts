@@ -6,9 +6,6 @@ import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
 import type { BootRecord, WantedRecord } from "../../../store/desired-state/wanted-record.ts";
 import type { Order } from "../../../store/jobs/order.ts";
 
-/** What has begun to start by itself, as an enabled unit does, is given this time. */
-export const OWN_START_MS = 20_000;
-
 export interface NodeView extends Pick<PlannedNode, "node" | "host" | "isNow"> {
   /** Those of its roles that every cluster must have. */
   readonly roles: readonly string[];

@@ -10,15 +10,19 @@ import type { Plan } from "../../../cluster/plan/plan-types.ts";
 import { describeUnfinished } from "../../../cluster/plan/unfinished/describe-unfinished.ts";
 import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
 import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
-import type { Run } from "../../../cluster/run/model/run.ts";
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
+import type { AutostartStatus } from "../../../health/autostart-status.ts";
 import { countTry, readRunNumber } from "../../../store/desired-state/boot-record.ts";
-import type { BootEventBody, WantedNode } from "../../../store/desired-state/wanted-record.ts";
-import { findHoldingWork, readIntent, START_OWED } from "../../../store/desired-state/wanted-record.ts";
+import {
+  type BootEventBody,
+  findHoldingWork,
+  readIntent,
+  START_OWED,
+  type WantedNode,
+} from "../../../store/desired-state/wanted-record.ts";
+import { OWN_START_MS } from "../../hosts/boot-order.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
-import { OWN_START_MS } from "./autostart-view.ts";
-import type { Interruption } from "./interrupt-work.ts";
-import { decideInterruption } from "./interrupt-work.ts";
+import { decideInterruption, type Interruption } from "./interrupt-work.ts";
 
 /** A shutdown may stop a node before the agent. A node counts as stopped on purpose once its agent has outlived it by this time. */
 export const STOPPED_FOR_MS = 5_000;
@@ -32,8 +36,6 @@ const MOST_BOOTS = 5;
 const MOST_TRIES = 10;
 /** A node that has been up for so long is not on a host that keeps rebooting. */
 const STABLE_AFTER_MS = 600_000;
-/** A run that pauses later than this has kept people waiting long enough, even if another try follows. */
-export const QUIET_FOR_MS = 120_000;
 /** Times the number of failed starts. */
 const BETWEEN_TRIES_MS = 30_000;
 
@@ -43,26 +45,11 @@ export interface StartRequest {
   readonly reason: string;
 }
 
-export interface AutostartDecision {
-  /** `ready`: no node waits for a start. `blocked`: it needs a person, and still goes on when the facts change. */
-  readonly state: "ready" | "starting" | "waiting" | "blocked";
-  readonly sentence: string;
-  /** The nodes that Muster is to bring back. */
-  readonly due: readonly string[];
-  /** How many nodes it would start after a reboot. */
-  readonly watched: number;
-  /** What a person types to see the choices. Empty if the next step for the cluster says enough. */
-  readonly command: string;
-  /** Whether it waits for something that may never come. */
-  readonly isStuck: boolean;
+export interface AutostartDecision extends AutostartStatus {
   /** To be planned, and ordered if the plan passes. */
   readonly start: StartRequest | null;
   /** What must happen to a person's run or order first. */
   readonly interruption?: Interruption;
-  /** It waits for the end of a person's run or order, which may take hours. */
-  readonly waitsForPerson?: true;
-  /** Its start is refused only for agents that answer no call. A person's start would be refused too, or come second. */
-  readonly waitsForAgents?: true;
 }
 
 /** Whether the record names each node that the run may take down. */
@@ -163,17 +150,6 @@ export function decideAutostart(view: AutostartView): AutostartDecision {
   const { waitsFor, ...rest } = found;
   return { ...defaults, state: "waiting", sentence: `Muster will start ${names}, and waits for ${waitsFor}`, ...rest };
 }
-
-/** Whether a run is autostart's own, and its pause needs no person yet: Muster goes on by itself. */
-export const isLeftToAutostart = (
-  run: Pick<Run, "approval" | "life" | "startedAtMs"> | undefined,
-  decision: AutostartDecision | null,
-): boolean =>
-  run?.approval?.is === "autostart" &&
-  run.life.is === "paused" &&
-  !isCausedBy(run.life, "person") &&
-  run.life.atMs - run.startedAtMs < QUIET_FOR_MS &&
-  (decision?.state === "starting" || decision?.state === "waiting");
 
 /** Whether nothing is to be started, or the cluster is not free for it. */
 function findOtherWork(

@@ -8,10 +8,9 @@ import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
 import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
 import { readIntent } from "../../../store/desired-state/wanted-record.ts";
-import type { Order } from "../../../store/jobs/order.ts";
-import { INTERRUPTED_RULE } from "../../../store/jobs/order.ts";
+import { INTERRUPTED_RULE, type Order } from "../../../store/jobs/order.ts";
+import { OWN_START_MS } from "../../hosts/boot-order.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
-import { OWN_START_MS } from "./autostart-view.ts";
 
 const YIELDING_VERBS = ["start", "restart", "roll", "drain", "return", "patch"];
 

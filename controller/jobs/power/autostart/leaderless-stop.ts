@@ -4,10 +4,9 @@
  */
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import type { Plan, PlanOptions } from "../../../cluster/plan/plan-types.ts";
+import { LEADERLESS } from "../../../cluster/plan/run-options.ts";
 import type { AutostartView } from "./autostart-view.ts";
 
-/** A definition allows such a stop by a flag of this name, with a rule that refuses it while any node takes writes. */
-export const LEADERLESS = "leaderless";
 /** A store that has its majority answers again within this time. */
 const REFUSED_FOR_MS = 10_000;
 

@@ -7,11 +7,11 @@ import { describeUnfinished } from "../../../cluster/plan/unfinished/describe-un
 import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
 import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
 import { numberOf } from "../../../journal/chain.ts";
+import { isByUps, listOpenUpsOrders } from "../../../store/jobs/occupancy.ts";
 import { isRun, listOpenCommands, type Order } from "../../../store/jobs/order.ts";
-import { isArmed, type Outage, type StoppedCluster, type UpsEventBody } from "../../../store/ups-state.ts";
+import { isArmed, isPowerCut, type Outage, type StoppedCluster, type UpsEventBody } from "../../../store/ups-state.ts";
 import { FIRST_HEARTBEAT_MS } from "../unattended.ts";
 import { type Battery, findRuntimeLeft, findStartObstacle, findStopReason, isMainsBack } from "./judge-battery.ts";
-import { isPowerCut } from "./nut-protocol.ts";
 import type { ClusterView, Site } from "./ups-site.ts";
 
 /** A second order takes what the first did not reach: a battery often outlasts its estimate. */
@@ -106,7 +106,7 @@ function hasOnlyStrayNodes({ nodes, runs, intent }: ClusterView): boolean {
 
 function continueStop(site: Site, outage: Outage): UpsAction | null {
   const { clusters, power } = site;
-  const open = listOpenOrders(site.orders);
+  const open = listOpenUpsOrders(site.orders);
   if (isMainsBack(site) && open[0])
     // A host that is shutting down still answers, and would not be powered on.
     return listOpenCommands(open[0]).length > 0 ? null : abort(open[0], "mains power is back");
@@ -191,7 +191,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     site.orders.filter((one) => isOfPhase(one, outage)),
     ({ verb }) => verb,
   );
-  if (listOpenOrders(stops).length > 0) return null;
+  if (listOpenUpsOrders(stops).length > 0) return null;
   const aborted = new Set([...made, ...stops].flatMap((one) => (hasEnded(one, "aborted") ? one.clusters : [])));
   // A start that could not begin before such a stop is ordered again, unless a person has aborted either.
   const lastStop = readNumber(stops.find((one) => hasEnded(one, "done")));
@@ -213,7 +213,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     ]);
     return { do: "start", ...about, overrides, withinMs: START_WITHIN_MS, reason: "mains power is back" };
   }
-  if (listOpenOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
+  if (listOpenUpsOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
   const [stop] = owed
     .filter(({ name }) => ordered.has(name) && !aborted.has(name))
     .flatMap((view) => stopSurvivors(view, stops) ?? []);
@@ -293,7 +293,7 @@ function findLackingNode({ nodes, without }: OwedCluster): string | undefined {
 }
 
 function abandonOutage(site: Site): UpsAction | null {
-  const [open] = listOpenOrders(site.orders);
+  const [open] = listOpenUpsOrders(site.orders);
   if (open) return abort(open, "it was disarmed");
   if (site.clusters.some(isStopping)) return null;
   const left = listOwed(site).filter(({ nodes }) => clusterState(nodes) !== "up");
@@ -331,21 +331,6 @@ export function listUnstarted({ state: { last }, clusters }: Site): ClusterView[
     .filter(({ name, runs }) => last.failed.includes(name) && !runs.some(isDecisive))
     .filter(({ nodes }) => clusterState(nodes.filter(({ isDrained }) => !isDrained)) !== "up");
 }
-
-/** Not by `who`: a user may have any name. */
-export const isByUps = (order: Order | undefined): boolean => order?.approval?.is === "armed";
-
-export const listOpenOrders = (orders: readonly Order[]): Order[] =>
-  orders.filter((order) => isByUps(order) && order.life.is !== "ended");
-
-/** The running order of the UPS that has yet to start this cluster. */
-export const findUpsStart = (orders: readonly Order[], name: string): Order | undefined =>
-  listOpenOrders(orders).find(
-    ({ verb, life, steps }) =>
-      verb === "start" &&
-      life.is === "running" &&
-      steps.filter(isRun).some(({ cluster, state }) => cluster === name && state === "ahead"),
-  );
 
 /** A person has stopped or started it since. */
 const isTakenOver = ({ runs }: ClusterView, { afterRun }: StoppedCluster): boolean =>

@@ -3,8 +3,9 @@
 import { inTwoUnits } from "../../../../shared/duration-text.ts";
 import type { Ups } from "../../../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
-import { isArmed, type UpsState } from "../../../store/ups-state.ts";
-import { BLIND_STOP_MS, listOpenOrders, listOwed } from "./decide-ups.ts";
+import { listOpenUpsOrders } from "../../../store/jobs/occupancy.ts";
+import { describeMissingUps, isArmed } from "../../../store/ups-state.ts";
+import { BLIND_STOP_MS, listOwed } from "./decide-ups.ts";
 import { findBatteryFault, findStartObstacle, findStopReason, judgeFit } from "./judge-battery.ts";
 import type { Site } from "./ups-site.ts";
 
@@ -16,21 +17,6 @@ export interface DescribedSite extends Site {
   readonly unmeasured: readonly string[];
   /** What keeps this controller from acting. */
   readonly hindrances: readonly string[];
-}
-
-/** For a controller without `ups` in its configuration. */
-export function describeMissingUps(state: UpsState): Ups {
-  const { arming, outage, last } = state;
-  const sentence = "This controller has no `ups` in controller.yaml.";
-  return {
-    ...{ name: "", power: "unknown", flags: [], loggedIn: false, charge: -1, runtimeMs: -1 },
-    ...{ stopMs: -1, reserveMs: 0, fits: "unknown", fitSentence: "", hostsyncSeconds: 0 },
-    ...{ armed: isArmed(state), who: arming?.who ?? "", reason: arming?.reason ?? "", atMs: arming?.atMs ?? 0 },
-    ...{ phase: outage?.phase ?? "idle", sentence, clusters: [], powerOff: false, toStart: [], orders: [] },
-    lastVerdict: last?.verdict ?? "",
-    lastAtMs: last?.atMs ?? 0,
-    alarms: [],
-  };
 }
 
 export function describeUps(site: DescribedSite): Ups {
@@ -54,7 +40,7 @@ export function describeUps(site: DescribedSite): Ups {
     clusters: site.clusters.map(({ name }) => name),
     powerOff: config.powerOff,
     toStart: listOwed(site).map(({ name }) => name),
-    orders: listOpenOrders(site.orders).map(({ id }) => id),
+    orders: listOpenUpsOrders(site.orders).map(({ id }) => id),
   };
 }
 

@@ -1,8 +1,7 @@
 /** When the battery calls for a stop, and when it allows a start. Pure. */
 import type { UpsConfig } from "../../../../shared/config/ups.ts";
 import { inTwoUnits } from "../../../../shared/duration-text.ts";
-import { isArmed, type UpsState } from "../../../store/ups-state.ts";
-import { isPowerCut, type UpsReading } from "./nut-protocol.ts";
+import { isArmed, isPowerCut, type UpsReading, type UpsState } from "../../../store/ups-state.ts";
 
 /** Silence counts as lost contact after this: NUT's default DEADTIME. */
 export const DEAD_AFTER_MS = 15_000;

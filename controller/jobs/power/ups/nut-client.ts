@@ -6,8 +6,9 @@ import { parseUpsServer, type UpsConfig } from "../../../../shared/config/ups.ts
 import { readText } from "../../../../shared/document/read-text.ts";
 import { LIMITS } from "../../../../shared/limits.ts";
 import { describeError } from "../../../../shared/text.ts";
-import { parseError, parseReading, parseVariable, quoteWord, type UpsReading } from "./nut-protocol.ts";
-import type { UpsAnswer, UpsPort } from "./ups-monitor.ts";
+import type { UpsReading } from "../../../store/ups-state.ts";
+import type { UpsAnswer, UpsPort } from "../../engine/services.ts";
+import { parseError, parseReading, parseVariable, quoteWord } from "./nut-protocol.ts";
 
 /** For one whole poll. upsd answers from memory; upsmon waits as long. */
 const POLL_WITHIN_MS = 10_000;

@@ -1,16 +1,5 @@
 /** Lines of the protocol of Network UPS Tools (RFC 9271), and what its variables mean. Pure. */
-
-/** `forced`: NUT will cut the power, even if mains is back. `test`: a calibration, which discharges the battery on purpose. */
-export type PowerSource = "mains" | "test" | "battery" | "forced";
-
-export interface UpsReading {
-  readonly source: PowerSource;
-  /** The words of `ups.status`. */
-  readonly flags: readonly string[];
-  readonly runtimeMs: number | null;
-  /** In percent. */
-  readonly charge: number | null;
-}
+import type { UpsReading } from "../../../store/ups-state.ts";
 
 /** A longer runtime is a driver's marker for "unknown", as is 65535. */
 const LONGEST_RUNTIME_SECONDS = 30 * 86_400;
@@ -52,5 +41,3 @@ const SOURCES = [
 
 const parseNumber = (text: string | null, most: number): number | null =>
   text !== null && /^\d+(\.\d*)?$/.test(text.trim()) && Number(text) <= most ? Number(text) : null;
-
-export const isPowerCut = (source: string | undefined): boolean => source === "battery" || source === "forced";

@@ -8,7 +8,6 @@ import { MusterError } from "../../../../shared/errors.ts";
 import type { Logger } from "../../../../shared/log.ts";
 import { describeError } from "../../../../shared/text.ts";
 import type { Ups } from "../../../../shared/wire/generated/muster/controller/v1/Ups.ts";
-import type { OrderApi, UpsApi } from "../../../api/orchestrator-api.ts";
 import { agentPresence } from "../../../cluster/observations/agent-presence.ts";
 import {
   findObservedBoot,
@@ -18,6 +17,7 @@ import {
 import { type PowerObstacle, warnOfObstacles } from "../../../cluster/plan/hosts-down/host-power.ts";
 import { clusterState, readStateForStop } from "../../../cluster/plan/node-states.ts";
 import type { Facts } from "../../../cluster/plan/plan-types.ts";
+import { LEADERLESS } from "../../../cluster/plan/run-options.ts";
 import { findHostDrain, findStartHold } from "../../../cluster/plan/unfinished/unfinished.ts";
 import { arrangeCluster, hasLeftCluster, isNeededAtStart } from "../../../cluster/plan/walk/members.ts";
 import { allNeedsOf, needsOf } from "../../../cluster/related/needs.ts";
@@ -32,18 +32,21 @@ import type { RunRegistry } from "../../../runtime/run-registry.ts";
 import type { ClusterRegistry } from "../../../store/cluster-registry.ts";
 import { findHoldingWork, readIntent } from "../../../store/desired-state/wanted-record.ts";
 import type { EventStore } from "../../../store/event-store.ts";
+import { isByUps, listOpenUpsOrders } from "../../../store/jobs/occupancy.ts";
 import type { Order } from "../../../store/jobs/order.ts";
 import { isSettled } from "../../../store/jobs/steps.ts";
 import { readWanted } from "../../../store/projection.ts";
-import { isArmed, UPS_ACTOR, UPS_LOG, type UpsEventBody } from "../../../store/ups-state.ts";
+import { describeMissingUps, isArmed, UPS_ACTOR, UPS_LOG, type UpsEventBody } from "../../../store/ups-state.ts";
 import { estimateStop } from "../../clusters/estimate-stop.ts";
+import type { OrderApi } from "../../engine/order-api.ts";
 import type { OrderRegistry } from "../../engine/order-registry.ts";
-import { LEADERLESS } from "../autostart/leaderless-stop.ts";
+import type { UpsApi, UpsSetup } from "../../engine/services.ts";
 import { startUnattended } from "../start-unattended.ts";
-import { decideUps, isByUps, listOpenOrders, type UpsAction } from "./decide-ups.ts";
-import { type DescribedSite, describeMissingUps, describeUps } from "./describe-ups.ts";
+import { decideUps, type UpsAction } from "./decide-ups.ts";
+import { type DescribedSite, describeUps } from "./describe-ups.ts";
 import { findAutostartObstacle } from "./judge-battery.ts";
-import { POLL_MS, UpsMonitor, type UpsSetup } from "./ups-monitor.ts";
+import { NutClient } from "./nut-client.ts";
+import { POLL_MS, UpsMonitor } from "./ups-monitor.ts";
 import { listMissingUpsProblems, listUpsProblems } from "./ups-problems.ts";
 import type { ClusterView } from "./ups-site.ts";
 
@@ -86,7 +89,13 @@ export class UpsExecutor implements UpsApi {
   constructor(dependencies: UpsExecutorDependencies) {
     this.#dependencies = dependencies;
     const { ups, technical, store } = dependencies;
-    this.#monitor = ups && new UpsMonitor(ups, technical, () => store.state.ups);
+    this.#monitor =
+      ups &&
+      new UpsMonitor(
+        { config: ups.config, port: ups.port ?? new NutClient(ups.config) },
+        technical,
+        () => store.state.ups,
+      );
   }
 
   describe(): Ups {
@@ -126,7 +135,7 @@ export class UpsExecutor implements UpsApi {
 
   /** Before orders continue: a stop that the loss of power has interrupted must not go on after the reboot. */
   async takeOver(): Promise<void> {
-    const stops = listOpenOrders(this.#dependencies.orders.all()).filter(({ verb }) => verb === "stop");
+    const stops = listOpenUpsOrders(this.#dependencies.orders.all()).filter(({ verb }) => verb === "stop");
     if (stops.length === 0) return;
     await this.#monitor?.polled;
     if (this.#monitor?.view.reading?.source !== "mains") return;

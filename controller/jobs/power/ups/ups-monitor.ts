@@ -3,37 +3,18 @@
  * release the power.
  */
 import type { Clock } from "../../../../shared/clock.ts";
-import type { UpsConfig } from "../../../../shared/config/ups.ts";
 import type { Logger } from "../../../../shared/log.ts";
-import { releasesPower, type UpsState } from "../../../store/ups-state.ts";
+import { isPowerCut, releasesPower, type UpsReading, type UpsState } from "../../../store/ups-state.ts";
+import type { UpsAnswer, UpsSetup } from "../../engine/services.ts";
 import { DEAD_AFTER_MS, type PowerView } from "./judge-battery.ts";
-import { isPowerCut, type UpsReading } from "./nut-protocol.ts";
 
 /** NUT's drivers poll every two seconds, and upsd drops a client that is idle for a minute. */
 export const POLL_MS = 1_000;
 /** Assumed for a battery whose UPS reports no runtime. */
 const LONGEST_CUT_MS = 3_600_000;
 
-export interface UpsAnswer {
-  readonly reading: UpsReading | null;
-  readonly loggedIn: boolean;
-  /** Why there is no reading or no login; empty if nothing is wrong. */
-  readonly problem: string;
-}
-
-export interface UpsPort {
-  /** Logs in or out as asked, then reads. Has a deadline and never rejects. */
-  poll(logIn: boolean): Promise<UpsAnswer>;
-  close(): void;
-}
-
-export interface UpsSetup {
-  readonly config: UpsConfig;
-  readonly port: UpsPort;
-}
-
 export class UpsMonitor {
-  readonly #setup: UpsSetup;
+  readonly #setup: Required<UpsSetup>;
   readonly #clock: Clock;
   readonly #readState: () => UpsState;
   #answer: UpsAnswer = { reading: null, loggedIn: false, problem: "upsd has not answered yet" };
@@ -46,7 +27,7 @@ export class UpsMonitor {
   /** Resolves when the poll that is under way has ended. */
   polled: Promise<unknown> = Promise.resolve();
 
-  constructor(setup: UpsSetup, clock: Clock, readState: () => UpsState) {
+  constructor(setup: Required<UpsSetup>, clock: Clock, readState: () => UpsState) {
     this.#setup = setup;
     this.#clock = clock;
     this.#readState = readState;

@@ -1,15 +1,12 @@
 /** The problems of the UPS, and of the stop and start that it has asked for. Pure. */
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
 import type { Problem } from "../../../health/problem.ts";
-import type { ProblemCode } from "../../../health/problems.ts";
-import { isArmed, type UpsState } from "../../../store/ups-state.ts";
+import type { UpsProblemCode } from "../../../health/problems.ts";
+import { isArmed, isPowerCut, type UpsState } from "../../../store/ups-state.ts";
 import { listUnstarted } from "./decide-ups.ts";
 import { type DescribedSite, describeFit, describeNext, describePower } from "./describe-ups.ts";
 import { DEAD_AFTER_MS, findBatteryFault, findStartObstacle, isMainsBack, judgeFit } from "./judge-battery.ts";
-import { isPowerCut } from "./nut-protocol.ts";
 import type { Site } from "./ups-site.ts";
-
-export type UpsProblemCode = Extract<ProblemCode, `ups-${string}`>;
 
 /** For a controller without `ups` in its configuration. */
 export function listMissingUpsProblems(state: UpsState): Problem[] {

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import type { RunOutline } from "../../../../controller/cluster/run/earlier/run-outline.ts";
 import { decideOrder } from "../../../../controller/jobs/engine/decide-order.ts";
+import { JOB_KINDS } from "../../../../controller/jobs/kinds.ts";
 import { evolveOrder, type Order, recordRun } from "../../../../controller/store/jobs/order.ts";
 
 /** a, then b; c in parallel. */
@@ -32,7 +33,7 @@ const withRuns = (order: Order, ...runs: (StepRun | null)[]): Order =>
 
 /** The clusters that start now, or the recorded event. */
 const does = (order: Order, ...runs: (StepRun | null)[]) =>
-  decideOrder(withRuns(order, ...runs)).effects.map((effect) =>
+  decideOrder(JOB_KINDS, withRuns(order, ...runs)).effects.map((effect) =>
     effect.do === "begin" ? "abc"[effect.step] : effect.do === "append" && effect.event.type,
   );
 
@@ -45,7 +46,7 @@ it.each([
   ["paused", paused("a.1")],
 ] as const)("begins nothing behind a run that is %s", (_, run) => {
   expect(does(ORDER, run, null, running("c.1"))).toEqual([]);
-  const { sentence } = decideOrder(withRuns(ORDER, run, null, over("c.1", "done")));
+  const { sentence } = decideOrder(JOB_KINDS, withRuns(ORDER, run, null, over("c.1", "done")));
   expect(sentence).toContain("Waiting for a.1 to be done before anything of b is touched.");
 });
 
@@ -65,7 +66,9 @@ it("ends when all have ended, failed where one of them did", () => {
   const all = [over("a.1", "done"), over("b.1", "done")];
   expect(does(ORDER, ...all, running("c.1"))).toEqual([]);
   const end = (how: "done" | "aborted") =>
-    decideOrder(withRuns(ORDER, ...all, over("c.1", how))).effects.map((i) => i.do === "conclude" && i.event);
+    decideOrder(JOB_KINDS, withRuns(ORDER, ...all, over("c.1", how))).effects.map(
+      (i) => i.do === "conclude" && i.event,
+    );
   expect(end("done")).toMatchObject([{ type: "order-ended", how: "done" }]);
   expect(end("aborted")).toMatchObject([{ how: "failed", verdict: "Done in order: stop a, stop b; not done: stop c" }]);
 });

@@ -1,6 +1,7 @@
 /** Orders that have ended leave the controller's memory, and are read from the journal when somebody asks. */
 import { expect, test } from "vitest";
 import { OrderRegistry } from "../../../../controller/jobs/engine/order-registry.ts";
+import { JOB_KINDS } from "../../../../controller/jobs/kinds.ts";
 import { RunRegistry } from "../../../../controller/runtime/run-registry.ts";
 import { EventStore, encodeState } from "../../../../controller/store/event-store.ts";
 import { KEYS_REMEMBERED, ORDERS_REMEMBERED } from "../../../../controller/store/jobs/order-projection.ts";
@@ -20,7 +21,7 @@ async function lead(home: string, epoch: number) {
   const store = new EventStore({ journal, log, onLost: () => undefined, snapshotEvery: 1 });
   await store.replay();
   const parts = { journal, store };
-  const orders = new OrderRegistry({ ...parts, runs: new RunRegistry(parts as never) } as never);
+  const orders = new OrderRegistry({ kinds: JOB_KINDS, ...parts, runs: new RunRegistry(parts as never) } as never);
   return { store, orders };
 }
 

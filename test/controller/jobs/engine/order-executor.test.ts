@@ -4,7 +4,6 @@
  */
 
 import { describe, expect, it } from "vitest";
-import type { StartOrderRequest } from "../../../../controller/api/orchestrator-api.ts";
 import { emptyObservations } from "../../../../controller/cluster/observations/observation-store.ts";
 import { encodePlan } from "../../../../controller/cluster/plan/journalled-plan.ts";
 import type { Plan, Refusal } from "../../../../controller/cluster/plan/plan-types.ts";
@@ -12,7 +11,9 @@ import type { RunEvent } from "../../../../controller/cluster/run/model/run-even
 import { OrderExecutor } from "../../../../controller/jobs/engine/order-executor.ts";
 import { OrderRegistry } from "../../../../controller/jobs/engine/order-registry.ts";
 import { Orders, planOrder } from "../../../../controller/jobs/engine/orders.ts";
+import { JOB_KINDS } from "../../../../controller/jobs/kinds.ts";
 import type { Journal } from "../../../../controller/journal/journal-api.ts";
+import type { StartOrderRequest } from "../../../../controller/runtime/run-requests.ts";
 import { EventStore } from "../../../../controller/store/event-store.ts";
 import type { Order, RunStep } from "../../../../controller/store/jobs/order.ts";
 import { outlineIn } from "../../../../controller/store/projection.ts";
@@ -95,12 +96,14 @@ class Life {
     const known = new Map([...NEEDS.keys()].map((name) => [name, get(name)]));
     const parts = { store: this.store, log, clock, clusters: { known, get, all: () => [...known.values()] } as never };
     const orderRegistry = new OrderRegistry({
+      kinds: JOB_KINDS,
       ...parts,
       journal,
       runs: {} as never,
       observations: emptyObservations(),
     });
     this.executor = new OrderExecutor({
+      kinds: JOB_KINDS,
       checkHosts: async () => [],
       ...{ ...parts, orderRegistry, technical: clock, signal: new AbortController().signal },
       ...{ mayIssue: () => true, announce: () => undefined, executors: { of: () => undefined } },
@@ -108,8 +111,10 @@ class Life {
     });
     const planner = { plan: async (cluster: string, verb: string) => this.#plan(cluster, verb) };
     this.orders = new Orders({
+      kinds: JOB_KINDS,
       ...{ ...parts, orderRegistry, executor: this.executor, mustLead: () => undefined, mustBeApproved: () => null },
-      plan: (scope) => planOrder({ ...parts, orderRegistry, planner, runs: { all: () => [] } } as never, scope),
+      plan: (scope) =>
+        planOrder({ ...parts, kinds: JOB_KINDS, orderRegistry, planner, runs: { all: () => [] } } as never, scope),
     });
   }
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { validateOrderRequest } from "../../../../controller/jobs/engine/order-request.ts";
+import { JOB_KINDS } from "../../../../controller/jobs/kinds.ts";
 import { evolveOrder, type Order } from "../../../../controller/store/jobs/order.ts";
 
 const ANN = { who: "ann", reason: "" };
@@ -14,19 +15,21 @@ const RUNNING: Order = evolveOrder(null, {
 const PAUSED_AT_A = evolveOrder(RUNNING, { type: "order-paused", atMs: 2, rule: "asked", reason: "", step: 0 });
 
 test("a repeated pause or resume records nothing", () => {
-  expect(validateOrderRequest(PAUSED_AT_A, { do: "pause", ...ANN })).toBeNull();
-  expect(validateOrderRequest(RUNNING, { do: "resume", ...ANN })).toBeNull();
+  expect(validateOrderRequest(JOB_KINDS, PAUSED_AT_A, { do: "pause", ...ANN })).toBeNull();
+  expect(validateOrderRequest(JOB_KINDS, RUNNING, { do: "resume", ...ANN })).toBeNull();
 });
 
 test("a retry resumes the order only if it names the step at which the order has paused", () => {
-  const retry = (order: Order, cluster: string) => validateOrderRequest(order, { do: "retry", ...ANN, cluster });
+  const retry = (order: Order, cluster: string) =>
+    validateOrderRequest(JOB_KINDS, order, { do: "retry", ...ANN, cluster });
   expect(retry(PAUSED_AT_A, "a")).toMatchObject({ type: "order-resumed" });
   expect(() => retry(PAUSED_AT_A, "b")).toThrow("order.7 has no failed step of b");
   expect(() => retry(RUNNING, "a")).toThrow("order.7 has no failed step of a");
 });
 
 test("a repeated or misspelt skip does not take another cluster's step", () => {
-  const skip = (order: Order, cluster: string) => validateOrderRequest(order, { do: "skip", ...ANN, cluster });
+  const skip = (order: Order, cluster: string) =>
+    validateOrderRequest(JOB_KINDS, order, { do: "skip", ...ANN, cluster });
   const skipped = { type: "order-skipped", ...ANN, step: 0 } as const;
   expect(skip(PAUSED_AT_A, "a")).toEqual(skipped);
   expect(() => skip(evolveOrder(PAUSED_AT_A, { ...skipped, atMs: 3 }), "a")).toThrow("no step of a left to skip");
@@ -35,5 +38,5 @@ test("a repeated or misspelt skip does not take another cluster's step", () => {
 
 test("an order that has ended cannot be resumed", () => {
   const ended = evolveOrder(PAUSED_AT_A, { type: "order-ended", atMs: 3, how: "aborted", verdict: "" });
-  expect(() => validateOrderRequest(ended, { do: "resume", ...ANN })).toThrow("order.7 has ended: aborted");
+  expect(() => validateOrderRequest(JOB_KINDS, ended, { do: "resume", ...ANN })).toThrow("order.7 has ended: aborted");
 });

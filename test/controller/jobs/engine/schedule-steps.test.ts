@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { scheduleSteps } from "../../../../controller/jobs/engine/schedule-steps.ts";
+import { PATCH } from "../../../../controller/jobs/patch/kind.ts";
 import { readSteps } from "../../../../controller/store/jobs/order.ts";
 import type { PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
 
@@ -8,7 +9,7 @@ function schedule(given: readonly Partial<PlannedStep>[], parallel = 10): readon
   const steps = readSteps(given.map((more, i) => ({ cluster: "", verb: "reboot", unit: `${i}`, after: [], ...more })));
   const options = { overrides: [], without: [], leader: null, parallel };
   const durations = steps.map(() => 10_000);
-  return scheduleSteps({ verb: "patch", options, steps }, durations).beginsMs.map((ms) => ms / 1_000);
+  return scheduleSteps(PATCH, { options, steps }, durations).beginsMs.map((ms) => ms / 1_000);
 }
 
 test("no more hosts begin than --parallel allows, and one of Muster's own goes alone", () => {

@@ -4,7 +4,8 @@ import type { ObservationReader } from "../../../../../controller/cluster/observ
 import { evaluateRule } from "../../../../../controller/cluster/plan/checks/evaluate-rule.ts";
 import { appliesTo } from "../../../../../controller/cluster/plan/drain/roll-halves.ts";
 import { noFacts, type PlanOptions } from "../../../../../controller/cluster/plan/plan-types.ts";
-import { selectRunOptions } from "../../../../../controller/jobs/engine/scope.ts";
+import { JOB_KINDS } from "../../../../../controller/jobs/kinds.ts";
+import { getKind } from "../../../../../controller/store/jobs/scope.ts";
 import type { DataFolder } from "../../../../../shared/state/boot-needs.ts";
 import { readVerb } from "../../../../../shared/verbs.ts";
 import { loadBundled } from "../../../../simulation/products/model.ts";
@@ -27,10 +28,8 @@ function judgeStop(verb: string, some: Partial<PlanOptions>, value: object = { b
   const readObservation = readFrom(
     (node, probe) => ["needs", "volume", "stored"].includes(probe) && (node === "bi-02" ? value : { boot: [] }),
   );
-  const ofRun = selectRunOptions(
-    { verb: readVerb(verb), options: options({ hosts: ["bi-02"], ...some }) },
-    clusterOf(),
-  );
+  const request = { verb: readVerb(verb), options: options({ hosts: ["bi-02"], ...some }) };
+  const ofRun = getKind(JOB_KINDS, request).selectRunOptions(request, clusterOf());
   const { refused, warnings } = planned("stop", {}, { readObservation, options: ofRun });
   return [...refused.map(({ override }) => `refused: ${override}`), ...warnings].filter((text) => /at.boot/.test(text));
 }

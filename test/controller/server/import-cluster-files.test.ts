@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { importClusterFiles } from "../../../controller/runtime/import-cluster-files.ts";
+import { importClusterFiles } from "../../../controller/server/import-cluster-files.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { atscale } from "../../support/atscale-sight.ts";

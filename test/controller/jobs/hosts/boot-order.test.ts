@@ -1,7 +1,7 @@
 /** The check before a reboot, for the steps that an earlier release has planned. */
 import { expect, test } from "vitest";
-import type { OrderContext } from "../../../../controller/jobs/hosts/inspect-hosts.ts";
-import { checkBootOrder } from "../../../../controller/jobs/patch/boot-order.ts";
+import type { OrderContext } from "../../../../controller/jobs/engine/kind.ts";
+import { checkBootOrder } from "../../../../controller/jobs/hosts/boot-order.ts";
 import { type CommandStep, type Order, readSteps } from "../../../../controller/store/jobs/order.ts";
 
 test.for([

@@ -1,7 +1,7 @@
 import { array, assert, constantFrom, property, record, shuffledSubarray, uniqueArray } from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Needs } from "../../../../controller/cluster/related/needs.ts";
-import { sequenceClusters } from "../../../../controller/jobs/engine/sequence-clusters.ts";
+import { sequenceClusters } from "../../../../controller/jobs/clusters/sequence-clusters.ts";
 import type { ClusterVerb, PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
 
 const needs = (graph: Record<string, string[]>): Needs => new Map(Object.entries(graph));

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import type { OrchestratorApi } from "../api/orchestrator-api.ts";
 import { isRollHalf } from "../cluster/plan/drain/roll-halves.ts";
-import { files, writeAtomically } from "./simulator/files.ts";
-import type { AnnouncedRun } from "./simulator/simulator.ts";
+import { files, writeAtomically } from "../rehearsal/simulator/files.ts";
+import type { AnnouncedRun } from "../rehearsal/simulator/simulator.ts";
 
 /** `worlds`: by cluster, its simulator's directory. */
 export function announceRuns(orchestrator: OrchestratorApi, worlds: Readonly<Record<string, string>>): void {

@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import type { PlanOptions } from "../../../../controller/cluster/plan/plan-types.ts";
-import { resolveScope } from "../../../../controller/jobs/engine/scope.ts";
+import { JOB_KINDS } from "../../../../controller/jobs/kinds.ts";
+import { resolveScope } from "../../../../controller/store/jobs/scope.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import { clusterOf, FIVE_NODES } from "../../../support/atscale-sight.ts";
 
 const FLEET = [FIVE_NODES, FIVE_NODES.replaceAll("bi-", "qa-")].map((text) => ({ cluster: clusterOf(text) }));
 
 const resolve = (verb: Verb, some: Partial<PlanOptions>, clusters = ["bi-prod"]) =>
-  resolveScope({ verb, clusters, options: { overrides: [], without: [], leader: null, ...some } }, FLEET);
+  resolveScope(JOB_KINDS, { verb, clusters, options: { overrides: [], without: [], leader: null, ...some } }, FLEET);
 
 test("a patch takes every host of its cluster, except those of the nodes that are left out", () => {
   expect(resolve("patch", { without: ["bi-02"] }).options).toMatchObject({

@@ -1,9 +1,9 @@
 /** Ends a run that is paused at a failed task, when a person closes its job by hand. */
 
-import type { Clock } from "../../../shared/clock.ts";
-import type { OrchestratorApi } from "../../api/orchestrator-api.ts";
-import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
-import { mayCloseByHand } from "../../cluster/run/model/run-tasks.ts";
+import type { Clock } from "../../shared/clock.ts";
+import type { OrchestratorApi } from "../api/orchestrator-api.ts";
+import { nameJob } from "../cluster/run/model/evolve-changes.ts";
+import { mayCloseByHand } from "../cluster/run/model/run-tasks.ts";
 
 /** Such a run has no open command, so it ends as soon as its abort is journalled. */
 const ENDS_WITHIN_MS = 5_000;

@@ -7,15 +7,12 @@ import { findObservedBoot } from "../../cluster/observations/observation-store.t
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import { arrangeCluster, hasLeftCluster } from "../../cluster/plan/walk/members.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import type { CommandStep, Order, PowerStep } from "../../store/jobs/order.ts";
-import { isPower, isRun, pickSteps } from "../../store/jobs/order.ts";
+import { type CommandStep, isPower, isRun, type Order, type PowerStep, pickSteps } from "../../store/jobs/order.ts";
 import type { BootGate } from "../../store/jobs/order-events.ts";
+import { getKind } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import { selectRunOptions } from "../engine/scope.ts";
-import type { OrderContext } from "../hosts/inspect-hosts.ts";
-import { OWN_START_MS } from "../power/autostart/autostart-view.ts";
-import { REBOOT_ORDER } from "./describe-outage.ts";
-import { STILL_STARTING } from "./policy.ts";
+import type { OrderContext } from "../engine/kind.ts";
+import type { Policy } from "../engine/policy.ts";
 
 /** Right before every reboot of a patch, and before every power-on. */
 export async function checkBootOrder(
@@ -76,7 +73,7 @@ async function askInterlock(context: OrderContext, order: Order, step: CommandSt
     hasLeft: (node: string): boolean => hasLeftCluster(known, arranged, node),
     hasHad: (): boolean => false,
   };
-  const { without } = selectRunOptions(order, known.cluster);
+  const { without } = getKind(context.kinds, order).selectRunOptions(order, known.cluster);
   const [verdict] = own
     .flatMap((node) => judgeMove(arranged, members, node, "start"))
     .filter(({ by }) => !own.includes(by))
@@ -164,3 +161,21 @@ export function refuseFreshBoot({ clusters, observations }: OrderContext, host: 
   const message = `${host} may have just booted, so a unit may still start its nodes`;
   return [refuse(STILL_STARTING, message, `they stay stopped for ${OWN_START_MS / 1_000} s`)];
 }
+
+/** What has begun to start by itself, as an enabled unit does, is given this time. */
+export const OWN_START_MS = 20_000;
+
+/** The override by which a person says that no node of an outage starts at boot. */
+export const REBOOT_ORDER = "reboot-order";
+
+/** After a boot, agents reconnect and services start by themselves: that takes minutes rather than seconds. */
+const MOST_TRIES_AFTER_BOOT = 36;
+
+/** The refusal that waits for a whole start: about 20 minutes. */
+export const STILL_STARTING = "still-starting";
+
+const MOST_TRIES_FOR_START = 240;
+
+export const BOOT_POLICY: Partial<Policy> = {
+  countTries: (rule) => (rule === STILL_STARTING ? MOST_TRIES_FOR_START : MOST_TRIES_AFTER_BOOT),
+};

@@ -2,18 +2,14 @@
  * Puts the clusters of an order in sequence. Dependents stop before the clusters they read from, and start after them.
  * Unrelated clusters run in parallel, except in a roll. Pure.
  */
-import { MusterError } from "../../../shared/errors.ts";
 import { runsAction } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan } from "../../cluster/plan/plan-types.ts";
-import type { Needs } from "../../cluster/related/needs.ts";
-import { allNeedsOf, cycleText, cycleThrough } from "../../cluster/related/needs.ts";
+import { allNeedsOf, type Needs, sortDependentsFirst } from "../../cluster/related/needs.ts";
 import type { ClusterVerb, PlannedStep } from "../../store/jobs/order-events.ts";
 
 /** The steps, sorted so that they could run one by one. Throws needs-cycle. */
 export function sequenceClusters(verb: ClusterVerb, names: readonly string[], needs: Needs): PlannedStep[] {
-  const cycle = cycleThrough(needs, names);
-  if (cycle) throw new MusterError("needs-cycle", `dependency cycle: ${cycleText(cycle)}`);
-  const stopping = sortDependentsFirst([...new Set(names)], needs);
+  const stopping = sortDependentsFirst(names, needs);
   switch (verb) {
     case "stop":
       return sequenceStops(stopping, needs);
@@ -61,16 +57,6 @@ function sequenceStarts(starting: readonly string[], needs: Needs, down: readonl
 /** Removes names that another of them already waits for. */
 const keepNearest = (names: readonly string[], isBefore: (name: string, between: string) => boolean) =>
   names.filter((name) => !names.some((between) => between !== name && isBefore(name, between)));
-
-/** By level: clusters without dependents among them first, then as they were named. */
-function sortDependentsFirst(names: readonly string[], needs: Needs): string[] {
-  const ordered: string[] = [];
-  while (ordered.length < names.length) {
-    const left = names.filter((name) => !ordered.includes(name));
-    ordered.push(...left.filter((name) => !left.some((other) => allNeedsOf(needs, other).has(name))));
-  }
-  return ordered;
-}
 
 const areRelated = (needs: Needs, a: string, b: string) => allNeedsOf(needs, a).has(b) || allNeedsOf(needs, b).has(a);
 

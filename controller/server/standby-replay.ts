@@ -7,7 +7,7 @@ import { systemClock } from "../../shared/clock.ts";
 import type { Logger } from "../../shared/log.ts";
 import { ALL_JOURNAL } from "../../shared/subjects.ts";
 import { parseSubject } from "../journal/journal-entry.ts";
-import type { Orchestrator } from "../server/orchestrator.ts";
+import type { Orchestrator } from "./orchestrator.ts";
 
 /** Events come in bursts, and arrive here a moment before the stream has them. */
 const GATHER_MS = 250;

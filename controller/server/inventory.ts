@@ -12,21 +12,19 @@ import { InputError, MusterError, type Problem, tryOr } from "../../shared/error
 import { LIMITS } from "../../shared/limits.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
 import { visitInSlices, yieldIfLarge } from "../../shared/slices.ts";
-import type { FilePreview } from "../api/orchestrator-api.ts";
 import { agentPresence } from "../cluster/observations/agent-presence.ts";
 import type { HoldsChoice } from "../cluster/plan/unfinished/holds.ts";
 import { listRemovedNodes } from "../cluster/plan/unfinished/renamed-nodes.ts";
 import { type Needs, needsProblems } from "../cluster/related/needs.ts";
 import { encodeBody } from "../journal/journal-entry.ts";
-import type { OrchestratorParts } from "../server/orchestrator-parts.ts";
-import type { ClusterRegistry } from "../store/cluster-registry.ts";
+import { findForeignChanges, listNodeEdits } from "../runtime/follow-servers.ts";
+import { applyHoldsChoice, mustChooseForHolds } from "../runtime/holds/end-holds.ts";
+import { needsAmong } from "../runtime/planning/related-clusters.ts";
+import type { ClusterRegistry, FilePreview } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
-import type { InventoryEvent } from "../store/projection.ts";
-import { inventoryLog } from "../store/projection.ts";
+import { type InventoryEvent, inventoryLog } from "../store/projection.ts";
 import { listDroppedRealMembers } from "./dropped-members.ts";
-import { findForeignChanges, listNodeEdits } from "./follow-servers.ts";
-import { applyHoldsChoice, mustChooseForHolds } from "./holds/end-holds.ts";
-import { needsAmong } from "./planning/related-clusters.ts";
+import type { OrchestratorParts } from "./orchestrator-parts.ts";
 
 export interface ClusterFilesDependencies {
   readonly store: EventStore;

@@ -5,8 +5,8 @@ import type { ListedMember } from "../cluster/observations/layout/read-layout.ts
 import { latestObservations } from "../cluster/observations/observation-store.ts";
 import { nodeStateNow } from "../cluster/plan/node-states.ts";
 import { listDroppedMembers } from "../cluster/plan/walk/members.ts";
-import type { OrchestratorParts } from "../server/orchestrator-parts.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
+import type { OrchestratorParts } from "./orchestrator-parts.ts";
 
 /** A node that entered the file after the stop, and that no agent has found, was a slip: the cluster has never counted on it. */
 export async function listDroppedRealMembers(

@@ -13,7 +13,7 @@ import { readText } from "../../shared/document/read-text.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { OrchestratorApi } from "../api/orchestrator-api.ts";
-import type { Orchestrator } from "../server/orchestrator.ts";
+import type { Orchestrator } from "./orchestrator.ts";
 
 const LEADS_AGAIN_MS = 250;
 

@@ -1,0 +1,47 @@
+/** A stop, start, restart or roll of several clusters, or of one with a deadline or a window. */
+
+import { isVerbAmong } from "../../../shared/verbs.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import type { Order, RunStep } from "../../store/jobs/order.ts";
+import { CLUSTER_VERBS } from "../../store/jobs/order-events.ts";
+import { hasDeadline, type OrderScope, omitPower, switchesPower } from "../../store/jobs/scope.ts";
+import type { JobKind, OrderContext } from "../engine/kind.ts";
+import type { PlannedOrder } from "../engine/planned-order.ts";
+import { BASE_POLICY } from "../engine/policy.ts";
+import { WINDOW_POLICY } from "../engine/windows.ts";
+import { continueEachCluster, continueLatest } from "./advice.ts";
+import { listClusterChoices } from "./choices.ts";
+import { applyShortcuts, DEADLINE_POLICY, isTimeShort } from "./deadline.ts";
+import { type PlanSteps, planClusterSteps } from "./plan-clusters.ts";
+import { planWithin } from "./plan-deadline.ts";
+
+export const planClusters = (
+  context: OrderContext,
+  scope: OrderScope,
+  planSteps: PlanSteps = planClusterSteps,
+): Promise<PlannedOrder> =>
+  hasDeadline(scope.options)
+    ? planWithin(context, scope, planSteps)
+    : planSteps(context, scope, (...asked) => context.planner.plan(...asked));
+
+export function takeShortcuts({ clock }: OrderContext, order: Order, step: RunStep, options: PlanOptions): PlanOptions {
+  const { deadline } = order;
+  if (!deadline) return options;
+  return applyShortcuts(options, deadline.clusters[step.cluster], isTimeShort(order, deadline, step, clock.wall()));
+}
+
+export const CLUSTERS: JobKind = {
+  takes: ({ verb, options }) => isVerbAmong(verb, CLUSTER_VERBS) && !switchesPower(options) && !options.unattended,
+  selectRunOptions: ({ verb, options }, cluster, nodes) => ({
+    ...omitPower(options, cluster),
+    ...(nodes && { nodes }),
+    ...(verb === "restart" && { ofRestart: true }),
+  }),
+  plan: planClusters,
+  selectPolicy: ({ deadline }) => ({ ...BASE_POLICY, ...(deadline ? DEADLINE_POLICY : WINDOW_POLICY) }),
+  runSteps: { adaptOptions: takeShortcuts },
+  listChoices: listClusterChoices,
+  listResumes: continueLatest,
+  listResumesByCluster: continueEachCluster,
+  selectNotices: ({ verb }) => (verb === "stop" ? "both" : "runs"),
+};

@@ -1,0 +1,113 @@
+/** Plans an order with a deadline, and forecasts whether it fits. Changes nothing. */
+
+import { formatSteering } from "../../../shared/advice/format-request.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
+import { noObservations } from "../../cluster/observations/observation-reader.ts";
+import { overridesOf } from "../../cluster/plan/checks/overrides.ts";
+import { plan as createPlan } from "../../cluster/plan/create-plan.ts";
+import { clusterState } from "../../cluster/plan/node-states.ts";
+import type { Plan } from "../../cluster/plan/plan-types.ts";
+import { withRunOptions } from "../../cluster/plan/run-options.ts";
+import type { Run } from "../../cluster/run/model/run.ts";
+import { awaitWithin } from "../../runtime/await-within.ts";
+import { needsAmong } from "../../runtime/planning/related-clusters.ts";
+import { listReadable } from "../../store/cluster-registry.ts";
+import { findRefusal } from "../../store/jobs/occupancy.ts";
+import { type OrderScope, omitPower } from "../../store/jobs/scope.ts";
+import { describeRefusals, PLANNED_WITHIN_MS } from "../engine/begin-step.ts";
+import type { OrderContext } from "../engine/kind.ts";
+import { digestPlan, type PlannedOrder } from "../engine/planned-order.ts";
+import type { Situation } from "../engine/policy.ts";
+import { applyShortcuts } from "./deadline.ts";
+import { describeForecast, estimateStop, forecastStop, needsShortcuts } from "./estimate-stop.ts";
+import type { PlanSteps } from "./plan-clusters.ts";
+
+/** A cluster that is refused, occupied or slow to answer is reported, and refuses no other. */
+export async function planWithin(
+  context: OrderContext,
+  scope: OrderScope,
+  planSteps: PlanSteps,
+): Promise<PlannedOrder> {
+  const { clusters, runs, planner, orderRegistry, technical, facts } = context;
+  const { verb, options } = scope;
+  const { withinMs = 0, unattended, set = {} } = options;
+  const names = listReadable(clusters, scope.clusters);
+  const unread = scope.clusters.filter((name) => !names.includes(name));
+  const known = names.map((name) => {
+    const { cluster, definition } = clusters.get(name);
+    return { definition, cluster: withRunOptions(cluster, definition, omitPower(options, cluster).set) };
+  });
+  const about = { needs: needsAmong(clusters.known), fixed: Object.keys(set) };
+  const estimate = (stopped: readonly string[]) =>
+    estimateStop(verb === "stop" ? known : [], (name) => runs.all(name), options.powerOff, { ...about, stopped });
+  const held = new Map(unread.map((name) => [name, "its file or definition cannot be read; see muster status"]));
+  const refusals = new Map<string, Plan["refused"]>();
+  const silences: string[] = [];
+  const assumed = estimate([]).clusters;
+
+  const planned = await planSteps(context, { ...scope, clusters: names }, async (name, _verb, given, handled) => {
+    const own = applyShortcuts(given, assumed[name], needsShortcuts(assumed[name], withinMs));
+    const busy = findRefusal(orderRegistry, name, { order: null });
+    // Nobody reads the plan of an unattended order, and each run is planned again in its turn.
+    const planning = unattended || busy ? null : planner.plan(name, verb, own, handled);
+    const live =
+      planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, technical) : planning));
+    if (live?.refused.length === 0) return live;
+    if (live) refusals.set(name, live.refused);
+    const silent = (busy || live) && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, false) : [];
+    const awaited = silent.filter((node) => !own.without.includes(node));
+    if (awaited.length > 0) silences.push(warnOfSilence(name, awaited));
+    if (!unattended)
+      held.set(name, live ? describeRefusals(live.refused) : (busy?.message ?? "its probes have not answered yet"));
+    const { cluster, definition } = clusters.get(name);
+    const fromFile = { cluster: withRunOptions(cluster, definition, own.set), definition, verb, options: own };
+    const shown =
+      live ?? createPlan({ ...fromFile, facts: facts(name), readObservation: noObservations, probing: "none" });
+    // Its state may keep changing, which must not outdate the order.
+    return { ...shown, id: cluster.fileDigest.slice(0, 8), refused: [] };
+  });
+
+  const plans = new Map(planned.plans.map((plan) => [plan.cluster, plan]));
+  const stopped = planned.plans.flatMap(({ cluster, nodes }) => (clusterState(nodes) === "stopped" ? cluster : []));
+  const shown = Object.entries(assumed).filter(([name]) => !stopped.includes(name));
+  const forecast = forecastStop(
+    { ...estimate(stopped), clusters: Object.fromEntries(shown) },
+    withinMs,
+    [...held].map(([cluster, reason]) => ({ cluster, reason: describeHold(runs.openOf(cluster), reason) })),
+    (name, rule) => overridesOf({ overridden: plans.get(name)?.overridden ?? [] }).some((one) => one.rule === rule),
+  );
+  const isRefused = refusals.size === names.length;
+  return {
+    ...planned,
+    id: digestPlan(planned.id, options, forecast.shortcuts),
+    plans: planned.plans.map((plan) =>
+      isRefused ? { ...plan, refused: [...plan.refused, ...(refusals.get(plan.cluster) ?? [])] } : plan,
+    ),
+    warnings: [...(verb === "stop" && !isRefused ? describeForecast(forecast) : []), ...silences, ...planned.warnings],
+    forecast,
+    deadline: { clusters: Object.fromEntries(shown), unread },
+  };
+}
+
+const warnOfSilence = (cluster: string, nodes: readonly string[]): string =>
+  `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, add --without ${nodes.join(",")}.`;
+
+function describeHold(open: Run | null | undefined, reason: string): string {
+  if (!open) return reason;
+  const interruption = open.plan.verb === "stop" ? "" : " It is aborted at the last moment, and its commands go on.";
+  return `${reason}.${interruption} To stop at once: ${formatSteering({ do: "abort", target: open.id })}`;
+}
+
+/** None if all are silent. `wasAsked`: a new leader has not heard every agent before it has probed them. */
+export function listSilentNodes(
+  { clusters, findPresence, observeNode }: Situation,
+  cluster: string,
+  wasAsked: boolean,
+): string[] {
+  const nodes = clusters.get(cluster)?.cluster.nodes ?? [];
+  const isUnheard = (host: string): boolean =>
+    findPresence(host) === "silent" || (wasAsked && findPresence(host) === "never-seen");
+  // After a boot, an agent may answer calls before its first heartbeat has arrived.
+  const silent = nodes.filter(({ name, host }) => isUnheard(host) && observeNode(cluster, name) !== "running");
+  return silent.length < nodes.length ? silent.map(({ name }) => name) : [];
+}

@@ -1,0 +1,65 @@
+/** The drain of hosts, which takes down their nodes of every cluster, and their return. */
+
+import { MusterError } from "../../../shared/errors.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { findHostDrain } from "../../cluster/plan/unfinished/unfinished.ts";
+import type { ClusterNow, FleetState } from "../../health/advice/fleet-state.ts";
+import type { Stage } from "../../health/advice/next-step.ts";
+import { addStarts, readResumeBasis } from "../../health/advice/resume-order.ts";
+import { listRuns, type Order } from "../../store/jobs/order.ts";
+import { listNodesOn } from "../../store/jobs/scope.ts";
+import type { JobKind } from "../engine/kind.ts";
+import { BASE_POLICY, type Policy } from "../engine/policy.ts";
+import { WINDOW_POLICY } from "../engine/windows.ts";
+import { listHostChoices } from "../hosts/choices.ts";
+import { resolveHosts } from "../hosts/host-scope.ts";
+import { repeatUndoneDrains } from "../hosts/undone-drains.ts";
+import { explainUnplannedNode, pauseForUnplannedNode } from "../hosts/unplanned-nodes.ts";
+import { planDrain, selectDrainRunOptions } from "./plan-drain.ts";
+
+const RETURN_POLICY: Policy = { ...BASE_POLICY, ...WINDOW_POLICY };
+
+const DRAIN_POLICY: Policy = {
+  ...RETURN_POLICY,
+  decisions: [repeatUndoneDrains, ...RETURN_POLICY.decisions, pauseForUnplannedNode],
+  // Whoever waits for a drain takes its end as leave to reboot.
+  skip: ({ id }) => {
+    throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${id}`);
+  },
+};
+
+export const DRAIN: JobKind = {
+  takes: ({ verb }) => verb === "drain" || verb === "return",
+  resolveScope: resolveHosts,
+  selectRunOptions: selectDrainRunOptions,
+  plan: planDrain,
+  selectPolicy: ({ verb }) => (verb === "drain" ? DRAIN_POLICY : RETURN_POLICY),
+  listChoices: (order, pause) => listHostChoices(order, order.steps[pause.step ?? -1]),
+  previewRun: (_, { cluster }, scope) => ({
+    verb: scope.verb,
+    options: selectDrainRunOptions(scope, cluster, listNodesOn(cluster, scope.options.hosts ?? [])),
+  }),
+  listResumes: (fleet, _, order) => continueDrain(fleet, order),
+  explainSuperseded,
+  explainOutdated: explainUnplannedNode,
+  // Its hosts may be under maintenance already.
+  mayHaveFinished: ({ verb }, clusters) => verb === "drain" && clusters.some(({ facts }) => facts.lastLostRun),
+};
+
+function continueDrain(fleet: FleetState, order: Order): Stage[] {
+  const { job, options, clusters } = readResumeBasis(fleet, order);
+  if (clusters.length === 0) return [];
+  if (order.verb === "drain") return addStarts({ verb: "drain", clusters: [], options }, clusters, job);
+  const hosts = listDrained(options, clusters);
+  return hosts.length > 0
+    ? addStarts({ verb: "return", clusters: [], options: { ...options, hosts } }, clusters, job)
+    : [];
+}
+
+function explainSuperseded(order: Order, clusters: readonly ClusterNow[]): string | undefined {
+  const hasBegun = order.verb === "drain" && listRuns(order).length > 0;
+  return hasBegun && listDrained(order.options, clusters).length === 0 ? "its hosts have returned since" : undefined;
+}
+
+const listDrained = ({ hosts = [] }: PlanOptions, clusters: readonly ClusterNow[]): string[] =>
+  hosts.filter((host) => clusters.some((now) => findHostDrain(now, host)));

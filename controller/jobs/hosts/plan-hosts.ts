@@ -1,0 +1,78 @@
+/** What the plans of a drain and a patch have in common. Changes nothing. */
+import { warnOfIgnoredOptions } from "../../../shared/verbs.ts";
+import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import { listHostDrains } from "../../cluster/plan/unfinished/unfinished.ts";
+import { unknownNeeds } from "../../cluster/related/needs.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
+import { needsAmong } from "../../runtime/planning/related-clusters.ts";
+import { refuseMajorityLoss } from "../../runtime/replication/judge-redundancy.ts";
+import { isSameHost } from "../../runtime/replication/local-nats.ts";
+import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
+import { refuse } from "../engine/begin-step.ts";
+import type { OrderContext } from "../engine/kind.ts";
+import { digestPlan, type PlannedOrder } from "../engine/planned-order.ts";
+
+/** For a drain of these hosts, or their reboot. */
+export function refuseOwnMajority(
+  context: OrderContext,
+  hosts: readonly string[],
+  { overrides }: PlanOptions,
+): Refusal[] {
+  const redundancy = context.redundancy?.();
+  if (!redundancy?.controllers.some(({ name, votes }) => votes && hosts.some((host) => isSameHost(host, name))))
+    return [];
+  const drained = context.clusters
+    .all()
+    .flatMap(({ cluster }) => listHostDrains({ cluster, facts: context.facts(cluster.name) }))
+    .map(({ host }) => host);
+  return refuseMajorityLoss(redundancy, hosts, drained, overrides);
+}
+
+/** A run keeps the cluster file that it began with, so it may still start a node that the present file lacks. */
+function refuseOpenRuns({ clusters, runs }: OrderContext, scope: OrderScope): Refusal[] {
+  return clusters.all().flatMap(({ cluster: { name } }) => {
+    const run = scope.clusters.includes(name) ? undefined : runs.openOf(name);
+    const nodes = run ? listNodesOn(run.cluster, scope.options.hosts ?? []) : [];
+    const message = `${run?.id} is still open, and its cluster file has ${listed(nodes)} on these hosts`;
+    return nodes.length > 0 ? refuse("run-open", message, `${run?.id} has ended`) : [];
+  });
+}
+
+export type HostsDraft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;
+
+/** What forbids taking these hosts down, whatever their clusters say. `ofControlHosts`: the refusals for Muster's own majority. */
+export const refuseHostsDown = (
+  context: OrderContext,
+  scope: OrderScope,
+  ofControlHosts: readonly Refusal[],
+): Refusal[] => [
+  ...refuseUnreadClusters(context.clusters, scope.options.overrides),
+  ...ofControlHosts,
+  ...refuseOpenRuns(context, scope),
+];
+
+/** Gives the draft its id and the common warnings. `ofHosts` refuse the plan of every cluster. */
+export function finishHostsPlan(
+  { clusters }: OrderContext,
+  scope: OrderScope,
+  { steps, plans, warnings }: HostsDraft,
+  ofHosts: readonly Refusal[],
+): PlannedOrder {
+  const { verb, options } = scope;
+  return {
+    id: digestPlan(
+      steps,
+      plans.map((plan) => plan.id),
+      options.parallel,
+    ),
+    verb,
+    steps,
+    plans: plans.map((plan) => ({ ...plan, refused: [...ofHosts, ...plan.refused] })),
+    warnings: [
+      ...warnings,
+      ...unknownNeeds(needsAmong(clusters.known), scope.clusters),
+      ...warnOfIgnoredOptions(verb, options),
+    ],
+  };
+}

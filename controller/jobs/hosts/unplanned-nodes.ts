@@ -1,0 +1,56 @@
+/** Finds a node that a cluster file has put on a host after its drain or patch was planned. No step would stop it. Pure. */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { isVerbAmong, leavesDown } from "../../../shared/verbs.ts";
+import { type FleetState, readState } from "../../health/advice/fleet-state.ts";
+import { isRun, type Order, type OrderStep } from "../../store/jobs/order.ts";
+import { listDue } from "../../store/jobs/steps.ts";
+import { append, type OrderEffect, pauseAt, type Situation } from "../engine/policy.ts";
+
+interface UnplannedNode {
+  readonly step: OrderStep;
+  readonly why: string;
+}
+
+function findUnplannedNode(
+  order: Order,
+  clusters: readonly Cluster[],
+  isStopped: (cluster: string, node: string) => boolean,
+): UnplannedNode | undefined {
+  const stepsByHost = new Map(
+    listGuardedSteps(order).flatMap((step) => step.host?.split(", ").map((host) => [host, step] as const) ?? []),
+  );
+  if (stepsByHost.size === 0) return undefined;
+  const runsByUnit = Map.groupBy(order.steps.filter(isRun), ({ unit }) => unit);
+  for (const cluster of clusters)
+    for (const { name, host } of cluster.nodes) {
+      const step = stepsByHost.get(host);
+      if (!step) continue;
+      const runs = runsByUnit.get(step.unit) ?? [];
+      const isPlanned = runs.some((run) => run.cluster === cluster.name && (run.nodes?.includes(name) ?? true));
+      if (!isPlanned && !isStopped(cluster.name, name))
+        return { step, why: `${name} of ${cluster.name} was declared after this plan, so no step stops it` };
+    }
+  return undefined;
+}
+
+/** An order that leaves its hosts drained is also checked at its end, which is taken as leave to reboot. */
+function listGuardedSteps(order: Order): OrderStep[] {
+  if (leavesDown(order.verb) && order.steps.every(({ state }) => state === "done")) return order.steps.slice(-1);
+  return listDue(order).filter((step) => isVerbAmong(step.verb, ["drain", "patch", "reboot"]));
+}
+
+export function pauseForUnplannedNode(order: Order, { clusters, observeNode }: Situation): OrderEffect[] {
+  if (order.life.is !== "running") return [];
+  const declared = [...clusters.values()].map(({ cluster }) => cluster);
+  const found = findUnplannedNode(order, declared, (cluster, node) => observeNode(cluster, node) === "stopped");
+  return found ? [append(pauseAt(order, found.step, { rule: "cluster-changed", why: found.why }))] : [];
+}
+
+export function explainUnplannedNode(fleet: FleetState, order: Order): string | undefined {
+  const declared = fleet.clusters.map(({ cluster }) => cluster);
+  return findUnplannedNode(order, declared, (cluster, node) => {
+    const now = fleet.readCluster(cluster);
+    return now !== undefined && readState(now, node) === "stopped";
+  })?.why;
+}

@@ -1,0 +1,118 @@
+/** Advice for a patch: what the planner would say of one, and how an unfinished one continues. Pure. */
+
+import { hasTasks } from "../../../shared/tasks.ts";
+import { canDrain, refuseUnacceptedOutage } from "../../cluster/plan/drain/roll-halves.ts";
+import { clusterState } from "../../cluster/plan/node-states.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { refuseTrialsInOutage } from "../../cluster/plan/rollout/trials.ts";
+import { findHostDrain, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
+import { type ClusterNow, type FleetState, findJob, type RunPreview } from "../../health/advice/fleet-state.ts";
+import type { Stage } from "../../health/advice/next-step.ts";
+import {
+  addStarts,
+  listLastStarts,
+  listSteps,
+  listUnstarted,
+  readResumeBasis,
+} from "../../health/advice/resume-order.ts";
+import { addAfterwards, listHalfDoneTasks, listRepairStarts } from "../../health/advice/resume-run.ts";
+import type { Order } from "../../store/jobs/order.ts";
+import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
+import { isSettled } from "../../store/jobs/steps.ts";
+import { listFinishedCommands } from "./patch-progress.ts";
+import { listHandledClusters, listOutageHosts, selectPatchRunOptions } from "./patch-scope.ts";
+
+export function previewPatchRun(fleet: FleetState, now: ClusterNow, scope: OrderScope): RunPreview {
+  const { cluster, definition, nodes } = now;
+  const handled = listHandledClusters(scope);
+  const isAccepted = scope.options.outage?.includes(cluster.name) === true;
+  if (!isAccepted && canDrain(definition)) {
+    const options = selectPatchRunOptions(scope, cluster, listNodesOn(cluster, scope.options.hosts ?? []));
+    const refusedLater = refuseTrialsInOutage(
+      { ...now, verb: "roll", options },
+      listOutageHosts(scope, fleet.clusters),
+    );
+    return { verb: "roll", options, handled, refusedLater };
+  }
+  const isRunning = ["up", "partial"].includes(clusterState(nodes));
+  const refusedFirst = !isAccepted && isRunning ? [refuseUnacceptedOutage(definition, cluster.name)] : [];
+  return { verb: "restart", options: selectPatchRunOptions(scope, cluster, []), handled, refusedFirst };
+}
+
+export function continuePatch(fleet: FleetState, order: Order): Stage[] {
+  const { job, options, clusters: all } = readResumeBasis(fleet, order);
+  const orders = fleet.orders.filter((one) => findJob(one) === job);
+  const finished = listFinishedCommands(orders, all);
+  const hasCommandsLeft = (host: string): boolean =>
+    order.steps.some(
+      (step) =>
+        step.kind === "command" &&
+        step.host === host &&
+        !step.asks &&
+        !isSettled(step) &&
+        !finished.get(host)?.has(step.verb),
+    );
+  const isHeld = (host: string): boolean =>
+    all.some((now) => {
+      const isRolled = listSteps(order, now, "drain").length > 0;
+      const lacksTask = listUnfinished(now, { host, effect: "raisesAlarm" }).some(
+        (one) => one.job === job && (one.kind === "incomplete" || one.kind === "half-changed"),
+      );
+      return isRolled && (lacksTask || orders.some(({ id }) => id === findHostDrain(now, host)?.by));
+    });
+  const hosts = (order.options.hosts ?? []).filter((host) => hasCommandsLeft(host) || isHeld(host));
+  const clusters = all.filter(({ cluster }) => listNodesOn(cluster, hosts).length > 0);
+  const names = clusters.map(({ cluster }) => cluster.name);
+  const unstarted = listUnstarted(order, all).filter((now) => !clusters.includes(now));
+  if (unstarted.length > 0) {
+    const starts = listLastStarts(order, unstarted, options);
+    return hosts.length > 0 ? addAfterwards(starts, "the patch") : starts;
+  }
+  if (clusters.length === 0) return [];
+  const isKnown = (name: string): boolean => clusters.some(({ nodes }) => nodes.some(({ node }) => node === name));
+  const stopped = clusters.filter((now) => isLeftStopped(order, now));
+  const isOutage = (name: string): boolean =>
+    names.includes(name) && !stopped.some(({ cluster }) => cluster.name === name);
+  const patch: Stage = {
+    verb: "patch",
+    clusters: names,
+    options: {
+      ...options,
+      hosts,
+      outage: options.outage?.filter(isOutage) ?? [],
+      without: options.without.filter(isKnown),
+      leader: null,
+    },
+  };
+  // A patch would leave such a cluster stopped.
+  const rolling = clusters.filter(
+    (now) => !stopped.includes(now) && listSteps(order, now, "drain").some(({ work }) => !work?.foundStopped),
+  );
+  const hasFallen = rolling.some(
+    (now) =>
+      now.nodes.every(({ isNow }) => isNow !== "up") &&
+      !listSteps(order, now, "drain").some(({ work }) => work?.foundStopped),
+  );
+  return [
+    ...addStarts(patch, rolling, job, hasFallen),
+    ...rolling.flatMap((now) => listRepairs(now, options, job)),
+    // Their hosts may not reboot without a start or an override.
+    ...(stopped.length > 0 && options.reboot !== "never" ? addStarts(patch, stopped, job, true) : []),
+  ];
+}
+
+/** Somebody has stopped it, and the patch has never found it running. Tasks run only on a running cluster. */
+function isLeftStopped(order: Order, now: ClusterNow): boolean {
+  const drains = listSteps(order, now, "drain");
+  if (drains.length === 0 || !now.facts.takenDown || hasTasks(order.options)) return false;
+  const isDown = now.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
+  return isDown && drains.every(({ work }) => !work || work.foundStopped);
+}
+
+/** The last resort where a node runs beside a half changed one on its host, without which it may be impossible to drain. */
+function listRepairs(now: ClusterNow, options: PlanOptions, job: string): Stage[] {
+  const tasks = listHalfDoneTasks(now, job);
+  const hosts = now.nodes.flatMap(({ node, host }) => (tasks.taskNodes?.includes(node) ? host : []));
+  if (!now.nodes.some(({ host, isNow }) => hosts.includes(host) && (isNow === "up" || isNow === "partial"))) return [];
+  return addAfterwards(listRepairStarts(now, options, job), "the patch");
+}

@@ -1,0 +1,43 @@
+/** Finds out whether a host can be patched. Changes nothing. */
+import { type HostAction, isHostAction, PATCHING_KEYS } from "../../../shared/config/patching.ts";
+import { describeError } from "../../../shared/text.ts";
+import type { DescribeResponse } from "../../../shared/wire/generated/muster/agent/v1/DescribeResponse.ts";
+import type { Refusal } from "../../cluster/plan/plan-types.ts";
+import type { Agents } from "../../runtime/agents/agents.ts";
+import { refuse } from "../engine/begin-step.ts";
+
+/** Asks a host's agent whether it may run these actions. */
+export async function inspectHost(
+  agents: Agents,
+  host: string,
+  actions: readonly HostAction[],
+): Promise<{ readonly host: string; readonly agent: DescribeResponse | null; readonly refused: Refusal[] }> {
+  const refuseHost = (rule: string, why: string, passesWhen: string) => [refuse(rule, `${host}: ${why}`, passesWhen)];
+  let agent: DescribeResponse;
+  try {
+    agent = await agents.describe(host);
+  } catch (error) {
+    return { host, agent: null, refused: refuseHost("agent-silent", describeError(error), "its agent answers") };
+  }
+  if (agent.hostCommands.length === 0)
+    return {
+      host,
+      agent,
+      refused: refuseHost("cannot-patch", `its agent ${agent.version} cannot patch`, "that agent is upgraded"),
+    };
+  const unusable = agent.hostCommands
+    .filter(({ action, problem }) => problem !== "" && actions.some((one) => one === action))
+    .filter(({ action, argv }) => action !== "has-updates" || argv.length > 0);
+  const otherwise = unusable.some(({ action }) => action === "patch" || action === "has-updates")
+    ? ""
+    : ", or with --reboot never";
+  const passesWhen = `that is corrected and its agent is restarted (muster docs patching)${otherwise}`;
+  // Commands that are not set have no argv, and are named in one sentence.
+  const problems = unusable
+    .map(({ action, argv, problem }, i) => {
+      const isUnsetToo = argv.length === 0 && unusable[i - 1]?.argv.length === 0 && isHostAction(action);
+      return isUnsetToo ? `, patching.${PATCHING_KEYS[action]}` : `${i > 0 ? "; " : ""}${problem}`;
+    })
+    .join("");
+  return { host, agent, refused: problems === "" ? [] : refuseHost("cannot-patch", problems, passesWhen) };
+}

@@ -1,0 +1,37 @@
+/** A patch of hosts: it takes their nodes down, runs the site's commands and a reboot, and brings the nodes back. */
+import type { JobKind } from "../engine/kind.ts";
+import { resolveHosts } from "../hosts/host-scope.ts";
+import { explainUnplannedNode } from "../hosts/unplanned-nodes.ts";
+import { continuePatch, previewPatchRun } from "./advice.ts";
+import { listPatchChoices } from "./choices.ts";
+import { attemptCommand, followHostCommand } from "./command-step.ts";
+import { checkPatchUnit, reviewPatchRefusals } from "./patch-runs.ts";
+import { selectPatchRunOptions } from "./patch-scope.ts";
+import { planPatch } from "./plan-patch.ts";
+import { countUnitsAtOnce, PATCH_POLICY } from "./policy.ts";
+
+export const PATCH: JobKind = {
+  takes: ({ verb }) => verb === "patch",
+  resolveScope: resolveHosts,
+  selectRunOptions: selectPatchRunOptions,
+  plan: planPatch,
+  selectPolicy: () => PATCH_POLICY,
+  countUnitsAtOnce,
+  runSteps: {
+    check: checkPatchUnit,
+    start: async (_, order, step, startRun) => reviewPatchRefusals(order, step, (await startRun()).refused),
+  },
+  hostSteps: {
+    attempt: (context, order, step) => {
+      if (step.kind !== "command") throw new TypeError(`${order.id} is a patch, and switches no power`);
+      return attemptCommand(context, order, step);
+    },
+    follow: (_, delivery, command, maySend) => followHostCommand(delivery, command, maySend),
+  },
+  listChoices: listPatchChoices,
+  previewRun: previewPatchRun,
+  listResumes: (fleet, _, order) => continuePatch(fleet, order),
+  explainOutdated: explainUnplannedNode,
+  // Otherwise each host would be told twice.
+  selectNotices: () => "order",
+};

@@ -1,0 +1,89 @@
+/** A stop or start of clusters that switches the power of their hosts, or that the UPS or autostart makes without a person. */
+
+import { isVerbAmong } from "../../../shared/verbs.ts";
+import type { CommandDelivery } from "../../runtime/agents/command-delivery.ts";
+import type { CommandStep, HostCommand, Order, PowerStep } from "../../store/jobs/order.ts";
+import { CLUSTER_VERBS, type OrderEventBody } from "../../store/jobs/order-events.ts";
+import { type OrderScope, omitPower, switchesPower } from "../../store/jobs/scope.ts";
+import { CLUSTERS, planClusters, takeShortcuts } from "../clusters/kind.ts";
+import { type PlanCluster, planClusterSteps } from "../clusters/plan-clusters.ts";
+import type { Attempt } from "../engine/begin-step.ts";
+import type { JobKind, OrderContext } from "../engine/kind.ts";
+import type { PlannedOrder } from "../engine/planned-order.ts";
+import { BOOT_POLICY } from "../hosts/boot-order.ts";
+import { AutostartExecutor } from "./autostart/autostart-executor.ts";
+import { listPowerChoices } from "./choices.ts";
+import { addPowerSteps } from "./plan-power.ts";
+import { attemptPowerOff, attemptPowerOn, followPowerOff, followPowerOn, holdCommand } from "./power-step.ts";
+import { AUTOSTART_POLICY, UNATTENDED_POLICY } from "./unattended.ts";
+import { leaveOutSilentNodes, startUnattendedRun } from "./unattended-runs.ts";
+import { UpsExecutor } from "./ups/ups-executor.ts";
+
+export const POWER: JobKind = {
+  ...CLUSTERS,
+  takes: ({ verb, options }) =>
+    isVerbAmong(verb, CLUSTER_VERBS) && (switchesPower(options) || options.unattended === true),
+  plan: (context, scope) =>
+    planClusters(context, scope, switchesPower(scope.options) ? planWithPower : planClusterSteps),
+  selectPolicy: (order) => ({
+    ...CLUSTERS.selectPolicy(order),
+    ...(order.deadline && order.options.unattended && UNATTENDED_POLICY),
+    ...(order.approval?.is === "autostart" && AUTOSTART_POLICY),
+    ...(order.options.powerOn && BOOT_POLICY),
+  }),
+  runSteps: {
+    adaptOptions: (context, order, step, options) =>
+      leaveOutSilentNodes(context, order, step, takeShortcuts(context, order, step, options)),
+    start: startUnattendedRun,
+  },
+  hostSteps: { attempt: attemptSwitch, follow: followSwitch },
+  listChoices: listPowerChoices,
+  selectNotices: ({ verb, options }) => (verb === "stop" || switchesPower(options) ? "both" : "runs"),
+  createServices: (context) => {
+    const ups = new UpsExecutor(context);
+    return { ups, autostart: new AutostartExecutor({ ...context, ups }) };
+  },
+};
+
+async function planWithPower(
+  context: OrderContext,
+  scope: OrderScope,
+  planCluster: PlanCluster,
+): Promise<PlannedOrder> {
+  const { options } = scope;
+  const planRun: PlanCluster = (name, verb, _given, handled) =>
+    planCluster(name, verb, omitPower(options, context.clusters.get(name).cluster), handled);
+  const planned = await planClusterSteps(context, { ...scope, options: omitPower(options) }, planRun);
+  return await addPowerSteps(context, planned, options);
+}
+
+/** By controller: resolves when the next host may be switched on. */
+const switching = new WeakMap<OrderContext, Promise<unknown>>();
+
+function attemptSwitch(context: OrderContext, order: Order, step: CommandStep | PowerStep): Promise<Attempt> {
+  if (step.kind !== "power") throw new TypeError(`${order.id} switches power, and runs no other command on a host`);
+  if (step.verb === "power-off") return attemptPowerOff(context, order, step);
+  // Hosts are checked together, and switched on in the order of their steps.
+  const checking = attemptPowerOn(context, order, step);
+  const attempt = Promise.allSettled([checking, switching.get(context)]).then(() => checking);
+  const staggering = attempt.then(({ event }) => {
+    const isSwitchedOn = event?.type === "host-command-issued" && event.action === "power-on";
+    return isSwitchedOn ? context.clock.sleep(context.power.staggerMs, context.signal) : undefined;
+  });
+  switching.set(
+    context,
+    staggering.catch(() => undefined),
+  );
+  return attempt;
+}
+
+function followSwitch(
+  { power: { devices } }: OrderContext,
+  delivery: CommandDelivery,
+  command: HostCommand,
+  maySend: () => boolean,
+): Promise<OrderEventBody | null> {
+  if (command.last) return holdCommand(delivery, command, maySend);
+  const isOff = command.action === "power-off" || command.action === "hard-off";
+  return (isOff ? followPowerOff : followPowerOn)(delivery, devices, command, maySend);
+}

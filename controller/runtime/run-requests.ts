@@ -1,0 +1,49 @@
+/** The requests that start work, and a run as callers see it. */
+import type { Definition } from "../../shared/definition/schema.ts";
+import type { Verb } from "../../shared/verbs.ts";
+import type { GivenApproval } from "../cluster/approvals/approval.ts";
+import type { Facts, PlanOptions } from "../cluster/plan/plan-types.ts";
+import type { Run } from "../cluster/run/model/run.ts";
+import type { OfOrder } from "../cluster/run/model/run-events.ts";
+
+export interface RunRecord {
+  readonly run: Run;
+  /** The sentence of the newest decision: what is being done or waited for. */
+  readonly sentence: string;
+  readonly definition: Definition;
+  /** In a rehearsal, how many times faster than real time the hosts run. Default 1. */
+  readonly speed?: number;
+  /** When a node that the run waits for last showed progress, by the clock of the observations. Missing if none tells. */
+  readonly movedAt?: number | undefined;
+  /** Of its cluster. They decide whether an undo is offered. */
+  readonly versionChanges?: Facts["versionChanges"];
+}
+
+export interface StartRunRequest {
+  readonly cluster: string;
+  readonly verb: Verb;
+  readonly options: PlanOptions;
+  /** Refuses to start unless the plan still has this id. Empty: any plan. */
+  readonly pin: string;
+  readonly who: string;
+  readonly reason: string;
+  readonly ticket: string;
+  readonly onPause: "ask" | "abort";
+  /** Chosen by the caller. Who asks again with the same key gets what the first request started. */
+  readonly key?: string;
+  /** The order that this run is a step of, if any. Its approval counts for the run. */
+  readonly order?: OfOrder;
+  /** What the caller says about the second person that a cluster may need. Checked when the run starts. */
+  readonly approval?: GivenApproval;
+}
+
+export interface StartOrderRequest extends Omit<StartRunRequest, "cluster" | "order"> {
+  readonly clusters: readonly string[];
+}
+
+/** An operator's declaration that a host is dead for good. */
+export interface HostDeadRequest {
+  readonly host: string;
+  readonly who: string;
+  readonly reason: string;
+}

@@ -1,0 +1,156 @@
+/** What an order is asked to do, which options fit that, and which kind of job takes it. Pure. */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
+import { findOrderNeed, type OrderNeed } from "../../../shared/order-need.ts";
+import { changesHosts, isHonoured, listLackingFlags, type Verb } from "../../../shared/verbs.ts";
+import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { validateTaskOptions } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { isHurried } from "../../cluster/plan/urgency.ts";
+import { CLUSTER_VERBS } from "./order-events.ts";
+
+export interface OrderScope {
+  readonly verb: Verb;
+  readonly clusters: readonly string[];
+  readonly options: PlanOptions;
+}
+
+export const hasDeadline = ({ withinMs }: PlanOptions): boolean => withinMs !== undefined;
+export const needsOrder = ({ verb, clusters, options }: OrderScope): boolean =>
+  findOrderNeed({ ...options, verb, clusters, hasDeadline: hasDeadline(options) }) !== null;
+export const switchesPower = ({ powerOff, powerOn }: PlanOptions): boolean => powerOff === true || powerOn === true;
+
+export type RequestedWork = Pick<OrderScope, "verb" | "options">;
+
+/** The part of a kind of job that every reader of the table needs. The whole is in controller/jobs/engine/kind.ts. */
+export interface ScopedKind {
+  /** Whether a request, or the order that was made from it, is of this kind. No two kinds take the same. */
+  readonly takes: (request: RequestedWork) => boolean;
+  /** Adds the hosts and clusters that a request affects without naming them. Resolving twice changes nothing. Throws bad-input, not-found. */
+  readonly resolveScope?: <T extends OrderScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]) => T;
+  /** The order's options as they apply to a run of one of its clusters. */
+  readonly selectRunOptions: (request: RequestedWork, cluster: Cluster, nodes?: readonly string[]) => PlanOptions;
+}
+
+/** Undefined for a request that only a single run can carry out. */
+export const findKind = <Kind extends ScopedKind>(kinds: readonly Kind[], request: RequestedWork): Kind | undefined =>
+  kinds.find((kind) => kind.takes(request));
+
+/** Throws bad-input. */
+export function getKind<Kind extends ScopedKind>(kinds: readonly Kind[], request: RequestedWork): Kind {
+  const kind = findKind(kinds, request);
+  if (kind) return kind;
+  throw new MusterError(
+    "bad-input",
+    `${request.verb} is for one cluster at a time; a job of several runs is one of: ${CLUSTER_VERBS.join(", ")}`,
+  );
+}
+
+/** Validates a request, and adds what it affects without naming it. Throws bad-input, not-found. */
+export function resolveScope<T extends OrderScope>(
+  kinds: readonly ScopedKind[],
+  request: T,
+  fleet: readonly { readonly cluster: Cluster }[],
+): T {
+  mustFitOrder(request, fleet);
+  return findKind(kinds, request)?.resolveScope?.(request, fleet) ?? request;
+}
+
+/** Throws bad-input. */
+export function mustFitOrder(request: OrderScope, fleet: readonly { readonly cluster: Cluster }[]): void {
+  const { verb, options } = request;
+  mustFitVerb(verb, options);
+  if (options.manual || options.step)
+    throw new MusterError(
+      "bad-input",
+      "--manual and --step are for a run of one cluster, without power, a deadline or a window: run the clusters one by one",
+    );
+  if ((options.powerOff && !isHonoured("powerOff", verb)) || (options.powerOn && !isHonoured("powerOn", verb)))
+    throw new MusterError("bad-input", `--power-off is for stop and --power-on for start; this is a ${verb}`);
+  if (options.byGroup && !isHonoured("byGroup", verb))
+    throw new MusterError("bad-input", `--by-group is for a roll or a patch; this is a ${verb}`);
+  const unnamed =
+    options.wholeSite &&
+    switchesPower(options) &&
+    fleet.find(({ cluster }) => !request.clusters.includes(cluster.name));
+  if (unnamed)
+    throw new MusterError("bad-input", `the whole site includes ${unnamed.cluster.name}: ask again with --all`);
+  if (options.keepOn?.length && !options.powerOff) throw new MusterError("bad-input", "--keep-on needs --power-off");
+  if ((options.byTask || options.undo) && !changesHosts(verb) && request.clusters.length > 1)
+    throw new MusterError("bad-input", "--by-task and --undo are for one cluster at a time");
+  validateDeadline(verb, options);
+}
+
+/** Throws bad-input. */
+function validateDeadline(verb: Verb, { withinMs, unattended, inWindow }: PlanOptions): void {
+  if (withinMs === undefined || unattended) return;
+  if (!isHonoured("withinSeconds", verb)) throw new MusterError("bad-input", `--within is for stop, not for ${verb}`);
+  if (inWindow) throw new MusterError("bad-input", "--within acts now and --in-window waits; give one of them");
+  if (withinMs > LIMITS.withinSeconds * 1000)
+    throw new MusterError("bad-input", `--within is at most ${LIMITS.withinSeconds / 3600}h`);
+}
+
+const USE_AN_ORDER = "start one with this cluster: StartOrder, or POST /v1/orders";
+const ONLY_AN_ORDER: Partial<Record<OrderNeed, string>> = {
+  power: "a single run switches no power; use PlanOrder or /v1/orders, also for one cluster",
+  deadline: `a single run has no deadline; ${USE_AN_ORDER}`,
+  window: `a single run never waits for a window; ${USE_AN_ORDER}`,
+};
+
+/** A host's verb passes, because a definition may have a procedure of that name. Throws bad-input. */
+export function mustFitRun(verb: Verb, options: PlanOptions): void {
+  const need = findOrderNeed({ ...options, verb, hasDeadline: hasDeadline(options) });
+  if (options.manual && options.step)
+    throw new MusterError(
+      "bad-input",
+      "with --manual you run the commands, and with --step Muster does; give one of them",
+    );
+  if (need && ONLY_AN_ORDER[need]) throw new MusterError("bad-input", ONLY_AN_ORDER[need]);
+  mustFitVerb(verb, options);
+}
+
+/** A stop that ignored `hosts` would take the whole cluster. Throws bad-input. */
+function mustFitVerb(verb: Verb, options: PlanOptions): void {
+  const { hosts, reboot, outage, parallel } = options;
+  validateTaskOptions(verb, options);
+  const [lacking] = listLackingFlags(verb, options);
+  // The steps of a job carry its options, and a stop with a deadline goes ahead with a warning.
+  if (lacking && !options.ofHost && !options.ofRestart && !options.resumes && !isHurried(options))
+    throw new MusterError("bad-input", `${lacking} has no effect on a ${verb}, so nothing was done; leave it out`);
+  if (options.keepOn?.length && !isHonoured("keepOn", verb))
+    throw new MusterError("bad-input", "--keep-on needs --power-off");
+  const isForPatch = Boolean(reboot || outage?.length) && !isHonoured("reboot", verb);
+  if (isForPatch || (hosts?.length && !isHonoured("hosts", verb)))
+    throw new MusterError("bad-input", `the options hosts, reboot and outage are for patch, not for ${verb}`);
+  if (parallel && !isHonoured("parallel", verb) && !options.ofHost && !options.ofRestart)
+    throw new MusterError("bad-input", `--parallel is for patch and restart, not for ${verb}`);
+}
+
+/** The order switches power and holds the units; its runs only warn of what the next boot would not bring back. */
+export function omitPower(
+  { powerOff, powerOn: _on, keepOn: _kept, wholeSite: _all, ...options }: PlanOptions,
+  cluster?: Cluster,
+): PlanOptions {
+  if (!powerOff) return options;
+  const { holdAutostart, ...set } = options.set ?? {};
+  const isOfOrder = holdAutostart !== undefined && !(cluster && "holdAutostart" in cluster.options);
+  return { ...options, ...(isOfOrder && { set }), warnsOfBoot: true };
+}
+
+/** These clusters, and all that share a host with them other than those `spared`. */
+export function listNeighbours(
+  names: readonly string[],
+  spared: readonly string[],
+  fleet: readonly { readonly cluster: Cluster }[],
+): string[] {
+  const known = fleet.map(({ cluster }) => cluster);
+  const hosts = listHosts(known.filter(({ name }) => names.includes(name))).filter((host) => !spared.includes(host));
+  return [...new Set([...names, ...known.flatMap((one) => (listNodesOn(one, hosts).length > 0 ? one.name : []))])];
+}
+
+export const listHosts = (clusters: readonly Cluster[]): string[] =>
+  clusters.flatMap(({ nodes }) => nodes.map(({ host }) => host));
+
+export const listNodesOn = ({ nodes }: Cluster, hosts: readonly string[]): string[] =>
+  nodes.filter(({ host }) => hosts.includes(host)).map(({ name }) => name);
