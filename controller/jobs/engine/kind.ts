@@ -68,8 +68,8 @@ export interface JobKind extends AdvisedKind, PolicyKind {
 
 /** What a kind adds when a step's run begins. */
 export interface RunStepHooks {
-  /** Further checks before the run is planned. */
-  readonly check?: (context: OrderContext, order: Order, step: RunStep) => Promise<Refusal[]>;
+  /** Further checks before the first run of a unit is planned. */
+  readonly checkUnit?: (context: OrderContext, order: Order, step: RunStep) => Promise<Refusal[]>;
   readonly adaptOptions?: (context: OrderContext, order: Order, step: RunStep, options: PlanOptions) => PlanOptions;
   /** Calls `startRun`, possibly with further options, and decides what follows from a refusal. */
   readonly start?: (context: OrderContext, order: Order, step: RunStep, startRun: StartStepRun) => Promise<Attempt>;

@@ -21,12 +21,15 @@ export async function attemptRun(
   order: Order,
   step: RunStep,
 ): Promise<Attempt> {
-  const { check, start } = getKind(context.kinds, order).runSteps ?? {};
+  const { checkUnit, start } = getKind(context.kinds, order).runSteps ?? {};
   const ofRemoved =
     step.verb === "start" ? refusePartialStart(context, order, step) : refusePartialChange(context, order, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
   const afterWait = await recheckUnit(context, order, step);
-  const ofUnit = afterWait.length === 0 && check ? await check(context, order, step) : afterWait;
+  // A stop that is repeated in the middle of an outage finds hosts that the unit itself has drained.
+  const isMidway = order.steps.some(({ unit, state, asks }) => unit === step.unit && state === "done" && !asks);
+  const opensUnit = afterWait.length === 0 && step.opens && !isMidway;
+  const ofUnit = opensUnit && checkUnit ? await checkUnit(context, order, step) : afterWait;
   if (ofUnit.length > 0) return { refused: ofUnit };
   const { id, who, reason, ticket, onPause } = order;
   const { cluster, verb, index } = step;

@@ -18,7 +18,7 @@ export const PATCH: JobKind = {
   selectPolicy: () => PATCH_POLICY,
   countUnitsAtOnce,
   runSteps: {
-    check: checkPatchUnit,
+    checkUnit: checkPatchUnit,
     start: async (_, order, step, startRun) => reviewPatchRefusals(order, step, (await startRun()).refused),
   },
   hostSteps: {

@@ -11,9 +11,7 @@ import { ACTIONS_FOR } from "./sequence-patch.ts";
 /** Nothing is stopped for a host that could not be patched, or drained only in part. */
 export async function checkPatchUnit(context: OrderContext, order: Order, first: RunStep): Promise<Refusal[]> {
   const { agents, planner, orderRegistry } = context;
-  // A stop that is repeated in the middle of an outage finds hosts that the unit itself has drained.
-  const isMidway = order.steps.some(({ unit, state, asks }) => unit === first.unit && state === "done" && !asks);
-  if (!first.opens || isMidway) return [];
+
   const steps = order.steps.filter(
     ({ unit, state }) => unit === first.unit && state !== "skipped" && state !== "unneeded",
   );
