@@ -196,7 +196,7 @@ test("only the decoder tells the kind of a planned phase from its other fields",
   ];
   // Clients get messages, whose phases have an action and no kind.
   const others = sources.filter(
-    (file) => /^controller\/(?!cli\/|console\/)/.test(file) && file !== "controller/cluster/plan/journalled-plan.ts",
+    (file) => /^controller\/(?!cli\/|console\/)/.test(file) && file !== "controller/cluster/codec/stored-plan.ts",
   );
   expect(others.filter((file) => guesses.some((pattern) => pattern.test(read(file))))).toEqual([]);
 });

@@ -11,6 +11,7 @@ import { readNodeCommand } from "../../shared/node-command.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
 import type { ClusterRuns } from "../../shared/wire/generated/muster/state/v1/ClusterRuns.ts";
+import { decodeEvent } from "../cluster/codec/stored-events.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
 import { select } from "../cluster/plan/phases/select.ts";
 import type { Facts } from "../cluster/plan/plan-types.ts";
@@ -92,7 +93,9 @@ export class RunRegistry {
     for (let n = high; n > 0; n = this.#skipGap(cluster, n - 1)) {
       const { sequence = first, event } = (await peek(n)) ?? {};
       if (sequence < first) break;
-      const run = (event as Partial<Run> | undefined)?.order?.id === order && (await this.#readRun(`${cluster}.${n}`));
+      const run =
+        (decodeEvent(event) as Partial<Run> | undefined)?.order?.id === order &&
+        (await this.#readRun(`${cluster}.${n}`));
       if (run) runs.unshift(outlineOf(run));
     }
     return runs;
@@ -163,7 +166,7 @@ export class RunRegistry {
   }
 
   async #readRun(id: string): Promise<Run | null> {
-    return fold((await this.#dependencies.journal.readForDisplay(id)) as readonly RunEvent[]);
+    return fold((await this.#dependencies.journal.readForDisplay(id)).map(decodeEvent) as RunEvent[]);
   }
 
   #record(run: Run): RunRecord {

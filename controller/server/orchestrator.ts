@@ -11,6 +11,7 @@ import { VERSION } from "../../shared/version.ts";
 import type { AuditEntry } from "../access/audit-queue.ts";
 import { memberId } from "../access/members.ts";
 import type { OrchestratorApi } from "../api/orchestrator-api.ts";
+import { decodeEvent } from "../cluster/codec/stored-events.ts";
 import { agentPresence } from "../cluster/observations/agent-presence.ts";
 import {
   MISSED_HEARTBEATS,
@@ -287,8 +288,10 @@ export class Orchestrator implements OrchestratorApi {
   appendTimes: OrchestratorApi["appendTimes"] = () => this.#dependencies.journal.appendTimes;
   run = (name: string): Promise<RunRecord> => this.#parts.runs.get(name);
   clusterOf: OrchestratorApi["clusterOf"] = (run) => this.#parts.runs.clusterOf(run);
-  events = (log: string, after = 0): Promise<readonly unknown[]> =>
-    after === 0 ? this.#dependencies.journal.readForDisplay(log) : this.#dependencies.journal.readAfter(log, after);
+  events = async (log: string, after = 0): Promise<readonly unknown[]> => {
+    const { journal } = this.#dependencies;
+    return (await (after === 0 ? journal.readForDisplay(log) : journal.readAfter(log, after))).map(decodeEvent);
+  };
   stored: OrchestratorApi["stored"] = (cluster) => this.#dependencies.journal.stored(cluster);
 
   async request(name: string, request: OperatorRequest): Promise<RunRecord> {

@@ -6,6 +6,7 @@
 
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
+import { decodeEvent, encodeEvent } from "../cluster/codec/stored-events.ts";
 import type { UnstampedEvent } from "../cluster/run/base/decision.ts";
 import { copyOnce } from "../cluster/run/model/edit-maps.ts";
 import { takesToken } from "../cluster/run/model/event-rules.ts";
@@ -102,7 +103,7 @@ export class EventStore {
     const read = await journal.all();
     const state = read.snapshot ? decodeState(read.snapshot, read.open) : emptyState();
     const edit = copyOnce();
-    for (const { log: name, n, event } of read.events) applyEvent(state, name, n, event, log, { edit });
+    for (const { log: name, n, event } of read.events) applyEvent(state, name, n, decodeEvent(event), log, { edit });
     return { read, state };
   }
 
@@ -112,7 +113,7 @@ export class EventStore {
     if (signal.aborted) return;
     const edit = copyOnce();
     for (const { n, event } of events)
-      if (n === this.#head(name) + 1) applyEvent(this.#state, name, n, event, log, { edit });
+      if (n === this.#head(name) + 1) applyEvent(this.#state, name, n, decodeEvent(event), log, { edit });
   }
 
   /** Resolves when the event is on disk and folded. Rejects with `lease-lost` if another controller leads. */
@@ -166,7 +167,8 @@ export class EventStore {
 
   async #write(log: string, event: object): Promise<void> {
     const n = this.#head(log) + 1;
-    if ((await this.#dependencies.journal.append(log, n, event)) === "stale") this.#lost(`event ${n} of ${log}`);
+    if ((await this.#dependencies.journal.append(log, n, encodeEvent(event))) === "stale")
+      this.#lost(`event ${n} of ${log}`);
     this.applyWritten(log, event);
   }
 
@@ -206,7 +208,7 @@ export function decodeState({ heads, newest, state }: Snapshot, open: readonly (
     .flat()
     .map(newerType)
     .find((type) => type !== null);
-  const runs = open.map((events) => fold(events as readonly RunEvent[])).filter((run) => run !== null);
+  const runs = open.map((events) => fold(events.map(decodeEvent) as RunEvent[])).filter((run) => run !== null);
   return {
     ...rest,
     runs: new Map(runs.map((run) => [run.id, run])),

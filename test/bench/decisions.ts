@@ -11,7 +11,6 @@ import {
   recordObservation,
 } from "../../controller/cluster/observations/observation-store.ts";
 import { plan } from "../../controller/cluster/plan/create-plan.ts";
-import { encodePlan } from "../../controller/cluster/plan/journalled-plan.ts";
 import { noFacts } from "../../controller/cluster/plan/plan-types.ts";
 import { begin } from "../../controller/cluster/run/model/evolve-run.ts";
 import type { Agents, ProbeRequest, WireCommand } from "../../controller/runtime/agents/agents.ts";
@@ -137,7 +136,7 @@ async function stopAll(count: number): Promise<number> {
       cluster,
       clusterText: "",
       digest: definition.digest,
-      plan: encodePlan(made),
+      plan: made,
     },
     ...{ who: "bench", reason: "", ticket: "", onPause: "ask", epoch: 1, token, atMs: Date.now() },
   });

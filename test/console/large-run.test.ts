@@ -7,7 +7,6 @@ import { beforeEach, expect, test } from "vitest";
 import { openSession } from "../../controller/cli/client/session.ts";
 import { runCommandLine } from "../../controller/cli/command-line.ts";
 import { processTerminal } from "../../controller/cli/context/terminal.ts";
-import { encodePlan } from "../../controller/cluster/plan/journalled-plan.ts";
 import { fold } from "../../controller/cluster/run/model/evolve-run.ts";
 import type { Run } from "../../controller/cluster/run/model/run.ts";
 import type { RunEvent, RunEventBody } from "../../controller/cluster/run/model/run-events.ts";
@@ -38,7 +37,7 @@ beforeEach(() => {
     type: "run-created",
     run: RUN,
     cluster,
-    plan: encodePlan(plan),
+    plan,
     ...asked,
     clusterText: "",
     digest: "",

@@ -1,6 +1,6 @@
 /** The simulated cluster behind proxies whose journal a release has recorded. See test/fixtures/released/README.md. */
 import { join } from "node:path";
-import { encodePlan } from "../../controller/cluster/plan/journalled-plan.ts";
+import { encodePlan } from "../../controller/cluster/codec/stored-plan.ts";
 import type { Orchestrator } from "../../controller/server/orchestrator.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { type Flaws, sound } from "../simulation/bugs/flaws.ts";

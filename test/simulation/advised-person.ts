@@ -1,6 +1,7 @@
 /** A person who reads only what the command line prints, and types the first advice until the status is green. Judges promise 14. */
 
 import { attentionNow } from "../../controller/api/messages/status-message.ts";
+import { isUnattendedRequest } from "../../controller/cluster/plan/origin.ts";
 import type { Stage } from "./stage.ts";
 
 export interface Typed {
@@ -216,7 +217,7 @@ function watchWay({ stage, listRunning }: Desk, advice: string, screen: string):
 
 /** People's orders, and their runs that belong to none. */
 const listWork = ({ stage: { leader } }: Desk): string[] => [
-  ...(leader?.office?.orders.all() ?? []).flatMap(({ id, options }) => (options.unattended ? [] : id)),
+  ...(leader?.office?.orders.all() ?? []).flatMap(({ id, options }) => (isUnattendedRequest(options) ? [] : id)),
   ...(leader?.office?.runs(null) ?? []).flatMap(({ id, order }) => (order ? [] : id)),
 ];
 

@@ -26,7 +26,7 @@ export async function endedOrders(): Promise<History> {
     const asked = { verb: "patch", who: "ann", reason: "", ticket: "", onPause: "ask", key: `key-${order}` } as const;
     const command = { step: 1, id: `${id}/2/host/patch/1`, atMs: atMs + 1_000 };
     return [
-      [id, { type: "host-order-created", atMs, order: id, clusters: [cluster], steps, options, ...asked }],
+      [id, { type: "order-created", atMs, order: id, clusters: [cluster], steps, options, ...asked }],
       [run, { ...began, atMs, run, cluster: { ...began.cluster, name: cluster }, order: { id, step: 0 } }],
       [run, { ...ended, atMs: atMs + 1_000 }],
       [

@@ -1,5 +1,6 @@
 /** Many finished runs for one journal: the same restart of three nodes again and again, under new names. */
 
+import { encodeEvent } from "../../controller/cluster/codec/stored-events.ts";
 import type { RunEvent } from "../../controller/cluster/run/model/run-events.ts";
 import { chainEntries, hashOf } from "../../controller/journal/chain.ts";
 import type { Journal } from "../../controller/journal/journal-api.ts";
@@ -28,7 +29,7 @@ export async function fillJournal(bus: Bus, first: number, last: number, after: 
   let before = after;
   const messages = function* () {
     for (let run = first; run <= last; run += 1) {
-      for (const { n, body } of chainEntries(by, eventsOf(run), 1, before)) {
+      for (const { n, body } of chainEntries(by, eventsOf(run).map(encodeEvent), 1, before)) {
         yield { subject: journalSubject(`bi.${run}`, n), body };
         before = hashOf(body);
       }

@@ -16,6 +16,7 @@ import type { OperatorOrderRequest } from "../../jobs/engine/order-request.ts";
 import type { PlannedOrder } from "../../jobs/engine/planned-order.ts";
 import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../store/jobs/occupancy.ts";
 import type { Order } from "../../store/jobs/order.ts";
+import { isPlannedCommand, isPlannedRun } from "../../store/jobs/order-events.ts";
 import { hasDeadline, resolveScope } from "../../store/jobs/scope.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { NO_AGE } from "../messages/age.ts";
@@ -168,13 +169,13 @@ function orderPlanView(
     waitsForWindow,
     estimate: estimateView(estimate, options.inWindow === true),
     ...(forecast && { deadline: { ...forecast, expectedMs: Math.round(forecast.expectedMs ?? NO_AGE) } }),
-    steps: steps.map(({ cluster, verb, after, host = "", argv = [], asks = false }) => ({
-      cluster,
-      verb,
-      host,
-      after: [...after],
-      argv: [...argv],
-      asks,
+    steps: steps.map((step) => ({
+      cluster: step.cluster,
+      verb: step.verb,
+      host: step.host ?? "",
+      after: [...step.after],
+      argv: isPlannedRun(step) ? [] : [...(step.argv ?? [])],
+      asks: isPlannedCommand(step) && step.asks === true,
     })),
     plans: plans.map((made) => {
       const plan = hasStarted || forecast ? made : refusedWhileOccupied(orchestrator, made, options);

@@ -7,6 +7,7 @@ import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/
 import type { OrderStepInput } from "../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import { estimateTimeLeft, listUsualTimes } from "../../cluster/run/earlier/estimate-run.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { decideOrder } from "../../jobs/engine/decide-order.ts";
@@ -179,6 +180,6 @@ function wholeState({ life, deadline, options, steps: own }: Order, steps: reado
     state === "waiting" && !own[i]?.waiting && after.every((before) => steps[before]?.state === "done");
   const isMoving = () =>
     steps.some((step, i) => step.state === "running" || step.state === "beginning" || isDue(step, i));
-  if (deadline && life.is === "running" && (options.unattended || isMoving())) return "running";
+  if (deadline && life.is === "running" && (isUnattendedRequest(options) || isMoving())) return "running";
   return life.is === "paused" || steps.some(({ state }) => state === "paused") ? "paused" : "running";
 }

@@ -11,6 +11,7 @@ import { DATA_FOLDER } from "../../../shared/definition/schema/data-folder-prese
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
 import type { Verb } from "../../../shared/verbs.ts";
+import { encodeOptions } from "../codec/stored-options.ts";
 import { candidates } from "../observations/bindings.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import { nodeScope, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
@@ -32,6 +33,7 @@ import { listDrainedLeftOut, listDrainedNodes, staysStopped, warnOfDrains } from
 import { procedureOf, renameOwnProcedure } from "./drain/roll-halves.ts";
 import { listFoundOptions, withFound } from "./found-options.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "./node-states.ts";
+import { isHostStep, readStepOrigin } from "./origin.ts";
 import { explainChoice, recordVersions } from "./pending-restart.ts";
 import { issuesCommands } from "./phase-kinds.ts";
 import { addGivenValues } from "./phases/given-values.ts";
@@ -60,7 +62,7 @@ import { judgeWayBack } from "./way-back/judge-way-back.ts";
 
 export function plan(request: PlanRequest): Plan {
   const made = planProcedure(request);
-  const stopsAll = request.verb === "restart" && made.phases[0]?.part === "stop" && !request.options.ofHost;
+  const stopsAll = request.verb === "restart" && made.phases[0]?.part === "stop" && !isHostStep(request.options);
   return stopsAll ? addCanary(request, made, planProcedure) : made;
 }
 
@@ -182,7 +184,7 @@ function planProcedure(request: PlanRequest): Plan {
     ].filter((text) => !isRepetition(text)),
     rollCall: rollCallSummary(withFound(cluster, found), definition, phases, request.readObservation),
     refused,
-    phases: addSoaks(snapshot, phases, soakMs, options.earlierTurns?.soaked ?? [], trials),
+    phases: addSoaks(snapshot, phases, soakMs, readStepOrigin(options)?.earlierTurns?.soaked ?? [], trials),
     ...(Object.keys(trials).length > 0 && { trials }),
     ...(rollout && { rollout }),
     bindings: bound.bindings,
@@ -255,7 +257,7 @@ function planId(request: PlanRequest, draft: Omit<Plan, "id">): string {
     verb: draft.verb,
     phases: draft.phases.map((p) => [p.part, p.name, p.action, p.nodes, p.already]),
     bindings: Object.entries(draft.bindings).map(([name, b]) => [name, b.node, b.identity]),
-    options: { ...request.options, nodes: request.options.nodes ?? [], set: request.options.set ?? {} },
+    options: { ...encodeOptions(request.options), nodes: request.options.nodes ?? [], set: request.options.set ?? {} },
   };
   return createHash("sha256").update(JSON.stringify(decisive)).digest("hex").slice(0, 8);
 }

@@ -15,10 +15,11 @@ import type { ListedMember } from "../observations/layout/read-layout.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { Debt } from "./debt.ts";
 import type { NeighbourBaseline } from "./neighbour-types.ts";
+import type { Origin } from "./origin.ts";
 import type { ObservedProxy } from "./proxies/proxy-state.ts";
 import type { PlannedProxy, ProxyDuty } from "./proxies/proxy-types.ts";
-import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-types.ts";
-import type { PlannedTask, TaskJob } from "./tasks/task-types.ts";
+import type { PlannedRollout, Trials } from "./rollout/rollout-types.ts";
+import type { PlannedTask } from "./tasks/task-types.ts";
 import type {
   ChangedNodes,
   FormerNodes,
@@ -42,29 +43,8 @@ export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "with
   readonly reboot?: RebootPolicy;
   /** Of an order: its deadline, counted from the request. */
   readonly withinMs?: number;
-  /** With `withinMs`: nobody is there to answer. Only the controller sets it. */
-  readonly unattended?: true;
-  /** With `unattended`: the status shows the refusals of this plan to a person. */
-  readonly isShown?: true;
-  /** Set by the controller for the steps of a drain, return or patch. */
-  readonly ofHost?: true;
-  /** Set by the controller for the steps of an order that restarts. */
-  readonly ofRestart?: true;
-  /**
-   * Set by the controller for an order's stop. `refuse`: a start follows, as in a restart. `skip`: it has a deadline.
-   * `midway`: the cluster is out of service already, so checks for its next start are not repeated.
-   */
-  readonly checks?: "refuse" | "skip" | "midway";
-  /** Set by the controller for the runs of a patch: the nodes whose hosts it may reboot. */
-  readonly rebooted?: readonly string[];
-  /** Set by the controller for a drain, and for a stop before a power-off: the plan says what a boot would not bring back. */
-  readonly warnsOfBoot?: true;
-  /** Set by the controller for the later runs of an order: what its last run of this cluster has found. */
-  readonly earlierTurns?: RolloutMemory;
-  /** Of an unattended stop: the hosts of left-out nodes whose power device has just said "off". */
-  readonly seenOff?: readonly string[];
-  /** Set by the controller for the runs of an order with tasks. */
-  readonly taskJob?: TaskJob;
+  /** Missing for a request that a person has typed. */
+  readonly origin?: Origin;
   /** Options of the definition, set for this run only. */
   readonly set?: Readonly<Record<string, unknown>>;
 }

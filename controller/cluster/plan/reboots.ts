@@ -4,6 +4,7 @@ import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { isRollHalf } from "./drain/roll-halves.ts";
+import { isHostStep } from "./origin.ts";
 import type { Plan, PlanOptions } from "./plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "./run-options.ts";
 
@@ -36,7 +37,7 @@ export function listRebootNeighbours(
   }: { readonly clusters: readonly string[]; readonly verb: Verb; readonly options: PlanOptions },
   fleet: readonly Known[],
 ): Cluster[] {
-  if (isRollHalf(verb) && options.ofHost) return [];
+  if (isRollHalf(verb) && isHostStep(options)) return [];
   const neighbours = fleet.flatMap(({ cluster, definition }) => {
     if (!clusters.includes(cluster.name) || !Object.keys(definition.actions).some((name) => isReboot(definition, name)))
       return [];

@@ -12,6 +12,7 @@ import { shorten } from "../../../shared/document/nearest.ts";
 import { InputError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { warnOfIgnoredOptions } from "../../../shared/verbs.ts";
+import { isHostStep, isRestartStep } from "./origin.ts";
 import { partsOf } from "./phases/phases.ts";
 import type { PlanOptions, PlanRequest } from "./plan-types.ts";
 
@@ -65,7 +66,7 @@ export function warnOfUnusedOptions({ definition, verb, options }: PlanRequest):
   const ofLeader = isLeaderless
     ? [`--leader changes nothing: no step of ${definition.title} depends on a leader.`]
     : [];
-  if (options.ofHost || options.ofRestart) return ofLeader;
+  if (isHostStep(options) || isRestartStep(options)) return ofLeader;
   const isReadBy = (name: string, part: unknown): boolean => new RegExp(`\\b${name}\\b`).test(JSON.stringify(part));
   const own = [verb, ...partsOf(definition, verb).filter((part) => part !== "roll")].map(
     (one) => definition.procedures[one],

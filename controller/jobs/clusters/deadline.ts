@@ -3,6 +3,7 @@
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { shortenText } from "../../../shared/shorten-text.ts";
 import { capitalize } from "../../../shared/text.ts";
+import { isUnattendedRequest, readStepOrigin } from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { RunOutline, StopOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
@@ -40,16 +41,18 @@ export const DEADLINE_POLICY: Partial<Policy> = {
 
 /** `isShort`: whether time is short. Shortcuts that override a rule do not depend on that. */
 export function applyShortcuts(
-  { withinMs: _, unattended, ...options }: PlanOptions,
+  { withinMs: _, ...options }: PlanOptions,
   timing: ClusterTiming | undefined,
   isShort: boolean,
+  isUnattended: boolean,
 ): PlanOptions {
   const shortcuts = timing?.shortcuts ?? [];
+  const { is: _is, outage: _outage, ...ofStep } = readStepOrigin(options) ?? {};
   // The order's own sequence still puts dependents first, and the power goes whatever they do.
-  const implied = unattended && timing ? [WINDOW_RULE, "needed-by"] : [];
+  const implied = isUnattended && timing ? [WINDOW_RULE, "needed-by"] : [];
   return {
     ...options,
-    checks: "skip",
+    origin: { is: "deadline-step", ...ofStep },
     overrides: [...new Set([...options.overrides, ...implied, ...shortcuts.flatMap(({ overrides }) => overrides)])],
     set: { ...(isShort && mergeFlags(shortcuts)), ...options.set },
   };
@@ -107,8 +110,11 @@ function mustOvertake(order: Order, { clusters, atMs }: Deadline, step: RunStep,
 }
 
 /** Whether the clusters that this one needs may stop under it, rather than lose their power while they run. */
-const mayOvertake = ({ options: { unattended, overrides } }: Order, { verb, cluster }: RunStep): boolean =>
-  verb === "stop" && (unattended || overrides.includes("needed-by") || overrides.includes(`needed-by:${cluster}`));
+const mayOvertake = ({ options }: Order, { verb, cluster }: RunStep): boolean =>
+  verb === "stop" &&
+  (isUnattendedRequest(options) ||
+    options.overrides.includes("needed-by") ||
+    options.overrides.includes(`needed-by:${cluster}`));
 
 function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
   const isLong = (sinceMs: number) => Math.abs(wallMs - sinceMs) >= PATIENCE_MS;

@@ -1,6 +1,7 @@
 /** A stop, start, restart or roll of several clusters, or of one with a deadline or a window. */
 
 import { isVerbAmong } from "../../../shared/verbs.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { Order, RunStep } from "../../store/jobs/order.ts";
 import { CLUSTER_VERBS } from "../../store/jobs/order-events.ts";
@@ -27,15 +28,17 @@ export const planClusters = (
 export function takeShortcuts({ clock }: OrderContext, order: Order, step: RunStep, options: PlanOptions): PlanOptions {
   const { deadline } = order;
   if (!deadline) return options;
-  return applyShortcuts(options, deadline.clusters[step.cluster], isTimeShort(order, deadline, step, clock.wall()));
+  const isShort = isTimeShort(order, deadline, step, clock.wall());
+  return applyShortcuts(options, deadline.clusters[step.cluster], isShort, isUnattendedRequest(order.options));
 }
 
 export const CLUSTERS: JobKind = {
-  takes: ({ verb, options }) => isVerbAmong(verb, CLUSTER_VERBS) && !switchesPower(options) && !options.unattended,
+  takes: ({ verb, options }) =>
+    isVerbAmong(verb, CLUSTER_VERBS) && !switchesPower(options) && !isUnattendedRequest(options),
   selectRunOptions: ({ verb, options }, cluster, nodes) => ({
     ...omitPower(options, cluster),
     ...(nodes && { nodes }),
-    ...(verb === "restart" && { ofRestart: true }),
+    ...(verb === "restart" && { origin: { is: "restart-step" } }),
   }),
   plan: planClusters,
   selectPolicy: ({ deadline }) => ({ ...BASE_POLICY, ...(deadline ? DEADLINE_POLICY : WINDOW_POLICY) }),

@@ -1,6 +1,7 @@
 /** A stop with a deadline waits for other work until its last moment. Then it takes the cluster, and leaves running commands alone. Pure. */
 
 import { takesDown } from "../../cluster/plan/checks/stop-checks.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import { findTask, issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
 import { currentPhase, type Run } from "../../cluster/run/model/run.ts";
@@ -18,7 +19,7 @@ export function makeWay(order: Order, situation: Situation): OrderEffect[] {
   if (!deadline || verb !== "stop" || life.is !== "running") return [];
   const isDue = (cluster: string): boolean =>
     situation.wallMs >= findLastMoment(order, deadline, cluster) ||
-    (Boolean(order.options.unattended) && situation.isShutdownForced) ||
+    (isUnattendedRequest(order.options) && situation.isShutdownForced) ||
     awaitsOnlyTask(order, cluster, situation);
   const due = steps.filter(isRun).filter(({ state, cluster }) => state === "ahead" && isDue(cluster));
   return due.flatMap(({ cluster }): OrderEffect[] => {
@@ -28,7 +29,7 @@ export function makeWay(order: Order, situation: Situation): OrderEffect[] {
     if (held && !held.rests && held.order.verb !== "stop" && held.order.life.is === "running")
       return [{ do: "ask-order", order: held.order, request: { do: "pause", who, reason } }, { do: "decide-again" }];
     // The UPS deals with the pauses of its own stop.
-    if (held?.order.approval?.is === "armed" && held.order.life.is === "running" && !order.options.unattended)
+    if (held?.order.approval?.is === "armed" && held.order.life.is === "running" && !isUnattendedRequest(order.options))
       return [];
     const run = situation.findOpenRun(cluster);
     const isReplaced = run !== null && order.forgotten.has(run.id);
@@ -62,7 +63,7 @@ export function cutWaitsShort(order: Order, { findOpenRun, wallMs }: Situation):
 
 /** No node runs that the task could need, and the clusters behind this one would wait on a battery. */
 function awaitsOnlyTask({ options }: Order, cluster: string, { findOpenRun, observeNode }: Situation): boolean {
-  const run = options.unattended ? findOpenRun(cluster) : null;
+  const run = isUnattendedRequest(options) ? findOpenRun(cluster) : null;
   const plan = run && currentPhase(run)?.phase.plan;
   if (!run || findTask(plan ?? undefined)?.moment !== "whileDown") return false;
   return run.cluster.nodes.every(({ name }) => observeNode(cluster, name) === "stopped");

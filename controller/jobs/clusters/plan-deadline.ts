@@ -6,6 +6,7 @@ import { noObservations } from "../../cluster/observations/observation-reader.ts
 import { overridesOf } from "../../cluster/plan/checks/overrides.ts";
 import { plan as createPlan } from "../../cluster/plan/create-plan.ts";
 import { clusterState } from "../../cluster/plan/node-states.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { Plan } from "../../cluster/plan/plan-types.ts";
 import { withRunOptions } from "../../cluster/plan/run-options.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
@@ -30,7 +31,8 @@ export async function planWithin(
 ): Promise<PlannedOrder> {
   const { clusters, runs, planner, orderRegistry, technical, facts } = context;
   const { verb, options } = scope;
-  const { withinMs = 0, unattended, set = {} } = options;
+  const { withinMs = 0, set = {} } = options;
+  const unattended = isUnattendedRequest(options);
   const names = listReadable(clusters, scope.clusters);
   const unread = scope.clusters.filter((name) => !names.includes(name));
   const known = names.map((name) => {
@@ -46,7 +48,7 @@ export async function planWithin(
   const assumed = estimate([]).clusters;
 
   const planned = await planSteps(context, { ...scope, clusters: names }, async (name, _verb, given, handled) => {
-    const own = applyShortcuts(given, assumed[name], needsShortcuts(assumed[name], withinMs));
+    const own = applyShortcuts(given, assumed[name], needsShortcuts(assumed[name], withinMs), unattended);
     const busy = findRefusal(orderRegistry, name, { order: null });
     // Nobody reads the plan of an unattended order, and each run is planned again in its turn.
     const planning = unattended || busy ? null : planner.plan(name, verb, own, handled);

@@ -3,7 +3,7 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { Needs } from "../../cluster/related/needs.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
-import type { PlannedStep } from "../../store/jobs/order-events.ts";
+import type { PlannedRun } from "../../store/jobs/order-events.ts";
 import { listNodesOn, type OrderScope, type RequestedWork } from "../../store/jobs/scope.ts";
 import type { OrderContext } from "../engine/kind.ts";
 import type { PlannedOrder } from "../engine/planned-order.ts";
@@ -16,7 +16,7 @@ export function sequenceDrain(
   hosts: readonly string[],
   clusters: readonly Cluster[],
   needs: Needs,
-): PlannedStep[] {
+): PlannedRun[] {
   const host = hosts.join(", ");
   const sorted = sortClusters(clusters, needs);
   return (verb === "drain" ? sorted : sorted.toReversed()).map((cluster, i) => ({
@@ -29,7 +29,10 @@ export const selectDrainRunOptions = (
   { verb, options }: RequestedWork,
   cluster: Cluster,
   nodes?: readonly string[],
-): PlanOptions => selectHostRunOptions(options, cluster, nodes, verb === "drain" ? { warnsOfBoot: true } : {});
+): PlanOptions =>
+  selectHostRunOptions(options, cluster, nodes, {
+    origin: { is: "host-step", ...(verb === "drain" && { warnsOfBoot: true }) },
+  });
 
 /** `scope` is resolved. Throws needs-cycle, and planning errors. */
 export async function planDrain(context: OrderContext, scope: OrderScope): Promise<PlannedOrder> {

@@ -1,7 +1,7 @@
 /** An order may stop a node that takes others down with it, if an earlier step has stopped those. Pure. */
 import { refuseDependentUnits } from "../../cluster/plan/checks/dependent-units.ts";
 import type { UnitDependency } from "../../cluster/plan/plan-types.ts";
-import type { PlannedStep } from "../../store/jobs/order-events.ts";
+import { isPlannedRun, type PlannedStep } from "../../store/jobs/order-events.ts";
 import type { PlannedOrder } from "./planned-order.ts";
 
 export function judgeUnitDependencies(planned: PlannedOrder, overrides: readonly string[]): PlannedOrder {
@@ -22,7 +22,8 @@ export function judgeUnitDependencies(planned: PlannedOrder, overrides: readonly
   return { ...planned, plans };
 }
 
-const actsOn = ({ nodes }: PlannedStep, node: string): boolean => !nodes?.length || nodes.includes(node);
+const actsOn = (step: PlannedStep, node: string): boolean =>
+  isPlannedRun(step) && (!step.nodes?.length || step.nodes.includes(node));
 
 /** Whether the last step for the dependent node, among those that this one waits for, leaves it stopped. */
 function isStoppedBefore(steps: readonly PlannedStep[], step: PlannedStep, { cluster, node }: UnitDependency): boolean {

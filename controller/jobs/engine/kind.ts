@@ -71,12 +71,12 @@ export interface RunStepHooks {
   /** Further checks before the first run of a unit is planned. */
   readonly checkUnit?: (context: OrderContext, order: Order, step: RunStep) => Promise<Refusal[]>;
   readonly adaptOptions?: (context: OrderContext, order: Order, step: RunStep, options: PlanOptions) => PlanOptions;
-  /** Calls `startRun`, possibly with further options, and decides what follows from a refusal. */
+  /** Calls `startRun`, possibly with other options, and decides what follows from a refusal. */
   readonly start?: (context: OrderContext, order: Order, step: RunStep, startRun: StartStepRun) => Promise<Attempt>;
 }
 
 /** Plans the step's run, and starts it unless the plan is refused. */
-export type StartStepRun = (added?: Partial<PlanOptions>) => Promise<Plan>;
+export type StartStepRun = (change?: (options: PlanOptions) => PlanOptions) => Promise<Plan>;
 
 export interface HostStepHandler {
   /** Checks a step, and returns the event that begins it. Throws run-open, in-order, and planning errors. */

@@ -56,12 +56,6 @@ function describeEvent(
 ): Omit<LogEntry, "atMs"> {
   const step = (index: number) => nameStep(steps[index]);
   switch (event.type) {
-    case "power-order-created":
-    case "host-order-created":
-    case "asking-order-created":
-    case "task-order-created":
-    case "window-order-created":
-    case "deadline-order-created":
     case "order-created": {
       const { who, reason, ticket } = event;
       const { text, ...approved } = approvedEntry(event.approval);

@@ -6,6 +6,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import type { FleetIdentity } from "../../access/fleet-identity.ts";
 import { rightsOfActor } from "../../access/members.ts";
+import { decodeEvent } from "../../cluster/codec/stored-events.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { latestObservations, type ObservationStore } from "../../cluster/observations/observation-store.ts";
 import { readStateForStop } from "../../cluster/plan/node-states.ts";
@@ -213,4 +214,4 @@ export class OrderRegistry implements OpenWork {
 }
 
 const foldOrder = (events: readonly unknown[]): Order | null =>
-  (events.filter(isKnown) as OrderEvent[]).reduce<Order | null>(evolveOrder, null);
+  (events.map(decodeEvent).filter(isKnown) as OrderEvent[]).reduce<Order | null>(evolveOrder, null);

@@ -7,7 +7,7 @@ import type { Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { FOR_OTHER_CLUSTERS, NOTHING_TO_UNDO } from "../../cluster/plan/tasks/add-tasks.ts";
 import { narrowTask } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import type { Estimate } from "../../cluster/run/earlier/estimate-run.ts";
-import type { Deadline, PlannedStep } from "../../store/jobs/order-events.ts";
+import { type Deadline, isPlannedRun, type PlannedStep } from "../../store/jobs/order-events.ts";
 
 export interface PlannedOrder {
   /** Digest of the steps and all plans: the same id means the same work. */
@@ -49,6 +49,7 @@ export function pinTasks(planned: PlannedOrder, options: PlanOptions): PlannedOr
     found.length > 0 &&
     TASK_MOMENTS.every((moment) => !options[moment] || found.some((task) => task.moment === moment));
   const steps = planned.steps.map((step) => {
+    if (!isPlannedRun(step)) return step;
     const tasks = byCluster
       .get(step.cluster)
       ?.map((task) => narrowTask(task, (node) => task.isOnce || (step.nodes?.includes(node) ?? true)));

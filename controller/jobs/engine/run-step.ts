@@ -1,6 +1,7 @@
 /** Begins a step that is a run. Before the first step of a unit, the whole unit is checked. */
 
 import { bringsBack, leavesDown, restartsClusters } from "../../../shared/verbs.ts";
+import { extendStepOrigin } from "../../cluster/plan/origin.ts";
 import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import type { RolloutMemory } from "../../cluster/plan/rollout/rollout-types.ts";
 import { compareNewestFirst } from "../../cluster/run/earlier/run-outline.ts";
@@ -35,8 +36,8 @@ export async function attemptRun(
   const { cluster, verb, index } = step;
   const options = chooseOptions(context, order, step);
   const request = { cluster, verb, options, who, reason, ticket, onPause, pin: "", order: { id, step: index } };
-  const startRun: StartStepRun = async (added) =>
-    (await starter.start({ ...request, options: { ...options, ...added } })).plan;
+  const startRun: StartStepRun = async (change = (same) => same) =>
+    (await starter.start({ ...request, options: change(options) })).plan;
   return start ? await start(context, order, step, startRun) : { refused: (await startRun()).refused };
 }
 
@@ -60,11 +61,11 @@ function chooseOptions(context: OrderContext, order: Order, step: RunStep): Plan
   const { cluster, overrides = [] } = step;
   let options = selectStepOptions(context, order, step);
   const earlierTurns = recallTurns(context, order, cluster);
-  if (earlierTurns && !restartsClusters(order.verb)) options = { ...options, earlierTurns };
+  if (earlierTurns && !restartsClusters(order.verb)) options = extendStepOrigin(options, { earlierTurns });
   if (step.verb === "stop" && bringsBack(order.verb)) {
     // A stop that is repeated comes in the middle of the outage.
     const isRepeated = order.steps.some(({ unit, repeats }) => unit === step.unit && repeats > 0);
-    options = { ...options, checks: isRepeated ? "midway" : "refuse" };
+    options = extendStepOrigin(options, { outage: isRepeated ? "continues" : "begins" });
   }
   if (step.verb === "stop" && options.without.length > 0) {
     // In the middle of an outage nobody is asked. The start leaves such a node out again.

@@ -39,7 +39,7 @@ import {
   readSteps,
   type Unit,
 } from "../../store/jobs/order.ts";
-import type { OrderPauseRule, PlannedStep } from "../../store/jobs/order-events.ts";
+import { isPlannedRun, type OrderPauseRule, type PlannedStep } from "../../store/jobs/order-events.ts";
 import { estimateUnit } from "../../store/jobs/past-orders.ts";
 import { isSettled, listDue } from "../../store/jobs/steps.ts";
 import type { PlannedOrder } from "./planned-order.ts";
@@ -226,7 +226,7 @@ function estimateUnsoaked(verb: Order["verb"], unit: Unit, situation: Situation)
 
 /** The phases of the previews among which this step has its soaks. */
 function listSoakedPhases(step: PlannedStep | undefined, plans: readonly Plan[]): PlannedPhase[] {
-  if (!step || !isVerbAmong(step.verb, ["roll", "return", "restart"])) return [];
+  if (!step || !isPlannedRun(step) || !isVerbAmong(step.verb, ["roll", "return", "restart"])) return [];
   const { phases = [] } = plans.find(({ cluster }) => cluster === step.cluster) ?? {};
   return phases.filter(({ nodes }) => !step.nodes || nodes.some((node) => step.nodes?.includes(node)));
 }

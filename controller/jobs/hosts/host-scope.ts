@@ -7,6 +7,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { hasTasks, omitTasks } from "../../../shared/tasks.ts";
 import { changesHosts } from "../../../shared/verbs.ts";
+import type { Origin } from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { type Needs, sortDependentsFirst } from "../../cluster/related/needs.ts";
 import { listHosts, listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
@@ -65,18 +66,18 @@ export function resolveHosts<T extends OrderScope>(request: T, fleet: readonly {
   };
 }
 
-/** The order's options as they apply to a run of one of its clusters. `ofKind`: what the kind of job adds. */
+/** The order's options as they apply to a run of one of its clusters. The last argument is what the kind of job adds. */
 export function selectHostRunOptions(
   options: PlanOptions,
   cluster: Cluster,
   nodes: readonly string[] | undefined,
-  ofKind: Partial<PlanOptions>,
+  { origin, ...ofKind }: Pick<PlanOptions, "job"> & { readonly origin: Origin },
 ): PlanOptions {
   const { hosts: _hosts, reboot: _reboot, outage, parallel, taskClusters, ...shared } = options;
   const own = taskClusters && !taskClusters.includes(cluster.name) ? omitTasks(shared) : shared;
   return {
     ...own,
-    ofHost: true,
+    origin,
     ...(parallel && hasTasks(own) && outage?.includes(cluster.name) && { parallel }),
     ...ofKind,
     without: findNodes(cluster, options.without).map(({ name }) => name),

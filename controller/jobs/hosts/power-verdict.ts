@@ -2,6 +2,7 @@
 
 import { takesHosts } from "../../../shared/verbs.ts";
 import { describeComingStart, type PowerObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import { LEADERLESS } from "../../cluster/plan/run-options.ts";
 import { checkHostPower } from "../../runtime/planning/check-host-power.ts";
 import { isRun, listOpenCommands, type Order } from "../../store/jobs/order.ts";
@@ -19,7 +20,7 @@ export async function checkOrderHosts(context: OrderContext, order: Order): Prom
     listHostPower(order).flatMap(({ host, power, stopped }) => (stopped || power === "off" ? host : [])),
   );
   const hosts = listOrderHosts(order, context.clusters.all());
-  if (options.unattended && options.set?.[LEADERLESS])
+  if (isUnattendedRequest(options) && options.set?.[LEADERLESS])
     return clusters.flatMap((cluster) => hosts.map((host) => describeComingStart(cluster, host)));
   const isHurried = deadline || listOpenCommands(order).length > 0;
   const finished = steps.filter(isRun).filter(({ state, work }) => state === "done" && !work?.unverified?.length);

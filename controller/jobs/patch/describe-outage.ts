@@ -5,7 +5,12 @@ import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { resolveRollout } from "../../cluster/plan/rollout/rollout.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { listUnits, readSteps } from "../../store/jobs/order.ts";
-import type { PlannedStep, StepVerb } from "../../store/jobs/order-events.ts";
+import {
+  isPlannedCommand,
+  type PlannedCommand,
+  type PlannedStep,
+  type StepVerb,
+} from "../../store/jobs/order-events.ts";
 import { type PastOrders, readStepHistory } from "../../store/jobs/past-orders.ts";
 import { describeObstacles } from "../hosts/boot-holds.ts";
 import { REBOOT_ORDER } from "../hosts/boot-order.ts";
@@ -42,14 +47,14 @@ export function describeOutages(
   );
 }
 
-function listCommands({ cluster }: PatchedCluster, steps: readonly PlannedStep[]): PlannedStep[] {
+function listCommands({ cluster }: PatchedCluster, steps: readonly PlannedStep[]): PlannedCommand[] {
   const unit = steps.find((step) => step.cluster === cluster.name && step.verb === "start")?.unit;
-  return steps.filter((step) => step.unit === unit && step.cluster === "");
+  return steps.filter(isPlannedCommand).filter((step) => step.unit === unit);
 }
 
 function warnOfOutage(
   { cluster, isHalfBooted }: PatchedCluster,
-  steps: readonly PlannedStep[],
+  steps: readonly PlannedCommand[],
   options: PlanOptions,
 ): string[] {
   const atOnce = Math.min(options.parallel ?? 1, countWidest(groupByWave(steps, "patch")));
@@ -74,7 +79,7 @@ export function describeHolds(one: PatchedCluster): string[] {
 
 function describeReboots(
   outage: PatchedCluster,
-  steps: readonly PlannedStep[],
+  steps: readonly PlannedCommand[],
   { parallel = 1 }: PlanOptions,
 ): string[] {
   const waves = groupByWave(steps, "reboot");
@@ -93,10 +98,10 @@ function describeReboots(
 }
 
 /** The hosts that take this command side by side. */
-function groupByWave(steps: readonly PlannedStep[], verb: StepVerb): string[][] {
+function groupByWave(steps: readonly PlannedCommand[], verb: StepVerb): string[][] {
   const own = steps.filter((step) => step.verb === verb);
   const waves = Map.groupBy(own, ({ wave, host }) => wave ?? host);
-  return [...waves.values()].map((some) => some.map(({ host = "" }) => host));
+  return [...waves.values()].map((some) => some.map(({ host }) => host));
 }
 
 const countWidest = (waves: readonly string[][]): number => Math.max(1, ...waves.map(({ length }) => length));

@@ -2,9 +2,9 @@
 
 import { isAuxiliary, issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan, PlannedPhase } from "../../cluster/plan/plan-types.ts";
-import type { BootGate, PlannedStep } from "../../store/jobs/order-events.ts";
+import type { BootGate, PlannedCommand, PlannedRun, PlannedStep } from "../../store/jobs/order-events.ts";
 
-export type ChainedStep = Omit<PlannedStep, "after">;
+export type ChainedStep = Omit<PlannedRun, "after"> | Omit<PlannedCommand, "after">;
 /** The steps of one host, in sequence. */
 type Chain = readonly ChainedStep[];
 /** Its chains run side by side, after the wave before has ended. */

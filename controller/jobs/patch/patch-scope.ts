@@ -26,6 +26,6 @@ export function selectPatchRunOptions(
   const rebooted = nodes?.length ? nodes : listNodesOn(cluster, options.hosts ?? []);
   return selectHostRunOptions(options, cluster, nodes, {
     job: PATCH_JOB,
-    ...(options.reboot !== "never" && { rebooted }),
+    origin: { is: "host-step", ...(options.reboot !== "never" && { rebooted }) },
   });
 }

@@ -1,10 +1,9 @@
 /** Puts the steps of a patch in sequence. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
-import type { HostAction } from "../../../shared/config/patching.ts";
 import type { RebootPolicy } from "../../../shared/plan-options.ts";
 import { allNeedsOf, type Needs } from "../../cluster/related/needs.ts";
-import { NO_CLUSTER, type PlannedStep } from "../../store/jobs/order-events.ts";
+import { NO_CLUSTER, type PlannedCommand, type PlannedStep } from "../../store/jobs/order-events.ts";
 import { listNodesOn } from "../../store/jobs/scope.ts";
 import { sortClusters } from "../hosts/host-scope.ts";
 import {
@@ -63,14 +62,14 @@ export interface PatchLayout {
   readonly finished?: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
-export const ACTIONS_FOR: Readonly<Record<RebootPolicy, readonly HostAction[]>> = {
+export const ACTIONS_FOR: Readonly<Record<RebootPolicy, readonly PlannedCommand["verb"][]>> = {
   always: ["patch", "reboot"],
   "if-needed": ["patch", "reboot-needed", "reboot"],
   never: ["patch"],
 };
 
 /** A host that answers no to all of them is left alone. */
-export const QUESTIONS_FOR: Readonly<Record<RebootPolicy, readonly HostAction[]>> = {
+export const QUESTIONS_FOR: Readonly<Record<RebootPolicy, readonly PlannedCommand["verb"][]>> = {
   always: [],
   "if-needed": ["has-updates", "reboot-needed"],
   never: ["has-updates"],
@@ -144,10 +143,9 @@ function arrangeHosts(
   if (stopped.length === 0 || parallel < 2) return [[hosts.flatMap(addBootGates)]];
   // A controller of an earlier release ignores `holds`, and must not reboot such hosts while a unit is enabled.
   const restsOnHolds = (step: ChainedStep): boolean =>
-    step.verb === "reboot" &&
-    own.some(isHeld) &&
-    own.every((one) => isHeld(one) || !one.hosts.includes(step.host ?? ""));
-  const mark = (step: ChainedStep): ChainedStep => (restsOnHolds(step) ? { ...step, needsDisabledUnits: true } : step);
+    own.some(isHeld) && own.every((one) => isHeld(one) || !one.hosts.includes(step.host ?? ""));
+  const mark = (step: ChainedStep): ChainedStep =>
+    step.verb === "reboot" && restsOnHolds(step) ? { ...step, needsDisabledUnits: true } : step;
   return arrangeOutage(
     hosts.flatMap((host) => (host.chain.length > 0 ? { ...host, chain: host.chain.map(mark) } : [])),
     own.some(({ hasCanary }) => hasCanary),
@@ -191,7 +189,7 @@ function listHostSteps(
     host: hosts.join(", "),
     nodes: listNodesOn(one, hosts),
   }));
-  const toCommand = (verb: HostAction, host: string): ChainedStep => {
+  const toCommand = (verb: PlannedCommand["verb"], host: string): ChainedStep => {
     const holds = clusters.flatMap((one) => (verb === "reboot" && isHeldOn(one, host) ? one.cluster.name : []));
     return { ...NO_CLUSTER, verb, host, ...(holds.length > 0 && { holds }) };
   };

@@ -1,6 +1,7 @@
 /** A stop or start of clusters that switches the power of their hosts, or that the UPS or autostart makes without a person. */
 
 import { isVerbAmong } from "../../../shared/verbs.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { CommandDelivery } from "../../runtime/agents/command-delivery.ts";
 import type { CommandStep, HostCommand, Order, PowerStep } from "../../store/jobs/order.ts";
 import { CLUSTER_VERBS, type OrderEventBody } from "../../store/jobs/order-events.ts";
@@ -22,12 +23,12 @@ import { UpsExecutor } from "./ups/ups-executor.ts";
 export const POWER: JobKind = {
   ...CLUSTERS,
   takes: ({ verb, options }) =>
-    isVerbAmong(verb, CLUSTER_VERBS) && (switchesPower(options) || options.unattended === true),
+    isVerbAmong(verb, CLUSTER_VERBS) && (switchesPower(options) || isUnattendedRequest(options)),
   plan: (context, scope) =>
     planClusters(context, scope, switchesPower(scope.options) ? planWithPower : planClusterSteps),
   selectPolicy: (order) => ({
     ...CLUSTERS.selectPolicy(order),
-    ...(order.deadline && order.options.unattended && UNATTENDED_POLICY),
+    ...(order.deadline && isUnattendedRequest(order.options) && UNATTENDED_POLICY),
     ...(order.approval?.is === "autostart" && AUTOSTART_POLICY),
     ...(order.options.powerOn && BOOT_POLICY),
   }),

@@ -6,6 +6,7 @@ import { LIMITS } from "../../../shared/limits.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { needsApproval } from "../../cluster/approvals/second-person.ts";
 import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { NOT_HELD } from "../../cluster/run/tasks/shared-holds.ts";
@@ -71,7 +72,7 @@ export async function addPowerSteps(
   return {
     ...planned,
     id: digestPlan(
-      steps.map(({ boot: _, ...step }) => step),
+      steps.map((step) => ({ ...step, boot: undefined })),
       plans.map(({ id }) => id),
     ),
     steps,
@@ -132,7 +133,7 @@ async function listHosts(context: OrderContext, { plans }: PlannedOrder, options
   const unknown = options.keepOn?.find((host) => !hosts.includes(host));
   if (unknown !== undefined)
     throw new MusterError("not-found", `--keep-on ${unknown}: the hosts of this stop are ${listNames(hosts)}`);
-  if (hosts.length > LIMITS.hostsPerOrder && !options.unattended)
+  if (hosts.length > LIMITS.hostsPerOrder && !isUnattendedRequest(options))
     throw new MusterError(
       "bad-input",
       `${hosts.length} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`,
@@ -170,7 +171,7 @@ async function reviewPowerOff(
   const last = isControlHost(context, host, agent);
   if (options.keepOn?.includes(host)) return leave("--keep-on");
   if (!agent) return leave(device?.is === "off" ? "it is off already" : "its agent was silent when this was planned");
-  if (last && options.unattended) return leave("Muster needs it to start the site again");
+  if (last && isUnattendedRequest(options)) return leave("Muster needs it to start the site again");
   const isLeftOut = ({ nodes, without }: Plan) => nodes.some((one) => one.host === host && without.includes(one.node));
   if (planned.plans.some(isLeftOut)) return leave("a node there is left out of the stop");
   const others = listOthers(planned, clusters);
@@ -225,7 +226,7 @@ function reviewPowerOn(
   if (agent) return { step, refused: [], warnings: [describeHostOn(context, planned, host)] };
   const others = listOthers(planned, clusters);
   const warnings = others.length > 0 ? [`also carries nodes of ${listed(others)}, which may start at boot`] : [];
-  const refused = options.unattended ? [] : refuseUnapproved(context, others, "start");
+  const refused = isUnattendedRequest(options) ? [] : refuseUnapproved(context, others, "start");
   if (device?.is === "on") warnings.push("on already, but its agent is silent; Muster waits for it");
   if (device?.is === "unknown" && options.withinMs !== undefined) warnings.push(`not powered on: ${device.reason}`);
   else if (device?.is === "unknown")

@@ -1,15 +1,10 @@
 /** Adds the steps that power hosts off or on to those that stop or start clusters. Pure. */
 
 import type { Plan } from "../../cluster/plan/plan-types.ts";
-import type { Needs } from "../../cluster/related/needs.ts";
-import { allNeedsOf } from "../../cluster/related/needs.ts";
-import type { PlannedStep } from "../../store/jobs/order-events.ts";
-import { NO_CLUSTER } from "../../store/jobs/order-events.ts";
+import { allNeedsOf, type Needs } from "../../cluster/related/needs.ts";
+import { NO_CLUSTER, type PlannedStep, type PlannedSwitch } from "../../store/jobs/order-events.ts";
 
-export type PoweredHost = Pick<PlannedStep, "argv" | "boot" | "last" | "leftOn" | "holds"> & {
-  readonly host: string;
-  readonly clusters: readonly string[];
-};
+export type PoweredHost = Pick<PlannedSwitch, "host" | "clusters" | "argv" | "boot" | "last" | "leftOn" | "holds">;
 
 /** A host also waits for the clusters that its own need: their stops must still see their dependents stopped. */
 export function sequencePowerOff(

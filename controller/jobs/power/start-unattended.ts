@@ -16,9 +16,10 @@ interface UnattendedRequest {
 
 /** Throws plan-refused, and what creating an order throws. */
 export async function startUnattended(orders: OrderApi, { options, ...request }: UnattendedRequest): Promise<Order> {
+  const outage = options.origin?.outage;
   const { order, plan } = await orders.start({
     ...{ ...request, pin: "", ticket: "", onPause: "ask" },
-    options: { leader: null, ...options, unattended: true },
+    options: { leader: null, ...options, origin: { is: "unattended", ...(outage && { outage }) } },
   });
   if (order) return order;
   const [refusal] = plan.plans.flatMap(({ refused }) => refused);

@@ -1,4 +1,6 @@
 /** Begins the runs of an unattended order: it decides in a person's place which nodes to leave out, and when to give up. */
+
+import { isUnattendedRequest, type Origin, readStepOrigin } from "../../cluster/plan/origin.ts";
 import type { Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { LEADERLESS } from "../../cluster/plan/run-options.ts";
 import { awaitWithin } from "../../runtime/await-within.ts";
@@ -34,7 +36,8 @@ export function leaveOutSilentNodes(
   step: RunStep,
   options: PlanOptions,
 ): PlanOptions {
-  if (!order.deadline || !order.options.unattended || step.verb !== "stop" || options.set?.[LEADERLESS]) return options;
+  if (!order.deadline || !isUnattendedRequest(order.options) || step.verb !== "stop" || options.set?.[LEADERLESS])
+    return options;
   const silent = listSilentNodes(orderRegistry.readSituation(), step.cluster, step.waiting !== null);
   return { ...options, without: [...new Set([...silent, ...(step.without ?? [])])] };
 }
@@ -46,8 +49,12 @@ export async function startUnattendedRun(
   startRun: StartStepRun,
 ): Promise<Attempt> {
   let plan = await startRun();
-  const seenOff = order.options.unattended && step.verb === "stop" ? await listHostsOff(context, plan) : [];
-  if (seenOff.length > 0) plan = await startRun({ seenOff });
+  const seenOff = isUnattendedRequest(order.options) && step.verb === "stop" ? await listHostsOff(context, plan) : [];
+  if (seenOff.length > 0)
+    plan = await startRun((options) => ({
+      ...options,
+      origin: { ...readStepOrigin(options), is: "deadline-step", seenOff } as Origin,
+    }));
   const waitedMs = step.waiting ? Math.abs(context.clock.wall() - step.waiting.sinceMs) : 0;
   const isUpsStart = isByUps(order) && step.verb === "start";
   if (!isUpsStart || !needsLeaderlessStop(context.clusters.get(step.cluster).definition, plan, waitedMs))

@@ -3,6 +3,7 @@
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { isStanding } from "../../cluster/approvals/approval.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
 import { currentPhase, type Run, type Step } from "../../cluster/run/model/run.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
@@ -89,7 +90,7 @@ function abortOtherOrders({ id, verb, who, clusters, life }: Order, { openOrders
   // A later stop waits in line, and keeps its clusters down when the power is back.
   const isSpared = (other: Order): boolean =>
     other.verb === "stop" &&
-    Boolean(other.options.unattended || (other.deadline && readOrderNumber(other.id) > readOrderNumber(id)));
+    Boolean(isUnattendedRequest(other.options) || (other.deadline && readOrderNumber(other.id) > readOrderNumber(id)));
   return openOrders
     .filter((other) => !isSpared(other) && !isResting(other))
     .filter((other) => other.clusters.some((name) => clusters.includes(name)))
@@ -177,7 +178,7 @@ function mustYield(
   { openOrders }: Situation,
 ): boolean {
   const isUnattended =
-    isStanding(approval) || openOrders.some(({ id, options }) => id === order?.id && options.unattended);
+    isStanding(approval) || openOrders.some(({ id, options }) => id === order?.id && isUnattendedRequest(options));
   if (own?.is === "autostart" && !isUnattended) return false;
   // An unattended stop lets a person's stop go on, and the loss of power then pauses that.
   if (life.is === "paused")

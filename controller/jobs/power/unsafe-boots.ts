@@ -2,6 +2,7 @@
 
 import { type Cluster, findNode } from "../../../shared/cluster/cluster.ts";
 import { adviseBootSetup } from "../../../shared/definition/boot-setup.ts";
+import { isHurried } from "../../cluster/plan/origin.ts";
 import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import type { OrderContext } from "../engine/kind.ts";
@@ -13,9 +14,9 @@ const BOOT_UNSAFE = "boot-unsafe";
 export async function refuseUnsafeBoots(
   { agents, clusters, holds }: OrderContext,
   steps: readonly PoweredHost[],
-  { powerOff, withinMs, unattended, set }: PlanOptions,
+  options: PlanOptions,
 ): Promise<ReadonlyMap<string, Refusal>> {
-  if (!powerOff || withinMs !== undefined || unattended || set?.holdAutostart === true) return new Map();
+  if (!options.powerOff || isHurried(options) || options.set?.holdAutostart === true) return new Map();
   // Reading a host's facts starts a process there.
   const hasRisk = (name: string): boolean => {
     const definition = clusters.known.get(name)?.definition;

@@ -13,6 +13,7 @@ import { formatCount } from "../../../shared/text.ts";
 import { findOwner } from "../../access/give-to-owner.ts";
 import { MemberList } from "../../access/member-list.ts";
 import { type Member, memberId, remove } from "../../access/members.ts";
+import { decodeEvent } from "../../cluster/codec/stored-events.ts";
 import { decodeBody, decodeLine, encodeLine, type StoredEvent } from "../../journal/journal-entry.ts";
 import { JOURNAL_FILE } from "../../journal/journal-files.ts";
 import { refuseNewerFormat } from "../../journal/journal-format.ts";
@@ -112,7 +113,7 @@ async function unpackBackup(file: string, draft: string): Promise<BackupHeader &
     }
     const { log, n, body } = record;
     if (!decodeLine(encodeLine(record), n)) return;
-    const newer = newerType(decodeBody(body).event ?? {});
+    const newer = newerType(decodeEvent(decodeBody(body).event) ?? {});
     if (newer)
       throw refuseBackup(file, `a newer Muster wrote the event "${newer}"`, "install the version that made it");
     early.set(`${log} ${n}`, record);

@@ -6,6 +6,7 @@ import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { trace } from "../../../shared/trace.ts";
+import { encodeEvent } from "../../cluster/codec/stored-events.ts";
 import type { UnstampedEvent } from "../../cluster/run/base/decision.ts";
 import { copyOnce } from "../../cluster/run/model/edit-maps.ts";
 import { acknowledge } from "../../cluster/run/model/evolve-command.ts";
@@ -151,7 +152,7 @@ export class JournalledRun {
     const stalls = new StallDetector(clock, speed);
     stalls.turn();
     const began = performance.now();
-    const written = await journal.append(id, next, ...all);
+    const written = await journal.append(id, next, ...all.map(encodeEvent));
     if (written === "stale")
       throw new MusterError("lease-lost", `another controller wrote event ${next} of ${id}, or one soon after`);
     const tookMs = (performance.now() - began) / all.length;

@@ -9,7 +9,6 @@ import type { HeldDefinitions } from "../../../shared/products/held-definitions.
 import type { Verb } from "../../../shared/verbs.ts";
 import type { GivenApproval } from "../../cluster/approvals/approval.ts";
 import { isRollHalf } from "../../cluster/plan/drain/roll-halves.ts";
-import { encodePlan } from "../../cluster/plan/journalled-plan.ts";
 import type { Facts, Plan } from "../../cluster/plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
 import type { UnstampedEvent } from "../../cluster/run/base/decision.ts";
@@ -213,7 +212,7 @@ export class RunStarter {
       cluster,
       clusterText: text,
       digest: definition.digest,
-      plan: encodePlan(plan),
+      plan,
       who,
       reason,
       ticket,

@@ -11,8 +11,8 @@ import {
   omitStoppedInTurn,
   refuseDependentUnits,
 } from "../../cluster/plan/checks/dependent-units.ts";
+import { isHostStep, isHurried } from "../../cluster/plan/origin.ts";
 import type { Plan, PlannedNode, PlanOptions, UnitDependency } from "../../cluster/plan/plan-types.ts";
-import { isHurried } from "../../cluster/plan/urgency.ts";
 import { allNeedsOf } from "../../cluster/related/needs.ts";
 import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
@@ -81,7 +81,7 @@ export async function addDependentUnits(
       return [{ host, stoppedNode, cluster: other.name, node, because: describeLinks(one), isDeclared }];
     }),
   );
-  const found = omitStoppedInTurn(definition, plan, await omitStopped(sources, reported), Boolean(options.ofHost));
+  const found = omitStoppedInTurn(definition, plan, await omitStopped(sources, reported), isHostStep(options));
   const failed = answers.filter(({ error }) => error !== "");
   const unchecked = [...Map.groupBy(failed, ({ error }) => error)].map(
     ([why, same]) =>

@@ -1,8 +1,8 @@
 /** An abort waits for commands, but not for their effect. A plan right after it would stop a node again that is only slow to end. */
 
 import type { Clock } from "../../../shared/clock.ts";
+import { isHurried } from "../../cluster/plan/origin.ts";
 import type { PlannedNode, PlanOptions } from "../../cluster/plan/plan-types.ts";
-import { isHurried } from "../../cluster/plan/urgency.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 
 /** Counted from the abort. Most servers end sooner, and a client waits much longer for a plan. */

@@ -26,13 +26,13 @@ import {
   nodeStateNow,
   readStateForStop,
 } from "../../cluster/plan/node-states.ts";
+import { findRebootedNodes, readStepOrigin, skipsStartChecks } from "../../cluster/plan/origin.ts";
 import { partsOf } from "../../cluster/plan/phases/phases.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../cluster/plan/plan-types.ts";
 import { probesOf } from "../../cluster/plan/required-probes.ts";
 import { resolveRollout } from "../../cluster/plan/rollout/rollout.ts";
 import { mayChangeNodes } from "../../cluster/plan/unfinished/changed-nodes.ts";
 import { listTrials } from "../../cluster/plan/unfinished/unfinished.ts";
-import { skipsStartChecks } from "../../cluster/plan/urgency.ts";
 import { listWayBackVerbs } from "../../cluster/plan/way-back/judge-way-back.ts";
 import { FOR_START, type ProbeMode, USUAL } from "../agents/probe-scheduler.ts";
 import type { JobThread } from "../thread/job-thread.ts";
@@ -227,7 +227,7 @@ export async function probeForPlan(
   const isWanted = (probe: string) =>
     !isSkipped(probe) && (definition.probes[probe]?.verbs?.some((one) => judged.includes(readVerb(one))) ?? true);
   const checks = verbs.flatMap((one) => listChecks({ cluster, definition, verb: one, options }));
-  const mayBoot = (options.rebooted || options.warnsOfBoot) && judgesBoot({ verb, options });
+  const mayBoot = (findRebootedNodes(options) || readStepOrigin(options)?.warnsOfBoot) && judgesBoot({ verb, options });
   const leftOut = new Set(without);
   const { read } = await probeAll(dependencies, cluster, definition, {
     mode,

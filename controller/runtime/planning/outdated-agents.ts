@@ -2,8 +2,8 @@
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
 import { isOutdated } from "../../cluster/observations/version-gap.ts";
+import { isHurried } from "../../cluster/plan/origin.ts";
 import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
-import { isHurried } from "../../cluster/plan/urgency.ts";
 
 const RULE = "agent-outdated";
 

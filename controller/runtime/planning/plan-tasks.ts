@@ -2,6 +2,7 @@
 
 import { formatTaskAction, hasTasks } from "../../../shared/tasks.ts";
 import { describeError } from "../../../shared/text.ts";
+import { readStepOrigin } from "../../cluster/plan/origin.ts";
 import type { Plan } from "../../cluster/plan/plan-types.ts";
 import { addTasks, listCandidates } from "../../cluster/plan/tasks/add-tasks.ts";
 import type { TaskAnswer } from "../../cluster/plan/tasks/task-types.ts";
@@ -24,7 +25,7 @@ export async function planTasks(
   const calls = request.options.undo ? [undos] : [wanted.map(formatTaskAction), undos];
   const { cluster, options } = request;
   // A task that runs once holds the units of all nodes.
-  const mayBeOnce = options.undo || options.taskJob?.approved.some(({ isOnce }) => isOnce);
+  const mayBeOnce = options.undo || readStepOrigin(options)?.taskJob?.approved.some(({ isOnce }) => isOnce);
   const holding = mayBeOnce ? cluster.nodes.filter(({ name }) => !options.without.includes(name)) : [];
   const hosts = new Set(
     [...wanted.flatMap((task) => listCandidates(request, task)), ...holding].map(({ host }) => host),

@@ -19,6 +19,7 @@ import { versionGaps } from "../../cluster/observations/version-gap.ts";
 import { foldUnknowns } from "../../cluster/plan/checks/fold-unknowns.ts";
 import { applyOverrides, warnOfUnusedOverrides } from "../../cluster/plan/checks/overrides.ts";
 import { plan as createPlan } from "../../cluster/plan/create-plan.ts";
+import { isDeadlineStep, isHostStep, isRestartStep } from "../../cluster/plan/origin.ts";
 import type { Facts, Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
 import { narrowToUndo } from "../../cluster/plan/tasks/wanted-tasks.ts";
@@ -156,9 +157,10 @@ export class Planner {
       options,
     );
     // The roll of a patch stands for its drains.
-    const isOfOrder = handled.size > 0 || (verb === "roll" && options.ofHost === true);
+    const isOfOrder = handled.size > 0 || (verb === "roll" && isHostStep(options));
     const checked = await addDependentUnits(sources, forRun, ofReboots, options, isOfOrder);
-    const isForPerson = options.isShown || (!options.unattended && options.checks !== "skip");
+    const isForPerson =
+      options.origin?.is === "unattended" ? options.origin.isShown === true : !isDeadlineStep(options);
     const folded = isForPerson ? foldUnknowns(checked, this.#describeCall) : checked;
     const usualMs = sumTimings(timePhases(made, readHistory(runs.all(name)))).ms;
     // A freeze may have been applied while the nodes were probed.
@@ -176,7 +178,8 @@ export class Planner {
     const outdated = applyOverrides(refuseOutdatedAgents(observations, hosts, VERSION, options), options.overrides);
     const overridden = [...plan.overridden, ...outdated.overridden];
     // The overrides of a job may be meant for another of its clusters or steps.
-    const isAlone = isForPerson && handled.size === 0 && !options.ofHost && !options.ofRestart && !options.resumes;
+    const isAlone =
+      isForPerson && handled.size === 0 && !isHostStep(options) && !isRestartStep(options) && !options.resumes;
     return {
       ...plan,
       overridden,

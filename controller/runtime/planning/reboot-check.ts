@@ -8,6 +8,7 @@ import type { Clock } from "../../../shared/clock.ts";
 import { describeError } from "../../../shared/text.ts";
 import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
 import { clusterState } from "../../cluster/plan/node-states.ts";
+import { isHostStep } from "../../cluster/plan/origin.ts";
 import type { Plan, PlannedNode, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listOthersOn, listRebootedHosts } from "../../cluster/plan/reboots.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
@@ -28,7 +29,7 @@ export async function addRebootChecks(
   options: PlanOptions,
 ): Promise<Plan> {
   const { clusters, clock } = dependencies;
-  const hosts = options.ofHost ? [] : listRebootedHosts(plan, clusters.get(plan.cluster));
+  const hosts = isHostStep(options) ? [] : listRebootedHosts(plan, clusters.get(plan.cluster));
   if (hosts.length === 0) return plan;
   const others = listOthersOn(hosts, plan.cluster, clusters.all());
   const { refused, overridden } = await judgeHosts(dependencies, plan.cluster, hosts, options.overrides);

@@ -4,6 +4,7 @@ import { findNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { bringsBack, isVerbAmong, leavesUp, type Verb } from "../../../shared/verbs.ts";
 import { isStanding } from "../../cluster/approvals/approval.ts";
 import { halfOf } from "../../cluster/plan/drain/roll-halves.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import { issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import { LEADERLESS } from "../../cluster/plan/run-options.ts";
 import { AUTOSTART_ACTOR, type Life, type Run } from "../../cluster/run/model/run.ts";
@@ -238,7 +239,7 @@ export function learnWantedFromOrder(
     records.set(cluster, changeNodes(record, listHeldBy(record, id), change));
   }
   // A person who aborts an unattended start, or the stop before it, takes its clusters. The UPS aborts one only for a stop.
-  const isUnattendedStart = options.unattended && (leavesUp(verb) || options.set?.[LEADERLESS]);
+  const isUnattendedStart = isUnattendedRequest(options) && (leavesUp(verb) || options.set?.[LEADERLESS]);
   if (event.type === "order-ended" && event.how === "aborted" && isUnattendedStart && outage?.phase !== "stopping")
     for (const cluster of clusters) forgetRunning(records, cluster);
 }

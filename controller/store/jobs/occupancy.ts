@@ -5,6 +5,7 @@ import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { isDisruptive } from "../../../shared/order-need.ts";
 import { changesHosts, leavesUp, takesHosts, type Verb } from "../../../shared/verbs.ts";
+import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
@@ -90,7 +91,7 @@ export function findRefusal(
   if (wanting === "a removal" && isPaused) return null;
   if (typeof wanting !== "string") {
     // A person may stop by hand what an order with a deadline cannot.
-    const isStuck = order.deadline && !order.options.unattended && step.waiting;
+    const isStuck = order.deadline && !isUnattendedRequest(order.options) && step.waiting;
     if (isPaused || wanting.order === order.id || (wanting.order === null && isStuck)) return null;
   }
   const { id, verb, who, startedAtMs } = order;

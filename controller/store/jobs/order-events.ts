@@ -1,10 +1,10 @@
 /**
  * The events of an order. Its log, `order.N`, is the source of truth for the order. The run of a step is recorded in
- * that run's own `run-created`, so that no crash can separate the two. Event shapes never change: later versions must
- * read the logs of this one.
+ * that run's own `run-created`, so that no crash can separate the two. A change of an event needs a conversion in
+ * controller/cluster/codec/.
  */
 
-import type { HostAction } from "../../../shared/config/patching.ts";
+import { type HostAction, isHostAction } from "../../../shared/config/patching.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Verb } from "../../../shared/verbs.ts";
@@ -37,47 +37,60 @@ export type OrderPauseRule =
   | "still-starting"
   | "window";
 
-/** A step as journals store it and plan ids hash it, with its keys in the order that they have there. `readSteps` gives it its kind. */
-export interface PlannedStep {
-  /** See NO_CLUSTER. */
-  readonly cluster: string;
-  readonly verb: StepVerb;
-  readonly host?: string;
-  /** The run acts only on these. */
-  readonly nodes?: readonly string[];
-  /** Of a command, as planned. For display: the host decides what runs. */
-  readonly argv?: readonly string[];
-  /** Of a run: its tasks, as planned. It is refused if a host has another command by then. */
-  readonly tasks?: readonly PlannedTask[];
-  /** Rules that its run goes against, besides those of the order. */
-  readonly overrides?: readonly string[];
-  /** Of a power step: all with a node on its host. Of a roll that reboots shared hosts: all on those. */
-  readonly clusters?: readonly string[];
-  /** Of a power step: the host's boot id when it was planned. No later boot is powered off. */
-  readonly boot?: string;
-  /** Of a power-off: why the host gets no command. */
-  readonly leftOn?: string;
-  /** Of a power-off: a controller or NATS runs there. */
-  readonly last?: boolean;
-  /** Of a power-on: earlier hosts that hold the newest copy of one of its clusters. */
-  readonly leaderHosts?: readonly string[];
+/** A step of a plan. Plan ids hash its keys in their order. `readSteps` gives it its kind. */
+export type PlannedStep = PlannedRun | PlannedCommand | PlannedSwitch;
+
+export interface PlannedPlace {
+  /** Indexes of earlier steps that must be done before this one starts. */
+  readonly after: readonly number[];
   /** Shared by the steps that lead from whole clusters to whole clusters: those of one host, or of one outage. */
   readonly unit?: string;
   /** The first step of its unit. */
   readonly opens?: boolean;
+  /** No other unit may be under way beside the one that it opens. */
+  readonly alone?: boolean;
   /** On the first step of a unit that waits for a window: how long earlier runs suggest that the unit takes. */
   readonly usualMs?: number;
   /** How long it usually takes, if that was known when it was planned. Only for the time left; no plan id hashes it. */
   readonly expectedMs?: number;
+  /** Indexes of questions to hosts: the step is not needed once all of them are answered with no. */
+  readonly neededIf?: readonly number[];
+}
+
+/** A run of one cluster. */
+export interface PlannedRun extends PlannedPlace {
+  readonly cluster: string;
+  readonly verb: RunVerb;
+  /** The hosts that it is for, separated by commas. */
+  readonly host?: string;
+  /** The run acts only on these. */
+  readonly nodes?: readonly string[];
+  /** The run is refused if a host has another command for one of them by then. */
+  readonly tasks?: readonly PlannedTask[];
+  /** Rules that the run goes against, besides those of the order. */
+  readonly overrides?: readonly string[];
+  /** Of a roll that reboots shared hosts: all clusters on those. */
+  readonly clusters?: readonly string[];
+}
+
+interface PlannedOnHost extends PlannedPlace {
+  /** See NO_CLUSTER. */
+  readonly cluster: "";
+  readonly host: string;
+  /** For display: the host decides what runs. */
+  readonly argv?: readonly string[];
+  /** Of a reboot or a power-off: the clusters whose units are held first. */
+  readonly holds?: readonly string[];
+}
+
+/** A command of a patch, which the host's agent runs. */
+export interface PlannedCommand extends PlannedOnHost {
+  readonly verb: Exclude<HostAction, "power-off">;
   /** A question to a host before anything of it is touched. Its questions form a unit of their own. */
   readonly asks?: boolean;
-  /** Indexes of such questions: the step is not needed once all of them are answered with no. */
-  readonly neededIf?: readonly number[];
-  /** No other unit may be under way beside the one that it opens. */
-  readonly alone?: boolean;
   /** Shared by the commands of a unit's hosts that may run side by side. */
   readonly wave?: number;
-  /** Of a command in an outage with a canary: until one with its verb has succeeded, it runs alone. */
+  /** In an outage with a canary: until a command with its verb has succeeded, it runs alone. */
   readonly triesOneFirst?: true;
   /** Of a reboot: the least time since the one before. */
   readonly staggerMs?: number;
@@ -85,11 +98,27 @@ export interface PlannedStep {
   readonly gates?: readonly BootGate[];
   /** Of a reboot that keeps no order: the units of its host must be held, or else be seen disabled. */
   readonly needsDisabledUnits?: true;
-  /** Of a reboot or a power-off: the clusters whose units are held first. */
-  readonly holds?: readonly string[];
-  /** Indexes of earlier steps that must be done before this one starts. */
-  readonly after: readonly number[];
 }
+
+/** A host is switched off or on. */
+export interface PlannedSwitch extends PlannedOnHost {
+  readonly verb: "power-off" | "power-on";
+  /** All with a node on its host. */
+  readonly clusters: readonly string[];
+  /** The host's boot id when it was planned. No later boot is powered off. */
+  readonly boot?: string;
+  /** Of a power-off: why the host gets no command. */
+  readonly leftOn?: string;
+  /** Of a power-off: a controller or NATS runs there. */
+  readonly last?: boolean;
+  /** Of a power-on: earlier hosts that hold the newest copy of one of its clusters. */
+  readonly leaderHosts?: readonly string[];
+}
+
+export const isPlannedSwitch = (step: PlannedStep): step is PlannedSwitch => isPowerStep(step);
+export const isPlannedCommand = (step: PlannedStep): step is PlannedCommand =>
+  !isPowerStep(step) && isHostAction(step.verb);
+export const isPlannedRun = (step: PlannedStep): step is PlannedRun => !isPowerStep(step) && !isHostAction(step.verb);
 
 /** `until`: a condition of the cluster's definition. */
 export interface BootGate {
@@ -115,15 +144,7 @@ export type OrderEvent = { readonly atMs: number } & OrderEventBody;
 
 export type OrderEventBody =
   | {
-      /** Orders of hosts, and others that wait for windows, have their own types, so that a version without them refuses to lead. */
-      readonly type:
-        | "order-created"
-        | "host-order-created"
-        | "asking-order-created"
-        | "task-order-created"
-        | "window-order-created"
-        | "deadline-order-created"
-        | "power-order-created";
+      readonly type: "order-created";
       /** If it waits for windows, or leaves nodes out: by cluster, a digest of what its steps were derived from. */
       readonly digests?: Readonly<Record<string, string>>;
       readonly runsBefore?: RunsBefore;

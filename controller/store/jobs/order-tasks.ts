@@ -1,6 +1,7 @@
 /** Carries the tasks of an order from its plan to its runs, so that each runs the command that was approved. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { extendStepOrigin } from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { listTaskNodes, narrowTask } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import type { LeftOutNode } from "../../cluster/run/model/run-tasks.ts";
@@ -30,14 +31,14 @@ export function addTaskJob(
     nodes: [...new Set(perNode.flatMap(listTaskNodes))],
     skipped: skipped.map(({ name }) => name),
   };
+  const withTasks = extendStepOrigin(options, { taskJob });
   if (!options.nodes?.length)
-    return { ...options, taskJob, without: [...options.without, ...leftOut.map(({ node }) => node)] };
+    return { ...withTasks, without: [...options.without, ...leftOut.map(({ node }) => node)] };
   // One that still runs is returned, which takes no command.
   return {
-    ...options,
+    ...withTasks,
     // A node that has been stopped or restarted since the plan needs no restart, and still lacks the task.
     ...(options.ifNeeded && turn && { ifNeeded: false }),
-    taskJob,
     nodes: options.nodes.filter((node) => !leftOut.some((one) => one.node === node && one.isDown)),
   };
 }

@@ -1,20 +1,22 @@
 /** The state of an order: its typed steps, folded from its own events and from the outlines of its runs. Pure. */
 
-import type { HostAction } from "../../../shared/config/patching.ts";
-import { isHostAction } from "../../../shared/config/patching.ts";
-import type { Backing } from "../../cluster/approvals/lost-rights.ts";
-import { RIGHTS_LOST } from "../../cluster/approvals/lost-rights.ts";
+import { type Backing, RIGHTS_LOST } from "../../cluster/approvals/lost-rights.ts";
 import type { PowerObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
 import { numberOf } from "../../journal/chain.ts";
-import type {
-  IssuedCommand,
-  OrderEvent,
-  OrderPauseRule,
-  PlannedStep,
-  Power,
-  RunsBefore,
-  RunVerb,
+import {
+  type IssuedCommand,
+  isPlannedRun,
+  isPlannedSwitch,
+  type OrderEvent,
+  type OrderPauseRule,
+  type PlannedCommand,
+  type PlannedPlace,
+  type PlannedRun,
+  type PlannedStep,
+  type PlannedSwitch,
+  type Power,
+  type RunsBefore,
 } from "./order-events.ts";
 
 export type OrderLife =
@@ -60,8 +62,7 @@ export interface KnownPower {
 /** `open`, `done` and `broken` follow from the step's work. */
 export type StepState = "ahead" | "open" | "done" | "broken" | "unneeded" | "given-up" | "skipped";
 
-interface AnyStep
-  extends Pick<PlannedStep, "after" | "unit" | "opens" | "alone" | "usualMs" | "expectedMs" | "asks" | "neededIf"> {
+interface AnyStep extends PlannedPlace, Pick<PlannedCommand, "asks"> {
   readonly index: number;
   readonly state: StepState;
   /** Why it was skipped, and why it was given up. */
@@ -75,11 +76,8 @@ interface AnyStep
   readonly repeats: number;
 }
 
-export interface RunStep
-  extends AnyStep,
-    Pick<PlannedStep, "cluster" | "clusters" | "host" | "nodes" | "overrides" | "tasks"> {
+export interface RunStep extends AnyStep, PlannedRun {
   readonly kind: "run";
-  readonly verb: RunVerb;
   /** Oldest first, each as it was when it last began, paused, resumed or ended. */
   readonly runs: readonly RunOutline[];
   /** The newest of them that still counts. */
@@ -88,21 +86,14 @@ export interface RunStep
   readonly without?: readonly string[];
 }
 
-export interface CommandStep
-  extends AnyStep,
-    Pick<PlannedStep, "wave" | "triesOneFirst" | "staggerMs" | "gates" | "needsDisabledUnits" | "holds"> {
+export interface CommandStep extends AnyStep, Omit<PlannedCommand, "cluster"> {
   readonly kind: "command";
-  readonly verb: Exclude<HostAction, "power-off">;
-  readonly host: string;
   /** The newest, even if it no longer counts. */
   readonly work: HostCommand | null;
 }
 
-export interface PowerStep extends AnyStep, Pick<PlannedStep, "boot" | "leftOn" | "last" | "leaderHosts" | "holds"> {
+export interface PowerStep extends AnyStep, Omit<PlannedSwitch, "cluster"> {
   readonly kind: "power";
-  readonly verb: "power-off" | "power-on";
-  readonly host: string;
-  readonly clusters: readonly string[];
   /** The newest, even if it no longer counts. */
   readonly work: HostCommand | PowerCheck | null;
   readonly known?: KnownPower;
@@ -165,7 +156,7 @@ export const recordRun = (order: Order, run: RunOutline): Order =>
   });
 
 export const listClusters = ({ clusters, steps }: Pick<Created, "clusters" | "steps">): readonly string[] =>
-  clusters ?? [...new Set(steps.flatMap((step) => step.clusters ?? step.cluster))];
+  clusters ?? [...new Set(steps.flatMap((step) => ("clusters" in step && step.clusters) || step.cluster))];
 
 function createOrder({ type: _type, follows: _follows, order: id, atMs, ...about }: Created): Order {
   const steps = readSteps(about.steps);
@@ -184,13 +175,14 @@ function createOrder({ type: _type, follows: _follows, order: id, atMs, ...about
 }
 
 export const readSteps = (planned: readonly PlannedStep[]): OrderStep[] =>
-  planned.map(({ cluster, verb, ...rest }, index) => {
-    const step = { ...rest, index, state: "ahead", waiting: null, repeats: 0, work: null } as const;
-    const { host = "", clusters = [] } = rest;
-    if (verb === "power-off" || verb === "power-on") return { ...step, kind: "power", verb, host, clusters };
-    if (isHostAction(verb)) return { ...step, kind: "command", verb, host };
-    return { ...step, kind: "run", verb, cluster, runs: [] };
+  planned.map((step, index) => {
+    const ahead = { index, state: "ahead", waiting: null, repeats: 0, work: null } as const;
+    if (isPlannedRun(step)) return { ...step, ...ahead, kind: "run", runs: [] };
+    if (isPlannedSwitch(step)) return { ...omitCluster(step), ...ahead, kind: "power" };
+    return { ...omitCluster(step), ...ahead, kind: "command" };
   });
+
+const omitCluster = <Step extends PlannedStep>({ cluster: _, ...step }: Step): Omit<Step, "cluster"> => step;
 
 /** Steps that name no unit form one with all that they wait for: clusters that need each other go down and up together. */
 export function listUnits(steps: readonly OrderStep[]): Unit[] {

@@ -5,9 +5,15 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { findOrderNeed, type OrderNeed } from "../../../shared/order-need.ts";
 import { changesHosts, isHonoured, listLackingFlags, type Verb } from "../../../shared/verbs.ts";
+import {
+  extendStepOrigin,
+  isHostStep,
+  isHurried,
+  isRestartStep,
+  isUnattendedRequest,
+} from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { validateTaskOptions } from "../../cluster/plan/tasks/wanted-tasks.ts";
-import { isHurried } from "../../cluster/plan/urgency.ts";
 import { CLUSTER_VERBS } from "./order-events.ts";
 
 export interface OrderScope {
@@ -83,8 +89,9 @@ export function mustFitOrder(request: OrderScope, fleet: readonly { readonly clu
 }
 
 /** Throws bad-input. */
-function validateDeadline(verb: Verb, { withinMs, unattended, inWindow }: PlanOptions): void {
-  if (withinMs === undefined || unattended) return;
+function validateDeadline(verb: Verb, options: PlanOptions): void {
+  const { withinMs, inWindow } = options;
+  if (withinMs === undefined || isUnattendedRequest(options)) return;
   if (!isHonoured("withinSeconds", verb)) throw new MusterError("bad-input", `--within is for stop, not for ${verb}`);
   if (inWindow) throw new MusterError("bad-input", "--within acts now and --in-window waits; give one of them");
   if (withinMs > LIMITS.withinSeconds * 1000)
@@ -116,14 +123,14 @@ function mustFitVerb(verb: Verb, options: PlanOptions): void {
   validateTaskOptions(verb, options);
   const [lacking] = listLackingFlags(verb, options);
   // The steps of a job carry its options, and a stop with a deadline goes ahead with a warning.
-  if (lacking && !options.ofHost && !options.ofRestart && !options.resumes && !isHurried(options))
+  if (lacking && !isHostStep(options) && !isRestartStep(options) && !options.resumes && !isHurried(options))
     throw new MusterError("bad-input", `${lacking} has no effect on a ${verb}, so nothing was done; leave it out`);
   if (options.keepOn?.length && !isHonoured("keepOn", verb))
     throw new MusterError("bad-input", "--keep-on needs --power-off");
   const isForPatch = Boolean(reboot || outage?.length) && !isHonoured("reboot", verb);
   if (isForPatch || (hosts?.length && !isHonoured("hosts", verb)))
     throw new MusterError("bad-input", `the options hosts, reboot and outage are for patch, not for ${verb}`);
-  if (parallel && !isHonoured("parallel", verb) && !options.ofHost && !options.ofRestart)
+  if (parallel && !isHonoured("parallel", verb) && !isHostStep(options) && !isRestartStep(options))
     throw new MusterError("bad-input", `--parallel is for patch and restart, not for ${verb}`);
 }
 
@@ -135,7 +142,7 @@ export function omitPower(
   if (!powerOff) return options;
   const { holdAutostart, ...set } = options.set ?? {};
   const isOfOrder = holdAutostart !== undefined && !(cluster && "holdAutostart" in cluster.options);
-  return { ...options, ...(isOfOrder && { set }), warnsOfBoot: true };
+  return extendStepOrigin({ ...options, ...(isOfOrder && { set }) }, { warnsOfBoot: true });
 }
 
 /** These clusters, and all that share a host with them other than those `spared`. */

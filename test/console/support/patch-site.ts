@@ -7,7 +7,12 @@ import { sequencePatch } from "../../../controller/jobs/patch/sequence-patch.ts"
 import type { HostFacts } from "../../../controller/runtime/agents/agents.ts";
 import { findHolder } from "../../../controller/store/jobs/occupancy.ts";
 import { evolveOrder, type Order, recordRun } from "../../../controller/store/jobs/order.ts";
-import type { OrderEvent, OrderEventBody, PlannedStep } from "../../../controller/store/jobs/order-events.ts";
+import type {
+  OrderEvent,
+  OrderEventBody,
+  PlannedCommand,
+  PlannedStep,
+} from "../../../controller/store/jobs/order-events.ts";
 import { resolveScope } from "../../../controller/store/jobs/scope.ts";
 import { isHostAction } from "../../../shared/config/patching.ts";
 import { FakeOffice, fleetOf, noOrders, planned, runOf } from "../../controller/api/fake-orchestrator.ts";
@@ -105,7 +110,7 @@ export class PatchSite extends FakeOffice {
     const options = { ...NO_OPTIONS, hosts: Object.keys(this.world), ...asked };
     this.#steps = this.#sequence(clusters, options);
     return this.record({
-      ...{ type: "asking-order-created", order: "order.1", verb: "patch", clusters, steps: this.#steps, options },
+      ...{ type: "order-created", order: "order.1", verb: "patch", clusters, steps: this.#steps, options },
       ...{ who: "ann", reason: "kernel update", ticket: "CHG-7", onPause: "ask" },
     });
   }
@@ -149,7 +154,7 @@ export class PatchSite extends FakeOffice {
 
   #runCommand(step: number, host: string, action: Order["steps"][number]["verb"], exit: number | null): void {
     if (!isHostAction(action)) throw new TypeError(`${action} is no command`);
-    const [id, argv] = [`order.1/${step}`, this.#steps[step]?.argv ?? []];
+    const [id, argv] = [`order.1/${step}`, (this.#steps[step] as PlannedCommand | undefined)?.argv ?? []];
     this.record({
       type: "host-command-issued",
       step,

@@ -10,7 +10,6 @@ import {
   recordObservation,
 } from "../../../controller/cluster/observations/observation-store.ts";
 import { plan } from "../../../controller/cluster/plan/create-plan.ts";
-import { encodePlan } from "../../../controller/cluster/plan/journalled-plan.ts";
 import { type Facts, noFacts, type Plan, type PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
 import { outlineOf, type RunSearch } from "../../../controller/cluster/run/earlier/run-outline.ts";
 import { evolve, fold } from "../../../controller/cluster/run/model/evolve-run.ts";
@@ -153,7 +152,7 @@ export function runOf(
     cluster,
     clusterText: "",
     digest: atscale.digest,
-    plan: encodePlan(made),
+    plan: made,
   } as const;
   const asked = { who: "ann", reason: "patching", ticket: "OPS-7", onPause: "ask", epoch: 1, token: 1 } as const;
   const log: RunEvent[] = [{ ...began, ...asked }, ...events].map((event, i) => ({

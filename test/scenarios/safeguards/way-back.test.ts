@@ -86,12 +86,12 @@ test("a stop that a patch repeats is no stop with a deadline", async () => {
   const site = await buildSite();
   const hosts = site.stage.world as AnyHosts;
   hosts.splitOff(hosts.listSuccessors()[0] ?? "");
-  const refuseStop = async (checks: PlanOptions["checks"]) => {
-    const plain = { overrides: [], without: [], leader: null, ...(checks && { checks }) };
+  const refuseStop = async (origin: PlanOptions["origin"]) => {
+    const plain = { overrides: [], without: [], leader: null, ...(origin && { origin }) };
     return (await site.wait(site.office().plan("db", "stop", plain))).refused.map(({ rule }) => rule);
   };
-  expect(await refuseStop(options?.checks)).toContain("two-leaders");
-  expect(await refuseStop("skip")).not.toContain("two-leaders");
+  expect(await refuseStop(options?.origin)).toContain("two-leaders");
+  expect(await refuseStop({ is: "deadline-step" })).not.toContain("two-leaders");
 });
 
 test("an outdated agent refuses every job without a deadline", async () => {

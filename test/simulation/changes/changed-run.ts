@@ -2,6 +2,7 @@
 
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import { goalOf } from "../../../controller/cluster/plan/node-states.ts";
+import { isUnattendedRequest } from "../../../controller/cluster/plan/origin.ts";
 import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
@@ -139,7 +140,9 @@ export class ChangedRun {
       const run = operator.open?.run;
       const orders = stage.leader?.office?.orders.all().filter(({ life }) => life.is === "running");
       if (!orders) return true;
-      return run?.life.is === "paused" ? orders.some(({ options }) => options.unattended) : !!run || orders.length > 0;
+      return run?.life.is === "paused"
+        ? orders.some(({ options }) => isUnattendedRequest(options))
+        : !!run || orders.length > 0;
     };
     const endMs = stage.clock.nowMs + 4 * 3_600_000;
     for (let idleMs = 0; idleMs <= quietMs; idleMs = isBusy() ? 0 : idleMs + 5_000) {

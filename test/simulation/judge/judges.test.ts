@@ -38,7 +38,7 @@ test("a fault does not excuse a cluster that is down without a paused restart", 
 test("a false account is caught, however its verdict is worded", async () => {
   const { world, carryOut, listFaults } = await applyClusters(powerBugs["report-everything-stopped"]);
   new PowerJudge(world, CLUSTERS).hasPowerFailed = true;
-  await carryOut("stop", { withinMs: 600_000, unattended: true }, ["db"]);
+  await carryOut("stop", { withinMs: 600_000, origin: { is: "unattended" } }, ["db"]);
   expect(listFaults()).toContain("is not true of store-h1");
 });
 

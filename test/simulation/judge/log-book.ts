@@ -2,7 +2,7 @@
  * The runs' logs as they are in the stream, and what a judge needs from each. Events that the stream loses are removed here too.
  */
 
-import type { JournalledPlan } from "../../../controller/cluster/plan/journalled-plan.ts";
+import type { PlannedPhase } from "../../../controller/cluster/plan/plan-types.ts";
 import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import { hashOf } from "../../../controller/journal/chain.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
@@ -69,7 +69,7 @@ export class Log {
   /** Texts of all events that were ever in it: one that is restored from a file was already checked. */
   readonly #known = new Map<string, Noted>();
   #created: Extract<RunEvent, { type: "run-created" }> | null = null;
-  #phases: JournalledPlan["phases"] = [];
+  #phases: readonly PlannedPhase[] = [];
   #phasesEnded = new Set<number>();
   /** All events up to this one exist and were processed. */
   #folded = 0;

@@ -1,4 +1,6 @@
 /** Judges power cuts by what hosts really ran and by the journal's events. It knows nothing of the controller's state. */
+
+import { isUnattendedRequest } from "../../../controller/cluster/plan/origin.ts";
 import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
 import type { UpsEvent } from "../../../controller/store/ups-state.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
@@ -197,7 +199,7 @@ export class PowerJudge {
 
   #takeOrderEvent(event: OrderEvent, log: string): void {
     const { hosts } = this.#world.stage;
-    if ("steps" in event && event.options.unattended) {
+    if ("steps" in event && isUnattendedRequest(event.options)) {
       const boots = new Map([...hosts].map(([name, host]) => [name, host.boots]));
       this.#orders.set(log, {
         id: log,

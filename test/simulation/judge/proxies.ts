@@ -30,8 +30,8 @@ export class ProxyJudge {
     this.#proxies = proxies;
     witness.onEvent.add((log, _n, event) => {
       if (event.type === "run-created" && event.cluster.name === stage.scene.cluster) {
-        const { manual, withinMs, checks } = event.options ?? {};
-        this.#isUnused = Boolean(manual || withinMs !== undefined || checks === "skip");
+        const { manual, withinMs, origin } = event.options ?? {};
+        this.#isUnused = Boolean(manual || withinMs !== undefined || origin?.is === "deadline-step");
       }
       if (event.type === "resumed") for (const rule of event.accept) this.#accepted.add(`${log} ${rule}`);
     });

@@ -3,6 +3,7 @@
  * Checks, while it happens, what docs/internals/architecture.md promises.
  */
 
+import { decodeEvent } from "../../../controller/cluster/codec/stored-events.ts";
 import type { UnstampedEvent } from "../../../controller/cluster/run/base/decision.ts";
 import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
@@ -207,7 +208,7 @@ export class Witness {
       this.#takeOrderEvent(`${place.log}.${place.n}`, body);
       return;
     }
-    const typed = (JSON.parse(restoreName(body)) as { event: RunEvent }).event;
+    const typed = decodeEvent(JSON.parse(restoreName(body)).event) as RunEvent;
     // No node's state decides it.
     if (typed.type === "proxy-command-issued") this.#hostCommands.add(typed.id);
     const log = this.logs.of(place.log);
@@ -229,8 +230,9 @@ export class Witness {
     if (this.#ofOrders.has(body)) return;
     const log = place.slice(0, place.lastIndexOf("."));
     this.#ofOrders.set(body, log);
-    const { event } = JSON.parse(restoreName(body)) as { event: OrderEvent | UpsEvent };
-    this.#ports.tell(`${place} ${JSON.stringify({ ...event, steps: undefined, atMs: undefined })}`);
+    const stored = JSON.parse(restoreName(body)).event;
+    const event = decodeEvent(stored) as OrderEvent | UpsEvent;
+    this.#ports.tell(`${place} ${JSON.stringify({ ...stored, steps: undefined, atMs: undefined })}`);
     if (event.type === "host-command-issued") this.#hostCommands.add(event.id);
     // A power device, not the host, carries out the others.
     if (event.type === "host-command-ended" && !/power-on|hard-off/.test(event.id))

@@ -1,6 +1,7 @@
 /** The site of one storm, with the real command line in front of it. */
 
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
+import { isUnattendedRequest } from "../../../controller/cluster/plan/origin.ts";
 import { GO_AHEAD } from "../../../controller/cluster/run/model/run.ts";
 import type { Order } from "../../../controller/store/jobs/order.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
@@ -233,7 +234,7 @@ export class StormSite implements Storm {
     return orders.some(
       (one) =>
         one.life.is === "running" &&
-        (one.options.unattended || one.deadline || !(isHeldUp(one.clusters) || waitsForPerson(one))),
+        (isUnattendedRequest(one.options) || one.deadline || !(isHeldUp(one.clusters) || waitsForPerson(one))),
     );
   }
 

@@ -9,6 +9,7 @@ import type { Verb } from "../../../../shared/verbs.ts";
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
 import { type Copies, copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
+import { isHostStep, isRestartStep } from "../origin.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest } from "../plan-types.ts";
 import { listRivalsLeftOut, omitCopies } from "../unfinished/judge-rivalry.ts";
@@ -111,9 +112,11 @@ export function listComparable(
   cluster: Cluster,
   { bindings }: Definition,
   verb: Verb,
-  { without, leader, ofHost, ofRestart }: PlanOptions,
+  options: PlanOptions,
 ): ClusterNode[] {
-  const endsInStart = verb === "start" || verb === "restart" || (verb === "stop" && (ofHost || ofRestart));
+  const { without, leader } = options;
+  const endsInStart =
+    verb === "start" || verb === "restart" || (verb === "stop" && (isHostStep(options) || isRestartStep(options)));
   if (!endsInStart || leader !== null) return [];
   return Object.values(bindings)
     .flatMap((binding) => (binding.furthest && !binding.furthest.afterStart ? candidates(cluster, binding) : []))

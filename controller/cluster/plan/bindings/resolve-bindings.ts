@@ -8,10 +8,10 @@ import { listNames } from "../../../../shared/document/nearest.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
+import { isDeadlineStep, isHostStep, isRestartStep, skipsStartChecks } from "../origin.ts";
 import { type BoundNodes, bindingOf } from "../phases/select.ts";
 import { findProcedureOfPart } from "../phases/turns.ts";
 import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
-import { skipsStartChecks } from "../urgency.ts";
 import { byCopies, checkCopies, copiesToGoBy, listPossiblyBound, markReadable } from "./binding-by-copies.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import { contradicted, notACandidate, refuseUndeclared, silentProbe, unconfirmed } from "./binding-refusals.ts";
@@ -83,7 +83,7 @@ function resolveOne(
   if (parts[0] === "stop") {
     const running = listPossiblyBound(request, snapshot, name);
     // A stop has no order to keep among nodes that it leaves out. An outage must still know its leader, for the start that follows.
-    const isOutage = parts.includes("start") || options.ofHost || options.ofRestart;
+    const isOutage = parts.includes("start") || isHostStep(options) || isRestartStep(options);
     const isOrdered = running.some((node) => isOutage || !options.without.includes(node.name));
     if (request.probing === "none" || isOrdered) return resolveUnlistedStop(request, name, seen, running.map(nameOf));
     // No node is bound and none will be stopped. A restart that begins here is a start, and needs what a start needs.
@@ -130,9 +130,9 @@ function refuseDropped(
 /** Whether a stop with a deadline goes ahead under a leader that the cluster file lacks. Every declared node is then a follower. */
 export const isLedFromOutside = (
   verb: Verb,
-  options: Pick<PlanOptions, "checks"> | null | undefined,
+  options: Pick<PlanOptions, "origin"> | null | undefined,
   seen: ObservedBinding,
-): boolean => seen.is === "unmatched" && verb === "stop" && options?.checks === "skip";
+): boolean => seen.is === "unmatched" && verb === "stop" && isDeadlineStep(options);
 
 const refuseContradiction = (name: string, seen: Exclude<ObservedBinding, { is: "seen" }>): Refusal[] =>
   seen.is === "unknown" ? [] : [contradicted(name, seen, true)];

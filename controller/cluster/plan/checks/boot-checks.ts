@@ -7,10 +7,10 @@ import { sanitize } from "../../../../shared/parsers/sanitize.ts";
 import { BOOT_CHECKS, type BootCheck, type BootFinding, type BootNeeds } from "../../../../shared/state/boot-needs.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import type { Reading } from "../../observations/observation-reader.ts";
+import { findRebootedNodes, readStepOrigin, skipsStartChecks } from "../origin.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { isReboot } from "../reboots.ts";
 import { probesOf } from "../required-probes.ts";
-import { skipsStartChecks } from "../urgency.ts";
 
 const ADVICE: Readonly<Record<BootCheck, Pick<Refusal, "passesWhen" | "risk">>> = {
   "mounted-at-boot": {
@@ -54,10 +54,11 @@ export function judgeBootChecks(
 ): { readonly refused: Refusal[]; readonly warnings: string[] } {
   const { cluster, definition, options, probing } = request;
   const rebooted = new Set([
-    ...(options.rebooted ?? []),
+    ...(findRebootedNodes(options) ?? []),
     ...phases.flatMap(({ action, nodes }) => (isReboot(definition, action) ? nodes : [])),
   ]);
-  const isWarned = (name: string) => options.warnsOfBoot && (!options.nodes?.length || options.nodes.includes(name));
+  const isWarned = (name: string) =>
+    readStepOrigin(options)?.warnsOfBoot && (!options.nodes?.length || options.nodes.includes(name));
   const findings = (probing === "live" && judgesBoot(request) ? cluster.nodes : [])
     .filter(({ name }) => (rebooted.has(name) || isWarned(name)) && !options.without.includes(name))
     .flatMap((node) => listBootFindings(request, node).map((finding) => ({ ...finding, node: node.name })));
@@ -82,5 +83,5 @@ export const judgesBoot = ({
   options,
 }: {
   readonly verb: Verb;
-  readonly options: Pick<PlanRequest["options"], "checks">;
+  readonly options: Pick<PlanRequest["options"], "origin">;
 }): boolean => !skipsStartChecks(options) && verb !== "start" && verb !== "return";

@@ -61,8 +61,9 @@ export function ruleNodes(input: RuleInput, rule: RuleDefinition): readonly Clus
   );
   const leftOut = ({ name: node }: ClusterNode) => request.options.without.includes(node);
   const about = selected.filter((node) => leftOut(node) === (rule.about === "left-out"));
+  const { origin } = request.options;
   if (rule.about === "left-out" && rule.unlessOff)
-    return about.filter(({ host }) => !request.options.seenOff?.includes(host));
+    return about.filter(({ host }) => origin?.is !== "deadline-step" || !origin.seenOff?.includes(host));
   if (rule.about === "starting") return about.filter((node) => isStarting(input, node));
   return isOfActed ? about.filter((node) => acted.has(node.name)) : about;
 }

@@ -6,6 +6,7 @@ import { compareLayout, listUndeclared } from "../../observations/layout/compare
 import { type Difference, describeUndeclared, formatDifference } from "../../observations/layout/differences.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
+import { isDeadlineStep } from "../origin.ts";
 import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 
 interface LayoutFindings {
@@ -34,7 +35,7 @@ export function judgeLayout(
   const [first] = phases;
   if (probing === "none" || !first) return { refused: [], warnings: [], unchecked: [], undeclared: [] };
   const part = verb === "return" ? "start" : first.part;
-  const mustGoAhead = part === "stop" && options.checks === "skip";
+  const mustGoAhead = part === "stop" && isDeadlineStep(options);
   const comparison = compareLayout(snapshot);
   const { refusing = [], others = [] } = Object.groupBy(comparison.differences, (difference) =>
     refusesPart(difference, part) && !mustGoAhead ? "refusing" : "others",

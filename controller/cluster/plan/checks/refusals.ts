@@ -21,6 +21,7 @@ import {
   nodeStateNow,
   spokenState,
 } from "../node-states.ts";
+import { isHostStep } from "../origin.ts";
 import { isAuxiliary, issuesCommands } from "../phase-kinds.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import { findProcedureOfPart, isStartAction } from "../phases/turns.ts";
@@ -156,7 +157,9 @@ function adopts({ definition, verb }: PlanRequest, part: Part): boolean {
 
 function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
   // The run's own roll call waits for every node of that phase. A patch has none, although its roll stands for it.
-  const called = phases.flatMap(({ kind, nodes }) => (kind === "roll-call" && !request.options.ofHost ? nodes : []));
+  const called = phases.flatMap(({ kind, nodes }) =>
+    kind === "roll-call" && !isHostStep(request.options) ? nodes : [],
+  );
   const named = isRollHalf(request.verb) ? request.options.nodes : called;
   return actedOn(snapshot, phases, named).flatMap(({ node, actions }) => {
     if (request.probing === "capture" && !isInCapture(request, node, ROLL_CALL_PROBE)) return [];

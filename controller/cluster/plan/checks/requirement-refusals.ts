@@ -11,6 +11,7 @@ import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
 import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
 import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
+import { isHostStep } from "../origin.ts";
 import { partsOf } from "../phases/phases.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -60,7 +61,7 @@ export function requirementRefusals(
 
 /** A roll can still take the nodes that the cluster can spare. */
 function offerOtherNodes({ cluster, verb, options }: PlanRequest, refused: readonly Refusal[]): Refusal[] {
-  if (verb !== "roll" || options.ofHost || options.nodes?.length) return [...refused];
+  if (verb !== "roll" || isHostStep(options) || options.nodes?.length) return [...refused];
   const irreplaceable = refused.flatMap(({ isPermanent, override }) =>
     isPermanent && override ? parseOverride(override, true).node : [],
   );

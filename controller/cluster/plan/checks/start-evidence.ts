@@ -9,12 +9,12 @@ import type { Verb } from "../../../../shared/verbs.ts";
 import { findNodeOptions } from "../../observations/node-evaluation.ts";
 import type { Reading } from "../../observations/observation-reader.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, readNow } from "../node-states.ts";
+import { beginsOutage, skipsStartChecks } from "../origin.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import { goalOf as goalOfPhase } from "../phases/build-phase.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesOn, probesReadBy } from "../required-probes.ts";
-import { skipsStartChecks } from "../urgency.ts";
 
 const RULE = "start-evidence";
 
@@ -42,7 +42,7 @@ export function judgeStartEvidence(
       override: names.length === 1 ? `${RULE}:${names[0]}` : RULE,
     };
   });
-  const onlyWarns = verb === "stop" && options.checks !== "refuse";
+  const onlyWarns = verb === "stop" && !beginsOutage(options);
   return onlyWarns ? { refused: [], warnings: refused.map(({ message }) => `${message}.`) } : { refused, warnings: [] };
 }
 

@@ -8,10 +8,10 @@ import type { CheckDefinition, Definition, RuleDefinition } from "../../../../sh
 import { formatDuration } from "../../../../shared/duration-text.ts";
 import { sanitize } from "../../../../shared/parsers/sanitize.ts";
 import { shortenText } from "../../../../shared/shorten-text.ts";
+import { beginsOutage, skipsStartChecks } from "../origin.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedNode, PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesReadBy } from "../required-probes.ts";
-import { skipsStartChecks } from "../urgency.ts";
 import { type BrokenRule, evaluateRule, type RuleInput } from "./evaluate-rule.ts";
 import { listDefinedChecks } from "./identity.ts";
 import { applyOverrides } from "./overrides.ts";
@@ -28,7 +28,7 @@ export interface StopCheck {
 }
 
 type Occasion = Pick<PlanRequest, "cluster" | "definition" | "verb"> & {
-  readonly options?: Pick<PlanOptions, "checks" | "undo"> | null;
+  readonly options?: Pick<PlanOptions, "origin" | "undo"> | null;
 };
 
 /** Those that apply to a plan or run. */
@@ -37,7 +37,7 @@ export function listChecks(
   defined: Definition["checks"] = listDefinedChecks(definition),
 ): StopCheck[] {
   if (skipsStartChecks(options) || verb === "start" || verb === "return") return [];
-  const judgedAs = options?.checks === "refuse" ? "restart" : verb;
+  const judgedAs = beginsOutage(options) ? "restart" : verb;
   const applies = (check: CheckDefinition) =>
     check.verbs.some((one) => one === judgedAs || (one === "roll" && verb === "drain")) &&
     isEnabledHere(definition, check, cluster.options);

@@ -7,6 +7,7 @@ import { listNames } from "../../../../shared/document/nearest.ts";
 import { resolveBinding } from "../../observations/bindings.ts";
 import { findNodeOptions } from "../../observations/node-evaluation.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
+import { isDeadlineStep, isUnattendedRequest } from "../origin.ts";
 import { readValue } from "../phases/given-values.ts";
 import { select } from "../phases/select.ts";
 import type { PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
@@ -120,7 +121,7 @@ function chooseKeptGroup(
 
 /** A stop with a deadline must not wait, and it ends the writes of both. */
 export const mayIgnoreRivals = (verb: string, options: PlanOptions | null): boolean =>
-  verb === "stop" && Boolean(options?.unattended || options?.checks === "skip");
+  verb === "stop" && Boolean(isUnattendedRequest(options) || isDeadlineStep(options));
 
 export function refuseTwoLeaders({ verb, options, facts }: PlanRequest, snapshot: ClusterSnapshot): Refusal[] {
   const writers = mayIgnoreRivals(verb, options) ? [] : listRivalWriters(snapshot);

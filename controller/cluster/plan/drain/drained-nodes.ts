@@ -4,6 +4,7 @@ import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { isVerbAmong } from "../../../../shared/verbs.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
+import { isDeadlineStep } from "../origin.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { DrainedHost, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -49,7 +50,7 @@ export function listDrainedNodes(request: PlanRequest): string[] {
 /** The drained nodes that a stop or restart leaves out. Its run pauses if one of them is seen up. */
 export function listDrainedLeftOut(request: PlanRequest): string[] {
   const { cluster, verb, options } = request;
-  if (!isVerbAmong(verb, ["stop", "restart"]) || options.checks === "skip" || options.job === PATCH_JOB) return [];
+  if (!isVerbAmong(verb, ["stop", "restart"]) || isDeadlineStep(options) || options.job === PATCH_JOB) return [];
   return cluster.nodes.flatMap(({ name, host }) =>
     options.without.includes(name) && findHostDrain(request, host) ? name : [],
   );

@@ -3,6 +3,7 @@ import { isCheckAction } from "../../../../shared/definition/procedures.ts";
 import type { Definition, PhaseDefinition, SelectorDefinition } from "../../../../shared/definition/schema.ts";
 import { readVerb, type Verb } from "../../../../shared/verbs.ts";
 import { goalOf } from "../node-states.ts";
+import { isHostStep } from "../origin.ts";
 import type { Plan, PlanRequest, Refusal } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
 
@@ -24,7 +25,7 @@ export const halfOf = ({
 export function renameOwnProcedure(request: PlanRequest): PlanRequest | null {
   const { definition, verb, options } = request;
   const own = definition.procedures[verb];
-  if (!own || !isRollHalf(verb) || options.ofHost) return null;
+  if (!own || !isRollHalf(verb) || isHostStep(options)) return null;
   const alias = readVerb(`own ${verb}`);
   const rename = <T extends { readonly verbs: string[] }>(all: Readonly<Record<string, T>>) =>
     Object.fromEntries(

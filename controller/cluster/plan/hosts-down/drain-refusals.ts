@@ -18,7 +18,7 @@ export function listDrainRefusals(known: Omit<StopRequest, "verb">, hosts: Reado
   const { cluster, definition, facts, probing } = known;
   if (probing === "none") return [];
   const nodes = cluster.nodes.flatMap(({ name, host }) => (hosts.has(host) ? name : []));
-  const options = { overrides: [], without: [], leader: null, nodes, ofHost: true } as const;
+  const options = { overrides: [], without: [], leader: null, nodes, origin: { is: "host-step" } } as const;
   const request: PlanRequest = { ...known, verb: "drain", options };
   // One plan of such a cluster would hold up every other call.
   if (isLarge(cluster)) return refuseTwoLeaders(request, { ...known, baseline: facts.baseline });

@@ -5,8 +5,8 @@
  */
 import { isEnabled } from "../../../../shared/definition/feature-flags.ts";
 import type { PhaseDefinition } from "../../../../shared/definition/schema.ts";
-import { findHookKind } from "../journalled-plan.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
+import { findHookKind } from "../phase-kinds.ts";
 import type { Part, PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { buildPhase, goalOf, showsGoal } from "./build-phase.ts";
 

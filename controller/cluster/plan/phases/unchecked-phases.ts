@@ -5,9 +5,9 @@ import { isEnabledHere } from "../../../../shared/definition/feature-flags.ts";
 import { isCheckAction } from "../../../../shared/definition/procedures.ts";
 import { hasEnded } from "../../observations/observation-reader.ts";
 import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
+import { isHurried } from "../origin.ts";
 import type { PlanRequest, Refusal } from "../plan-types.ts";
 import { probesOn } from "../required-probes.ts";
-import { isHurried } from "../urgency.ts";
 import { partsOf } from "./phases.ts";
 import { type BoundNodes, select } from "./select.ts";
 

@@ -4,6 +4,7 @@ import type { Verb } from "../../../../shared/verbs.ts";
 import { candidates } from "../../observations/bindings.ts";
 import { takesDown } from "../checks/stop-checks.ts";
 import { nodeStateNow } from "../node-states.ts";
+import { isDeadlineStep } from "../origin.ts";
 import { isAuxiliary } from "../phase-kinds.ts";
 import { isHandOver } from "../phases/turns.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -31,8 +32,8 @@ interface JudgedProxy extends ObservedProxy {
 }
 
 /** A stop with a deadline has no time for proxies, and a manual run sends no command. */
-export const usesProxies = (verb: Verb, { checks, withinMs, manual }: PlanRequest["options"]): boolean =>
-  !manual && (onlyStarts(verb) || (checks !== "skip" && withinMs === undefined));
+export const usesProxies = (verb: Verb, options: PlanRequest["options"]): boolean =>
+  !options.manual && (onlyStarts(verb) || (!isDeadlineStep(options) && options.withinMs === undefined));
 
 /** Such a run waits for no proxy, and its plan asks none. */
 export const onlyStarts = (verb: Verb): boolean => verb === "start" || verb === "return";

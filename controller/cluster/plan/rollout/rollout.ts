@@ -9,8 +9,8 @@ import { MusterError } from "../../../../shared/errors.ts";
 import { hasTasks } from "../../../../shared/tasks.ts";
 import { PATCH_JOB } from "../drain/drained-nodes.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
-import type { ClusterSnapshot } from "../node-states.ts";
-import { goalOf } from "../node-states.ts";
+import { type ClusterSnapshot, goalOf } from "../node-states.ts";
+import { readStepOrigin } from "../origin.ts";
 import { readRelease } from "../pending-restart.ts";
 import type { PlanOptions, PlanRequest } from "../plan-types.ts";
 import { probesOn } from "../required-probes.ts";
@@ -68,7 +68,7 @@ export function planRollout(request: PlanRequest, snapshot: ClusterSnapshot): Pl
     return release ? [[node.name, release] as const] : [];
   });
   // A stop that is repeated finds the server that the package has started.
-  return { ...planned, releases: { ...Object.fromEntries(found), ...options.earlierTurns?.releases } };
+  return { ...planned, releases: { ...Object.fromEntries(found), ...readStepOrigin(options)?.earlierTurns?.releases } };
 }
 
 function listGuardedNodes({ cluster, options, verb }: PlanRequest): readonly ClusterNode[] {

@@ -1,6 +1,7 @@
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
 import { findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
 import { describeVerb, type Verb } from "../../../../shared/verbs.ts";
+import { beginsOutage, isHostStep, isUnattendedRequest } from "../origin.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { findHostDrain, listTrials } from "../unfinished/unfinished.ts";
@@ -14,7 +15,7 @@ export const isOpen = (trial: Trial | undefined): boolean => trial?.is === "fail
 
 /** The stop of a restart or of a patch is one too. A plain stop, a start and whatever the UPS or autostart does are none. */
 export const isChange = (verb: Verb, options: Partial<PlanOptions> | null): boolean =>
-  !options?.unattended && (describeVerb(verb).isChange || (verb === "stop" && options?.checks === "refuse"));
+  !isUnattendedRequest(options) && (describeVerb(verb).isChange || (verb === "stop" && beginsOutage(options)));
 
 /** The failed and the unfinished trials. Their nodes must pass before any other goes down. */
 export function listOpenTrials({ cluster, verb, options, facts }: TrialRequest): Trials {
@@ -43,7 +44,7 @@ export function refuseOpenTrials(request: TrialRequest, phases: readonly Planned
   const open = verb === "return" ? {} : listOpenTrials(request);
   if (Object.keys(open).length === 0) return [];
   const listBeside = (node: string): string[] =>
-    options.ofHost ? listNodesOn(cluster, findNode(cluster, node)?.host ?? "").map(({ name }) => name) : [node];
+    isHostStep(options) ? listNodesOn(cluster, findNode(cluster, node)?.host ?? "").map(({ name }) => name) : [node];
   // A host's nodes go down together, and a resumed patch has begun them together.
   const isDue = (node: string): boolean =>
     (options.resumes ? listBeside(node) : [node]).some((one) => Object.hasOwn(open, one));

@@ -6,6 +6,7 @@ import { listNames } from "../../../../shared/document/nearest.ts";
 import { formatTaskAction, nameTask } from "../../../../shared/tasks.ts";
 import { capitalize, formatArgv } from "../../../../shared/text.ts";
 import { applyOverrides, overridesOf } from "../checks/overrides.ts";
+import { readStepOrigin } from "../origin.ts";
 import { findTask } from "../phase-kinds.ts";
 import type { Plan, PlannedPhase, Refusal } from "../plan-types.ts";
 import {
@@ -44,7 +45,7 @@ const refuse = (rule: string, message: string, passesWhen: string): Refusal => (
 
 /** A task that runs once may be on any host. An order and an undo know theirs. */
 export function listCandidates({ cluster, options, facts }: TaskRequest, task: WantedTask): ClusterNode[] {
-  const approved = options.taskJob?.approved.find(({ name }) => name === task.name);
+  const approved = readStepOrigin(options)?.taskJob?.approved.find(({ name }) => name === task.name);
   const job = findRequestedJob(options);
   return cluster.nodes
     .filter(({ name }) => !options.without.includes(name) && (!approved || findTaskCommand(approved, name)))
@@ -63,7 +64,7 @@ export function addTasks(
   const tool = tasks.find(({ moment, commands }) => moment === "byTask" && commands.length > 0);
   const isDue = (task: PlannedTask): boolean =>
     isOfVerb(task, verb, Boolean(options.resumes)) &&
-    (!task.isOnce || findMoment(task) !== "after" || (options.taskJob?.isLast ?? true));
+    (!task.isOnce || findMoment(task) !== "after" || (readStepOrigin(options)?.taskJob?.isLast ?? true));
   const inserted = insertTasks(
     definition,
     verb,
@@ -75,7 +76,7 @@ export function addTasks(
     tool &&
     `The ${nameTask(tool)} stops and starts the nodes itself. It chooses the sequence, and Muster cannot pause it. Expect an outage unless the tool avoids one.`;
   const unplaced = plan.refused.length > 0 ? [] : refuseUnplaced({ ...plan, phases }, tasks.filter(isDue), tool);
-  const isEmptyUndo = resolved.length === 0 && !options.taskJob;
+  const isEmptyUndo = resolved.length === 0 && !readStepOrigin(options)?.taskJob;
   const nothing = refuse(
     NOTHING_TO_UNDO,
     `${options.undo} has left no task on ${plan.cluster} that can be undone`,
@@ -143,7 +144,7 @@ function resolveTask(
     undoDigest: ask(node.host, formatTaskAction({ name, isUndo: true })).digest ?? "",
   }));
   const having = answers.filter(({ argv }) => argv?.length);
-  const approved = request.options.taskJob?.approved.find((one) => one.name === name);
+  const approved = readStepOrigin(request.options)?.taskJob?.approved.find((one) => one.name === name);
   // Once it has run, no host is asked about it any more.
   const job = findRequestedJob(request.options);
   const hasRunOnce = request.facts.changes?.some(

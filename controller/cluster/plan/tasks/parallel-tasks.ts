@@ -3,6 +3,7 @@
 import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { nameTask } from "../../../../shared/tasks.ts";
 import { describeSaving } from "../describe-saving.ts";
+import { isHostStep } from "../origin.ts";
 import type { PlannedPhase, TaskPhase } from "../plan-types.ts";
 import { resolveRollout } from "../rollout/rollout.ts";
 import { findMoment } from "./task-phases.ts";
@@ -46,7 +47,7 @@ export function describeOverlap(
   phases: readonly PlannedPhase[],
   findUsualMs: (phase: PlannedPhase) => number | null,
 ): string[] {
-  const { parallel, ofHost } = request.options;
+  const { parallel } = request.options;
   return phases.flatMap((phase) => {
     if (phase.kind !== "task" || !mayOverlap(phase)) return [];
     const { task, nodes } = phase;
@@ -54,7 +55,7 @@ export function describeOverlap(
     if (rounds.length === nodes.length || parallel === 1) return [];
     const most = Math.max(...rounds.map(({ length }) => length));
     if (parallel) return `The ${nameTask(task)} runs on up to ${Math.min(parallel, most)} hosts at once.`;
-    if (findMoment(task) !== "whileDown" || request.verb !== "restart" || ofHost) return [];
+    if (findMoment(task) !== "whileDown" || request.verb !== "restart" || isHostStep(request.options)) return [];
     return describeSaving(nameTask(task), rounds, findUsualMs(phase));
   });
 }

@@ -4,6 +4,7 @@ import { MusterError } from "../../../../shared/errors.ts";
 import { nameFlag, PLAN_OPTIONS } from "../../../../shared/plan-options.ts";
 import { hasTasks, TASK_MOMENTS, TASK_NAME, TASK_NAME_FIX, TASK_OPTIONS } from "../../../../shared/tasks.ts";
 import { isHonoured, type Verb } from "../../../../shared/verbs.ts";
+import { readStepOrigin } from "../origin.ts";
 import type { PlanOptions, PlanRequest } from "../plan-types.ts";
 import { listUndoable } from "../unfinished/changes.ts";
 import { listTrials } from "../unfinished/unfinished.ts";
@@ -14,19 +15,19 @@ export type TaskRequest = Pick<PlanRequest, "cluster" | "definition" | "verb" | 
 const JOB_NAME = /^[\w.-]{1,200}\.\d+$/;
 
 /** The earlier job that a request works on. Undefined if it begins one. */
-export const findRequestedJob = ({ undo, resumes, taskJob }: PlanOptions): string | undefined =>
-  undo || resumes || taskJob?.order;
+export const findRequestedJob = (options: PlanOptions): string | undefined =>
+  options.undo || options.resumes || readStepOrigin(options)?.taskJob?.order;
 
 /** A resume that finishes a change. Windows and approvals hold for it as for the change itself. */
 export const isStartWithTasks = (verb: Verb, options: PlanOptions): boolean =>
-  verb === "start" && !options.taskJob && hasTasks(options);
+  verb === "start" && !readStepOrigin(options)?.taskJob && hasTasks(options);
 
 export const isTaskNode = ({ taskNodes = [] }: PlanOptions, node: string): boolean =>
   taskNodes.length === 0 || taskNodes.includes(node);
 
 /** Throws MusterError("bad-input"). */
 export function validateTaskOptions(verb: Verb, options: PlanOptions): void {
-  const problem = options.taskJob ? null : findProblem(verb, options);
+  const problem = readStepOrigin(options)?.taskJob ? null : findProblem(verb, options);
   if (problem) throw new MusterError("bad-input", problem);
 }
 
@@ -49,7 +50,8 @@ function findProblem(verb: Verb, options: PlanOptions): string | null {
 
 /** In the order in which they run. An undo reverses it. */
 export function listWantedTasks({ options, facts }: TaskRequest): readonly WantedTask[] {
-  if (options.taskJob) return options.taskJob.approved;
+  const approved = readStepOrigin(options)?.taskJob?.approved;
+  if (approved) return approved;
   if (!options.undo)
     return TASK_MOMENTS.flatMap((moment) => (options[moment] ? { name: options[moment], moment, isUndo: false } : []));
   const undoable = listUndoable(facts.changes, options.undo);
@@ -65,7 +67,7 @@ export const findWantedTool = (request: TaskRequest): WantedTask | undefined =>
 
 /** An undo restarts only the nodes that got a task, and has no canary. A task that ran once may have changed them all. */
 export function narrowToUndo({ cluster, verb, options, facts }: TaskRequest): PlanOptions {
-  if (!options.undo || options.taskJob) return options;
+  if (!options.undo || readStepOrigin(options)?.taskJob) return options;
   if (verb !== "roll") return { ...options, noCanary: !options.canary };
   const changes = listUndoable(facts.changes, options.undo);
   const isNamed = (node: string): boolean => !options.nodes?.length || options.nodes.includes(node);

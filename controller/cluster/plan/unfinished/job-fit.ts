@@ -5,6 +5,7 @@ import { inOneUnit } from "../../../../shared/duration-text.ts";
 import { nameTask } from "../../../../shared/tasks.ts";
 import { PATCH_JOB } from "../drain/drained-nodes.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
+import { readStepOrigin } from "../origin.ts";
 import { groupNodes, readRelease } from "../pending-restart.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import type { Release } from "../rollout/rollout-types.ts";
@@ -53,9 +54,9 @@ export interface JobFit {
 }
 
 export function judgeJobFit(planned: PlanRequest, snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): JobFit {
-  const { undo, resumes, taskJob } = planned.options;
+  const { undo, resumes } = planned.options;
   // The resume of an order was judged with its plan.
-  const job = undo || (taskJob ? undefined : resumes);
+  const job = undo || (readStepOrigin(planned.options)?.taskJob ? undefined : resumes);
   if (!job) return { refused: [], warnings: [], notes: [] };
   const found = planned.cluster.nodes.map((node) => [node.name, readRelease(snapshot, node)] as const);
   const releases = Object.fromEntries(found.flatMap(([node, release]) => (release ? [[node, release]] : [])));

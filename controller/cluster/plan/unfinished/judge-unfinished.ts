@@ -6,6 +6,7 @@ import { nameTask } from "../../../../shared/tasks.ts";
 import { capitalize } from "../../../../shared/text.ts";
 import { takesDown } from "../checks/stop-checks.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
+import { isHostStep, readStepOrigin } from "../origin.ts";
 import { isStartAction } from "../phases/turns.ts";
 import type { PlannedBinding, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { isChange } from "../rollout/trials.ts";
@@ -122,7 +123,8 @@ function refuseHalfChanged(
       message: `${listNames(started)} would be started, but ${describeUnfinished(one)}`,
       passesWhen: `that task has succeeded there${attempt.hasUndo ? ", or is undone" : ""}`,
       // The overrides of an order were given before its own task failed.
-      override: options.taskJob && findRequestedJob(options) === job ? null : `${TASK_UNFINISHED}:${node}`,
+      override:
+        readStepOrigin(options)?.taskJob && findRequestedJob(options) === job ? null : `${TASK_UNFINISHED}:${node}`,
       risk: "starts the server on whatever the task has left, so finish or undo it by hand first",
     },
   ];
@@ -151,7 +153,7 @@ function refuseHalfPatched(
   started: readonly string[],
 ): Refusal[] {
   const { host } = one.patch;
-  if (request.options.ofHost || findHostDrain(request, host)) return [];
+  if (isHostStep(request.options) || findHostDrain(request, host)) return [];
   return [
     {
       rule: "patch-unfinished",

@@ -17,10 +17,10 @@ import {
 import { describeUndeclared } from "../../observations/layout/differences.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import { refuseDifference } from "../checks/layout-refusals.ts";
+import { isHurried, readStepOrigin } from "../origin.ts";
 import type { PlanRequest, Refusal } from "../plan-types.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
-import { isHurried } from "../urgency.ts";
 import { CANNOT_FINISH, type DeadEnd } from "./dead-ends.ts";
 import { walkPlan } from "./walk-plan.ts";
 import { describeStart, listJudgedRules, type PlanToWalk } from "./walk-start.ts";
@@ -100,7 +100,7 @@ function isKnowable(
 function nameCircumstance(request: PlanRequest, states: MemberStates, { move, by, risk }: Verdict): Circumstance {
   const { options, cluster, verb } = request;
   if (move === "stop" && isHurried(options)) return "deadline";
-  if (options.taskJob?.skipped?.includes(by) && options.without.includes(by)) return "skipped";
+  if (readStepOrigin(options)?.taskJob?.skipped?.includes(by) && options.without.includes(by)) return "skipped";
   const isDrained = findHostDrain(request, findNode(cluster, by)?.host ?? "") !== undefined;
   // Whoever returns a host has left the other hosts out. Only a risk to the data holds that up.
   const isLeftOut = options.without.includes(by) || (verb === "return" && !risk.losesData);

@@ -7,10 +7,10 @@ import { parseOverride } from "../checks/overrides.ts";
 import { listDrainedNodes, PATCH_JOB } from "../drain/drained-nodes.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
 import { type ClusterSnapshot, moving } from "../node-states.ts";
+import { isHurried } from "../origin.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
-import { isHurried } from "../urgency.ts";
 import { hasLeftCluster, readMemberState, wasReleased } from "./members.ts";
 import type { WalkStart } from "./walk-plan.ts";
 

@@ -12,11 +12,11 @@ import { refusals } from "../checks/refusals.ts";
 import { takesDown } from "../checks/stop-checks.ts";
 import { appliesTo } from "../drain/roll-halves.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
+import { beginsOutage, isHurried, skipsStartChecks } from "../origin.ts";
 import { buildPhases, partsOf } from "../phases/phases.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlannedBinding, PlannedNode, PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
-import { isHurried, skipsStartChecks } from "../urgency.ts";
 import { predictAfterStop } from "./after-stop.ts";
 
 export interface PlannedStop {
@@ -59,7 +59,7 @@ export function judgeWayBack(
   const found = [...new Map(all.map((one) => [identify(one), one]))].flatMap(([key, one]) =>
     one.isUnknown || said.has(key) ? [] : [one],
   );
-  if (verb === "stop" && options.checks !== "refuse") {
+  if (verb === "stop" && !beginsOutage(options)) {
     const start = options.without.length > 0 ? "A start without the same nodes" : "The next start";
     const warn = ({ message, passesWhen }: Refusal): string =>
       `${start} would be refused: ${message}. It passes when ${passesWhen}.`;
@@ -95,7 +95,11 @@ function refuseStart(stop: PlannedStop, stopping: ReadonlySet<string>): Refusal[
     ...refuseStoppedCopies(stop, request.options.without),
     ...ofRestart.filter(isOfRestart),
     // A job stops a drained node that has come up, and leaves it out of its start.
-    ...ofStart.filter((one) => !isOfRestart(one) && !(request.options.checks && one.rule === "host-drained")),
+    ...ofStart.filter(
+      (one) =>
+        !isOfRestart(one) &&
+        !((beginsOutage(request.options) || skipsStartChecks(request.options)) && one.rule === "host-drained"),
+    ),
   ];
 }
 

@@ -6,6 +6,7 @@
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
+import { findRebootedNodes } from "../../plan/origin.ts";
 import { countActive, isOwnPhase, runsAction } from "../../plan/phase-kinds.ts";
 import type { Plan, PlannedPhase } from "../../plan/plan-types.ts";
 import type { Run } from "../model/run.ts";
@@ -86,7 +87,7 @@ export function measureWorks(run: Run): WorkTimes[] {
     const ms = Math.max(0, (spans[i] ?? 0) - sumStaggers(phase));
     return phase.nodes.length === 0 ? [] : { ...work, ms: Math.round(ms / countRounds(phase)) };
   });
-  if (isRollHalf(plan.verb) || (plan.verb === "start" && run.options?.rebooted)) {
+  if (isRollHalf(plan.verb) || (plan.verb === "start" && findRebootedNodes(run.options))) {
     const isIdle = !planned.some((phase) => runsAction(phase) && phase.nodes.length > 0);
     const ms = planned.reduce((sum, phase, i) => sum + (isOwnPhase(phase) ? (spans[i] ?? 0) : 0), 0);
     samples.push({ ...nameWholeRun(plan, plan.verb, run.options?.nodes ?? [], isIdle && plan.verb !== "start"), ms });

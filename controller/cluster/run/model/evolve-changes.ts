@@ -4,6 +4,7 @@ import { findNode, nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { numberOf } from "../../../journal/chain.ts";
 import { isStanding } from "../../approvals/approval.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
+import { readStepOrigin } from "../../plan/origin.ts";
 import { findMoment } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
 import { findTaskCommand, listTaskNodes } from "../../plan/tasks/wanted-tasks.ts";
@@ -129,7 +130,7 @@ function runsWhileDown({ plan }: Run, task: PlannedTask, name: string): boolean 
 function openJob(known: TaskChanges, run: Run): TaskChanges {
   const { plan, options } = run;
   const job = nameJob(run);
-  const { nodes: ofOrder, skipped = [] } = options?.taskJob ?? {};
+  const { nodes: ofOrder, skipped = [] } = readStepOrigin(options)?.taskJob ?? {};
   const leftOut = [...skipped, ...skippedIn(run)];
   const isLegacy = plan.changes === undefined;
   let changes = options?.undo ? giveUpJob(known, job, run.who) : known;

@@ -1,10 +1,10 @@
 /** What events change in a run's canary and soaks. Pure. */
 
 import type { Verb } from "../../../../shared/verbs.ts";
+import { readStepOrigin } from "../../plan/origin.ts";
 import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
 import { describePause } from "./pause-reasons.ts";
-import type { Run, RunPhase } from "./run.ts";
-import { currentPhase } from "./run.ts";
+import { currentPhase, type Run, type RunPhase } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { withPhase } from "./update-run.ts";
 
@@ -60,7 +60,7 @@ export function resumeRollout(run: Run, who: string, accept: readonly string[]):
 }
 
 export const listSoaked = ({ trials, options }: Run): string[] => [
-  ...(options?.earlierTurns?.soaked ?? []),
+  ...(readStepOrigin(options)?.earlierTurns?.soaked ?? []),
   ...Object.entries(trials).flatMap(([node, trial]) => ("wasSoaked" in trial && trial.wasSoaked ? node : [])),
 ];
 
@@ -73,6 +73,6 @@ export function rememberRollout(run: Run): RolloutMemory {
       plan.verb === "return" && run.life.is === "ended" && run.life.how === "done"
         ? {}
         : (plan.rollout?.releases ?? {}),
-    acceptedSeries: [...new Set([...(options?.earlierTurns?.acceptedSeries ?? []), ...newSeries])],
+    acceptedSeries: [...new Set([...(readStepOrigin(options)?.earlierTurns?.acceptedSeries ?? []), ...newSeries])],
   };
 }

@@ -1,7 +1,7 @@
 /** Folds the events of a run into its state. Pure. Recovery is folding the log with this, and nothing else. */
 
 import { overridesOf } from "../../plan/checks/overrides.ts";
-import { decodePlan } from "../../plan/journalled-plan.ts";
+import { readStepOrigin } from "../../plan/origin.ts";
 import { isAuxiliary, issuesCommands } from "../../plan/phase-kinds.ts";
 import { readPlannedChanges } from "../../plan/unfinished/update-changes.ts";
 import { copyAlways, copyOnce, type EditMap } from "./edit-maps.ts";
@@ -261,7 +261,8 @@ function mapValues<K, V>(map: ReadonlyMap<K, V>, change: (value: V) => V): Reado
 /** The state of a run right after its first event. Pure. */
 export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
   const { run, cluster, clusterText, digest, who, reason, ticket, onPause, epoch, token, atMs } = event;
-  const plan = decodePlan(event.plan);
+  const { plan } = event;
+  const { earlierTurns } = readStepOrigin(event.options) ?? {};
   const bound = Object.fromEntries(
     Object.entries(plan.bindings).map(([name, b]) => [name, { node: b.node, identity: b.identity, detail: b.detail }]),
   );
@@ -278,7 +279,7 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     epoch,
     bound,
     options: event.options ?? null,
-    ...(event.options?.earlierTurns && { instances: event.options.earlierTurns.instances }),
+    ...(earlierTurns && { instances: earlierTurns.instances }),
     order: event.order ?? null,
     ...(event.key === undefined ? {} : { key: event.key }),
     approval: event.approval ?? null,

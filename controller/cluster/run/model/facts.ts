@@ -39,14 +39,7 @@ export type FactEvent =
       readonly identity: string | null;
       readonly detail: string;
     }
-  /** Precedes a manual or stepwise run. An older controller, which would send its commands unasked, does not lead once it has read this. */
-  | { readonly type: "attended-run-announced"; readonly atMs: number; readonly run: string }
-  /** The same for a run with a canary, a soak or site checks, which an older controller would leave out. */
-  | { readonly type: "rollout-announced"; readonly atMs: number; readonly run: string }
-  /** The same for a run with tasks. */
-  | { readonly type: "tasks-announced"; readonly atMs: number; readonly run: string }
-  /** The same for a run with tasks, whose record version 0.4 cannot read. */
-  | { readonly type: "changes-announced"; readonly atMs: number; readonly run: string }
+
   /** A command has ended after its run or order. */
   | {
       readonly type: "command-settled";
@@ -180,10 +173,6 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
       return omitRivalry(facts);
     case "holds-compared":
     case "holds-lifted":
-    case "changes-announced":
-    case "attended-run-announced":
-    case "rollout-announced":
-    case "tasks-announced":
       return facts;
     case "debt-doubted": {
       const debts = facts.debts.map((debt) =>

@@ -1,7 +1,7 @@
 /**
- * The events of a run. Its log is the source of truth for the run, and each event is on disk before its effect. Event
- * shapes never change: later versions must read the logs of this one. What earlier versions would misread is a new type of event: they do not
- * lead then (controller/store/known-events.ts).
+ * The events of a run. Its log is the source of truth for the run, and each event is on disk before its effect. Later versions must read
+ * the logs of this one, so a change of an event needs a conversion in controller/cluster/codec/. What earlier versions would misread is a new
+ * type of event: they do not lead then (controller/store/known-events.ts).
  */
 
 import type { Cluster } from "../../../../shared/cluster/cluster.ts";
@@ -12,9 +12,8 @@ import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
 import type { Debt } from "../../plan/debt.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
-import type { JournalledPhase, JournalledPlan } from "../../plan/journalled-plan.ts";
 import type { Loss } from "../../plan/neighbour-types.ts";
-import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import type { Instance } from "../../plan/rollout/rollout-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { LimitsFinding } from "./limits-report.ts";
@@ -138,7 +137,7 @@ export type RunEventBody =
       readonly follows?: number;
       readonly clusterText: string;
       readonly digest: string;
-      readonly plan: JournalledPlan;
+      readonly plan: Plan;
       readonly who: string;
       readonly reason: string;
       readonly ticket: string;
@@ -183,7 +182,7 @@ export type RunEventBody =
       /** A turn that begins again. Its finished phases no longer belong to it. */
       readonly repeats?: string;
       readonly reason: string;
-      readonly phases: readonly JournalledPhase[];
+      readonly phases: readonly PlannedPhase[];
       /** The observed binding, if it has moved. */
       readonly bound: {
         readonly binding: string;

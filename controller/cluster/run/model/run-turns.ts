@@ -2,7 +2,6 @@
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
-import { decodePhase, decodePlan, type JournalledPhase, type JournalledPlan } from "../../plan/journalled-plan.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
 import type { Plan, PlannedPhase } from "../../plan/plan-types.ts";
@@ -56,7 +55,7 @@ export function applyNewPlan(run: Run, event: Extract<RunEvent, { type: "turns-r
     const { turn: _, ...plan } = phase.plan;
     return repeated?.phases.includes(phase) ? { ...phase, plan } : phase;
   };
-  const added = event.phases.map(decodePhase);
+  const added = event.phases;
   const next: Run = {
     ...run,
     plan: { ...run.plan, phases: [...run.plan.phases, ...added] },
@@ -92,10 +91,9 @@ function retirePhase({ plan, skips, issuedAtMs }: RunPhase): RunPhase {
 }
 
 /** The plan of a log, with the phases that were appended later, so that each index of an event is found in it. */
-export function readWholePlan(first: JournalledPlan, events: readonly RunEvent[]): Plan {
-  const plan = decodePlan(first);
+export function readWholePlan(plan: Plan, events: readonly RunEvent[]): Plan {
   const appended = events.flatMap((event) => (event.type === "turns-replanned" ? event.phases : []));
-  return { ...plan, phases: [...plan.phases, ...appended.map(decodePhase)] };
+  return { ...plan, phases: [...plan.phases, ...appended] };
 }
 
 /** The position of a phase on screens, which leave out the retired ones. */
@@ -108,7 +106,7 @@ export const describeNewPlan = ({
   phases,
 }: {
   readonly reason: string;
-  readonly phases: readonly JournalledPhase[];
+  readonly phases: readonly PlannedPhase[];
 }): string =>
   phases.at(-1)?.part === "start" || phases.at(-1)?.part === "stop"
     ? reason

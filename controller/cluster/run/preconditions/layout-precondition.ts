@@ -4,6 +4,7 @@ import { compareLayout, listTellers } from "../../observations/layout/compare-la
 import { hasEnded, type Reading } from "../../observations/observation-reader.ts";
 import { refuseDifference, refusesPart } from "../../plan/checks/layout-refusals.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
+import { isDeadlineStep } from "../../plan/origin.ts";
 import { findTask } from "../../plan/phase-kinds.ts";
 import { probesReadBy } from "../../plan/required-probes.ts";
 import { currentObservations } from "../base/current-observations.ts";
@@ -25,7 +26,7 @@ const RECENT_MS = 5_000;
 
 /** A stop with a deadline goes ahead whatever differs. */
 export const comparesLayout = (run: Run, definition: Definition, phase: RunPhase): boolean =>
-  run.options?.checks !== "skip" &&
+  !isDeadlineStep(run.options) &&
   phase.plan.part !== "start" &&
   (takesDown(definition, phase.plan) ||
     findTask(phase.plan)?.moment === "byTask" ||

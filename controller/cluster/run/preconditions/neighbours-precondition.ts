@@ -7,9 +7,9 @@ import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { Loss } from "../../plan/neighbour-types.ts";
+import { isHurried, isRestartStep, skipsStartChecks } from "../../plan/origin.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
-import { isHurried, skipsStartChecks } from "../../plan/urgency.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, NeighbourReport } from "../base/decision.ts";
 import { countHeldMs, holdBack } from "../base/holds.ts";
@@ -105,7 +105,7 @@ export function explainAbort({ cluster, issued, life }: Run): string | null {
 function awaitsLastCheck(run: Run): boolean {
   const { plan, options } = run;
   const precedesStart =
-    (plan.verb === "stop" || halfOf(run) === "drain") && (options?.ofRestart || options?.job === PATCH_JOB);
+    (plan.verb === "stop" || halfOf(run) === "drain") && (isRestartStep(options) || options?.job === PATCH_JOB);
   return mayWaitForNeighbours(plan.verb, options) && !precedesStart;
 }
 

@@ -9,7 +9,7 @@ import { listRisksOfOvertaking, SECOND_CLUSTER } from "../../interlock/risks.ts"
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { UNDECLARED_NODE } from "../../observations/layout/differences.ts";
 import { hasEnded } from "../../observations/observation-reader.ts";
-import { isHurried } from "../../plan/urgency.ts";
+import { isHurried } from "../../plan/origin.ts";
 import { coversRisk, OUT_OF_ORDER } from "../../plan/walk/judge-order.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";

@@ -3,6 +3,7 @@
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
+import { readStepOrigin } from "../../plan/origin.ts";
 import { findPendingRestart, groupNodes, listRunningProbes, readRelease } from "../../plan/pending-restart.ts";
 import { resolveRollout } from "../../plan/rollout/rollout.ts";
 import { listPhaseNodes } from "../../plan/tasks/task-phases.ts";
@@ -82,7 +83,9 @@ function compareNodes(run: Run, input: DecisionInput, nodes: readonly ClusterNod
   const says = groupNodes(
     changed.map(({ node, was, now }) => [node.name, `${was?.version} to ${now?.version ?? "an unknown version"}`]),
   ).map(([nodes, change]) => `${shortList(nodes)} went from ${change}`);
-  const unexpected = changed.find(({ now }) => !options?.earlierTurns?.acceptedSeries.includes(now?.series ?? ""));
+  const unexpected = changed.find(
+    ({ now }) => !readStepOrigin(options)?.earlierTurns?.acceptedSeries.includes(now?.series ?? ""),
+  );
   const { upgradedBy } = unexpected ? findPendingRestart(snapshot, unexpected.node, "up") : {};
   if (
     unexpected &&

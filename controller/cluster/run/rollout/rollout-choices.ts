@@ -1,11 +1,9 @@
 /** What a person can do about a canary or a soak, and what the run then does. Pure. */
 
 import { halfOf } from "../../plan/drain/roll-halves.ts";
-import { encodePhase } from "../../plan/journalled-plan.ts";
 import { findTask } from "../../plan/phase-kinds.ts";
 import { TRIAL_FAILED } from "../../plan/rollout/trials.ts";
-import type { Choice } from "../base/choice.ts";
-import { askFor } from "../base/choice.ts";
+import { askFor, type Choice } from "../base/choice.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { CANARY, findSoak, isInCanary, SOAK } from "../model/evolve-rollout.ts";
 import { mayRepeatTurn } from "../model/evolve-trials.ts";
@@ -79,7 +77,7 @@ export function dropCanary(run: Run, { timers }: DecisionInput): Decision | null
     type: "turns-replanned",
     reason,
     bound: null,
-    phases: [...once, ...listPhasesAfterTurns(run)].map(encodePhase),
+    phases: [...once, ...listPhasesAfterTurns(run)],
   } as const;
   return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
 }

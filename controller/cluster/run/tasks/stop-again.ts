@@ -2,7 +2,6 @@
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
-import { encodePhase } from "../../plan/journalled-plan.ts";
 import { isAuxiliary } from "../../plan/phase-kinds.ts";
 import { phasesOn } from "../../plan/phases/hooks.ts";
 import type { PlannedPhase, TaskPhase } from "../../plan/plan-types.ts";
@@ -31,7 +30,7 @@ export function replanStop(run: Run, input: DecisionInput, nodes: readonly strin
   });
   const reason = `${shortList(nodes)} ${nodes.length === 1 ? "is" : "are"} stopped again`;
   const left = run.phases.flatMap(({ state, plan }) => (state === "done" ? [] : plan));
-  const event = { type: "turns-replanned", reason, bound: null, phases: [...stops, ...left].map(encodePhase) } as const;
+  const event = { type: "turns-replanned", reason, bound: null, phases: [...stops, ...left] } as const;
   return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
 }
 

@@ -4,6 +4,7 @@ import { listNodesOn, nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../../shared/document/nearest.ts";
 import { nameTask } from "../../../../shared/tasks.ts";
 import { goalOf } from "../../plan/node-states.ts";
+import { readStepOrigin } from "../../plan/origin.ts";
 import { findMoment } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
 import { mayStartServer, TASK_STARTED_NODE } from "../../plan/tasks/unit-holds.ts";
@@ -95,7 +96,7 @@ function chooseHold({ run, node }: Context, task: PlannedTask): { readonly hold?
 
 /** A last task for the whole cluster may finalize an upgrade that the skipped nodes lack. */
 function askIfSkipped({ run, view, node }: Context, task: PlannedTask): StepDecision | null {
-  const skipped = [...skippedIn(run), ...(run.options?.taskJob?.skipped ?? [])];
+  const skipped = [...skippedIn(run), ...(readStepOrigin(run.options)?.taskJob?.skipped ?? [])];
   if (!task.isOnce || findMoment(task) !== "after" || skipped.length === 0 || isOverridden(run, NODES_SKIPPED, node))
     return null;
   const refusal = {

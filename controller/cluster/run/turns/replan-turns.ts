@@ -10,16 +10,12 @@ import type {
 } from "../../../../shared/definition/schema.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { checksWholeCluster, halfOf, procedureOf } from "../../plan/drain/roll-halves.ts";
-import { encodePhase } from "../../plan/journalled-plan.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
 import { addGivenValues } from "../../plan/phases/given-values.ts";
 import { buildFirstPhases, buildTurnPhases, selectFirstSteps } from "../../plan/phases/rolling-phases.ts";
-import type { BoundNodes } from "../../plan/phases/select.ts";
-import { select } from "../../plan/phases/select.ts";
-import type { OrderInput } from "../../plan/phases/turns.ts";
-import { dropPreparations, findStopIndex, isHandOver, sortTurns } from "../../plan/phases/turns.ts";
-import type { PlannedNode, PlannedPhase, PlanRequest } from "../../plan/plan-types.ts";
-import { noFacts } from "../../plan/plan-types.ts";
+import { type BoundNodes, select } from "../../plan/phases/select.ts";
+import { dropPreparations, findStopIndex, isHandOver, type OrderInput, sortTurns } from "../../plan/phases/turns.ts";
+import { noFacts, type PlannedNode, type PlannedPhase, type PlanRequest } from "../../plan/plan-types.ts";
 import { planProxySteps } from "../../plan/proxies/proxy-steps.ts";
 import { markAsCanary } from "../../plan/rollout/canary.ts";
 import { addSoaks } from "../../plan/rollout/soak-phases.ts";
@@ -29,15 +25,12 @@ import { currentObservations } from "../base/current-observations.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { countHeldMs, holdTurn } from "../base/holds.ts";
-import type { SeenInstead } from "../base/pause-run.ts";
-import { pause } from "../base/pause-run.ts";
+import { pause, type SeenInstead } from "../base/pause-run.ts";
 import { findRulingVerb, isInCanary, listSoaked } from "../model/evolve-rollout.ts";
 import { listUnresolved } from "../model/evolve-trials.ts";
-import type { Run } from "../model/run.ts";
-import { currentPhase, listBoundNodes, type RunPhase } from "../model/run.ts";
+import { currentPhase, listBoundNodes, type Run, type RunPhase } from "../model/run.ts";
 import { isTaskOver } from "../model/run-tasks.ts";
-import type { RunTurn } from "../model/run-turns.ts";
-import { describeNewPlan, hasIssued, listRunTurns } from "../model/run-turns.ts";
+import { describeNewPlan, hasIssued, listRunTurns, type RunTurn } from "../model/run-turns.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { truncateEvidence } from "../model/truncate-evidence.ts";
 import { evaluateNode, isStopped } from "../nodes/evaluate-node.ts";
@@ -97,7 +90,7 @@ export function replanTurns(run: Run, input: DecisionInput, { reason, moved, cha
     type: "turns-replanned",
     reason,
     bound: moved ?? null,
-    phases: [...(isInCanary(run) ? rolled.map(markAsCanary) : rolled), ...listPhasesAfterTurns(run)].map(encodePhase),
+    phases: [...(isInCanary(run) ? rolled.map(markAsCanary) : rolled), ...listPhasesAfterTurns(run)],
     ...(repeats !== undefined && { repeats }),
   } as const;
   return {

@@ -1,6 +1,5 @@
 /** Starts a node again whose failed start is found only by a later check. Pure. */
 
-import { encodePhase } from "../../plan/journalled-plan.ts";
 import type { PlannedPhase } from "../../plan/plan-types.ts";
 import { askFor, type Choice } from "../base/choice.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
@@ -20,7 +19,7 @@ export function replanStart(run: Run, { timers }: DecisionInput, node: string): 
     type: "turns-replanned",
     reason,
     bound: null,
-    phases: [...starts, ...left].map(encodePhase),
+    phases: [...starts, ...left],
   } as const;
   return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
 }

@@ -229,7 +229,7 @@ export class AutostartExecutor implements AutostartApi {
       ([node, { host }]) => findHostDrain(recorded, host) && !start.without.includes(node),
     );
     const plain = { overrides: released.map(([node]) => `host-drained:${node}`), without: start.without, leader: null };
-    const plan = await planner.plan(name, "start", { ...plain, unattended: true, isShown: true });
+    const plan = await planner.plan(name, "start", { ...plain, origin: { is: "unattended", isShown: true } });
     const known = clusters.get(name);
     const view = this.#view(known);
     const stop = chooseLeaderlessStop(view, known.definition, plan);

@@ -3,6 +3,7 @@
  * paused, its run is aborted, and the nodes that they held are owed a start. A stop and a manual run never give way. Pure.
  */
 
+import { isUnattendedRequest } from "../../../cluster/plan/origin.ts";
 import type { DrainedHost } from "../../../cluster/plan/plan-types.ts";
 import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
 import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
@@ -18,7 +19,8 @@ export type Interruption =
   | { readonly do: "pause-order" | "abort-run"; readonly id: string; readonly reason: string }
   | { readonly do: "release"; readonly id: string; readonly nodes: readonly NodeView[] };
 
-export const mayYield = ({ verb, options }: Order): boolean => YIELDING_VERBS.includes(verb) && !options.unattended;
+export const mayYield = ({ verb, options }: Order): boolean =>
+  YIELDING_VERBS.includes(verb) && !isUnattendedRequest(options);
 
 /** Whether the order could give up a node on this host. Not while its reboot is open or has failed, or after a person's finished drain. */
 export function mayRelease(order: Order, cluster: string, host: string, drain: DrainedHost | undefined): boolean {

@@ -37,5 +37,6 @@ export function chooseLeaderlessStop(
       ? boot !== null
       : without.includes(node) && (boot === null || isNow === "stopped"),
   );
-  return isKnown ? { overrides: [], without, leader: first.node, checks: "midway", set: { [LEADERLESS]: true } } : null;
+  const origin = { is: "cluster-step", outage: "continues" } as const;
+  return isKnown ? { overrides: [], without, leader: first.node, origin, set: { [LEADERLESS]: true } } : null;
 }

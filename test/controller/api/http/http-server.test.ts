@@ -12,7 +12,6 @@ import { runCommandLine } from "../../../../controller/cli/command-line.ts";
 import { processTerminal } from "../../../../controller/cli/context/terminal.ts";
 import { logDocument } from "../../../../controller/cli/output/log/render-log.ts";
 import { shownOrder } from "../../../../controller/cli/output/run/shown-order.ts";
-import { encodePlan } from "../../../../controller/cluster/plan/journalled-plan.ts";
 import { systemClock } from "../../../../shared/clock.ts";
 import { InputError } from "../../../../shared/errors.ts";
 import { LIMITS } from "../../../../shared/limits.ts";
@@ -118,7 +117,7 @@ test.each([
 test("a reader of a run's log goes on after the last id that it has", async () => {
   const { run, ...about } = openRun();
   at.office.records = [{ run, ...about }];
-  const created = { type: "run-created", run: run.id, plan: encodePlan(run.plan), who: "ann", reason: "", ticket: "" };
+  const created = { type: "run-created", run: run.id, plan: run.plan, who: "ann", reason: "", ticket: "" };
   const events = [created, { type: "looked-anew" }, { type: "run-ended", how: "done", verdict: "OK" }];
   at.office.logs.set(
     run.id,

@@ -58,7 +58,7 @@ test("AtScale does not wait for a Replica that lags, and says so", async () => {
 
 test("HTTP passes a deadline on, and cannot ask for an unattended order", () => {
   expect(decodePlanOptions(encodePlanOptions(planOptions.parse({ withinSeconds: 480 }))).withinMs).toBe(480_000);
-  expect(planOptions.safeParse({ unattended: true }).success).toBe(false);
+  expect(planOptions.safeParse({ origin: { is: "unattended" } }).success).toBe(false);
 });
 
 test("a shortcut names flags of one run, or overridable rules", () => {

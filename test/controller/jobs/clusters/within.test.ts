@@ -12,7 +12,7 @@ const ALL = ["db", "store", "other"];
 const PLAIN = { overrides: [], without: [], leader: null };
 const ASKED = { pin: "", who: "bob", reason: "", ticket: "", onPause: "ask" } as const;
 const WITHIN = { withinMs: 120_000 };
-const UNATTENDED = { ...WITHIN, unattended: true } as const;
+const UNATTENDED = { ...WITHIN, origin: { is: "unattended" } } as const;
 const CLOSED = { windows: { zone: "UTC", open: ["daily 03:00 for 1h"] } };
 
 async function stageSite(db: Partial<SharedCluster> = {}) {

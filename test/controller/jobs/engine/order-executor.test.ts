@@ -5,7 +5,6 @@
 
 import { describe, expect, it } from "vitest";
 import { emptyObservations } from "../../../../controller/cluster/observations/observation-store.ts";
-import { encodePlan } from "../../../../controller/cluster/plan/journalled-plan.ts";
 import type { Plan, Refusal } from "../../../../controller/cluster/plan/plan-types.ts";
 import type { RunEvent } from "../../../../controller/cluster/run/model/run-events.ts";
 import { OrderExecutor } from "../../../../controller/jobs/engine/order-executor.ts";
@@ -138,7 +137,7 @@ class Life {
       cluster: { ...clusterOf(), name: cluster },
       clusterText: "",
       digest: "d",
-      plan: encodePlan(plan),
+      plan,
       who: "ann",
     };
     const asked = { reason: "", ticket: "", onPause: "ask", epoch: 1, token: 1, order };

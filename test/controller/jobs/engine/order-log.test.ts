@@ -34,7 +34,7 @@ test("a reader that goes on after any event of an order misses nothing, not even
   const steps = [{ cluster: "", verb: "patch", host: "db-1", argv: ["/bin/patch"], after: [] }];
   const command = { step: 0, id: "order.7/1", host: "db-1", action: "patch", argv: ["/bin/patch"], withinMs: 1000 };
   const events = [
-    { type: "host-order-created", order: "order.7", verb: "patch", clusters: [], steps, options, ...about },
+    { type: "order-created", order: "order.7", verb: "patch", clusters: [], steps, options, ...about },
     { type: "host-command-issued", ...command },
     { type: "order-paused", rule: "asked", reason: "", step: null, who: "bob" },
     {

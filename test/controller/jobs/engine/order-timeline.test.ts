@@ -13,7 +13,7 @@ test("an order's timeline has its wait for a window, its runs, both attempts of 
   const patch = { step: 1, host: "db-1", action: "patch", boot: "", argv: [], withinMs: 1_000 } as const;
   const failed = { ended: { outcome: "exited", code: 1 }, tail: [], how: "failed", verdict: "" } as const;
   const events: OrderEvent[] = [
-    { atMs: 100, type: "host-order-created", ...asked, steps, options: { overrides: [], without: [], leader: null } },
+    { atMs: 100, type: "order-created", ...asked, steps, options: { overrides: [], without: [], leader: null } },
     { atMs: 100, type: "order-waiting", step: 0, reason: "closed" },
     { atMs: 200, type: "order-waiting", step: 0, reason: "" },
     { atMs: 250, type: "host-command-issued", ...patch, id: "a", attempt: 1 },

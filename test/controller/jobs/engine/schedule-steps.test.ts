@@ -2,11 +2,13 @@ import { expect, test } from "vitest";
 import { scheduleSteps } from "../../../../controller/jobs/engine/schedule-steps.ts";
 import { PATCH } from "../../../../controller/jobs/patch/kind.ts";
 import { readSteps } from "../../../../controller/store/jobs/order.ts";
-import type { PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
+import type { PlannedCommand } from "../../../../controller/store/jobs/order-events.ts";
 
 /** Steps of 10 s that wait for nothing. */
-function schedule(given: readonly Partial<PlannedStep>[], parallel = 10): readonly number[] {
-  const steps = readSteps(given.map((more, i) => ({ cluster: "", verb: "reboot", unit: `${i}`, after: [], ...more })));
+function schedule(given: readonly Partial<PlannedCommand>[], parallel = 10): readonly number[] {
+  const steps = readSteps(
+    given.map((more, i) => ({ cluster: "", host: `${i}`, verb: "reboot", unit: `${i}`, after: [], ...more })),
+  );
   const options = { overrides: [], without: [], leader: null, parallel };
   const durations = steps.map(() => 10_000);
   return scheduleSteps(PATCH, { options, steps }, durations).beginsMs.map((ms) => ms / 1_000);

@@ -27,7 +27,9 @@ async function stopAndSwitchOff(): Promise<DarkSite> {
 test("an unattended start leaves a replica's host off while the leader's does not boot", async () => {
   const { fleet, desk, devices, switched } = await stopAndSwitchOff();
   devices.failing.add("e2");
-  expect(await desk.start(["bi"], { powerOn: true, unattended: true, withinMs: 1_800_000 }, "start")).toEqual([]);
+  expect(
+    await desk.start(["bi"], { powerOn: true, origin: { is: "unattended" }, withinMs: 1_800_000 }, "start"),
+  ).toEqual([]);
   // The wait for a boot ends after two minutes.
   await fleet.pass(180_000);
   expect(switched).toEqual(["c1"]);
@@ -58,7 +60,7 @@ test("the plan warns of a host that is on, whose node cannot start at boot befor
 
 test("hosts that go off again while a later one waits for them are powered on again, and it follows", async () => {
   const { fleet, hosts, desk, switched, harms } = await stopAndSwitchOff();
-  await desk.start(["bi"], { powerOn: true, unattended: true, withinMs: 3_600_000 }, "start");
+  await desk.start(["bi"], { powerOn: true, origin: { is: "unattended" }, withinMs: 3_600_000 }, "start");
   await desk.until(() => fleet.host("c1").powered);
   void hosts.run("c1", "start");
   await desk.until(() => fleet.host("e2").powered);

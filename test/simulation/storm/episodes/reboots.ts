@@ -1,5 +1,6 @@
 /** Hosts reboot after or during a person's work, and nobody answers. Autostart must bring back what ran, and only that. */
 
+import { isUnattendedRequest } from "../../../../controller/cluster/plan/origin.ts";
 import { AutostartJudge } from "../../judge/autostart.ts";
 import type { Dice } from "../../kernel/dice.ts";
 import type { ClusterStage } from "../../stage.ts";
@@ -140,7 +141,7 @@ export class RebootEpisode {
     const alarms = this.#site
       .readAlarms()
       .filter(({ cluster, reason }) => cluster === main.name && !reason?.startsWith("trial-"));
-    const order = office.orders.all().find(({ life, options }) => life.is !== "ended" && !options.unattended);
+    const order = office.orders.all().find(({ life, options }) => life.is !== "ended" && !isUnattendedRequest(options));
     const [open] = office.openRuns(main.name);
     const needed = world.clusters.find(({ name }) => this.#site.needs.includes(name));
     if (

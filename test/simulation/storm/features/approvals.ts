@@ -1,5 +1,6 @@
 /** A second person must approve each change. Mostly they do so at once. */
 
+import { isUnattendedRequest } from "../../../../controller/cluster/plan/origin.ts";
 import { addToClusterFile, type Feature } from "../feature.ts";
 
 const NOTICED_MS = 300_000;
@@ -24,7 +25,7 @@ export const approvals: Feature = {
       });
       site.stage.witness.onOrderEvent.add((event, log) => {
         const isOfMain = "steps" in event && event.steps.some(({ cluster }) => cluster === site.main.name);
-        if (isOfMain && !event.options.unattended) judgeStart(log);
+        if (isOfMain && !isUnattendedRequest(event.options)) judgeStart(log);
       });
       const answer = async (verb: "approve" | "decline", id: string): Promise<void> => {
         const { exit } = await site.type(`${verb} ${id}${verb === "approve" ? " --yes" : ""}`, "bob");

@@ -1,5 +1,6 @@
 /** Stops with a deadline, which come in the middle of other work, and hosts that are switched off and on. */
 
+import { isUnattendedRequest } from "../../../../controller/cluster/plan/origin.ts";
 import { type Feature, withoutSetup } from "../feature.ts";
 import { watchDeadline } from "../judges/deadline.ts";
 import { judgeHostCommands } from "../judges/hosts.ts";
@@ -14,7 +15,7 @@ export const deadlines: Feature = {
     const { stage, world } = site;
     judgeHostCommands(site);
     stage.witness.onOrderEvent.add(
-      (event) => "steps" in event && event.deadline && !event.options.unattended && noteActive(),
+      (event) => "steps" in event && event.deadline && !isUnattendedRequest(event.options) && noteActive(),
     );
     const everything = world.clusters.map(({ name }) => name).join(" ");
     const listOff = () => [...stage.hosts.values()].filter(({ isOff, isBroken }) => isOff && !isBroken);

@@ -1,5 +1,6 @@
 /** An armed UPS, whose mains fail at any moment. Nobody answers until the outage is over. */
 
+import { isUnattendedRequest } from "../../../../controller/cluster/plan/origin.ts";
 import { Rack } from "../../hosts/rack.ts";
 import { PowerEpisode } from "../episodes/power-cuts.ts";
 import { type Feature, withoutSetup } from "../feature.ts";
@@ -70,7 +71,7 @@ export const ups: Feature = {
           for (const one of stage.controllers) one.wallOffsetMs += 120_000;
         const waitsForPerson = site.office?.orders
           .all()
-          .some(({ life, options }) => options.unattended && life.is === "paused");
+          .some(({ life, options }) => isUnattendedRequest(options) && life.is === "paused");
         return !rack.isSafe || (phase !== "idle" && !waitsForPerson);
       },
       calm() {

@@ -1,5 +1,6 @@
 /** Daily maintenance windows around a clock change. */
 
+import { issuesCommands } from "../../../../controller/cluster/plan/phase-kinds.ts";
 import type { Run } from "../../../../controller/cluster/run/model/run.ts";
 import { addToClusterFile, type Feature } from "../feature.ts";
 import { forgetLostOrders } from "../judges/reused-ids.ts";
@@ -49,7 +50,7 @@ export const windows: Feature = {
         if (event.type !== "run-created" || event.cluster.name !== site.main.name || event.approval?.is === "armed")
           return;
         const { verb, overrides = [] } = event.plan;
-        const acts = event.plan.phases.some(({ kind, nodes }) => kind === "act" && nodes.length > 0);
+        const acts = event.plan.phases.some((phase) => issuesCommands(phase) && phase.nodes.length > 0);
         // A piece that has begun is finished. A drain takes its host even if the nodes are stopped already.
         const piece = `${event.order?.id ?? log} ${verb === "drain" ? event.options?.nodes : ""}`;
         if (verb === "drain" && isOpen(event.atMs, SLACK_MS)) begun.add(piece);

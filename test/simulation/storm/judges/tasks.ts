@@ -2,7 +2,7 @@
 
 import type { PlannedTask } from "../../../../controller/cluster/plan/tasks/task-types.ts";
 import { AUTOSTART_ACTOR } from "../../../../controller/cluster/run/model/run.ts";
-import type { PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
+import { isPlannedRun, type PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
 import { readNodeCommand } from "../../../../shared/node-command.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { Dice } from "../../kernel/dice.ts";
@@ -173,7 +173,7 @@ export class TaskJudge {
     witness.onOrderEvent.add((event, log) => {
       if ("steps" in event) {
         stepsByOrder.set(log, event.steps);
-        this.#noteTargets(event.steps.flatMap(({ tasks = [] }) => tasks));
+        this.#noteTargets(event.steps.filter(isPlannedRun).flatMap(({ tasks = [] }) => tasks));
       }
       if (event.type === "order-skipped") this.#noteSkip(stepsByOrder.get(log) ?? [], event.step);
     });
@@ -187,7 +187,7 @@ export class TaskJudge {
     const { world } = this.#site;
     const { host, cluster = "" } = steps[index] ?? {};
     const nodes = host ? world.listNodesOn(host) : world.listNodesOf(cluster);
-    for (const { name } of steps.flatMap(({ tasks = [] }) => tasks))
+    for (const { name } of steps.filter(isPlannedRun).flatMap(({ tasks = [] }) => tasks))
       for (const node of nodes) this.#skipped.add(`${name} ${node}`);
   }
 

@@ -1,6 +1,6 @@
 /** An order finishes each piece that it has begun: no node that it has stopped waits for the next window. */
 
-import type { PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
+import type { PlannedRun, PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
 import type { StormSite } from "../storm-site.ts";
 import { forgetLostOrders } from "./reused-ids.ts";
 
@@ -15,7 +15,7 @@ export function judgeRestBetweenWindows({ stage, world, fault }: StormSite): voi
   const giveUp = (order = ""): void => {
     for (const node of listStopped(order)) stoppedBy.delete(node);
   };
-  const listNodes = ({ host, nodes, cluster }: PlannedStep): readonly string[] =>
+  const listNodes = ({ host, nodes, cluster }: Pick<PlannedRun, "host" | "nodes" | "cluster">): readonly string[] =>
     host ? world.listNodesOn(host) : (nodes ?? world.listNodesOf(cluster));
   stage.witness.onEvent.add((log, _n, event) => {
     if (event.type === "run-created" && event.order) orderOf.set(log, event.order.id);

@@ -43,7 +43,7 @@ test("a volume that nothing mounts refuses only where Muster may reboot its host
   expect(judgeStop("restart", {})).toEqual([]);
   expect(judgeStop("drain", {})).toEqual([warning]);
   expect(judgeStop("stop", { powerOff: true })).toEqual([warning]);
-  expect(judgeStop("stop", { powerOff: true, checks: "skip" })).toEqual([]);
+  expect(judgeStop("stop", { powerOff: true, origin: { is: "deadline-step" } })).toEqual([]);
 });
 
 test("a doubt and an older agent are reported as not checked", () => {

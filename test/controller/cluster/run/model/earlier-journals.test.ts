@@ -4,6 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { decodeEvent } from "../../../../../controller/cluster/codec/stored-events.ts";
 import { issuesCommands } from "../../../../../controller/cluster/plan/phase-kinds.ts";
 import { fold } from "../../../../../controller/cluster/run/model/evolve-run.ts";
 import { isOverridden } from "../../../../../controller/cluster/run/model/is-overridden.ts";
@@ -25,7 +26,7 @@ test.each([
   ["a roll with a debt, a takeover, a pause and overrides given by name", "ocient-roll"],
   ["a stop that overrode a refusal, paused, and went on against a rule", "atscale-stop"],
 ])("%s is the same run as before", (_, name) => {
-  const events = parseLines(read(`${name}.jsonl`)).map(({ body }) => decodeBody(body).event as RunEvent);
+  const events = parseLines(read(`${name}.jsonl`)).map(({ body }) => decodeEvent(decodeBody(body).event) as RunEvent);
   const { rules, states } = JSON.parse(read(`${name}.folded.json`)) as Recorded;
   expect(Object.keys(states).at(-1)).toBe(String(events.length));
   for (const [n, state] of Object.entries(states)) {

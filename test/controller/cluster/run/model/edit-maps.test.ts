@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { decodeEvent } from "../../../../../controller/cluster/codec/stored-events.ts";
 import { copyOnce } from "../../../../../controller/cluster/run/model/edit-maps.ts";
 import { begin, evolve, fold } from "../../../../../controller/cluster/run/model/evolve-run.ts";
 import type { RunEvent } from "../../../../../controller/cluster/run/model/run-events.ts";
@@ -17,7 +18,7 @@ test("a map is copied before its first change, and never changed itself", () => 
 
 test.each(["ocient-roll", "atscale-stop"])("events of %s applied together give the same run as one by one", (name) => {
   const text = readFileSync(new URL(`../../../../fixtures/journals/${name}.jsonl`, import.meta.url), "utf8");
-  const events = parseLines(text).map(({ body }) => decodeBody(body).event as RunEvent);
+  const events = parseLines(text).map(({ body }) => decodeEvent(decodeBody(body).event) as RunEvent);
   const [first, ...rest] = events;
   if (first?.type !== "run-created") throw new TypeError("no run");
   let run = begin(first);

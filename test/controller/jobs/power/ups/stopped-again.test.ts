@@ -198,7 +198,13 @@ test("the stop waits for a task until its last moment, while a node of that clus
   await site.until(() => tasks.begun.length === 1);
   const { run } = site.office().openRuns(null)[0] ?? expect.unreachable();
   const order = {
-    ...{ id: "order.9", verb: "stop", life: { is: "running" }, options: { unattended: true }, forgotten: new Set() },
+    ...{
+      id: "order.9",
+      verb: "stop",
+      life: { is: "running" },
+      options: { origin: { is: "unattended" } },
+      forgotten: new Set(),
+    },
     deadline: { atMs: 600_000, clusters: {} },
     steps: [{ kind: "run", state: "ahead", cluster: run.cluster.name }],
   };

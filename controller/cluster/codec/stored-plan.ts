@@ -1,58 +1,47 @@
 /**
- * Converts between a plan and the form that journals hold, where other fields tell the kind of a phase. No other file reads or writes
- * that form. A plan of an earlier version lacks what later ones added. Pure.
+ * Converts between a plan and the form that journals hold, where other fields tell the kind of a phase. A plan of an earlier release
+ * lacks what later ones added. Pure.
  */
 
-import { isCheckAction } from "../../../shared/definition/procedures.ts";
-import { isAuxiliary, issuesCommands } from "./phase-kinds.ts";
-import type { CommonPhase, PhaseKind, Plan, PlannedPhase, WrittenPhase } from "./plan-types.ts";
-import { ROLL_CALL_ACTION } from "./roll-call.ts";
+import { findHookKind, isAuxiliary, issuesCommands, readWrittenKind } from "../plan/phase-kinds.ts";
+import type { CommonPhase, PhaseKind, Plan, PlannedPhase } from "../plan/plan-types.ts";
 
-export interface JournalledPlan extends Omit<Plan, "phases"> {
-  readonly phases: readonly JournalledPhase[];
+export interface StoredPlan extends Omit<Plan, "phases"> {
+  readonly phases: readonly StoredPhase[];
 }
 
 /** That of a task or a soak also has the fields of its kind. */
-export interface JournalledPhase extends CommonPhase {
+export interface StoredPhase extends CommonPhase {
   /** Missing in older logs. */
   readonly kind?: "check" | "act";
   /** Of a hook or a task. */
   readonly hook?: true;
 }
 
-export const encodePlan = (plan: Plan): JournalledPlan => ({ ...plan, phases: plan.phases.map(encodePhase) });
+export const encodePlan = (plan: Plan): StoredPlan => ({ ...plan, phases: plan.phases.map(encodePhase) });
 
-export function encodePhase(phase: PlannedPhase): JournalledPhase {
+export function encodePhase(phase: PlannedPhase): StoredPhase {
   const kind = issuesCommands(phase) ? "act" : "check";
   if (!isAuxiliary(phase)) return { ...phase, kind };
-  return replaceFields(phase, { action: { action: phase.action, kind }, kind: { hook: true } }) as JournalledPhase;
+  return replaceFields(phase, { action: { action: phase.action, kind }, kind: { hook: true } }) as StoredPhase;
 }
 
-export function decodePlan(plan: JournalledPlan): Plan {
+export function decodePlan(plan: StoredPlan): Plan {
   const phases = plan.phases.map(decodePhase);
   return { ...plan, phases: phases.some(({ turn }) => turn !== undefined) ? phases : markOlderTurns(phases) };
 }
 
-export function decodePhase(stored: JournalledPhase): PlannedPhase {
+export function decodePhase(stored: StoredPhase): PlannedPhase {
   const kind = readStoredKind(stored);
   return (stored.hook ? replaceFields(stored, { kind: {}, hook: { kind } }) : { ...stored, kind }) as PlannedPhase;
 }
 
-function readStoredKind(stored: JournalledPhase): PhaseKind {
+function readStoredKind(stored: StoredPhase): PhaseKind {
   if ("task" in stored) return "task";
   if ("soakMs" in stored) return "soak";
   const kind = readWrittenKind(stored.action);
   return stored.hook ? findHookKind(kind) : kind;
 }
-
-/** `action`: the `do` of a phase in a definition. */
-export function readWrittenKind(action: string): WrittenPhase["kind"] {
-  if (action === ROLL_CALL_ACTION) return "roll-call";
-  return isCheckAction(action) ? "check" : "action";
-}
-
-export const findHookKind = (kind: WrittenPhase["kind"]): "hook" | "hook-check" =>
-  kind === "action" ? "hook" : "hook-check";
 
 /** Keeps the order of the fields, so that a phase that was read is written again with the same bytes. */
 const replaceFields = (phase: object, replacements: Readonly<Record<string, object>>): object =>

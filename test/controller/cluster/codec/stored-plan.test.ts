@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { decodePhase, encodePhase, type JournalledPhase } from "../../../../controller/cluster/plan/journalled-plan.ts";
+import { decodePhase, encodePhase, type StoredPhase } from "../../../../controller/cluster/codec/stored-plan.ts";
 
 /** As journals hold it, in the order of its fields. */
-function storePhase(action: string, kind: string | undefined, more: object = {}): JournalledPhase {
+function storePhase(action: string, kind: string | undefined, more: object = {}): StoredPhase {
   const gate = { condition: "", why: "", source: "" };
   const phase = { name: "A phase", part: "roll", action, kind, on: "all", nodes: ["a"], gate, ...more, turn: "a" };
   return JSON.parse(JSON.stringify(phase));
