@@ -23,7 +23,7 @@ type Programs = Readonly<Record<string, string>>;
 type Together = readonly (readonly [name: string, ...modules: string[]])[];
 
 /** What programs read at run time, at the same place as in a clone. */
-const DATA = ["proto", "shared/products/*/*.{yaml,yaml.gz,json.gz,sh,sql,erl,awk,py}"];
+const DATA = ["proto", "shared/products/*/*.{yaml,json.gz,sh,sql,erl,awk,py}"];
 /** The agent, and a program that it starts when somebody asks for facts about its host. */
 const AGENT: Programs = { "agent/main": "agent/main.ts", "agent/report/host-facts": "agent/report/host-facts.ts" };
 const CONTROLLER_DATA = ["controller/cli/offline/*.sh", "docs", "node_modules/@grpc/reflection/build/proto/grpc"];

@@ -8,7 +8,7 @@ export interface HeldDefinitions {
   /** Digests of a product's definitions: the installed one first, then the newest. */
   digests(product: string): readonly string[];
   find(product: string, digest: string): Definition | null;
-  /** Digests of the bundled definitions of earlier releases, the newest first. `find` has them even if they were never installed here. */
+  /** Digests of the bundled definitions of the previous release. `find` has them even if they were never installed here. */
   listReleased?(product: string): readonly string[];
 }
 

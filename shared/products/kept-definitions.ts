@@ -104,7 +104,7 @@ export class KeptDefinitions implements HeldDefinitions {
     if (pruned) this.#save();
   }
 
-  /** The bundled definitions of earlier releases are shipped for hosts that never kept them. One is held only once a run or a node names it. */
+  /** The bundled definitions of the previous release are shipped for hosts that never kept them. One is held only once a run or a node names it. */
   #findReleased(product: string, digest: string): Definition | null {
     const name = definitionName(product, digest);
     const definition = this.#released.get(name) ?? readReleasedDefinition(product, digest);

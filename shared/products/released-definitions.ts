@@ -1,4 +1,4 @@
-/** The bundled definitions of earlier releases. They are shipped so that a controller that never kept them can work with older agents. */
+/** The bundled definitions of the previous release. They are shipped so that a controller that never kept them can work with its agents. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -7,9 +7,8 @@ import { readDefinition } from "../definition/load-definition.ts";
 import type { Definition } from "../definition/schema.ts";
 
 /** In each product's folder: the number of the release, counted from the first, and the digest. */
-const FILE_NAME = /^(\d+)-([0-9a-f]{12})\.(?:yaml|json)\.gz$/;
+const FILE_NAME = /^(\d+)-([0-9a-f]{12})\.json\.gz$/;
 
-/** What a `.json.gz` holds. A `.yaml.gz` holds only the text. */
 interface PackedDefinition {
   readonly text: string;
   readonly scripts: Readonly<Record<string, string>>;
@@ -33,8 +32,6 @@ export const listReleasedDigests = (product: string): string[] => listFiles(prod
 export function readReleasedDefinition(product: string, digest: string): Definition | null {
   const file = listFiles(product).find((one) => one.digest === digest)?.file;
   if (!file) return null;
-  const content = gunzipSync(readFileSync(file)).toString();
-  if (file.endsWith(".yaml.gz")) return readDefinition(file, content);
-  const { text, scripts }: PackedDefinition = JSON.parse(content);
+  const { text, scripts }: PackedDefinition = JSON.parse(gunzipSync(readFileSync(file)).toString());
   return readDefinition(file, text, scripts);
 }

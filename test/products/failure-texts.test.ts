@@ -5,7 +5,7 @@ import { syntaxTree } from "../../shared/definition/conditions/expression.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { listExpressions } from "../../shared/definition/validation/expressions.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
-import { readReleasedDefinition } from "../../shared/products/released-definitions.ts";
+import { loadReleased } from "../support/released-definitions.ts";
 
 const VENDORS_WORDS = [
   ...["learner", "user name is empty|permission denied|invalid auth token"], // etcdctl
@@ -59,7 +59,7 @@ test("no bundled definition searches a failure for Muster's own words", () => {
 });
 
 test("such words are found in a released definition, also behind a named value", () => {
-  expect(listOtherWords(readReleasedDefinition("etcd", "e4af7be2d7b4") ?? expect.unreachable())).toEqual([
+  expect(listOtherWords(loadReleased("etcd"))).toEqual([
     "etcd: tlsC",
     "etcd: tlsServerName",
     "etcd: is not there|was not run",

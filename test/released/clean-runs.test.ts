@@ -12,12 +12,8 @@ import { OPTIONS, PRODUCTS } from "../simulation/products/all.ts";
 import { modelDefinition } from "../simulation/products/any-product.ts";
 import { loadBundled } from "../simulation/products/model.ts";
 
-/** Today's simulators, and the judge of what a gate relies on, do not know some probes of these. */
-const UNSIMULATED = ["414248fe19d1", "5809e6e219cc", "8a5aed240e80"];
 const CASES = PRODUCTS.flatMap((product) =>
-  ["bundled", ...listReleasedDigests(product)]
-    .filter((digest) => !UNSIMULATED.includes(digest))
-    .map((digest) => [product, digest] as const),
+  ["bundled", ...listReleasedDigests(product)].map((digest) => [product, digest] as const),
 );
 
 /** The three first products have simulators of their own. */

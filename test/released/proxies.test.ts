@@ -9,15 +9,13 @@ import { decodeBody } from "../../controller/journal/journal-entry.ts";
 import { JOURNAL_STREAM, SNAPSHOT_STREAM } from "../../controller/journal/streams.ts";
 import { isKnown } from "../../controller/store/known-events.ts";
 import { readDefinition } from "../../shared/definition/load-definition.ts";
-import { readReleasedDefinition } from "../../shared/products/released-definitions.ts";
 import { judgeSnapshots } from "../simulation/judge/snapshots.ts";
+import { loadReleased } from "../support/released-definitions.ts";
 import { describeKnown, openProxiedSite, PROXIED_RECORDING, type ProxiedRecording } from "./proxied-site.ts";
 
 const recording: ProxiedRecording = JSON.parse(brotliDecompressSync(readFileSync(PROXIED_RECORDING)).toString());
 const definition = readDefinition("patroni.yaml", recording.definition);
-const others = Object.entries(recording.proxies).map(
-  (named) => readReleasedDefinition(...named) ?? expect.unreachable(),
-);
+const others = Object.keys(recording.proxies).map(loadReleased);
 
 function openRecording(streams = [JOURNAL_STREAM, SNAPSHOT_STREAM]) {
   const site = openProxiedSite(definition, others);

@@ -64,9 +64,8 @@ test.each(RELEASES)("copies of the definitions that came with %s still load", as
   await using site = await openInstallation(release);
   const { definitions, problems } = loadProducts([site.path("bundled")]);
   expect({ problems, count: definitions.size }).toEqual({ problems: [], count: BUNDLED[release] });
-  expect(JSON.stringify([...definitions])).not.toContain("p.command");
-  // Its hosts keep their own copies, and none is shipped.
-  if (release === "0d4bce8") return;
+  // Only the definitions of the previous release are shipped.
+  if (release !== RELEASES.at(-1)) return;
   const held = new KeptDefinitions(site.dir, new Map(), silentLogger());
   for (const [product, { digest }] of definitions) expect(held.find(product, digest)?.digest).toBe(digest);
 });

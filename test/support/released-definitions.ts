@@ -2,7 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
+import { readDefinition } from "../../shared/definition/load-definition.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
+
+const FOLDER = join(import.meta.dirname, "../fixtures/released/definitions");
 
 /** The digests of the release 9ecb3e5, whose definitions are in the first format. */
 export const RELEASED: Readonly<Record<string, string>> = {
@@ -19,7 +22,7 @@ export const RELEASED: Readonly<Record<string, string>> = {
 };
 
 export const readReleased = (product: string): string =>
-  gunzipSync(readFileSync(join(BUNDLED_PRODUCTS, product, `3-${RELEASED[product]}.yaml.gz`))).toString();
+  gunzipSync(readFileSync(join(FOLDER, `${product}-3-${RELEASED[product]}.yaml.gz`))).toString();
 
 /** The digests of the release d380e60, whose definitions have scripts beside them. */
 export const RELEASED_WITH_SCRIPTS: Readonly<Record<string, string>> = {
@@ -39,7 +42,13 @@ export const RELEASED_WITH_SCRIPTS: Readonly<Record<string, string>> = {
 
 /** The files of a product's folder in d380e60, by name. */
 export function readReleasedFolder(product: string): Record<string, string> {
-  const packed = readFileSync(join(BUNDLED_PRODUCTS, product, `4-${RELEASED_WITH_SCRIPTS[product]}.json.gz`));
+  const packed = readFileSync(join(FOLDER, `${product}-4-${RELEASED_WITH_SCRIPTS[product]}.json.gz`));
   const { text, scripts } = JSON.parse(gunzipSync(packed).toString());
   return { ...scripts, "product.yaml": text };
+}
+
+/** A product's definition in d380e60. */
+export function loadReleased(product: string): Definition {
+  const { "product.yaml": text = "", ...scripts } = readReleasedFolder(product);
+  return readDefinition(`${product}.yaml`, text, scripts);
 }

@@ -13,9 +13,9 @@ import { resolveTemplate } from "../../../shared/definition/template.ts";
 import { createLogger } from "../../../shared/log.ts";
 import { readStamps } from "../../../shared/products/follow-products.ts";
 import { KeptDefinitions } from "../../../shared/products/kept-definitions.ts";
+import { listReleasedDigests } from "../../../shared/products/released-definitions.ts";
 import { compareDefinitions } from "../../products/compare/compare-definitions.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
-import { RELEASED } from "../../support/released-definitions.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const TOY = `format: 2
@@ -154,14 +154,15 @@ test("without `format` nothing is added", () => {
 test("a new controller uses the released definition for hosts that hold no other", () => {
   const definitions = new Map([["etcd", loadBundled("etcd")]]);
   const held = new KeptDefinitions(createTemporaryFolder(), definitions, log);
-  const without = (_: unknown, digest: string) => (digest === RELEASED.etcd ? [] : ["a"]);
+  const [released] = listReleasedDigests("etcd");
+  const without = (_: unknown, digest: string) => (digest === released ? [] : ["a"]);
   const registry = new ClusterRegistry({ definitions, held, log, inUse: () => null, without });
   registry.add("c", {
     file: "c.yaml",
     text: "cluster: c\nproduct: etcd\nnodes: { a: { roles: [member] } }",
     version: 1,
   });
-  expect(registry.get("c").definition.digest).toBe(RELEASED.etcd);
+  expect(registry.get("c").definition.digest).toBe(released);
 });
 
 test.each([

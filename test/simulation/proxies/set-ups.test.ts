@@ -159,7 +159,6 @@ test("a proxy's host with the agent of a release is used with that release's def
   await site.stage.pass(30_000);
   const plan = await site.start();
   expect(plan.proxies?.map(({ digest }) => digest)).toEqual(released.map(({ digest }) => digest));
-  expect(plan.warnings.join()).toContain("Not checked: whether pool can point shop at the next leader");
   expect(await site.settle()).toMatchObject({ how: "done" });
   expect([proxies.database.host, proxies.pauses, proxies.harms]).toEqual([site.findLeader(), 1, []]);
 });
