@@ -1,15 +1,11 @@
-/** Decodes text as editors, shells and browsers leave it: other encodings, and characters that look like a space or like nothing. Pure. */
-import { isUtf8 } from "node:buffer";
+/** Decodes text as editors, shells and browsers leave it: with a byte order mark, and with characters that look like a space or like nothing. Pure. */
 
-/** UTF-8, or UTF-16 with or without a byte order mark. UTF-8 keeps its mark, which is part of a file's digest. */
+const ENCODING_BY_MARK: Readonly<Record<string, string>> = { fffe: "utf-16le", feff: "utf-16be" };
+
+/** UTF-8, or UTF-16 with a byte order mark. UTF-8 keeps its mark, which is part of a file's digest. */
 export function decodeText(bytes: Buffer): string {
-  const start = bytes.toString("hex", 0, 8);
-  if (/^(?:fffe|(?:(?!00)..00){2})/.test(start)) return new TextDecoder("utf-16le").decode(bytes);
-  if (/^(?:feff|(?:00(?!00)..){2})/.test(start)) return new TextDecoder("utf-16be").decode(bytes);
-  const text = bytes.toString("utf8");
-  // Of a Windows code page only the no-break space changes how a text is read.
-  const isCodePage = !isUtf8(bytes) && bytes.includes(0xa0) && !/[\u0080-\ufffc]/.test(text);
-  return isCodePage ? bytes.toString("latin1") : text;
+  const encoding = ENCODING_BY_MARK[bytes.toString("hex", 0, 2)];
+  return new TextDecoder(encoding, { ignoreBOM: encoding === undefined }).decode(bytes);
 }
 
 const SPACES = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;

@@ -85,8 +85,11 @@ function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: 
   const indexLines = (): LineIndex => buildLineIndex(root, lineAt);
   const refuse = (raw: unknown, all: Problem[]): InspectedText<T> => {
     const nul = text.indexOf("\0");
+    // A byte that is not UTF-8 was decoded as U+FFFD. It does no harm in a comment, so the other problems are listed too.
+    const undecoded = text.indexOf("\ufffd");
+    const causes = undecoded < 0 ? [] : [{ file, line: lineAt(undecoded), ...NOT_UTF8 }];
     return {
-      problems: nul < 0 ? all : [{ file, line: lineAt(nul), ...NOT_TEXT }],
+      problems: nul < 0 ? [...causes, ...all] : [{ file, line: lineAt(nul), ...NOT_TEXT }],
       ...{ value: null, raw, lineOf },
       indexLines: raw === null ? () => ({ keys: [""], lines: [lineOf([])], ends: [1] }) : indexLines,
     };
@@ -135,9 +138,10 @@ const FIXES: Readonly<Record<string, string>> = {
   TAB_AS_INDENT: "indent with spaces",
 };
 const NOT_TEXT = {
-  message: "it has NUL bytes: it is binary, UTF-32, or a mix of encodings",
+  message: "it has NUL bytes: it is binary, UTF-32, UTF-16 without a byte order mark, or a mix of encodings",
   fix: "save it as plain text in UTF-8",
 };
+const NOT_UTF8 = { message: "it has a byte that is not UTF-8, as in a Windows code page", fix: NOT_TEXT.fix };
 
 function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: z.core.$ZodType): Problem[] {
   const where = issue.path.length > 0 ? issue.path.map(String).map(shorten).join(".") : "the document";

@@ -37,10 +37,9 @@ const paste = (text: string): string => text.replaceAll(" ", "\u00a0");
 
 test.each<[string, (text: string) => string | Buffer]>([
   ["UTF-16 from PowerShell", (text) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le")],
-  ["UTF-16 big-endian without a mark", (text) => Buffer.from(text, "utf16le").swap16()],
+  ["UTF-16 big-endian", (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
   ["no-break spaces", paste],
   ["no-break spaces as indentation", (text) => text.replaceAll(/^ +/gm, paste)],
-  ["no-break spaces in a Windows code page", (text) => Buffer.from(paste(text), "latin1")],
   ["zero-width spaces", (text) => text.replaceAll(":", "\u200b:")],
   ["a code fence", (text) => ["```yaml", text, "```\n"].join("\n")],
   ["lines that end in CR", (text) => text.replaceAll("\n", "\r")],
@@ -57,6 +56,17 @@ test.each<[string, (text: string) => string | Buffer]>([
   expect(parseListing(readText(save(change(`${LISTING} Maintenance mode: on\n`))))).toMatchObject({
     value: { paused: true },
   });
+});
+
+test.each([
+  ["UTF-16 without a byte order mark", Buffer.from(BI, "utf16le")],
+  ["not UTF-8", Buffer.from(paste(BI), "latin1")],
+])("the refusal of a file says that it is %s", (cause, bytes) => {
+  expect(() => load(bytes)).toThrow(cause);
+});
+
+test("a comment in a Windows code page does no harm", () => {
+  expect(read(Buffer.from(`# Müller\n${BI}`, "latin1"))).toEqual(read(BI));
 });
 
 const LISTING = readFileSync(new URL("../../fixtures/patroni/01-healthy-list.out", import.meta.url), "utf8");
