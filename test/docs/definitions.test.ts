@@ -1,9 +1,9 @@
 /** The reference in docs/definitions is complete. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { cutSection } from "../../controller/cli/commands/find-page.ts";
 import { probeSchemas } from "../../shared/definition/schema/probe-schema.ts";
 import { parserNames } from "../../shared/parsers/registry.ts";
+import { cutSection } from "../support/cut-section.ts";
 
 const file = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 const page = readdirSync(new URL("../../docs/definitions", import.meta.url))

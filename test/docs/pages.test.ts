@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { cutSection, findPage } from "../../controller/cli/commands/find-page.ts";
+import { findPage } from "../../controller/cli/commands/find-page.ts";
 import { files, ROOT, read } from "../architecture/source-files.ts";
 
 const pages = files.filter((file) => file.endsWith(".md"));
@@ -32,23 +32,13 @@ test("no table is padded", () => {
   expect(pages.filter((page) => page.startsWith("docs/") && /^\|.*( {3}\||-{5})/m.test(readProse(page)))).toEqual([]);
 });
 
-test("muster docs finds every page of earlier releases, with or without its folder and suffix", () => {
-  const names = read("test/released/pages.txt").trim().split("\n");
-  expect(names.length).toBeGreaterThan(80);
-  const installed = pages.filter((page) => page.startsWith("docs/")).map((page) => page.slice("docs/".length));
+test("muster docs finds every page, with or without its folder and suffix", () => {
+  const names = pages.filter((page) => page.startsWith("docs/"));
+  const installed = names.map((page) => page.slice("docs/".length));
   const lost = names
     .flatMap((name) => [name, name.slice("docs/".length, -".md".length)])
-    .filter((name) => {
-      const found = findPage(name, installed);
-      return !found || (found.section !== undefined && !listAnchors(`docs/${found.page}`).includes(found.section));
-    });
+    .filter((name) => !findPage(name, installed));
   expect(lost).toEqual([]);
-});
-
-test("a section ends at the next heading of its level, and a comment in an example is no heading", () => {
-  const section = "## B, too\n\n```sh\n# comment\n```\n\n### C\n\nc\n\n";
-  expect(cutSection(`# A\n\n${section}## D\n`, "b-too")).toBe(section);
-  expect(cutSection(`# A\n\n${section}`, "c")).toBe("### C\n\nc\n\n");
 });
 
 function readProse(page: string): string {

@@ -30,9 +30,6 @@ const isOwn = (file: string, product: string) =>
   file.startsWith(`shared/products/${product}/`) ||
   file.startsWith(`controller/rehearsal/simulator/products/${product}/`);
 
-/** Quotes expressions of released definitions, to recognise users' copies of them. */
-const MIGRATION = "shared/definition/validation/earlier-forms.ts";
-
 /** Collects each product's declared results, and knows nothing else of them. */
 const isRegistration = (file: string, line: string): boolean =>
   file === "shared/definition/typing/probe-results.ts" &&
@@ -40,7 +37,6 @@ const isRegistration = (file: string, line: string): boolean =>
 
 test("no code outside a product's own folders names it", () => {
   const named = PARTS.flatMap(filesUnder).flatMap((file) => {
-    if (file === MIGRATION) return [];
     const lines = readFileSync(join(root, file), "utf8").split("\n");
     const foreign = Object.entries(NAMES).filter(([product]) => !isOwn(file, product));
     return lines.flatMap((line, i) =>

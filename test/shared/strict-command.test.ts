@@ -57,7 +57,7 @@ test.each([
   ["stop", "--set", ["a=1", "b=2"], '["a=1","b=2"]'],
   ["stop", "--set", ["a=1", "b=2", "a=3"], "--set a takes one value"],
   ["discover", "--option", ["a=1", "a=3"], "--option a takes one value"],
-  ["resume", "--accept", ["onHeld=cancel", "onHeld=kill"], "--accept onHeld takes one value"],
+  ["resume", "--override", ["onHeld=cancel", "onHeld=kill"], "--override onHeld takes one value"],
   ["apply", "--file", ["env=a", "env=b"], '["env=a","env=b"]'],
 ])("%s %s with %j gives %s", (name, flag, values, result) => {
   const command = createMuster().commands.find((one) => one.name() === name) ?? expect.unreachable();

@@ -18,8 +18,6 @@ export interface ChangeFlags extends PlanFlags {
 export type FollowUpFlags = Pick<ChangeFlags, "reason" | "yes" | "override">;
 
 export interface ResumeFlags extends ChangeFlags {
-  /** The released spelling of `override`. */
-  readonly accept?: readonly string[];
   readonly dryRun?: boolean;
 }
 

@@ -15,7 +15,7 @@ import { confirmAndStart } from "./confirm-and-start.ts";
 import { planFollowUp } from "./plan-follow-up.ts";
 
 export async function resumeWork(context: CliContext, name: string, flags: ResumeFlags): Promise<number> {
-  const overrides = [...(flags.override ?? []), ...(flags.accept ?? [])];
+  const overrides = [...(flags.override ?? [])];
   let refusal = new MusterError("wrong-run-state", `${name} is still open, so it has no new plan to show`);
   if (flags.onPause === "abort")
     refusal = new MusterError("wrong-run-state", `${name} is still open, and keeps the --on-pause that it began with`);

@@ -33,7 +33,6 @@ export function addResume(program: MusterCommand): void {
     )
     .argument("<run>", "CLUSTER.42, order.7, or the cluster for its latest work")
     .option("--override <rule>", "continue although this rule paused or refuses it; repeatable", listed)
-    .addOption(new Option("--accept <rule>", "the same as --override").argParser(listed).hideHelp())
     .option("--dry-run", "of ended work: only show the plan");
   addStartFlags(command);
   command

@@ -6,7 +6,7 @@ import { nearest, shorten } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { describeInvalid } from "../../../shared/products/load-products.ts";
 import { suggestProduct } from "../../../shared/products/suggest-product.ts";
-import { cutSection, findPage } from "../commands/find-page.ts";
+import { findPage } from "../commands/find-page.ts";
 import { installedProducts, listInstalledProducts } from "../offline/known-products.ts";
 import { writeMonitoringReference } from "./monitoring-reference.ts";
 import { writeProductReference } from "./product-reference.ts";
@@ -44,10 +44,8 @@ export function readManualPage(asked: string): ManualAnswer {
   const pages = listPages();
   const found = findPage(asked, pages);
   if (found) {
-    const whole = readFileSync(join(FOLDER, found.page), "utf8");
-    if (found.section === undefined) return { document: { page: found.page, text: whole }, text: whole };
-    const text = cutSection(whole, found.section);
-    return { document: { ...found, text }, text: `This is now a section of docs/${found.page}.\n\n${text}` };
+    const text = readFileSync(join(FOLDER, found), "utf8");
+    return { document: { page: found, text }, text };
   }
   const name = basename(asked, ".md").toLowerCase();
   // A product without a written page, such as a user's own, has only its reference.

@@ -5,11 +5,6 @@ import type { DefinitionFile, ProbeDefinition } from "../schema.ts";
 import { placeholders } from "../template.ts";
 import { listGuardedTemplates, serverIn } from "./guarded-templates.ts";
 
-/** Command lines may hold secrets, so processes no longer have `command`. These are its uses in the first bundled definitions. */
-const IN_MESSAGE = "+ p.command +";
-const OF_MEMSQL_NODE = '"memsqld_safe"] && p.command.contains("/" + id)';
-const BY_CONFIG = `"memsqld_safe"] && (size(nodes.nodes) == 1 || (p.arguments.config == null ? unknown("no --defaults-file") : p.arguments.config.contains("/" + id)))`;
-
 export function upgradeDefinition({ value: written, lineOf }: ReadDocument<DefinitionFile>): {
   value: DefinitionFile;
   warnings: string[];
@@ -26,13 +21,6 @@ export function upgradeDefinition({ value: written, lineOf }: ReadDocument<Defin
   }
   // Before the key existed, the name of an action had this meaning.
   for (const [name, action] of Object.entries(value.actions)) if (name.includes("restart")) action.takesDown ??= true;
-  const { processes } = value.probes;
-  if (value.values.programs?.includes(OF_MEMSQL_NODE) && processes && "processes" in processes) {
-    value.values.programs = value.values.programs.replace(OF_MEMSQL_NODE, BY_CONFIG);
-    processes.processes.arguments = { ...processes.processes.arguments, config: "--defaults-file" };
-  }
-  for (const note of Object.values(value.notes))
-    if (note.says.startsWith("processes.others.map(p,")) note.says = note.says.replace(IN_MESSAGE, "+ p.shown +");
   return { value, warnings };
 }
 

@@ -158,7 +158,7 @@ test("a patch asks before its last task for the whole cluster, if a host was ski
   await site.settle();
   expect(await site.exits(0, "why db")).toContain("the change has skipped b");
   expect(site.tasks.begun).toEqual([]);
-  await site.exits(0, "resume db --accept nodes-skipped");
+  await site.exits(0, "resume db --override nodes-skipped");
   await site.exits(0, "watch order.1");
   expect(site.tasks.begun).toHaveLength(1);
 });

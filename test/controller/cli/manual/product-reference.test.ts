@@ -1,10 +1,10 @@
 /** `muster docs` finds a product's page, and generates a reference that leaves out nothing of its definition. */
 import { expect, test } from "vitest";
-import { cutSection } from "../../../../controller/cli/commands/find-page.ts";
 import { writeProductReference } from "../../../../controller/cli/manual/product-reference.ts";
 import { listManual, readManualPage } from "../../../../controller/cli/manual/read-manual.ts";
 import { readTracedCommands } from "../../../../controller/cli/manual/traced-commands.ts";
 import { installedProducts } from "../../../../controller/cli/offline/known-products.ts";
+import { cutSection } from "../../../support/cut-section.ts";
 
 test.each([...installedProducts().definitions])("the reference of %s is complete", (product, definition) => {
   const page = writeProductReference(definition, readTracedCommands());

@@ -7,9 +7,9 @@ import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { METRICS } from "../../../../../controller/api/metrics/catalogue.ts";
-import { cutSection } from "../../../../../controller/cli/commands/find-page.ts";
 import { readManualPage } from "../../../../../controller/cli/manual/read-manual.ts";
 import { PROBLEM_CODES, PROBLEMS } from "../../../../../controller/health/problems.ts";
+import { cutSection } from "../../../../support/cut-section.ts";
 import { findTool } from "../../../../support/monitoring-tools.ts";
 
 const promtool = findTool("promtool", "MUSTER_PROMTOOL", "alert rules and dashboard, tried by Prometheus");
