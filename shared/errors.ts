@@ -26,6 +26,8 @@ interface Entry {
   readonly remedy: string;
 }
 
+const UPGRADE_REMEDY = "Upgrade Muster's packages on that host, one minor version at a time: muster docs install";
+
 const catalogue = {
   "bad-input": { status: status.INVALID_ARGUMENT, remedy: "Fix the input, and try again." },
   "no-such-problem": {
@@ -227,6 +229,8 @@ const catalogue = {
     remedy:
       "Check that muster-controller runs there. To use another one: muster login HOST:PORT, or --controller HOST:PORT.",
   },
+  "agent-outdated": { status: status.FAILED_PRECONDITION, remedy: UPGRADE_REMEDY },
+  "controller-outdated": { status: status.FAILED_PRECONDITION, remedy: UPGRADE_REMEDY },
   "no-nats-server": {
     status: status.FAILED_PRECONDITION,
     remedy: "Install it: apt-get install nats-server, or put a release from nats.io on PATH.",

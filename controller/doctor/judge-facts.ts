@@ -1,6 +1,7 @@
 /** Turns facts into findings. What was not seen is never ok. Pure. */
 
 import { judgeNatsVersion } from "../../shared/bus/judge-nats-version.ts";
+import { isOutdated } from "../../shared/version.ts";
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { hasEnded } from "../cluster/observations/observation-reader.ts";
@@ -221,7 +222,7 @@ function judgeAgent(
   facts: Facts,
 ): Result[] {
   if (!call.ok && reports !== "yes") return [];
-  const differs = workTogether(version, facts.version) ? "version-differs" : "version-gap";
+  const differs = workTogether(version, facts.version) && !isOutdated(version) ? "version-differs" : "version-gap";
   const results: Result[] = [
     { code: version === facts.version ? "version-same" : differs, subject: host, about: version },
   ];

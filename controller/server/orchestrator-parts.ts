@@ -24,6 +24,7 @@ import type { Agents } from "../runtime/agents/agents.ts";
 import { connectPower, type PowerSetup } from "../runtime/agents/power-devices.ts";
 import type { PresenceCollector } from "../runtime/agents/presence-collector.ts";
 import type { ProbeScheduler } from "../runtime/agents/probe-scheduler.ts";
+import { spareOutdatedAgents } from "../runtime/agents/spare-outdated-agents.ts";
 import { Approvals, approvalCheck } from "../runtime/approvals.ts";
 import { ChangeKeeper } from "../runtime/change-keeper.ts";
 import { ExecutorRegistry } from "../runtime/execution/executor-registry.ts";
@@ -99,7 +100,11 @@ export interface OrchestratorDependencies {
 export type OrchestratorParts = ReturnType<typeof connectParts>;
 
 export function connectParts(given: OrchestratorDependencies) {
-  const dependencies = { ...given, held: given.held ?? onlyInstalled(given.definitions) };
+  const dependencies = {
+    ...given,
+    agents: spareOutdatedAgents(given.agents, given.observations),
+    held: given.held ?? onlyInstalled(given.definitions),
+  };
   const { observations, technical: real = systemClock, paced: technical = real } = dependencies;
   const { onChange, announce } = new Changes();
   const leadership = new Leadership({ ...dependencies, technical: real });

@@ -91,10 +91,10 @@ export const errorsResult = z.object({
   text: z.string(),
   /** Why a log is missing. */
   unread: texts,
-  /** The errors since that command, and those of the last half minute. Missing from older agents. */
-  counted: z.array(countedError).exactOptional(),
-  recent: z.array(countedError).exactOptional(),
-  /** Missing soon after a command, and from older agents. */
+  /** The errors since that command, and those of the last half minute. */
+  counted: z.array(countedError),
+  recent: z.array(countedError),
+  /** Missing soon after a command. */
   activity: nodeActivity.exactOptional(),
 });
 
@@ -150,7 +150,7 @@ export const dataFolder = z.object({
 
 export const needsResult = FORMAT_RESULTS.outcome.extend({
   /** For the controller: what the next boot would not bring back. */
-  boot: z.array(z.unknown()).exactOptional(),
+  boot: z.array(z.unknown()),
   data: dataFolder.exactOptional(),
 });
 

@@ -15,7 +15,7 @@ export interface BootFinding {
 export type DataFolder = Result<typeof dataFolder>;
 
 export interface BootNeeds {
-  /** Empty if the next boot brings every path back. Older agents leave it out. */
-  readonly boot?: readonly BootFinding[];
+  /** Empty if the next boot brings every path back. */
+  readonly boot: readonly BootFinding[];
   readonly data?: DataFolder;
 }

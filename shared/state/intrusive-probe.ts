@@ -7,14 +7,8 @@ export type IntrusiveProbe = CommandProbe & { readonly intrusive: string };
 export const isIntrusive = (probe: ProbeDefinition | undefined): probe is IntrusiveProbe =>
   probe !== undefined && "run" in probe && probe.intrusive !== undefined;
 
-/** How the reason of such a probe begins while its result is still to come. Controllers of other versions read these: they never change. */
+/** How the reason of such a probe begins while its result is still to come. */
 export const NOT_RUN_YET = "not run yet: ";
 export const STILL_RUNNING = "still running: ";
-
-/** For an agent that sends no failure codes yet. */
-export function inferPendingCode(reason: string): FailureCode | undefined {
-  if (reason.startsWith(STILL_RUNNING)) return "still-running";
-  return reason.startsWith(NOT_RUN_YET) ? "not-run-yet" : undefined;
-}
 
 export const isPending = (code: FailureCode | undefined): boolean => code === "not-run-yet" || code === "still-running";

@@ -19,19 +19,17 @@ const NODES = {
 const { signal } = new AbortController();
 
 test.for([
-  ["8509c16", "atscale", "all"],
-  ["8509c16", "ocient", "all"],
-  ["8509c16", "singlestore", "all"],
-  ["0d4bce8", "atscale", "controller"],
-  ["0d4bce8", "singlestore", "agents"],
+  ["0d4bce8", "atscale", "all"],
+  ["6867ddc", "ocient", "all"],
+  ["6867ddc", "atscale", "controller"],
+  ["6867ddc", "singlestore", "agents"],
 ] as const)("%s pauses a restart of %s; upgraded: %s", { timeout: 900_000 }, async ([release, product, upgraded]) => {
   const old = await checkOutRelease(release);
   // The release must start its own programs, not this clone's bundle.
   vi.stubEnv("MUSTER_PROGRAMS", undefined);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const isFirst = release === "8509c16";
-  const { loadProducts } = await import(join(old, "shared/products", isFirst ? "load.ts" : "load-products.ts"));
-  const { readCluster } = await import(join(old, "shared/cluster", isFirst ? "load.ts" : "load-cluster.ts"));
+  const { loadProducts } = await import(join(old, "shared/products/load-products.ts"));
+  const { readCluster } = await import(join(old, "shared/cluster/load-cluster.ts"));
   const { setStage } = await import(join(old, "controller/rehearsal/stage.ts"));
   const text = `{ cluster: db, product: ${product}, nodes: { ${NODES[product]} } }`;
   const read = readCluster("db.yaml", text, loadProducts([join(old, "shared/products")]).definitions);
@@ -49,35 +47,22 @@ test.for([
 
   const daemons: Daemon[] = [];
   await using _ = { [Symbol.asyncDispose]: async () => void (await Promise.all(daemons.map((one) => one.stop()))) };
-  const upgrade = async (daemon: Daemon, name: string, config: string, changes: object) => {
+  const upgrade = async (daemon: Daemon, name: string, config: string) => {
     await daemon.stop();
     const file = join(stage.dir, config);
-    // Today only sockets carry plain text.
-    const settings = { ...JSON.parse(readFileSync(file, "utf8")), products: [PRODUCTS], ...(isFirst ? changes : {}) };
+    const settings = { ...JSON.parse(readFileSync(file, "utf8")), products: [PRODUCTS] };
     writeFileSync(file, JSON.stringify(settings));
     const argv = [neededProgram(`${name}/main.ts`), "--config", file];
     daemons.push(await startDaemon({ name, argv, dir: stage.dir, logName: `upgraded-${name}`, signal }));
     return settings.listen;
   };
-  const addresses: Record<string, string> = {};
   for (const [host, agent] of upgraded === "controller" ? [] : stage.agents)
-    addresses[host] = await upgrade(agent, "agent", `agents/${host}/agent.yaml`, {
-      listen: `unix:${stage.dir}/${host}.sock`,
-    });
-  if (upgraded !== "agents")
-    address = await upgrade(stage.controller, "controller", "controller.yaml", {
-      listen: `unix:${stage.dir}/api.sock`,
-      agents: { addresses },
-    });
+    await upgrade(agent, "agent", `agents/${host}/agent.yaml`);
+  if (upgraded !== "agents") address = await upgrade(stage.controller, "controller", "controller.yaml");
   if (upgraded !== "controller") cli = neededProgram("controller/cli/main.ts");
 
   await until("the run is resumed", 120_000, async () => (await muster("resume db")).run);
   expect(await muster("watch db")).toMatchObject({ state: "done", pause: null });
   expect(await stage.judge()).toMatchObject({ harm: [], twice: [] });
-  // The first release's simulator knows SHOW LEAVES, but not the view that today's definition reads.
-  const lacksView = isFirst && product === "singlestore";
-  const unread = { rule: "not-online", message: expect.stringMatching(/SQL syntax near 'SELECT HOST, PORT/) };
-  expect(await muster("plan stop db")).toMatchObject({ refused: lacksView ? [unread] : [] });
-  const { hosts } = await muster("hosts");
-  for (const { version } of hosts) expect(version.includes("+")).toBe(upgraded !== "controller");
+  expect(await muster("plan stop db")).toMatchObject({ refused: [] });
 });

@@ -32,7 +32,6 @@ export function addOwnCalls(runner: Runner, boot: string): Runner {
       return { started: "yes" };
     },
     async find(intent) {
-      // An earlier release may have started it as a process.
       const found = calls.get(intent.id)?.found ?? (await runner.find(intent));
       if (found.is !== "absent" || intent.boot !== boot || !(await findOwnCall(intent.argv))) return found;
       return { is: "absent", reason: "the agent ended before it had recorded the result" };

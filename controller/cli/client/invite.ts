@@ -60,7 +60,6 @@ export async function inviteHosts(
     kind: "agent",
     who: currentUser(context.terminal.env),
   });
-  if (made.count === 0) throw new UsageError("this controller makes no tokens for many hosts", "upgrade it");
   context.terminal.err(
     `This token admits ${made.count} hosts named ${request.name}, until ${dateAndTime(made.untilMs)}. Put it into a file that only root can read,`,
   );

@@ -11,11 +11,12 @@ import {
 } from "@grpc/grpc-js";
 import type { TlsConfig } from "../../../shared/config/parts.ts";
 import { MusterError, NotLeaderError } from "../../../shared/errors.ts";
-import { BUSY_TIMEOUT_MS, channel, fromServiceError } from "../../../shared/grpc/channel.ts";
+import { BUSY_TIMEOUT_MS, channel, fromServiceError, isUnknownMethod } from "../../../shared/grpc/channel.ts";
 import { decodeAddresses } from "../../../shared/grpc/status.ts";
 import { isSocket } from "../../../shared/grpc/unix-socket.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import { OLDEST_SUPPORTED } from "../../../shared/version.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import type { RequestOf, ResponseOf, StreamMethod, UnaryMethod } from "../../../shared/wire/fleet-methods.ts";
 import type { AddressBook } from "../login-files.ts";
@@ -68,6 +69,7 @@ export function openSession(
   book?: AddressBook,
 ): FleetSession {
   const clients = new Map<string, InstanceType<typeof FleetClient>>();
+  const supported = new Set<Client>();
   /** Null: whichever answers first. */
   let current: string | null = null;
   const securedBy = (files: TlsConfig | undefined) =>
@@ -122,7 +124,11 @@ export function openSession(
     call: async (method, request) => {
       for (const followed of [false, true]) {
         try {
-          return await unary(await findClient(), method, request, learn);
+          const client = await findClient();
+          const withinMs = SLOW.has(method) ? PROBE_MS : READ_MS;
+          if (!supported.has(client)) await mustBeSupported(client, withinMs);
+          supported.add(client);
+          return await unary(client, method, request, withinMs, learn);
         } catch (error) {
           const refused = refusal(error, followed);
           if (refused) throw refused;
@@ -154,15 +160,31 @@ type ClientMethodDefinition<Request, Response> = Pick<
   "path" | "requestSerialize" | "responseDeserialize"
 >;
 
+/**
+ * An outdated controller would ignore the options that it does not know. Only a whole diagnosis tells a controller's version, so this sends
+ * an empty request that every supported one knows and rejects. Streams only read, and are not checked: a backup must precede the upgrade.
+ */
+async function mustBeSupported(client: Client, withinMs: number): Promise<void> {
+  try {
+    await unary(client, "GetUndo", {}, withinMs, () => {});
+  } catch (thrown) {
+    const error = fromServiceError(thrown, "controller-away");
+    if (isUnknownMethod(error))
+      throw new MusterError("controller-outdated", `the controller is older than Muster ${OLDEST_SUPPORTED}`);
+    if (error.code === "controller-away") throw error;
+  }
+}
+
 async function unary<M extends UnaryMethod>(
   client: Client,
   method: M,
   request: RequestOf<M>,
+  withinMs: number,
   onMetadata: (metadata: Metadata) => void,
 ): Promise<ResponseOf<M>> {
   await reach(client);
   const { path, requestSerialize, responseDeserialize } = methodOf(method);
-  const deadline = Date.now() + (SLOW.has(method) ? PROBE_MS : READ_MS);
+  const deadline = Date.now() + withinMs;
   return new Promise((resolve, reject) => {
     client
       .makeUnaryRequest(

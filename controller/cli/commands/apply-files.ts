@@ -3,7 +3,6 @@
 import { resolve } from "node:path";
 import { readOutline } from "../../../shared/cluster/load-cluster.ts";
 import { InputError, tryOr } from "../../../shared/errors.ts";
-import { isUnknownMethod } from "../../../shared/grpc/channel.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ApplyPreview } from "../../../shared/wire/generated/muster/controller/v1/ApplyPreview.ts";
 import type { ApplyResponse } from "../../../shared/wire/generated/muster/controller/v1/ApplyResponse.ts";
@@ -11,7 +10,7 @@ import { sortByNeeds } from "../../cluster/discovery/group-clusters.ts";
 import { needsOf, needsProblems } from "../../cluster/related/needs.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
-import { EXIT, UsageError } from "../context/exit-codes.ts";
+import { EXIT } from "../context/exit-codes.ts";
 import { type GivenFile, GivenFiles } from "../offline/given-files.ts";
 import { renderApplied, renderPreviews } from "../output/render-applied.ts";
 
@@ -19,7 +18,7 @@ interface Outlined extends GivenFile {
   /** Of its cluster. Empty if the file is malformed. */
   readonly name: string;
   readonly needs: readonly string[];
-  /** Missing if the controller is too old to give one. */
+  /** Missing until the controller has accepted the file. */
   readonly preview?: ApplyPreview;
 }
 
@@ -29,7 +28,7 @@ export async function applyFiles(context: CliContext, paths: readonly string[], 
   const shapeResult = (applied: readonly object[]) =>
     given.isSingle ? applied[0] : { applied, leftOut: given.leftOut };
   if (isDryRun) {
-    const previews = (await checkAll(context, given, true)).flatMap(({ preview }) => preview ?? []);
+    const previews = (await checkAll(context, given)).flatMap(({ preview }) => preview ?? []);
     return printResult(context, { ...shapeResult(previews), dryRun: true }, () => renderPreviews(previews));
   }
   // The controller checks a single file as it stores it.
@@ -38,14 +37,14 @@ export async function applyFiles(context: CliContext, paths: readonly string[], 
     terminal.err("Nothing was stored.");
     throw error;
   };
-  const files = given.isSingle ? given.files : await checkAll(context, given, false).catch(reportRefusal);
+  const files = given.isSingle ? given.files : await checkAll(context, given).catch(reportRefusal);
   const applied = await storeAll(context, files);
   if (settings.output === "json") terminal.out(JSON.stringify(shapeResult(applied), null, 2));
   return EXIT.done;
 }
 
 /** Returns each file after those that it needs, so that no cycle arises on the way. Throws InputError with the problems of all. */
-async function checkAll(context: CliContext, given: GivenFiles, isDryRun: boolean): Promise<Outlined[]> {
+async function checkAll(context: CliContext, given: GivenFiles): Promise<Outlined[]> {
   let files = given.files.map(({ file, text }): Outlined => {
     const outline = tryOr(() => readOutline(file, text), null);
     return { file, text, name: outline?.cluster ?? "", needs: outline?.needs ?? [] };
@@ -56,13 +55,7 @@ async function checkAll(context: CliContext, given: GivenFiles, isDryRun: boolea
   } catch (error) {
     // What is wrong with the files themselves is said also if no controller answers.
     checkOutlines(given, files);
-    if (!isUnknownMethod(error)) throw error;
-    if (isDryRun)
-      throw new UsageError(
-        "the controller is too old for apply --dry-run; nothing was stored",
-        "upgrade the controller, or check the files here: muster check FILE...",
-      );
-    context.terminal.err("! The controller is too old to check all files first. It checks each as it stores it.");
+    throw error;
   }
   given.mustBeValid();
   return sortByNeeds(files, ({ name }) => name);

@@ -92,8 +92,7 @@ async function makeReport(
 ): Promise<Capture> {
   const { anonymizeCapture } = await import("../anonymize/anonymize-capture.ts");
   const { installedProducts } = await import("../offline/known-products.ts");
-  const clusterFile = nodes[0]?.clusterFile;
-  if (!clusterFile) throw new UsageError("the controller did not send the cluster file", "upgrade it to this version");
+  const clusterFile = nodes[0]?.clusterFile ?? "";
   const disagreements = nodes.flatMap(({ disagreementsJson }) => disagreementsJson.map((json) => JSON.parse(json)));
   const { report, keptNames, keptWords, hiddenColumns, differences } = anonymizeCapture(
     { ...taken, clusterFile, disagreements, ...(nodes[0]?.factsJson && { facts: JSON.parse(nodes[0].factsJson) }) },

@@ -30,7 +30,7 @@ export function addDiscover(program: MusterCommand): void {
 }
 
 async function discover(context: CliContext, given: string | undefined, flags: Flags): Promise<number> {
-  const { addFile, showDiscovery } = await import("./show-discovery.ts");
+  const { showDiscovery } = await import("./show-discovery.ts");
   const { sanitizeMessage } = await import("../output/text/sanitize-message.ts");
   const product = given ?? "";
   const options = Object.fromEntries((flags.option ?? []).map(split));
@@ -40,11 +40,7 @@ async function discover(context: CliContext, given: string | undefined, flags: F
     optionsJson: JSON.stringify(options),
     cluster: flags.cluster ?? "",
   });
-  return showDiscovery(
-    context,
-    sanitizeMessage(addFile(found, { cluster: flags.cluster ?? product, product, options })),
-    { product, folder: flags.to },
-  );
+  return showDiscovery(context, sanitizeMessage(found), { product, folder: flags.to });
 }
 
 function option(text: string, previous: readonly string[] = []): string[] {

@@ -8,10 +8,8 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
 import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { encodePlanOptions } from "../../api/messages/plan-options.ts";
-import { isPowerStep } from "../../store/jobs/order-events.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
-import { UsageError } from "../context/exit-codes.ts";
 import { renderPatchPlan, summarizePatchPlan } from "../output/patch/render-patch-plan.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { renderOrderEstimate, summaryLines } from "../output/plan/plan-summary.ts";
@@ -20,7 +18,6 @@ import { shownOrder } from "../output/run/shown-order.ts";
 import { wrap } from "../output/text/wrap.ts";
 import { type PlanFlags, planOptions } from "./plan-flags.ts";
 import type { PlannedChange, Started } from "./planned-change.ts";
-import { mustHaveTasks } from "./planned-change.ts";
 import type { Several } from "./several-clusters.ts";
 
 /** `toRun`: refused at once if another run has one of the clusters. */
@@ -64,17 +61,11 @@ export function showOrderPlan(plan: OrderPlan): ShownPlan {
 }
 
 export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder">, plan: OrderPlan): PlannedChange {
-  const { id, verb, steps, warnings, plans, deadline } = plan;
-  if (request.options?.withinSeconds && !deadline)
-    throw new UsageError("this controller does not know --within, and would ignore it", "upgrade the controller");
-  mustHaveTasks(request, plans);
-  const shown = showOrderPlan(plan);
-  if ((request.options?.powerOff || request.options?.powerOn) && !steps.some(isPowerStep) && !shown.refusal)
-    throw new UsageError("the controller has planned no host's power", "upgrade it if it is older than this command");
+  const { id, verb, warnings, plans, deadline } = plan;
   return {
     kind: "order",
     id,
-    ...shown,
+    ...showOrderPlan(plan),
     confirmation: chooseConfirmation(plan, request.options?.powerOff === true),
     changed: "The plans changed since they were shown.",
     called: (name) => name,

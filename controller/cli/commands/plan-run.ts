@@ -14,7 +14,6 @@ import { renderPlan } from "../output/plan/render-plan.ts";
 import { shownRun } from "../output/run/shown-run.ts";
 import { type PlanFlags, planOptions } from "./plan-flags.ts";
 import type { Asked, PlannedChange, Started } from "./planned-change.ts";
-import { mustHaveTasks } from "./planned-change.ts";
 
 export async function planRun(
   fleet: FleetSession,
@@ -33,12 +32,6 @@ export const planRunOf = async (
 ): Promise<PlannedChange> => plannedRun(fleet, request, await fleet.call("MakePlan", { ...request, toRun }));
 
 function plannedRun(fleet: FleetSession, request: RequestOf<"MakePlan">, plan: Plan): PlannedChange {
-  if ((request.options?.manual || request.options?.step) && plan.mode === "")
-    throw new MusterError(
-      "bad-input",
-      "this controller does not know --manual and --step, and would act by itself: upgrade it first",
-    );
-  mustHaveTasks(request, [plan]);
   return {
     kind: "run",
     id: plan.id,

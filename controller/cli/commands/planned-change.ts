@@ -1,11 +1,6 @@
 /** What a change would do now: to one cluster as a run, or to several as an order. */
 
-import { isCheckAction } from "../../../shared/definition/procedures.ts";
-import { hasTasks, parseTaskAction } from "../../../shared/tasks.ts";
-import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
 import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
-import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import { UsageError } from "../context/exit-codes.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
 import type { TextStyle } from "../output/text/style.ts";
 import type { ChangeFlags } from "./change-flags.ts";
@@ -45,21 +40,3 @@ export type Started =
   | { readonly is: "refused"; readonly plan: PlannedChange }
   /** For a second person. */
   | { readonly is: "waits"; readonly approval: Approval };
-
-/** An older controller ignores the options that it does not know. Throws UsageError. */
-export function mustHaveTasks(
-  { options, needsRole }: RequestOf<"MakePlan" | "PlanOrder">,
-  plans: readonly Plan[],
-): void {
-  // The options of an approval or a resume come from the controller itself.
-  if (
-    !hasTasks(options) ||
-    options?.resumes ||
-    needsRole === "approver" ||
-    plans.some(({ refused }) => refused.length > 0)
-  )
-    return;
-  const actions = plans.flatMap(({ phases }) => phases.map(({ action }) => action));
-  if (actions.some((action) => !isCheckAction(action)) && !actions.some(parseTaskAction))
-    throw new UsageError("the controller has planned no task", "upgrade it if it is older than this command");
-}

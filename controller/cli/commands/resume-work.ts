@@ -2,7 +2,6 @@
 
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { isUnknownMethod } from "../../../shared/grpc/channel.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { FollowUp } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
 import { isOutOfPlace, sendRequest } from "../client/operator-request.ts";
@@ -30,9 +29,7 @@ export async function resumeWork(context: CliContext, name: string, flags: Resum
     }
   }
   const fleet = await context.fleet();
-  const first = await fleet.call("GetResume", { run: name, overrides }).catch((error: unknown) => {
-    throw isUnknownMethod(error) ? refusal : error;
-  });
+  const first = await fleet.call("GetResume", { run: name, overrides });
   if (first.open.length > 0) throw refusal;
   if (flags.dryRun) return await showStage(context, fleet, first, overrides);
   return await runStages(context, fleet, first, { ...flags, override: overrides });

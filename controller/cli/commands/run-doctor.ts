@@ -1,13 +1,12 @@
 /** Asks the controller for a diagnosis, and adds what only this host can see. Without a controller, that part is all there is. */
 
 import { existsSync, writeFileSync } from "node:fs";
-import { status } from "@grpc/grpc-js";
 import { type AgentConfig, agentConfigSchema } from "../../../shared/config/agent.ts";
 import { type ControllerConfig, controllerConfigSchema } from "../../../shared/config/controller.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
 import { InputError, MusterError } from "../../../shared/errors.ts";
 import { joinedFiles } from "../../../shared/identity/own-certificates.ts";
-import { BUILD } from "../../../shared/version.ts";
+import { BUILD, isOutdated } from "../../../shared/version.ts";
 import type { Diagnosis } from "../../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import { buildBundle } from "../../doctor/bundle.ts";
 import { attempt, type InstallationFacts } from "../../doctor/facts.ts";
@@ -47,10 +46,13 @@ export async function runDoctor(
 
 async function askController(context: CliContext, cluster: string): Promise<Diagnosis> {
   try {
-    return await (await context.fleet()).call("Diagnose", { cluster });
+    const diagnosis = await (await context.fleet()).call("Diagnose", { cluster });
+    if (isOutdated(diagnosis.version))
+      throw new MusterError("controller-outdated", `the controller is Muster ${diagnosis.version}`);
+    return diagnosis;
   } catch (error) {
     if (!(error instanceof MusterError)) throw error;
-    const isOld = (error.cause as { readonly code?: unknown } | undefined)?.code === status.UNIMPLEMENTED;
+    const isOld = error.code === "controller-outdated";
     // An InputError is about the files of the login.
     if (!(isOld || error instanceof InputError || error.code === "controller-away" || error.code === "not-leader"))
       throw error;

@@ -8,7 +8,6 @@ import { describeError } from "../../../shared/text.ts";
 import type { DiscoveredCluster } from "../../../shared/wire/generated/muster/controller/v1/DiscoveredCluster.ts";
 import type { DiscoverResponse } from "../../../shared/wire/generated/muster/controller/v1/DiscoverResponse.ts";
 import type { Supply } from "../../../shared/wire/generated/muster/controller/v1/Supply.ts";
-import { type FileExtras, writeClusterFile } from "../../cluster/discovery/cluster-file.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { EXIT } from "../context/exit-codes.ts";
 
@@ -16,34 +15,6 @@ export interface Destination {
   /** Empty for all. */
   readonly product: string;
   readonly folder: string | undefined;
-}
-
-/** A controller of an earlier release answers with hosts alone. */
-export function addFile(
-  found: DiscoverResponse,
-  {
-    cluster: name,
-    product,
-    options,
-  }: { readonly cluster: string; readonly product: string; readonly options: FileExtras["options"] },
-): DiscoverResponse {
-  if (found.clusters.length > 0 || found.hosts.every(({ roles }) => roles.length === 0)) return found;
-  const nodes = found.hosts.map((host) => ({
-    ...host,
-    member: host.member || null,
-    id: null,
-    port: null,
-    options: {},
-    asks: [],
-    units: [],
-  }));
-  const cluster = { name, product, nodes, needs: [], problems: [], notes: [], isManaged: false };
-  const { text, problems } = writeClusterFile(cluster, { options, others: [] }, null);
-  const hosts = nodes.flatMap(({ host, roles }) => (roles.length > 0 ? [host] : []));
-  return {
-    ...found,
-    clusters: [{ name, product, hosts, needs: [], notes: [], managed: false, file: text, problems: [...problems] }],
-  };
 }
 
 export function showDiscovery(

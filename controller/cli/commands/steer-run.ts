@@ -1,5 +1,4 @@
 /** The commands with which a person steers a run or an order: pause, resume, retry, skip and abort. */
-import { Option } from "commander";
 import type { OperatorRequest } from "../client/operator-request.ts";
 import type { CliContext, MusterCommand } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";

@@ -3,13 +3,14 @@
 export const SHARED_RULES: Readonly<Record<string, string>> = {
   "agent-duplicate": "Two agents report under the name of one host.",
   "ahead-of-order": "A node would start or stop before one that the vendor puts first.",
-  "agent-outdated": "An agent is over one minor version older than the controller, and lacks newer safeguards.",
+  "agent-outdated":
+    "An agent is over one minor version older than the controller, which does not use it until it is upgraded.",
   "agent-silent": "The agent of a host does not answer, so nothing is known about its nodes.",
   "agent-unreachable": "An agent reports, but the controller cannot call it.",
   blocked: "Something on the host keeps a node from its target state, and no command of Muster would help.",
   "boot-unsafe": "After a power-off, an enabled unit would start its node at boot, in no order.",
   "cannot-finish": "The run would wait for something that cannot happen without nodes that stay down.",
-  "cannot-patch": "A host's `agent.yaml` lacks a safe command to patch or reboot, or its agent is too old.",
+  "cannot-patch": "A host's `agent.yaml` lacks a safe command to patch or reboot.",
   "cannot-power-off": "A host's `agent.yaml` lacks a safe `power.powerOff`.",
   "cannot-power-on": "A host is silent, and has no working power device.",
   "cannot-roll": "The product cannot take these nodes down without an outage.",

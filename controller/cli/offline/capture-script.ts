@@ -187,7 +187,7 @@ const quote = (word: string) => (/^[A-Za-z0-9/][\w.:/=@%+-]*$/.test(word) ? word
 
 // Formats a capture as the YAML document that `muster plan --capture` reads. Pure.
 
-/** A probe without an output is recorded among its agent's failures. An older controller sends none. */
+/** A probe without an output is recorded among its agent's failures. */
 export function toCapture(cluster: string, nodes: readonly CapturedNode[]): Capture {
   const taken = new Date(nodes[0]?.takenMs ?? 0).toISOString();
   const outputs = nodes.map(({ node, probes }) => [

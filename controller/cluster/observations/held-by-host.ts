@@ -1,5 +1,6 @@
 /** Which definitions each host holds, as its agent said last. Pure. */
 import { definitionName } from "../../../shared/products/held-definitions.ts";
+import { isOutdated } from "../../../shared/version.ts";
 import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import type { ObservationStore } from "./observation-store.ts";
 
@@ -8,7 +9,10 @@ export function holdsDefinition({ digests, earlier }: AgentBeat, product: string
   return digests[product] === digest || earlier.includes(definitionName(product, digest));
 }
 
-/** The hosts that certainly lack it. One that was never heard may have it: the roll call of a plan will tell. */
+/**
+ * The hosts that certainly lack it. One that was never heard may have it: the roll call of a plan will tell. An outdated agent is not used,
+ * so it does not keep its cluster on an old definition.
+ */
 export function hostsWithout(
   { agents }: Pick<ObservationStore, "agents">,
   hosts: Iterable<string>,
@@ -17,6 +21,6 @@ export function hostsWithout(
 ): string[] {
   return [...new Set(hosts)].filter((host) => {
     const heartbeat = agents.get(host)?.heartbeat;
-    return heartbeat !== undefined && !holdsDefinition(heartbeat, product, digest);
+    return heartbeat !== undefined && !isOutdated(heartbeat.version) && !holdsDefinition(heartbeat, product, digest);
   });
 }

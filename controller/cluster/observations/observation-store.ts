@@ -4,9 +4,9 @@
  * What was not observed must never become a value.
  */
 import { LIMITS } from "../../../shared/limits.ts";
-import { inferPendingCode } from "../../../shared/state/intrusive-probe.ts";
 import type { Observation } from "../../../shared/state/observation.ts";
 import { sameValue } from "../../../shared/state/same-value.ts";
+import { isOutdated } from "../../../shared/version.ts";
 import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import { ROLL_CALL_PROBE } from "./node-evaluation.ts";
 import {
@@ -191,6 +191,8 @@ export function freshObservations(
     const received = observations.observations.get(observationKey(cluster, node, probe));
     if (!received || received.retained) return stale(describeNoResult(node));
     const { observation } = received;
+    const outdated = describeOutdatedAgent(observations, observation.host);
+    if (outdated) return stale(outdated);
     const ageMs = demand.now - received.receivedAt;
     const other = otherDefinition(observation, demand.digest);
     if (other) return other;
@@ -217,6 +219,12 @@ function checkObserver(
     return stale(describeSilence(host));
   const hasRebooted = !agent.retained && agent.receivedAt > received.receivedAt && agent.heartbeat.boot !== boot;
   return hasRebooted ? stale(`${host} has rebooted since its last result`) : null;
+}
+
+/** Null unless the host's agent is too old for this controller, which then uses none of its results and sends it no command. */
+export function describeOutdatedAgent({ agents }: Pick<ObservationStore, "agents">, host: string): string | null {
+  const version = agents.get(host)?.heartbeat.version ?? "";
+  return isOutdated(version) ? `the agent on ${host} is Muster ${version}, and must be upgraded` : null;
 }
 
 /** Milliseconds since the last sign of life of this agent. */
@@ -246,6 +254,8 @@ export function latestObservations(
     if (!received) return { seen: false, why: "not-looked", reason: `${node} was never checked (${probe})` };
     const ageMs = now - received.receivedAt;
     const agent = observations.agents.get(received.observation.host);
+    const outdated = describeOutdatedAgent(observations, received.observation.host);
+    if (outdated) return stale(outdated);
     if (received.observation.token < floor) return stale(describeNoNewResult(node));
     if (received.retained) return stale(`${node} was not checked since this controller started`);
     if (agent && isNameShared(agent, now)) return stale(`two agents report as ${received.observation.host}`);
@@ -266,7 +276,7 @@ export function readingOf(observation: Observation, ageMs: number): Reading {
   const { yields } = observation;
   if (yields.result === "unknown") {
     const why = yields.notAsked ? "not-asked" : yields.cannotAsk ? "cannot-ask" : "unknown";
-    const code = yields.code ?? inferPendingCode(yields.reason);
+    const { code } = yields;
     return { seen: false, why, reason: yields.reason, ...(code && { code }) };
   }
   const reading = {

@@ -1,7 +1,4 @@
-/**
- * Asks all agents to announce themselves, and knows how long answers may still come. An agent too old to know the
- * request shows up at its next heartbeat.
- */
+/** Asks all agents to announce themselves, and knows how long answers may still come. */
 import type { Bus } from "../../../shared/bus/bus.ts";
 import { type Clock, trySleep } from "../../../shared/clock.ts";
 import { ANNOUNCE_SPREAD_MS, PRESENCE_REQUEST } from "../../../shared/subjects.ts";

@@ -19,7 +19,7 @@ export async function planTasks(
 ): Promise<Plan> {
   if (!hasTasks(request.options)) return plan;
   const wanted = listWantedTasks(request);
-  // The record keeps the digest of each undo. Agents of version 0.4 answer for only four actions in one call.
+  // The record keeps the digest of each undo. An agent answers for only four actions in one call.
   const undos = wanted.map(({ name }) => formatTaskAction({ name, isUndo: true }));
   const calls = request.options.undo ? [undos] : [wanted.map(formatTaskAction), undos];
   const { cluster, options } = request;
@@ -41,7 +41,7 @@ export async function planTasks(
     request,
     plan,
     (host, action) =>
-      answers.get(host)?.find((one) => one.action === action) ?? { problem: "its agent must be upgraded" },
+      answers.get(host)?.find((one) => one.action === action) ?? { problem: "its agent did not describe it" },
     (phase) => nameWorks(plan, [phase]).map(readHistory(earlier))[0] ?? null,
   );
 }

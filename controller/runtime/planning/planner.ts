@@ -18,7 +18,7 @@ import { noObservations, type ObservationReader } from "../../cluster/observatio
 import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
 import { versionGaps } from "../../cluster/observations/version-gap.ts";
 import { foldUnknowns } from "../../cluster/plan/checks/fold-unknowns.ts";
-import { applyOverrides, warnOfUnusedOverrides } from "../../cluster/plan/checks/overrides.ts";
+import { warnOfUnusedOverrides } from "../../cluster/plan/checks/overrides.ts";
 import { plan as createPlan } from "../../cluster/plan/create-plan.ts";
 import type { Facts, Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
@@ -173,24 +173,23 @@ export class Planner {
     const used = known.cluster.nodes.flatMap((node) => (plan.without.includes(node.name) ? [] : node.host));
     const invalid = refuseInvalidDefinition(product, this.#dependencies.definitions, observations, used);
     const faults = isForPerson ? listAgentFaults(observations, used, beganMs) : [];
+    const outdated = refuseOutdatedAgents(observations, used, options);
     // Its own refusals and warnings rest on what these agents could not be asked.
+    if (outdated.length > 0) return { ...plan, warnings: [], notes: [], refused: outdated };
     if (faults.length > 0 && plan.refused.length > 0) return { ...plan, warnings: [], notes: [], refused: faults };
     const observing = refuseObservingHosts(observations, known.cluster, plan, options);
-    const outdated = applyOverrides(refuseOutdatedAgents(observations, hosts, VERSION, options), options.overrides);
-    const overridden = [...plan.overridden, ...outdated.overridden];
     // The overrides of a job may be meant for another of its clusters or steps.
     const isAlone = isForPerson && handled.size === 0 && !options.ofHost && !options.ofRestart && !options.resumes;
     return {
       ...plan,
-      overridden,
       // It would say that these hosts may run the commands.
       ...(observing.length > 0 && { rollCall: [] }),
       // Other refusals would come from a definition that the user has replaced.
-      refused: invalid.length > 0 ? invalid : [...observing, ...outdated.refused, ...plan.refused],
+      refused: invalid.length > 0 ? invalid : [...observing, ...plan.refused],
       warnings: [
         ...warnOfNearAgents(hosts, observations.agents),
         ...plan.warnings,
-        ...(isAlone && plan.refused.length === 0 ? warnOfUnusedOverrides({ ...plan, overridden }) : []),
+        ...(isAlone && plan.refused.length === 0 ? warnOfUnusedOverrides(plan) : []),
         ...warnings.map((warning) => `${file}: ${warning}`),
       ],
       notes: [...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes],

@@ -112,7 +112,9 @@ export class Peers {
       const error = fromServiceError(thrown, "controller-away");
       this.#errors.set(
         name,
-        isUnknownMethod(error) ? "runs an older Muster" : `no answer at ${address} (${error.message})`,
+        isUnknownMethod(error)
+          ? "runs an older Muster: upgrade its packages, one minor version at a time"
+          : `no answer at ${address} (${error.message})`,
       );
       return null;
     }

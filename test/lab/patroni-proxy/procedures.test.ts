@@ -167,7 +167,7 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
     expect(said).toContain(`finds an error in ${SETTINGS}`);
   });
 
-  test("a roll fails no write while the proxies' host has the agent of d380e60", LIMIT, async () => {
+  test("a roll fails no write while the proxies' host has the agent of 6867ddc", LIMIT, async () => {
     const installAgent = async (packages: Packages) => {
       await hosts.run(PROXY, ["sh", "-ec", "systemctl stop muster-agent; rm -r /var/lib/muster/agent/definitions"]);
       await installPart(hosts, PROXY, "agent", packages);
@@ -180,10 +180,10 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
     };
     const current = await packagesOf(REPOSITORY);
     onTestFinished(() => installAgent(current), LIMIT.timeout);
-    await installAgent(await buildRelease("d380e60"));
+    await installAgent(await buildRelease("6867ddc"));
     await changePgbouncer(await routeToLeader());
     await nameServers();
-    expect(await run(0, `roll ${cluster} --yes`)).toContain("Not checked: whether pool");
+    await run(0, `roll ${cluster} --yes`);
     await run(0, `log ${cluster}`);
     await expectNoFailedWrite(hosts);
   });

@@ -1,7 +1,7 @@
 /** A cluster under the packages of a release, built by that release's own code. Needs the git history. */
 import { expect, onTestFinished, test } from "vitest";
+import { listReleasedDigests } from "../../../shared/products/released-definitions.ts";
 import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
-import { RELEASED, RELEASED_WITH_SCRIPTS } from "../../support/released-definitions.ts";
 import { type Hosts, REPOSITORY } from "../hosts.ts";
 import { installMuster, installPart } from "../install-muster.ts";
 import type { Packages } from "../muster-packages.ts";
@@ -14,7 +14,6 @@ import { expectExit } from "./proxied.ts";
 import { muster, restore, sharedCluster } from "./shared-cluster.ts";
 import { closeStartGate } from "./start-gate.ts";
 
-const DIGESTS = { "9ecb3e5": RELEASED, d380e60: RELEASED_WITH_SCRIPTS };
 const WITHIN_MS = 10 * 60_000;
 const SOON = { timeout: 2 * 60_000, interval: 2_000 };
 const STOP = "systemctl stop muster-agent muster-controller muster-nats || true";
@@ -63,7 +62,7 @@ export async function installRelease(hosts: Hosts, database: Database, commit: s
   return cluster;
 }
 
-export function testOlderAgents(of: DatabaseOf, commit: keyof typeof DIGESTS): void {
+export function testOlderAgents(of: DatabaseOf, commit: string): void {
   const database = of(readVariant());
   const { nodes, product, unit } = database;
   const hosts = sharedCluster(database);
@@ -82,7 +81,7 @@ export function testOlderAgents(of: DatabaseOf, commit: keyof typeof DIGESTS): v
     const earlier = await listCommands(hosts, nodes);
     const older = {
       reason: "definition-differs",
-      message: expect.stringContaining(`runs use ${product}@${DIGESTS[commit][product]}`),
+      message: expect.stringContaining(`runs use ${product}@${listReleasedDigests(product)[0]}`),
     };
     const readStatus = async (): Promise<object> => {
       const { stdout } = await muster(hosts, `status ${cluster} -o json`);

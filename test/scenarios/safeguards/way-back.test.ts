@@ -94,13 +94,34 @@ test("a stop that a patch repeats is no stop with a deadline", async () => {
   expect(await refuseStop("skip")).not.toContain("two-leaders");
 });
 
-test("an outdated agent refuses every job without a deadline", async () => {
+async function openSiteWithAgent(version: string) {
   const site = await openSite();
   const host = site.stage.hosts.get("b");
-  if (host) host.agentVersion = "0.1.0";
+  if (host) host.agentVersion = version;
   await site.pass(40_000);
-  expect(await site.exits(3, "restart db --yes")).toMatch(/agent-outdated +the agent on b is Muster 0\.1\.0/);
-  await site.exits(0, "plan restart db --override agent-outdated");
-  await site.carryOut("stop db --within 10m");
+  return site;
+}
+
+test("an agent older than 0.6 refuses a job, its node is unknown, and the status names its upgrade", async () => {
+  const site = await openSiteWithAgent("0.5.0+77c8675");
+  const refusal = await site.exits(3, "restart db --yes");
+  expect(refusal).toMatch(/agent-outdated +the agent on b is Muster 0\.5\.0/);
+  expect(refusal).toContain("muster docs install");
+  expect(refusal).not.toContain("--override");
+  const status = (await site.exits(1, "status db --check")).replaceAll(/\s+/g, " ");
+  expect(status).toMatch(/ b member UNKNOWN /);
+  expect(status).toContain("upgrade Muster's packages there, one minor version at a time");
+});
+
+test("a stop with a deadline can leave out the node of an outdated agent", async () => {
+  const site = await openSiteWithAgent("0.5.0+77c8675");
+  expect(await site.exits(3, "stop db --within 10m --yes")).toContain("--without b");
+  await site.carryOut("stop db --within 10m --without b");
+  expect(site.listRunning()).toEqual(["b"]);
+});
+
+test("an agent of 0.6.0 takes part in a job", async () => {
+  const site = await openSiteWithAgent("0.6.0+6867ddc");
+  await site.carryOut("stop db");
   expect(site.listRunning()).toEqual([]);
 });

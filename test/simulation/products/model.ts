@@ -175,7 +175,9 @@ export function answerRollCall(
 /** The value of an `errors` probe. The simulated agent adds the command. */
 export function describeErrors(...picked: Parameters<typeof pickErrors>): Omit<ErrorsValue, "command"> {
   const errors = pickErrors(...picked);
-  return { ...errors, text: errors.excerpts.flatMap(({ lines }) => lines).join("\n"), unread: [] };
+  const text = errors.excerpts.flatMap(({ lines }) => lines).join("\n");
+  const counted = errors.first === "" ? [] : [{ text: errors.first, count: 1 }];
+  return { ...errors, text, unread: [], counted, recent: [] };
 }
 
 /** The key under which a result carries the output that it was parsed from, for captures. */

@@ -33,7 +33,7 @@ function soFar(run: Run, sinceMs: number): string {
   return run.leftMs < 0 || run.state !== "running" ? spent : `${spent} · ~${about(run.leftMs - sinceMs)} left`;
 }
 
-/** A headline and its rows. The verdict of an older controller, or of an older run, is all headline. */
+/** A headline and its rows. The verdict of an older run is all headline. */
 export function renderVerdict(run: Run, style: TextStyle): string[] {
   const [headline = { text: run.verdict || `The run ended: ${run.state}.` }, ...rows] = run.verdictRows ?? [];
   return [

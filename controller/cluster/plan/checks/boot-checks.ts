@@ -43,7 +43,7 @@ function readFindings(reading: Reading): readonly BootFinding[] {
   const unchecked = (says: string) => BOOT_CHECKS.map((check) => ({ check, known: false, says }));
   if (!reading.seen) return reading.why === "not-asked" ? [] : unchecked(reading.reason);
   const boot = (reading.value as BootNeeds | null)?.boot;
-  if (!Array.isArray(boot)) return unchecked("its agent is of an earlier version");
+  if (!Array.isArray(boot)) return unchecked("its agent's result is malformed");
   return boot.filter((finding) => isBootCheck(finding?.check));
 }
 

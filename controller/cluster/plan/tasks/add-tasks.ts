@@ -82,7 +82,7 @@ export function addTasks(
     "--undo names the last run that ran a task with an undo",
   );
   const ofHolds = describeHolds(request, tasks.filter(isDue), ask);
-  // The heartbeats of older agents do not tell their commands.
+  // The plan has judged the undos by heartbeats, which may be missing or late.
   const isJudged =
     plan.refused.some(({ rule }) => rule === UNDO_CHANGED) ||
     overridesOf(plan).some(({ rule, wasNeeded }) => wasNeeded && rule === UNDO_CHANGED);

@@ -61,7 +61,7 @@ const formatTimes = (count: number): string => (count > 1 ? ` ${count} times` : 
 /** The most telling recent error of each source. Those that log the same are quoted once. */
 export function quoteSources(run: Run, input: DecisionInput, node: string): Excerpt[] {
   const found = listSources(run, input, node).flatMap((source) => {
-    const [error] = readLogs(run, input, source).flatMap(({ recent = [] }) => recent);
+    const [error] = readLogs(run, input, source).flatMap(({ recent }) => recent);
     return error ? { source, ...error } : [];
   });
   return [...Map.groupBy(found, ({ text }) => text.replaceAll(/\d+/g, "0")).values()]
@@ -73,7 +73,7 @@ export function quoteSources(run: Run, input: DecisionInput, node: string): Exce
 export function quoteErrors(run: Run, input: DecisionInput, node: string): string[] {
   const own = readLogs(run, input, node)
     .filter(({ command }) => command?.startsWith(`${run.id}/`) ?? true)
-    .flatMap(({ counted, first }) => counted ?? (first === "" ? [] : { text: first, count: 1 }));
+    .flatMap(({ counted }) => counted);
   return [
     ...own.slice(0, MOST_OF_NODE).map(({ text, count }) => `${node} logged${formatTimes(count)}: ${text}`),
     ...quoteSources(run, input, node).map((one) => `${one.node} logged ${one.source}: ${one.lines.join(" ")}`),

@@ -314,19 +314,12 @@ describe("calling a controller", () => {
     expect(ran.stdout).toMatch(/^Collecting: 0 so far\./);
   });
 
-  it("an incomplete discovery ends 1, names the missing host, and writes no file that looks complete", async () => {
-    const seen = { host: "n1", roles: ["member"] };
-    const missing = { host: "n2", says: ["its agent is silent"], unknown: ["its agent is silent"] };
-    const other = { host: "n3", says: ["nothing of etcd was seen"] };
-    const answers = [{ hosts: [seen, missing, other] }, { hosts: [seen, other] }];
-    const fleet = await controller({ discover: () => answers.shift() ?? {} });
-    const partial = await muster(["discover", "etcd", "--controller", fleet.address]);
-    expect(partial.exit).toBe(1);
-    expect(partial.stderr).toContain("n2: its agent is silent");
-    expect(partial.stdout).toMatch(/^# INCOMPLETE: .*n2/m);
-    const whole = await muster(["discover", "etcd", "--controller", fleet.address]);
-    expect(whole).toMatchObject({ exit: 0, stderr: "" });
-    expect(whole.stdout).not.toContain("INCOMPLETE");
+  it("doctor reports a controller of 0.5, and names its upgrade", async () => {
+    const fleet = await controller({ diagnose: () => ({ version: "0.5.0+77c8675" }) });
+    const ran = await muster(["doctor", "-o", "json", "--controller", fleet.address]);
+    expect(JSON.parse(ran.stdout).findings).toContainEqual(
+      expect.objectContaining({ code: "controller-too-old", remedy: expect.stringContaining("one minor version") }),
+    );
   });
 
   it("checks the status for monitoring: 1 where something needs a person", async () => {

@@ -88,11 +88,11 @@ describe("stop of several clusters", () => {
     });
   });
 
-  it("starts nothing if an older controller has ignored --power-off", async () => {
-    const fleet = await controller(showing(done));
+  it("asks nothing of an outdated controller, and names its upgrade", async () => {
+    const fleet = await controller({ ...showing(done), isOutdated: true });
     const ran = await muster(["stop", "bi", "--power-off", "--yes", "--controller", fleet.address]);
-    expect(ran.exit).toBe(2);
-    expect(fleet.asked).toMatchObject([["PlanOrder", { clusters: ["bi"], options: { powerOff: true } }]]);
+    expect(ran).toMatchObject({ exit: 3, stderr: expect.stringMatching(/older than Muster 0\.6\s+Upgrade Muster's/) });
+    expect(fleet.asked).toEqual([]);
   });
 
   const stop = (fleet: FakeFleet) => muster(["stop", "bi", "wh", "--yes", "--controller", fleet.address]);

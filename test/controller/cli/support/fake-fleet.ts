@@ -30,6 +30,10 @@ import type { StoredEventInput } from "../../../../shared/wire/generated/muster/
 import { temporarySocket } from "../../../support/temporary-socket.ts";
 
 export interface Script {
+  /** It lacks a call that every supported controller has. */
+  readonly isOutdated?: boolean;
+  readonly diagnose?: () => { version: string };
+  readonly preview?: (request: { readonly text: string }) => { allNeeds: string[] };
   readonly plan?: (request: PlanRequest) => PlanInput;
   readonly start?: (request: StartRunRequest) => StartRunResponseInput;
   readonly watch?: (request: RunRequest, signal: AbortSignal) => AsyncIterable<RunInput>;
@@ -83,8 +87,10 @@ export async function fakeFleet(script: Script, address = temporarySocket()): Pr
     }, quiet),
     GetStatus: note("GetStatus", script.status ?? nothing),
     Apply: note("Apply", script.apply ?? nothing),
-    // As a controller of an earlier release answers.
-    PreviewApply: (_, answer) => answer({ code: status.UNIMPLEMENTED }),
+    PreviewApply: unary(script.preview ?? nothing, quiet),
+    // Every session begins with this call.
+    GetUndo: script.isOutdated ? (_, answer) => answer({ code: status.UNIMPLEMENTED }) : unary(() => ({}), quiet),
+    Diagnose: note("Diagnose", script.diagnose ?? nothing),
     ListHosts: note("ListHosts", script.hosts ?? nothing),
     GetLog: note("GetLog", script.log ?? nothing),
     ExportJournal: streaming((request) => {

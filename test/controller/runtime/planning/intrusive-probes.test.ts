@@ -50,9 +50,9 @@ async function planWith(verb: string, otherIsUp: boolean, takesMs: number) {
       };
     if (probe === "pid") return { result: "seen", value: { exists: node === "other" && otherIsUp } };
     if (node === "other") return { result: "unknown", reason: "not asked", notAsked: true };
-    if (startedMs === null) return { result: "unknown", reason: "not run yet: .", notAsked: true };
+    if (startedMs === null) return { result: "unknown", reason: "not run yet: .", code: "not-run-yet", notAsked: true };
     return time < startedMs + takesMs
-      ? { result: "unknown", reason: "still running: ." }
+      ? { result: "unknown", reason: "still running: .", code: "still-running" }
       : { result: "seen", value: {} };
   };
   const request: ProbeScheduler["request"] = (_cluster, _definition, wanted, _beat, mode) => {

@@ -47,7 +47,7 @@ test("a volume that nothing mounts refuses only where Muster may reboot its host
   expect(judgeStop("stop", { powerOff: true, checks: "skip" })).toEqual([]);
 });
 
-test("a doubt and an older agent are reported as not checked", () => {
+test("a doubt and a malformed result are reported as not checked", () => {
   for (const value of [{ boot: [{ ...UNMOUNTED, known: false }] }, { ok: true }])
     expect(judgeStop("patch", {}, value)).toEqual([expect.stringMatching(/^Not checked: mounted-at-boot.* on bi-02/)]);
 });

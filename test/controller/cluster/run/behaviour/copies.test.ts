@@ -124,7 +124,11 @@ test("a start waits for an intrusive probe and says so, and pauses only after th
   const { controldata } = probes;
   Object.assign(probes, { controldata: { ...controldata, intrusive: "replays its log", within: 300_000 } });
   onTestFinished(() => void Object.assign(probes, { controldata }));
-  const putBack = swapDisk(scene, () => ({ result: "unknown", reason: "still running: it replays its log" }));
+  const putBack = swapDisk(scene, () => ({
+    result: "unknown",
+    reason: "still running: it replays its log",
+    code: "still-running",
+  }));
   expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "probe-running", node: "e1" });
   await fleet.ask({ do: "resume", who, accept: [] });
   await fleet.until(() => /^Waiting for e1.*replays its log/.test(fleet.sentence), "it says why it waits");
