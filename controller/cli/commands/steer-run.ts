@@ -1,5 +1,4 @@
 /** The commands with which a person steers a run or an order: pause, resume, retry, skip and abort. */
-import { Option } from "commander";
 import type { OperatorRequest } from "../client/operator-request.ts";
 import type { CliContext, MusterCommand } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";
@@ -33,7 +32,6 @@ export function addResume(program: MusterCommand): void {
     )
     .argument("<run>", "CLUSTER.42, order.7, or the cluster for its latest work")
     .option("--override <rule>", "continue although this rule paused or refuses it; repeatable", listed)
-    .addOption(new Option("--accept <rule>", "the same as --override").argParser(listed).hideHelp())
     .option("--dry-run", "of ended work: only show the plan");
   addStartFlags(command);
   command
