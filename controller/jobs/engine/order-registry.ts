@@ -8,7 +8,11 @@ import type { FleetIdentity } from "../../access/fleet-identity.ts";
 import { rightsOfActor } from "../../access/members.ts";
 import { decodeEvent } from "../../cluster/codec/stored-events.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
-import { latestObservations, type ObservationStore } from "../../cluster/observations/observation-store.ts";
+import {
+  describeOutdatedAgent,
+  latestObservations,
+  type ObservationStore,
+} from "../../cluster/observations/observation-store.ts";
 import { readStateForStop } from "../../cluster/plan/node-states.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import type { OfOrder } from "../../cluster/run/model/run-events.ts";
@@ -166,7 +170,9 @@ export class OrderRegistry implements OpenWork {
         return findChangeSinceTry(record, (host) => observations.agents.get(host)?.heartbeat.boot);
       },
       findBoot: (host) => observations.agents.get(host)?.heartbeat.boot,
-      findPresence: (host) => agentPresence(observations, host, clock.now()).is,
+      // An outdated agent gets no command, so a job must treat its host like a silent one.
+      findPresence: (host) =>
+        describeOutdatedAgent(observations, host) ? "silent" : agentPresence(observations, host, clock.now()).is,
     };
   }
 

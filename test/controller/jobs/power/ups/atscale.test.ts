@@ -100,3 +100,20 @@ test("if a person aborts the start that waits for that node, nothing is stopped 
   await site.pass(400_000);
   expect(site.commands()).toEqual(before);
 });
+
+test("the UPS sends nothing to an outdated agent, and stops the other nodes", async () => {
+  let upsd!: SimUpsd;
+  const site = await openHistorySite({
+    product: "atscale",
+    prepare(stage) {
+      upsd = new SimUpsd(stage.controllers, { onlineFor: "5s" });
+    },
+  });
+  await site.exits(0, "ups arm --reason test");
+  const host = site.stage.hosts.get("q1");
+  if (host) host.agentVersion = "0.5.0";
+  await site.pass(40_000);
+  upsd.status = "OB LB";
+  await site.pass(600_000);
+  expect(site.listRunning()).toEqual(["q1"]);
+});
