@@ -109,6 +109,21 @@ function findBaselineNodes(cluster: Cluster, { up }: NeighbourBaseline): Cluster
   return [...new Set(found)];
 }
 
+/** What the cluster lacks for the sole reason that nodes are stopped which are not expected to run, such as its only aggregator. */
+function foreseeLack(
+  neighbour: Neighbour,
+  states: readonly PlannedNode[],
+  expected: readonly ClusterNode[],
+): string | undefined {
+  const names = new Set(expected.map(({ name }) => name));
+  const unseen = takeSnapshot(neighbour, () => ({ seen: false, why: "not-looked", reason: "" }));
+  const serving = readServing(
+    unseen,
+    states.map((one) => (one.isNow === "stopped" && !names.has(one.node) ? one : { ...one, isNow: "unknown" })),
+  );
+  return serving.is === "no" ? serving.because : undefined;
+}
+
 export function findLosses(neighbour: Neighbour, before: NeighbourBaseline, sight: NeighbourSight): NeighbourFindings {
   const { cluster, definition, open } = neighbour;
   const expected = omitMeantDown(neighbour, findBaselineNodes(cluster, before), before.atMs);
@@ -128,7 +143,7 @@ export function findLosses(neighbour: Neighbour, before: NeighbourBaseline, sigh
     return [{ cluster: cluster.name, node, host, is, evidence: truncateEvidence([evidence]) }];
   });
   const serving = before.serves && !isBusy && expected.length > 0 ? readServing(snapshot, states) : null;
-  if (serving?.is === "no")
+  if (serving?.is === "no" && serving.because !== foreseeLack(neighbour, states, expected))
     losses.push({ cluster: cluster.name, node: null, host: null, is: "not-serving", evidence: serving.because });
   const lost = new Set(losses.map(({ node }) => node));
   const stopped = new Set(losses.flatMap(({ node, is }) => (is === "stopped" ? node : [])));

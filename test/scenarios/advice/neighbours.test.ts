@@ -55,6 +55,16 @@ test("a patch that waits for another job of its neighbour points to that job", a
   expect(readAdvice((await site.muster("why bi")).out)).toBe("resume keys");
 });
 
+test("the drain of SingleStore's master is no unforeseen loss for the other cluster on its host", async () => {
+  const site = await openSiteWith(singlestore, ["c1", "l2", "m1"]);
+  site.main.runOnHost = async () => 0;
+  await site.carryOut(`patch ${singlestore.measured.cluster} keys --hosts l2,m1 --reboot never`);
+  expect(site.office().orders.find("order.1")?.life).toMatchObject({
+    how: "done",
+    verdict: expect.not.stringContaining("UNPLANNED"),
+  });
+});
+
 test("a cluster that serves with a broken leaf is enough for the start of one that needs it", async () => {
   const site = await openSiteWith(singlestore, ["c1", "l2", "m1"]);
   const name = singlestore.measured.cluster;
