@@ -14,11 +14,11 @@ import { refuseCanary } from "../../cluster/plan/tasks/add-tasks.ts";
 import { narrowToUndo } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import { dependentsOf, needsOf, needsRefusals, relateCluster } from "../../cluster/related/needs.ts";
 import { applyWindowRule, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
-import type { Order, RunStep } from "../../store/jobs/order.ts";
+import { findCommand, isPower, type Order, type RunStep } from "../../store/jobs/order.ts";
 import { addTaskJob } from "../../store/jobs/order-tasks.ts";
 import { findKind, getKind, omitPower, resolveScope } from "../../store/jobs/scope.ts";
 import { type ClusterNow, type FleetState, findJob, readState } from "./fleet-state.ts";
-import { isRunningOn, listAiling } from "./leave-out.ts";
+import { isRunningOn, listAiling, listSilent } from "./leave-out.ts";
 import { type Judge, type JudgedRequest, ONLY_WAITS } from "./next-step.ts";
 
 /** Throws MusterError if the request does not fit the fleet. */
@@ -32,8 +32,10 @@ export function judgeRequest(fleet: FleetState, request: JudgedRequest, wallMs: 
   if (unfit) return [unfit];
   return scope.clusters.flatMap((name) => {
     const now = fleet.readCluster(name);
+    if (!now) return [];
     // While its hosts are off, a start is planned only once they answer.
-    if (!now || (scope.options.powerOn && mayHaveHostsOff(now))) return [];
+    if (scope.options.powerOn && mayHaveHostsOff(now))
+      return request.isAdvice ? refuseFailedPowerOn(fleet, now, scope.options) : [];
     const preview = kind?.previewRun?.(fleet, now, scope) ?? { verb: scope.verb, options: omitPower(scope.options) };
     const { verb, options, handled = scope.clusters, refusedFirst = [], refusedLater = [] } = preview;
     const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, handled), options.overrides);
@@ -44,6 +46,21 @@ export function judgeRequest(fleet: FleetState, request: JudgedRequest, wallMs: 
 
 const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>
   hostsOff.length > 0 || nodes.some(({ isNow, host }) => isNow === "unknown" && !isHeard(host));
+
+/** The cluster's last order has waited in vain for the boot of a host, so another power-on would only pause there again. */
+function refuseFailedPowerOn(fleet: FleetState, now: ClusterNow, { without }: PlanOptions): ReturnType<Judge> {
+  const { name } = now.cluster;
+  const last = fleet.orders.find(({ clusters }) => clusters.includes(name));
+  if (last?.life.is !== "ended") return [];
+  const { atMs } = last.life;
+  const silent = listSilent(now).flatMap(({ node, host }) => (without.includes(node) ? [] : host));
+  return last.steps.filter(isPower).flatMap((step) => {
+    const command = step.verb === "power-on" && silent.includes(step.host) ? findCommand(step) : null;
+    if (command?.life.is !== "running" || atMs < command.startedAtMs + command.withinMs) return [];
+    const message = `the agent on ${step.host} has not answered since ${last.id} tried to power it on`;
+    return { rule: "agent-silent", message, passesWhen: "its agent answers", override: null, cluster: name };
+  });
+}
 
 /** What the next run of a paused order would be refused for. The order itself deals with windows. */
 export function judgeStep(fleet: FleetState, order: Order, step: RunStep, wallMs: number): Refusal[] {

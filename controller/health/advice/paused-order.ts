@@ -1,6 +1,7 @@
 /** What stands in the way of a paused order, so that resuming it would only lead to the next pause. Pure. */
 
 import { isLarge } from "../../../shared/cluster/cluster.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { bringsBack, isVerbAmong, takesClusters, type Verb } from "../../../shared/verbs.ts";
 import { rankChoices } from "../../cluster/plan/chooser.ts";
@@ -17,6 +18,7 @@ import { isWantedDown, listMissing } from "./bring-back.ts";
 import { listNextSteps } from "./choose-next.ts";
 import { type ClusterNow, type FleetState, NO_OPTIONS } from "./fleet-state.ts";
 import { choosePassing } from "./judge-offers.ts";
+import { listSilent } from "./leave-out.ts";
 import type { Judge, NextStep } from "./next-step.ts";
 import { offerReturn, offerStart } from "./ways-on.ts";
 
@@ -46,16 +48,21 @@ export function rankOrderChoices(fleet: FleetState, order: Order, choices: Choic
   const mayNeedStep = !overtaken && life.rule !== "asked";
   const step = mayNeedStep ? findPrerequisite(fleet, order, small, judges.createJudge(fleet)) : undefined;
   const first = [...offerAnswer(fleet, order, order.steps[life.step ?? -1]), ...(step ? [offerPreparation(step)] : [])];
+  const silent = listAwaitedHosts(order, clusters, life);
+  const isStillSilent = silent.length > 0 && listAwaitedHosts(order, clusters, order.resumedFrom).length > 0;
+  const hasNotHelped = isStillSilent || isRefusedAgain(order);
   const findObstacle = (): string | undefined =>
     overtaken ??
     explainRefusedStep(fleet, order, judges) ??
-    (isRefusedAgain(order) ? "resuming it has not helped" : undefined);
-  const candidates = [...first.map((way) => ({ way, findObstacle: () => undefined })), { way: usual, findObstacle }];
+    (isStillSilent ? `the agent on ${listNames(silent)} is still silent` : undefined) ??
+    (hasNotHelped ? "resuming it has not helped" : undefined);
+  const last = silent.length > 0 ? offerHostRepair(silent) : usual;
+  const candidates = [...first.map((way) => ({ way, findObstacle: () => undefined })), { way: last, findObstacle }];
   const follows = "no node is touched; the abort suggests what to run next, and the job can be resumed later";
   // The usual choice may only show something, and nothing is known about what follows a resume that has not helped.
   const isAssured = (chosen: Choice): boolean => {
-    if (chosen.asks === "abort") return !isRefusedAgain(order);
-    return chosen === usual ? chosen.asks !== undefined : !step?.risk;
+    if (chosen.asks === "abort") return !hasNotHelped;
+    return chosen === last ? chosen.asks !== undefined : !step?.risk;
   };
   return rankChoices(choices, candidates, (why) => end(why, follows), isAssured);
 }
@@ -74,6 +81,30 @@ const offerPreparation = ({ command, says, risk }: NextStep): Choice => ({
   command,
   follows: sanitize([says, risk, "Then resume the job"].filter(Boolean).join(". ")),
 });
+
+const offerHostRepair = (hosts: readonly string[]): Choice => ({
+  does: `first bring back the silent agent on ${listNames(hosts)}`,
+  command: "muster hosts",
+  follows: "then resume the job. If a host stays dead, end the job; the abort suggests what can run without it",
+});
+
+/** The silent hosts without which the step of this pause cannot go on. A host that was told to power off is meant to be silent. */
+function listAwaitedHosts(order: Order, clusters: readonly ClusterNow[], pause: Order["resumedFrom"]): string[] {
+  const step = order.steps[pause?.step ?? -1];
+  if (!pause || !step || isSettled(step) || [...PASSING_RULES, "still-on"].includes(pause.rule)) return [];
+  const listHosts = (concerned: readonly ClusterNow[]): string[] => {
+    const nodes = concerned.flatMap(listSilent).filter(({ node }) => !order.options.without.includes(node));
+    return [...new Set(nodes.map((node) => node.host))];
+  };
+  if (step.kind === "run")
+    return pause.rule === "agent-silent" ? listHosts(clusters.filter((now) => now.cluster.name === step.cluster)) : [];
+  if (clusters.some((now) => !now.isHeard(step.host))) return [step.host];
+  // In an outage, a command waits until every node of the cluster is seen stopped.
+  const stopped = clusters.filter(
+    ({ facts, nodes }) => facts.takenDown && nodes.some((node) => node.host === step.host),
+  );
+  return pause.rule === "not-stopped" ? listHosts(stopped) : [];
+}
 
 /** The same run could not begin, for the same reason as before the last resume. */
 function isRefusedAgain({ life, steps, resumedFrom }: Order): boolean {

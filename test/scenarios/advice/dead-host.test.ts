@@ -1,0 +1,82 @@
+/** A job pauses for a host that stays dead. The advice names that host, and leads on without it. */
+
+import { expect, test } from "vitest";
+import { completeAdvice, readAdvice } from "../../simulation/advised-person.ts";
+import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
+import { openSite } from "../unfinished/site.ts";
+
+type Site = Awaited<ReturnType<typeof openSite>>;
+
+function breakHost({ stage }: Site, name: string): void {
+  const host = stage.hosts.get(name);
+  if (!host) throw new Error(`there is no host ${name}`);
+  host.switchOff();
+  host.isBroken = true;
+}
+
+async function repairHost({ stage, pass }: Site, name: string): Promise<void> {
+  const host = stage.hosts.get(name);
+  if (!host) throw new Error(`there is no host ${name}`);
+  host.isBroken = false;
+  host.switchOn(1_000);
+  await pass(40_000);
+}
+
+async function readPause(site: Site, job: string): Promise<string> {
+  await site.settle();
+  await site.pass(100_000);
+  return (await site.muster(`why ${job}`)).out;
+}
+
+async function expectRepairThenAbort(site: Site, job: string, host: string): Promise<void> {
+  expect(await readPause(site, job)).toContain(`Choose\n  1 first bring back the silent agent on ${host} `);
+  await site.exits(0, `resume ${job}`);
+  expect(await readPause(site, job)).toContain(`Choose\n  1 end the job, because the agent on ${host} is still silent`);
+}
+
+/** The host dies once the stop of the outage has ended. */
+async function patchInOutage(hosts: string, dead: string): Promise<Site> {
+  const site = await openSite({ product: "atscale" });
+  await site.begin(`patch db --outage db --reboot always --hosts ${hosts}`);
+  await site.until(() => site.office().runs("db")[0]?.life.is === "ended");
+  breakHost(site, dead);
+  return site;
+}
+
+test.each([
+  ["the host to patch", "q2"],
+  ["another host of the outage", "e2"],
+])("if %s dies, the advice brings the cluster back without it", async (_, patched) => {
+  const site = await patchInOutage(patched, "q2");
+  await expectRepairThenAbort(site, "order.1", "q2");
+  await site.exits(0, "abort order.1");
+  await site.pass(130_000);
+  const advice = readAdvice((await site.muster("why db")).out) ?? "";
+  expect(advice).toContain("--without q2");
+  await site.exits(130, completeAdvice(advice)).then(site.settle);
+  expect(site.listRunning()).toEqual(expect.arrayContaining(["e1", "e2"]));
+});
+
+test("a host that does not come back from its reboot is named, and once it is back the job is resumed", async () => {
+  const site = await openSite();
+  await site.begin("patch db --reboot always --hosts b");
+  await site.until(() => site.stage.hosts.get("b")?.isOff === true || site.commands().includes("host reboot"));
+  breakHost(site, "b");
+  await expectRepairThenAbort(site, "order.1", "b");
+  await repairHost(site, "b");
+  expect(readAdvice((await site.muster("why order.1")).out)).toBe("resume order.1");
+});
+
+test("a power-on that has failed is advised again only once its host answers", async () => {
+  const site = await openSite({ prepare: (stage) => void new SimPowerDevices(stage, []) });
+  await site.carryOut("stop db");
+  breakHost(site, "a");
+  await site.pass(100_000);
+  await site.begin("start db --power-on");
+  await expectRepairThenAbort(site, "order.1", "a");
+  await site.exits(0, "abort order.1");
+  expect(await readPause(site, "order.1")).toMatch(/^Next +muster hosts$/m);
+  await site.exits(0, "resume db --dry-run");
+  await repairHost(site, "a");
+  expect(readAdvice((await site.muster("why order.1")).out)).toBe("resume db");
+});
