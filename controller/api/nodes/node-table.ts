@@ -11,10 +11,10 @@ import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
 import { latestObservations } from "../../cluster/observations/observation-store.ts";
-import { listRivalWriters } from "../../cluster/plan/checks/two-leaders.ts";
 import type { ClusterSnapshot } from "../../cluster/plan/node-states.ts";
 import { findLeader } from "../../health/availability.ts";
 import type { Starting } from "../../health/cluster-view.ts";
+import { timeRivals } from "../../runtime/planning/time-rivals.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { readBindings } from "../messages/bindings-message.ts";
 import { findStartingNodes } from "../messages/starting-nodes.ts";
@@ -164,8 +164,7 @@ class NodeTable {
       const states = cluster.entries.map(({ state }) => state);
       cluster.summarized = { states, at: moment.now };
       cluster.starting = findStartingNodes(moment.snapshot, states, observations, moment.now);
-      const hasRivals = listRivalWriters(moment.snapshot).length > 0;
-      cluster.rivalsSince = hasRivals ? (cluster.rivalsSince ?? moment.now) : undefined;
+      cluster.rivalsSince = timeRivals(known, moment.snapshot, moment.now);
       const leader = findLeader(moment.snapshot, readBindings(moment.snapshot));
       if (leader === cluster.leader) return;
       for (const entry of cluster.entries)

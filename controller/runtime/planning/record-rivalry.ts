@@ -1,18 +1,20 @@
 /** Writes to the journal which nodes have taken writes apart from each other, and what becomes of them. */
 
 import { isDeepStrictEqual } from "node:util";
+import { latestObservations } from "../../cluster/observations/observation-store.ts";
 import type { ClusterSnapshot } from "../../cluster/plan/node-states.ts";
 import type { RecordedNode, Sides } from "../../cluster/plan/unfinished/rivalry.ts";
 import { sightRivals } from "../../cluster/plan/unfinished/update-rivalry.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { factsLog } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
+import { timeRivals } from "./time-rivals.ts";
 
 /** By cluster: what is seen and not yet on record, and since when. A new controller, or a new file, begins to count again. */
 const pending = new WeakMap<KnownCluster, { readonly sides: Sides<RecordedNode>; readonly sinceMs: number }>();
 
 export async function recordRivalry(
-  { store, runs, clock }: BindingRecorderDependencies,
+  { store, runs, observations, clock }: BindingRecorderDependencies,
   known: KnownCluster,
   snapshot: ClusterSnapshot,
 ): Promise<void> {
@@ -20,6 +22,8 @@ export async function recordRivalry(
   const { rivalry } = store.state.facts.get(name) ?? {};
   const open = runs.openOf(name);
   const isStopping = open?.life.is === "running" && open.plan.phases.some(({ part }) => part === "stop");
+  const readObservation = latestObservations(observations, name, clock.now(), known.definition);
+  const rivalsSinceMs = timeRivals(known, { ...snapshot, readObservation }, clock.now());
   const seen = sightRivals(snapshot, rivalry, isStopping);
   if (!seen || isDeepStrictEqual(seen.sides, { rivals: rivalry?.rivals, kept: rivalry?.kept })) {
     pending.delete(known);
@@ -29,7 +33,9 @@ export async function recordRivalry(
   const earlier = pending.get(known);
   const sinceMs = earlier && isDeepStrictEqual(earlier.sides, sides) ? earlier.sinceMs : clock.now();
   pending.set(known, { sides, sinceMs });
-  if (!hasLasted(clock.now() - sinceMs)) return;
+  // The alarm does not count again when a side gains or loses a node.
+  const isNewAlarm = isLive && rivalry?.kept.length !== 0;
+  if (!hasLasted(clock.now() - (isNewAlarm ? (rivalsSinceMs ?? sinceMs) : sinceMs))) return;
   const type = isLive ? "rivals-seen" : "rivals-changed";
   await store.write(factsLog(name), { type, atMs: clock.wall(), ignorable: true, ...sides });
 }

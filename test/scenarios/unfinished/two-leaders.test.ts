@@ -3,7 +3,9 @@
 import { expect, test } from "vitest";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import type { AnyHosts } from "../../simulation/products/any-product.ts";
-import { openSite, type SiteSetup } from "./site.ts";
+import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
+import { modelFleet } from "../drain/virtual-cli.ts";
+import { attachSite, openSite, type SiteSetup } from "./site.ts";
 
 const CLOSE = "tasks db --accept two-leaders --reason saved";
 /** An alarm or a record needs a hand-over's moment, and two heartbeats. */
@@ -98,6 +100,22 @@ test("the overlap of a hand-over is not recorded", async () => {
     await site.pass(2_000);
     expect(site.office().facts("db").rivalry).toBeUndefined();
   }
+});
+
+test("what the alarm names is on record at the controller's next turn, although the status saw it first", async () => {
+  const text = writeCluster("db", "mysql", { a: ["member"], b: ["member"], c: ["member"] });
+  const site = await attachSite(modelFleet(loadBundled("mysql"), text), {});
+  const isAlarmed = async (): Promise<boolean> => {
+    await site.muster("ok-to-stop b");
+    return (await site.exits(0, "status db")).includes("TWO LEADERS");
+  };
+  await site.pass(5_100);
+  (site.stage.world as AnyHosts).splitOff("c");
+  expect(await isAlarmed()).toBe(false);
+  await site.pass(30_000);
+  expect(await isAlarmed()).toBe(true);
+  await site.pass(2_100);
+  expect(site.office().facts("db").rivalry?.rivals).toHaveLength(2);
 });
 
 test("the record outlasts a stop and a new controller, and the cluster starts without the rival", async () => {
