@@ -1,6 +1,6 @@
 /** Carries the tasks of an order from its plan to its runs, so that each runs the command that was approved. Pure. */
 
-import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { type Cluster, findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { listTaskNodes, narrowTask } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import type { LeftOutNode } from "../../cluster/run/model/run-tasks.ts";
@@ -27,7 +27,7 @@ export function addTaskJob(
     order: order.id,
     approved: tasks.map((task) => narrowTask(task, (node) => task.isOnce || !isLeftOut(node))),
     isLast,
-    nodes: [...new Set(perNode.flatMap(listTaskNodes))],
+    nodes: [...new Set(perNode.flatMap(listTaskNodes))].flatMap((node) => listPresentNames(own, declared, node)),
     skipped: skipped.map(({ name }) => name),
   };
   if (!options.nodes?.length)
@@ -40,6 +40,17 @@ export function addTaskJob(
     taskJob,
     nodes: options.nodes.filter((node) => !leftOut.some((one) => one.node === node && one.isDown)),
   };
+}
+
+/** The record of a task has followed its servers through renames since the plan, and the next run writes that record anew. */
+function listPresentNames(steps: readonly RunStep[], declared: Cluster, node: string): string[] {
+  if (findNode(declared, node)) return [node];
+  const { host = "", nodes = [] } = steps.find((step) => step.nodes?.includes(node)) ?? {};
+  const unplanned = host
+    .split(", ")
+    .flatMap((one) => listNodesOn(declared, one))
+    .flatMap(({ name }) => (nodes.includes(name) ? [] : name));
+  return unplanned.length > 0 ? unplanned : [node];
 }
 
 /** The nodes that a person has skipped at a task, in any run of the order. */

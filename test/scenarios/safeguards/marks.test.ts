@@ -175,3 +175,32 @@ test.for(["an aborted job", "a paused job", "an aborted job, and another run sin
     expect(listTaskNodes(site)).toBe("bcca");
   },
 );
+
+test.for(["before its first task", "between two hosts"])(
+  "a server that is renamed during a patch, %s, still lacks the task afterwards",
+  async (when) => {
+    const site = await openSite();
+    const isEarly = when.includes("before");
+    await site.begin("patch db --while-down change --reboot never");
+    await site.until(() => (isEarly ? site.office().openRuns(null) : site.tasks.begun).length > 0);
+    await applyNames(site, { a: "d", b: "b", c: "c" });
+    await site.settle();
+    await abort(site, "order.1");
+    expect(listTaskNodes(site)).toBe("bc");
+    expect(await site.exits(1, "status --check")).toContain("not run on d");
+    await site.carryOut("resume db");
+    expect(listTaskNodes(site)).toBe("bca");
+    await site.exits(0, "status --check");
+  },
+);
+
+test("a server that is renamed after its turn in a patch does not lack the task when it gets its name back", async () => {
+  const site = await openSite();
+  await site.begin("patch db --while-down change --reboot never");
+  await site.until(() => site.tasks.begun.length > 1);
+  await applyNames(site, { a: "a", b: "d", c: "c" });
+  await site.settle();
+  await applyNames(site, { a: "a", b: "b", c: "c" });
+  expect(listTaskNodes(site)).toBe("bca");
+  await site.exits(0, "status --check");
+});
