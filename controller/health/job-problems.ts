@@ -16,6 +16,7 @@ import {
   listHostDrains,
   listUnfinished,
 } from "../cluster/plan/unfinished/unfinished.ts";
+import { adviseOnSilentHost, listHostsHoldingAbort } from "../cluster/run/base/silent-commands.ts";
 import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
 import { isLeftToAutostart, QUIET_FOR_MS } from "./autostart-status.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
@@ -31,6 +32,7 @@ export interface WaitingApproval {
 export function listJobProblems(view: ClusterView, approvals: readonly WaitingApproval[]): Problem[] {
   return [
     ...findPausedRun(view),
+    ...listStalledAborts(view),
     ...listDeadHostsThatAnswer(view),
     ...listPausedOrders(view),
     ...approvals.map((waiting) => describeApproval(waiting, view.wallMs)),
@@ -45,6 +47,17 @@ function findPausedRun({ open, autostart, ongoingWork, cluster, wallMs }: Cluste
   const { id, life } = open.run;
   const message = `${id} paused for ${inOneUnit(wallMs - life.atMs)}: ${life.reason}${ongoingWork && `.${ongoingWork}`}`;
   return [{ code: "run-paused", subjects: [id], message, command: `muster why ${cluster.name}` }];
+}
+
+/** Such a run does not pause, and keeps every other job and autostart from its cluster. */
+function listStalledAborts({ open, hosts }: ClusterView): Problem[] {
+  if (!open) return [];
+  return listHostsHoldingAbort(open.run).flatMap((host): Problem[] => {
+    if (hosts.get(host)?.is !== "silent") return [];
+    const text = `the abort of ${open.run.id} waits for a command on ${host}, whose agent is silent, and no other job can begin`;
+    const message = `${text}. ${adviseOnSilentHost(host)}`;
+    return [{ code: "host-busy", subjects: [host], message, command: "muster hosts" }];
+  });
 }
 
 /** Commands whose result was closed as unknown may still run on a host that was declared dead. */

@@ -164,7 +164,7 @@ export const PROBLEMS = {
     severity: "warning",
     afterMs: TWO_MINUTES,
     title: "a command still runs",
-    meaning: "A command of ended work still runs on a host. Do not power it off.",
+    meaning: "A command of ended or aborted work still runs on a host. Do not power it off.",
   },
   "change-incomplete": {
     severity: "warning",

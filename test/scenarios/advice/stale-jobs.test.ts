@@ -318,3 +318,27 @@ test("after a blackout with a drained host, the status prints one next step", as
   const commands = (await site.exits(1, "status --check")).match(/ {2}muster .*/g) ?? [];
   expect(new Set(commands.map((line) => line.trim())).size).toBe(1);
 });
+
+test.for(["the same controller", "a new controller"])(
+  "an abort that waits for a command on a silent host says how to end it, under %s",
+  async (which) => {
+    const site = await openSite();
+    site.tasks.perform = hang;
+    await site.begin("roll db --nodes c --after change");
+    await site.until(() => site.tasks.begun.length > 0);
+    await site.exits(0, "abort db");
+    await site.pass(60_000);
+    expect(await site.exits(0, "status")).not.toContain("host dead");
+    site.stage.hosts.get("c")?.switchOff();
+    if (which.includes("new")) {
+      site.fleet.controller.stop();
+      site.fleet.controller.start();
+    }
+    await site.stage.pass(200_000);
+    expect(await site.exits(1, "status --check")).toMatch(/the abort of db.1 waits .* muster host dead c /);
+    expect((await site.muster("why db")).out).toContain("muster host dead c ");
+    await site.exits(0, "host dead c --reason burnt");
+    await site.settle();
+    expect(site.office().openRuns(null)).toEqual([]);
+  },
+);

@@ -6,9 +6,11 @@
  */
 
 import { nameCommandPlace } from "../../../../shared/text.ts";
+import { agentPresence } from "../../observations/agent-presence.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { abortInstead, pause } from "../base/pause-run.ts";
+import { adviseOnSilentHost, listHostsHoldingAbort } from "../base/silent-commands.ts";
 import { watching } from "../base/timers.ts";
 import { isCausedBy } from "../model/pause-reasons.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
@@ -38,7 +40,7 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   const unsettled = awaited.filter((command) => command.unsettled);
   if (unsettled.length > 0) {
     const ids = unsettled.map((command) => command.id);
-    const sentence = `Asking for the result of ${shortList(ids)} before anything else.`;
+    const sentence = `Asking for the result of ${shortList(ids)} before anything else.${adviseOnAbort(run, input)}`;
     const timers = watching(input.timers, `settle/${run.floor}/${ids.join(",")}`, input.now);
     if (run.life.is === "running" && input.now - timers.sinceMs > scaledDeadline(SETTLE_WITHIN_MS, input.speed)) {
       const [first] = unsettled;
@@ -54,7 +56,8 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   if (run.life.is === "paused")
     return rest(input, `Paused: ${run.life.reason}. Nothing new is started.${stillRunning(run)}`);
   if (run.life.is === "aborting") {
-    if (awaited.length > 0) return rest(input, `Aborting: waiting for running commands.${stillRunning(run)}`);
+    if (awaited.length > 0)
+      return rest(input, `Aborting: waiting for running commands.${stillRunning(run)}${adviseOnAbort(run, input)}`);
     const event = findLostDebt(run, input);
     if (event)
       return { ...rest(input, "Aborting: recording what must be restored."), effects: [{ do: "append", event }] };
@@ -79,6 +82,11 @@ function askInOrder(interventions: readonly Intervention[], run: Run, input: Dec
 }
 
 const rest = (input: DecisionInput, sentence: string): Decision => ({ sentence, timers: input.timers, effects: [] });
+
+function adviseOnAbort(run: Run, { observations, now }: DecisionInput): string {
+  const host = listHostsHoldingAbort(run).find((one) => agentPresence(observations, one, now).is === "silent");
+  return host ? ` ${adviseOnSilentHost(host)}.` : "";
+}
 
 function stillRunning(run: Run): string {
   const names = [...run.open.values()].map(

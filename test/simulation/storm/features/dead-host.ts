@@ -14,6 +14,16 @@ export const deadHost: Feature = {
   disturbs: true,
   setUp: withoutSetup((site, noteActive) => {
     let dead: SimHost | undefined;
+    let isDeclaring = false;
+    const declareDead = async (host: string): Promise<void> => {
+      isDeclaring = true;
+      const reason = "it is off";
+      await site.office?.hostDead({ who: "ann", host, reason }).then(
+        () => site.say(`ann declares ${host} dead, as the alarm says`),
+        () => undefined,
+      );
+      isDeclaring = false;
+    };
     return {
       disturbances: {
         async "a host dies"(dice) {
@@ -29,6 +39,14 @@ export const deadHost: Feature = {
           await site.pass(dice.pick([0, NOTICED_MS]));
           if (dice.chance(0.5) && !site.isMoving() && !site.stage.witness.findOpenRun()) passDays(site, dice);
         },
+      },
+      // An abort waits for its commands, and only a person can close those of a dead host.
+      tick() {
+        if (!dead || isDeclaring || !site.office?.openRuns(null).some(({ run }) => run.life.is === "aborting"))
+          return false;
+        const asked = new RegExp(`the abort of .* muster host dead ${dead.name} `);
+        if (site.readAlarms().some(({ message = "" }) => asked.test(message))) void declareDead(dead.name);
+        return false;
       },
       // Simulated agents send no pulses, so a new controller awaits a host for three heartbeats.
       calm: () => dead && site.pass(SILENT_MS),
