@@ -4,9 +4,10 @@ import type { Cluster, ClusterNode } from "../../../../shared/cluster/cluster.ts
 import { evaluate, freeNames } from "../../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../../shared/definition/conditions/probe-variable.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
+import { listNames } from "../../../../shared/document/nearest.ts";
 import { listUnmatchedMembers } from "../bindings.ts";
 import type { Baseline, ConditionInput } from "../condition-input.ts";
-import { splitEntry } from "../is-at.ts";
+import { isAddress, splitEntry } from "../is-at.ts";
 import { sameHost } from "../match-member.ts";
 import { type ReadingOn, readAgain, recordReadings } from "../unchanged-node.ts";
 import {
@@ -116,9 +117,22 @@ export function listUndeclared(
 export function listAlarms(input: LayoutInput, remembered?: readonly ListedMember[]): Difference[] {
   const comparison = compareLayout(input);
   return [
-    ...listUndeclared(input, comparison, remembered).map((member) => describeUndeclared(input, member)),
+    ...listUndeclared(input, comparison, remembered).map((member) => describeAlarm(input, member)),
     ...comparison.differences.filter(({ member, refuses }) => member === null && refuses !== "turns"),
   ];
+}
+
+/** A member that is listed by its address cannot be matched to a node whose agent is silent, although the file may be right. */
+function describeAlarm(input: LayoutInput, member: ListedMember): Difference {
+  const difference = describeUndeclared(input, member);
+  if (member.isDropped || !isAddress(splitEntry(member.host ?? member.name).host)) return difference;
+  const possible = input.cluster.nodes.filter(
+    (node) =>
+      node.member === null && hasRoles(node, member) && readAddresses(input.readObservation, node.name).length === 0,
+  );
+  if (possible.length === 0) return difference;
+  const names = listNames(possible.map(({ name }) => name));
+  return { ...difference, message: `${difference.message}, unless it is an address of the silent ${names}` };
 }
 
 function compareMembers(input: LayoutInput): Comparison {

@@ -1,6 +1,7 @@
 /** Records that no longer fit the site: a cluster file that lacks a node, and a journal from a backup. */
 
 import { type Feature, withoutSetup } from "../feature.ts";
+import type { StormSite } from "../storm-site.ts";
 
 /** By product: a node that a valid file may lack. These products list their members. */
 const SPARE: Readonly<Record<string, RegExp>> = {
@@ -10,6 +11,17 @@ const SPARE: Readonly<Record<string, RegExp>> = {
 };
 
 const LEAF = /^ {2}l2:.*\bleaf\b.*\n/m;
+
+/** Returns the cluster file with the edit that the alarm asks for, if the member that it names is the dead node. */
+function nameSilentMember({ layout, main, stage, world }: StormSite, screen: string): string | undefined {
+  const asked = /lists (\S+), which is not a declared node, unless it is an address of the silent (.+?)\. Resolved/;
+  const [, member, names = ""] = asked.exec(screen.replaceAll(/\s+/g, " ")) ?? [];
+  const node = main.nodes.find(
+    (one) => names.split(/,? /).includes(one) && stage.hosts.get(world.findHost(one))?.isBroken,
+  );
+  const line = new RegExp(`^ {2}${node}: \\{`, "m");
+  return node && layout.clusters[0].scene.text.replace(line, `$&"member":"${member}",`);
+}
 
 export const staleFile: Feature = {
   chance: 0.85,
@@ -43,6 +55,8 @@ export const staleFile: Feature = {
         // NATS may have lost the right file again.
         const known = site.office?.clusters().find(({ cluster }) => cluster.name === site.main.name);
         if (known && site.stage.nats.losses > 0) isStale ||= known.cluster.nodes.length < site.main.nodes.length;
+        const named = isStale ? undefined : nameSilentMember(site, screen);
+        if (named && (await site.operator.apply(named)).is === "done") return "by hand: a node is given its `member`";
         if (!isStale || !screen.includes("muster apply -f")) return undefined;
         await applyRightFile();
         return "by hand: the cluster file is corrected";

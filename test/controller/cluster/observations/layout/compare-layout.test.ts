@@ -1,6 +1,6 @@
 /** Healthy sites whose product lists a node under another name or with an unusual role. */
 import { describe, expect, test } from "vitest";
-import { compareLayout } from "../../../../../controller/cluster/observations/layout/compare-layout.ts";
+import { compareLayout, listAlarms } from "../../../../../controller/cluster/observations/layout/compare-layout.ts";
 import { formatDifference } from "../../../../../controller/cluster/observations/layout/differences.ts";
 import { readCluster } from "../../../../../shared/cluster/load-cluster.ts";
 import { loadBundled, writeCluster } from "../../../../simulation/products/model.ts";
@@ -119,4 +119,16 @@ describe("an AtScale host with the role spare", () => {
       }).sightings[0]?.roles;
     expect([discover("STOPPED"), discover("FATAL")]).toEqual([["spare"], []]);
   });
+});
+
+test("the alarm about a remembered address names the silent node that may have it, and `member` ends it", () => {
+  const listMessages = (c1: object): string[] => {
+    const nodes = { m: ["master-aggregator"], c1: { roles: ["child-aggregator"], ...c1 }, l1: ["leaf"], l2: ["leaf"] };
+    const definitions = new Map([["singlestore", loadBundled("singlestore")]]);
+    const { cluster, definition } = readCluster("db.yaml", writeCluster("db", "singlestore", nodes), definitions);
+    const input = { cluster, definition, readObservation: sightOf({}), baseline: {} };
+    return listAlarms(input, [{ name: "10.0.0.2:3306", roles: ["child-aggregator"] }]).map(({ message }) => message);
+  };
+  expect(listMessages({})).toEqual([expect.stringMatching(/unless it is an address of the silent c1$/)]);
+  expect(listMessages({ member: "10.0.0.2:3306" })).toEqual([]);
 });
