@@ -1,6 +1,7 @@
 /** Daily maintenance windows around a clock change. */
 
 import type { Run } from "../../../../controller/cluster/run/model/run.ts";
+import { readAdvice } from "../../advised-person.ts";
 import { addToClusterFile, type Feature } from "../feature.ts";
 import { forgetLostOrders } from "../judges/reused-ids.ts";
 import { judgeRestBetweenWindows } from "../judges/windows.ts";
@@ -10,6 +11,11 @@ const BOUND_VERBS = ["stop", "restart", "roll", "quiesce", "drain", "patch"];
 /** Controllers' clocks differ, and a plan takes a moment. */
 const SLACK_MS = 60_000;
 const HOUR_MS = 3_600_000;
+
+/** A pause says so, and so does a plan that only the window refuses and that names no other step. */
+const asksForWindow = (screen: string): boolean =>
+  screen.includes("Resume when the next window opens") ||
+  (/^REFUSED by 1 rule.*\n {2}window .*Passes when that window is open/m.test(screen) && !readAdvice(screen));
 
 export const windows: Feature = {
   chance: 0.35,
@@ -85,7 +91,7 @@ export const windows: Feature = {
             await site.applyFiles();
             return "by hand: the windows are removed, because a host has taken longer than any of them";
           }
-          if (!screen.includes("Resume when the next window opens") || isOpen(readWall())) return undefined;
+          if (!asksForWindow(screen) || isOpen(readWall())) return undefined;
           skipToWindow();
           return "waiting for the window";
         },
