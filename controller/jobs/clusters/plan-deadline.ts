@@ -54,9 +54,10 @@ export async function planWithin(
       planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, technical) : planning));
     if (live?.refused.length === 0) return live;
     if (live) refusals.set(name, live.refused);
-    const silent = (busy || live) && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, false) : [];
+    const silent =
+      (busy || live) && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, Boolean(live)) : [];
     const awaited = silent.filter((node) => !own.without.includes(node));
-    if (awaited.length > 0) silences.push(warnOfSilence(name, awaited));
+    if (awaited.length > 0) silences.push(warnOfSilence(name, awaited, scope.clusters.length === 1));
     if (!unattended)
       held.set(name, live ? describeRefusals(live.refused) : (busy?.message ?? "its probes have not answered yet"));
     const { cluster, definition } = clusters.get(name);
@@ -89,8 +90,11 @@ export async function planWithin(
   };
 }
 
-const warnOfSilence = (cluster: string, nodes: readonly string[]): string =>
-  `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, add --without ${nodes.join(",")}.`;
+/** Only a request for one cluster takes `--without`. */
+function warnOfSilence(cluster: string, nodes: readonly string[], isAlone: boolean): string {
+  const how = isAlone ? "add" : `take ${cluster} by itself, and add`;
+  return `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, ${how} --without ${nodes.join(",")}.`;
+}
 
 function describeHold(open: Run | null | undefined, reason: string): string {
   if (!open) return reason;

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { describeRefusals, refuse } from "../../../controller/jobs/engine/begin-step.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
-import { openSite } from "../unfinished/site.ts";
+import { openSharedSite, openSite } from "../unfinished/site.ts";
 
 test("a pause at the same place counts as repeated, although the clock was set in between", async () => {
   const site = await openSite();
@@ -22,6 +22,19 @@ test("the plan of a stop with a deadline names the silent node that holds it up"
   await site.pass(120_000);
   expect((await site.muster("plan stop db --within 10m")).out).toContain(
     "Nothing happens to db while the agent of f1 is silent. To go on without it, add --without f1.",
+  );
+});
+
+test("a stop of several clusters with a deadline names a node whose agent was never heard", async () => {
+  const site = await openSharedSite();
+  const { text = "" } =
+    site
+      .office()
+      .clusters()
+      .find(({ cluster }) => cluster.name === "db") ?? {};
+  await site.apply(text.replace("nodes:\n", "$&  ghost: { roles: [member] }\n"));
+  expect((await site.muster("plan stop db keys --within 10m")).out).toContain(
+    "Nothing happens to db while the agent of ghost is silent. To go on without it, take db by itself, and add --without ghost.",
   );
 });
 
