@@ -60,12 +60,20 @@ export function offerResume(fleet: FleetState, now: ClusterNow, job: string): Of
 export function mendsAlarm(fleet: FleetState, now: ClusterNow, job: string, stages: readonly Stage[]): boolean {
   const onlyStarts = ({ verb, options, afterwards }: Stage): boolean =>
     leavesUp(verb) && !hasTasks(options) && afterwards === undefined;
-  const isOfJob = (one: Unfinished): boolean =>
-    one.kind === "trial" ? one.trial.is === "failed" : isUnfinishedChange(one) && findJobOf(fleet, one.job) === job;
   const clusters = [now, ...(stages[0]?.clusters ?? []).flatMap((name) => fleet.readCluster(name) ?? [])];
   const hasPatched = fleet.orders.some(
     (order) => findJob(order) === job && order.steps.some((step) => step.verb === "patch" && step.work),
   );
+  // A new trial mends that alarm too, without the tasks of a job that was given up before any of them began.
+  const isGivenUp =
+    !hasPatched &&
+    stages.some(({ options }) => hasTasks(options)) &&
+    clusters.every(({ facts }) => !facts.changes?.some((change) => findJobOf(fleet, change.job) === job)) &&
+    offerNewTrial(now).requests.length > 0;
+  const isOfJob = (one: Unfinished): boolean =>
+    one.kind === "trial"
+      ? one.trial.is === "failed" && !isGivenUp
+      : isUnfinishedChange(one) && findJobOf(fleet, one.job) === job;
   const isLeftDown = ({ cluster, facts, nodes }: ClusterNow): boolean =>
     facts.takenDown &&
     nodes.every(({ isNow }) => isNow !== "up") &&

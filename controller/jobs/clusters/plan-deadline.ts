@@ -2,6 +2,7 @@
 
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
+import { encodeOptions } from "../../cluster/codec/stored-options.ts";
 import { noObservations } from "../../cluster/observations/observation-reader.ts";
 import { overridesOf } from "../../cluster/plan/checks/overrides.ts";
 import { plan as createPlan } from "../../cluster/plan/create-plan.ts";
@@ -56,9 +57,10 @@ export async function planWithin(
       planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, technical) : planning));
     if (live?.refused.length === 0) return live;
     if (live) refusals.set(name, live.refused);
-    const silent = (busy || live) && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, false) : [];
+    const silent =
+      (busy || live) && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, Boolean(live)) : [];
     const awaited = silent.filter((node) => !own.without.includes(node));
-    if (awaited.length > 0) silences.push(warnOfSilence(name, awaited));
+    if (awaited.length > 0) silences.push(warnOfSilence(name, awaited, scope.clusters.length === 1));
     if (!unattended)
       held.set(name, live ? describeRefusals(live.refused) : (busy?.message ?? "its probes have not answered yet"));
     const { cluster, definition } = clusters.get(name);
@@ -81,7 +83,7 @@ export async function planWithin(
   const isRefused = refusals.size === names.length;
   return {
     ...planned,
-    id: digestPlan(planned.id, options, forecast.shortcuts),
+    id: digestPlan(planned.id, encodeOptions(options), forecast.shortcuts),
     plans: planned.plans.map((plan) =>
       isRefused ? { ...plan, refused: [...plan.refused, ...(refusals.get(plan.cluster) ?? [])] } : plan,
     ),
@@ -91,8 +93,11 @@ export async function planWithin(
   };
 }
 
-const warnOfSilence = (cluster: string, nodes: readonly string[]): string =>
-  `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, add --without ${nodes.join(",")}.`;
+/** Only a request for one cluster takes `--without`. */
+function warnOfSilence(cluster: string, nodes: readonly string[], isAlone: boolean): string {
+  const how = isAlone ? "add" : `take ${cluster} by itself, and add`;
+  return `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, ${how} --without ${nodes.join(",")}.`;
+}
 
 function describeHold(open: Run | null | undefined, reason: string): string {
   if (!open) return reason;

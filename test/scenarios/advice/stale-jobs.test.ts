@@ -200,6 +200,21 @@ test("AtScale: an outage patch goes on after the node at which it failed was ret
   expect(site.listRunning()).toEqual(["c1", "e1", "e2"]);
 });
 
+test("a trial that failed before any task began gets a new trial, and not the job that was given up", async () => {
+  const site = await openSite();
+  await site.begin("roll db --nodes b,c --while-down change");
+  await site.until(() => site.commands().length > 0);
+  await site.pass(1_000);
+  const host = site.stage.hosts.get("b");
+  host?.switchOff();
+  await site.settle();
+  await abort(site);
+  host?.switchOn(8_000);
+  await site.pass(60_000);
+  expect(site.tasks.begun).toEqual([]);
+  expect(await advise(site)).toBe("roll db --nodes b");
+});
+
 test("a job whose task was renamed is closed by hand", async () => {
   const site = await failOnSecondNode();
   await abort(site);
@@ -318,3 +333,27 @@ test("after a blackout with a drained host, the status prints one next step", as
   const commands = (await site.exits(1, "status --check")).match(/ {2}muster .*/g) ?? [];
   expect(new Set(commands.map((line) => line.trim())).size).toBe(1);
 });
+
+test.for(["the same controller", "a new controller"])(
+  "an abort that waits for a command on a silent host says how to end it, under %s",
+  async (which) => {
+    const site = await openSite();
+    site.tasks.perform = hang;
+    await site.begin("roll db --nodes c --after change");
+    await site.until(() => site.tasks.begun.length > 0);
+    await site.exits(0, "abort db");
+    await site.pass(60_000);
+    expect(await site.exits(0, "status")).not.toContain("host dead");
+    site.stage.hosts.get("c")?.switchOff();
+    if (which.includes("new")) {
+      site.fleet.controller.stop();
+      site.fleet.controller.start();
+    }
+    await site.stage.pass(200_000);
+    expect(await site.exits(1, "status --check")).toMatch(/the abort of db.1 waits .* muster host dead c /);
+    expect((await site.muster("why db")).out).toContain("muster host dead c ");
+    await site.exits(0, "host dead c --reason burnt");
+    await site.settle();
+    expect(site.office().openRuns(null)).toEqual([]);
+  },
+);
