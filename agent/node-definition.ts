@@ -2,14 +2,14 @@
  * Which definition a node is probed and commanded with: the one that its controller names, if this host holds it.
  */
 import type { Definition } from "../shared/definition/schema.ts";
-import type { HeldDefinitions } from "../shared/products/held-definitions.ts";
+import type { AvailableDefinitions } from "../shared/products/available-definitions.ts";
 import type { NodeRef } from "./node-ref.ts";
 
 export interface HostDefinitions {
   /** The definitions installed on this host, by product. */
   readonly definitions: ReadonlyMap<string, Definition>;
   /** Also those that it has kept of earlier versions. */
-  readonly held?: HeldDefinitions | undefined;
+  readonly held?: AvailableDefinitions | undefined;
 }
 
 /** The installed one if the host does not hold the one that is named: its digest, in every observation, says so. */

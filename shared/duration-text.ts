@@ -57,12 +57,12 @@ export function spelled(duration: string): string {
  * if nobody should rely on more.
  */
 export function inOneUnit(ms: number, round: (count: number) => number = Math.round): string {
-  const [unitMs, name] = UNITS.find(([each]) => round(ms / each) <= MOST_OF_A_UNIT) ?? LONGEST;
+  const [unitMs, name] = UNITS.find(([each]) => round(ms / each) <= MAX_OF_A_UNIT) ?? LONGEST;
   return `${Math.max(0, round(ms / unitMs))} ${name}`;
 }
 
 /** Above this count, the next unit is used. */
-const MOST_OF_A_UNIT = 120;
+const MAX_OF_A_UNIT = 120;
 const UNITS = [
   [SECOND_MS, "s"],
   [MINUTE_MS, "min"],

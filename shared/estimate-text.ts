@@ -3,7 +3,7 @@
 import { inTwoUnits } from "./duration-text.ts";
 import type { Estimate } from "./wire/generated/muster/controller/v1/Estimate.ts";
 
-const MOST_NAMED = 4;
+const MAX_NAMED = 4;
 /** A shorter minimum consists of little but prescribed waits, and would be taken for an estimate. */
 const LEAST_TELLING_MS = 300_000;
 
@@ -24,7 +24,7 @@ export function describeEstimate(estimate: Estimate | null | undefined): string 
 }
 
 const limitNames = (names: readonly string[]): readonly string[] =>
-  names.length > MOST_NAMED ? [...names.slice(0, MOST_NAMED - 1), `and ${names.length - MOST_NAMED + 1} more`] : names;
+  names.length > MAX_NAMED ? [...names.slice(0, MAX_NAMED - 1), `and ${names.length - MAX_NAMED + 1} more`] : names;
 
 /** Within a tenth or so: precise enough to book a window by. */
 export function formatRounded(ms: number, round: (count: number) => number): string {

@@ -134,7 +134,7 @@ export const LIMITS = {
   /** Any text of a request, unless `FIELD_LIMITS` names it. The longest is a rule with a host's name. */
   entryCharacters: 512,
   /** Of one patch: its steps are one event, and are sent to whoever watches it. */
-  hostsPerOrder: 1000,
+  hostsPerJob: 1000,
   /** How long one call may wait for a plan to pass. */
   planWaitSeconds: 300,
   /** The deadline of a stop, until which a refused cluster is probed again and again. */

@@ -92,7 +92,7 @@ export const PLAN_OPTIONS = {
     help: "patch: only these",
     isExclusive: true,
     query: "host",
-    most: LIMITS.hostsPerOrder,
+    most: LIMITS.hostsPerJob,
   },
   reboot: {
     kind: "text",
@@ -115,7 +115,7 @@ export const PLAN_OPTIONS = {
     flag: "--parallel <n>",
     help: "so many hosts at once: in an outage or for the tasks of a restart (default: 1), or unrelated ones in a patch (10)",
     isExclusive: true,
-    most: LIMITS.hostsPerOrder,
+    most: LIMITS.hostsPerJob,
   },
   withinSeconds: {
     kind: "count",

@@ -80,12 +80,12 @@ export function explainArguments(commands: readonly Invocation[]): string[] {
     return `${names} could not be read${others.length === 0 ? ` for ${node}` : ""}: ${reason.replace(/\.$/, "")}.`;
   });
   return [
-    ...sentences.slice(0, MOST_REASONS),
-    ...(sentences.length > MOST_REASONS ? ["More arguments could not be read: the plan as JSON has each reason."] : []),
+    ...sentences.slice(0, MAX_REASONS),
+    ...(sentences.length > MAX_REASONS ? ["More arguments could not be read: the plan as JSON has each reason."] : []),
     ...(commands.some(({ readsAgain }) => readsAgain) ? [READS_AGAIN] : []),
   ];
 }
 
 /** Each silent node of a large cluster has a reason of its own. */
-const MOST_REASONS = 8;
+const MAX_REASONS = 8;
 const READS_AGAIN = "Arguments that come from the nodes are read again right before each command, and may differ then.";

@@ -30,22 +30,22 @@ export function splitItems(text: string): string[] {
 }
 
 /** Only a broken or hostile text is nested deeper. */
-const MOST_CLOSED = 8;
+const MAX_CLOSED = 8;
 
 /**
  * Ends the text with the last word that fits in `most` characters. A quotation or bracket that is open there is kept
  * whole if it ends within twice that length. A longer one gets the ellipsis, and is closed after it.
  */
-export function shortenText(text: string, most: number, ellipsis = "…"): string {
-  if (text.length <= most) return text;
-  const room = Math.max(0, most - ellipsis.length - 1);
+export function shortenText(text: string, max: number, ellipsis = "…"): string {
+  if (text.length <= max) return text;
+  const room = Math.max(0, max - ellipsis.length - 1);
   const blank = text.lastIndexOf(" ", room);
   const cut = blank > room / 2 ? blank : room;
   const open: string[] = [];
   let end = 0;
   for (; end < cut; end += 1) trackMarks(open, text, end);
-  const closers = open.slice(0, MOST_CLOSED).reverse().join("");
-  for (; open.length > 0 && end < Math.min(text.length, 2 * most); end += 1) trackMarks(open, text, end);
+  const closers = open.slice(0, MAX_CLOSED).reverse().join("");
+  for (; open.length > 0 && end < Math.min(text.length, 2 * max); end += 1) trackMarks(open, text, end);
   if (open.length > 0) return `${text.slice(0, cut).toWellFormed()} ${ellipsis}${closers}`;
   return end === text.length ? text : `${text.slice(0, end).toWellFormed()} ${ellipsis}`;
 }

@@ -4,9 +4,9 @@ export const TASK_NAME = /^[a-z0-9][a-z0-9-]{0,39}$/;
 export const TASK_NAME_FIX = "name a task with up to 40 of a-z, 0-9 and -";
 
 /** The options that name a task, in the order in which their tasks run. */
-export const TASK_MOMENTS = ["before", "whileDown", "byTask", "after"] as const;
-export type TaskMoment = (typeof TASK_MOMENTS)[number];
-export const TASK_OPTIONS = [...TASK_MOMENTS, "undo"] as const;
+export const HOOK_POINTS = ["before", "whileDown", "byTask", "after"] as const;
+export type HookPoint = (typeof HOOK_POINTS)[number];
+export const TASK_OPTIONS = [...HOOK_POINTS, "undo"] as const;
 type TaskOptions = { readonly [Name in (typeof TASK_OPTIONS)[number]]?: string | undefined };
 
 export const hasTasks = (options: TaskOptions | null | undefined): boolean =>

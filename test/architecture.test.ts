@@ -124,14 +124,14 @@ test("the web console is a client of the HTTP API: of the rest it has only types
       "shared/advice/format-approval.ts",
       "shared/advice/format-request.ts",
       "shared/duration-text.ts",
-      "shared/order-need.ts",
+      "shared/job-need.ts",
       "shared/plan-options.ts",
       "shared/estimate-text.ts",
       "shared/plan-text.ts",
       "shared/tasks.ts",
       "shared/text.ts",
       "shared/verbs.ts",
-      "shared/order-progress.ts",
+      "shared/job-progress.ts",
       "shared/timeline/spans.ts",
       "shared/shorten-text.ts",
       "shared/wire/shown-states.ts",
@@ -241,9 +241,9 @@ test("only the chooser ranks the choices of a pause", () => {
   const isRanking = (file: string) => ranks.some((pattern) => pattern.test(readWithoutComments(file)));
   expect(sources.filter(isRanking)).toEqual(["controller/cluster/plan/chooser.ts"]);
   expect(imports.flatMap(({ from, to }) => (to === "controller/cluster/plan/chooser.ts" ? from : []))).toEqual([
-    "controller/health/advice/judge-offers.ts",
-    "controller/health/advice/paused-order.ts",
-    "controller/cluster/run/judge-choices.ts",
+    "controller/health/advice/evaluate-offers.ts",
+    "controller/health/advice/paused-job.ts",
+    "controller/cluster/run/evaluate-choices.ts",
     "controller/cluster/run/pause-options.ts",
   ]);
 });

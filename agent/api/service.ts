@@ -10,7 +10,7 @@ import { streaming, unary } from "../../shared/grpc/handlers.ts";
 import type { Service } from "../../shared/grpc/service.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
-import { TASK_MOMENTS } from "../../shared/tasks.ts";
+import { HOOK_POINTS } from "../../shared/tasks.ts";
 import { AGENT_SERVICE, AgentClient } from "../../shared/wire/agent-client.ts";
 import type { AgentHandlers } from "../../shared/wire/generated/muster/agent/v1/Agent.ts";
 import type { CommandInput as WireCommand } from "../../shared/wire/generated/muster/agent/v1/Command.ts";
@@ -70,7 +70,7 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       await pass(request.fence);
       const { journal, epoch } = fence.followed ?? { journal: "", epoch: 0 };
       const { tasks = [], cluster } = request;
-      atMost(tasks.length, TASK_MOMENTS.length, "tasks");
+      atMost(tasks.length, HOOK_POINTS.length, "tasks");
       const asked = cluster && tasks.length === 0 ? (dependencies.listNodes?.() ?? []) : [];
       const nodes = asked.filter((node) => node.cluster === cluster);
       return {
@@ -165,8 +165,8 @@ function decodeLooks(looks: readonly WireLook[]): ProbeRequest["looks"] {
   return looks.map(({ node, probes }) => ({ node: decodeNode(node), probes }));
 }
 
-function atMost(count: number, most: number, what: string): void {
-  if (count > most) throw new MusterError("bad-parameter", `the request has ${count} ${what}, more than ${most}`);
+function atMost(count: number, max: number, what: string): void {
+  if (count > max) throw new MusterError("bad-parameter", `the request has ${count} ${what}, more than ${max}`);
 }
 
 function parameters(json: string): Readonly<Record<string, unknown>> {

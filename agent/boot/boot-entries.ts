@@ -57,9 +57,9 @@ const BOOT_COMMANDS = /^["']?bootcmd["']?[ \t]*:.*(?:\n(?![\w"']).*)*/gm;
 const SCRIPTS_AT_EVERY_BOOT = /scripts[-_]user\W{1,40}always/;
 /** A unit runs a wrapper, which may run another one. */
 const SCRIPT_DEPTH = 2;
-const MOST_PATHS_PER_TEXT = 200;
+const MAX_PATHS_PER_TEXT = 200;
 /** Larger files are programs. */
-const MOST_SCRIPT_BYTES = 256_000;
+const MAX_SCRIPT_BYTES = 256_000;
 const NO_TEXT = /^(ENOENT|ENOTDIR|ENXIO|ELOOP|ENAMETOOLONG|it is not a regular file|it is larger)/;
 
 /** Rejects if a file that exists cannot be read. */
@@ -181,7 +181,7 @@ const mentionsProduct = (search: Search, text: string): boolean =>
 async function addScripts(search: Search, text: string, depth = SCRIPT_DEPTH): Promise<string> {
   const named = depth > 0 ? text.match(/(?<![\w./])\/(?!proc\/|sys\/|dev\/|run\/)[\w./+-]+/g) : [];
   const texts = [text];
-  for (const path of [...new Set(named)].slice(0, MOST_PATHS_PER_TEXT)) {
+  for (const path of [...new Set(named)].slice(0, MAX_PATHS_PER_TEXT)) {
     const script = search.scripts.get(path) ?? (await readText(search, path, true));
     search.scripts.set(path, script);
     if (script !== "") texts.push(await addScripts(search, script, depth - 1));
@@ -191,7 +191,7 @@ async function addScripts(search: Search, text: string, depth = SCRIPT_DEPTH): P
 
 /** Without comments, and without the words that name an excepted program. Empty if there is no such text. */
 async function readText({ root, except }: Search, path: string, isScript = false): Promise<string> {
-  const content = await readSmallFile(join(root, path), isScript ? MOST_SCRIPT_BYTES : LIMITS.outputBytes).catch(
+  const content = await readSmallFile(join(root, path), isScript ? MAX_SCRIPT_BYTES : LIMITS.outputBytes).catch(
     (cause: unknown) => {
       if (NO_TEXT.test(describeError(cause))) return Buffer.alloc(0);
       throw new Error(`${path} cannot be read: ${describeError(cause)}`, { cause });

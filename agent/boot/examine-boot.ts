@@ -10,16 +10,16 @@ import { type InspectedServer, withInspectedHost } from "../host/inspected-host.
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 import type { UnitProperties } from "../systemd/read-units.ts";
 import { type BootHost, readBootHost } from "./boot-host.ts";
-import { judgeFolder, listUnitFolders, type NeededPlace } from "./judge-folders.ts";
-import { judgeFstab } from "./judge-fstab.ts";
-import { findCoveringMounts, isMountedByStart, judgeMount } from "./judge-mounts.ts";
+import { evaluateFolder, listUnitFolders, type NeededPlace } from "./judge-folders.ts";
+import { evaluateFstab } from "./judge-fstab.ts";
+import { evaluateMount, findCoveringMounts, isMountedByStart } from "./judge-mounts.ts";
 import { listPrefixes, type Survey, surveyPaths } from "./survey-paths.ts";
 import { findMount, isInMemory, isWithin } from "./tables.ts";
 
 /** Absolute paths. `data` has one at most. */
 export type NeededPaths = Readonly<Record<"reads" | "writes" | "creates" | "data", readonly string[]>>;
 
-const MOST_FINDINGS = 10;
+const MAX_FINDINGS = 10;
 /** Such as /dev/stdout and /dev/null. */
 const OF_KERNEL = /^\/(proc|sys|dev(?!\/shm(\/|$)))(\/|$)/;
 
@@ -29,7 +29,7 @@ export async function examineBoot(
   {
     units,
     user,
-    judgesHost,
+    judgesHost: checksHost,
     ...probe
   }: InspectedServer & { readonly units: readonly string[]; readonly judgesHost?: boolean },
   dependencies: ProbeDependencies,
@@ -52,7 +52,7 @@ export async function examineBoot(
     );
     const host = await readBootHost(agent, dependencies.proc, () => readServices(units, dependencies));
     return {
-      boot: [...(await judgeBoot(host, needed, survey)), ...(judgesHost ? await judgeHost(host) : [])],
+      boot: [...(await evaluateBoot(host, needed, survey)), ...(checksHost ? await evaluateHost(host) : [])],
       ...(data && { data: await describeData(host, data, survey) }),
     };
   });
@@ -76,7 +76,7 @@ export async function listCreatedByStart(
   return missing.filter((path) => folders.some((folder) => isWithin(path.replace(/^\/var/, ""), folder)));
 }
 
-export async function judgeBoot(host: BootHost, needed: NeededPaths, { paths }: Survey): Promise<BootFinding[]> {
+export async function evaluateBoot(host: BootHost, needed: NeededPaths, { paths }: Survey): Promise<BootFinding[]> {
   const pick = (names: readonly string[]) => names.flatMap((name) => paths.get(name) ?? []);
   const surveyed = [...paths.values()];
   const places: NeededPlace[] = [
@@ -93,20 +93,20 @@ export async function judgeBoot(host: BootHost, needed: NeededPaths, { paths }: 
   };
   const findings = used.flatMap((path) => findCoveringMounts(host, path));
   for (const mount of new Set(used.map((path) => findMount(host.mounts, path))))
-    findings.push(...(await judgeMount(host, mount).catch(reportFailure("mounted-at-boot", mount.target))));
+    findings.push(...(await evaluateMount(host, mount).catch(reportFailure("mounted-at-boot", mount.target))));
   for (const place of places)
-    findings.push(...(await judgeFolder(host, place, server).catch(reportFailure("created-at-boot", place.path))));
+    findings.push(...(await evaluateFolder(host, place, server).catch(reportFailure("created-at-boot", place.path))));
   return [...new Map(findings.map((one) => [one.says, one])).values()]
     .sort((a, b) => Number(b.known) - Number(a.known))
-    .slice(0, MOST_FINDINGS)
+    .slice(0, MAX_FINDINGS)
     .map((one) => ({ ...one, says: shortenText(withoutSecrets(one.says), LIMITS.reasonCharacters) }));
 }
 
 /** What concerns the whole host, whatever paths the node needs. */
-export async function judgeHost(host: BootHost): Promise<BootFinding[]> {
-  const findings = (await judgeFstab(host).catch(reportFailure("mounted-at-boot", "/etc/fstab"))).slice(
+export async function evaluateHost(host: BootHost): Promise<BootFinding[]> {
+  const findings = (await evaluateFstab(host).catch(reportFailure("mounted-at-boot", "/etc/fstab"))).slice(
     0,
-    MOST_FINDINGS,
+    MAX_FINDINGS,
   );
   const next = /^[\w-]{1,64}/m.exec(await host.readFile("/etc/hostname"))?.[0] ?? "localhost";
   if (host.isContainer || next === "localhost" || next === host.name.split(".")[0]) return findings;

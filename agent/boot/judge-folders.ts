@@ -22,7 +22,7 @@ export interface ServerFolders {
 const CREATES = /\b(mkdir|install)\s/;
 const report = (known: boolean, says: string): BootFinding[] => [{ check: "created-at-boot", known, says }];
 
-export async function judgeFolder(
+export async function evaluateFolder(
   host: BootHost,
   { path, isFolder }: NeededPlace,
   server: ServerFolders,

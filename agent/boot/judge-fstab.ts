@@ -16,7 +16,7 @@ const STOPS_BOOT = [
   /^(xfs|btrfs|ext\d(?!.*on-disk ext)) does not match with on-disk/,
 ];
 
-export async function judgeFstab(host: BootHost): Promise<BootFinding[]> {
+export async function evaluateFstab(host: BootHost): Promise<BootFinding[]> {
   // The root volume is mounted before the table is read.
   const required = host.fstab.filter(
     (entry) =>

@@ -14,7 +14,11 @@ const OF_SYSTEM = ["/", "/usr", "/run", "/run/lock", "/dev", "/dev/shm", "/tmp"]
 const MANAGED_TYPE = /^(autofs|gpfs|gfs2|ocfs2|acfs|vxfs|fuse\..*)$/;
 
 /** `visited`: the bind mounts whose source this volume holds. */
-export async function judgeMount(host: BootHost, mount: Mount, visited: readonly Mount[] = []): Promise<BootFinding[]> {
+export async function evaluateMount(
+  host: BootHost,
+  mount: Mount,
+  visited: readonly Mount[] = [],
+): Promise<BootFinding[]> {
   const { target } = mount;
   if (OF_SYSTEM.includes(target) || visited.includes(mount)) return [];
   const compare = (entry: MountEntry, file: string) => compareSource(host, mount, entry, file, [...visited, mount]);
@@ -117,7 +121,7 @@ async function compareSource(
     );
     const isSame =
       holder.device === mount.device && resolve(holder.root, relative(holder.target, source)) === mount.root;
-    return isSame ? judgeMount(host, holder, visited) : fault(differs);
+    return isSame ? evaluateMount(host, holder, visited) : fault(differs);
   }
   const subvolume = entry.options.findLast((option) => option.startsWith("subvol="))?.slice("subvol=".length);
   if (subvolume !== undefined && resolve("/", subvolume) !== mount.root)

@@ -17,8 +17,8 @@ interface NodeUnits {
 }
 
 /** These bound the answer. A real host has a few such pairs, each a link or two apart. */
-const MOST_FOUND = 256;
-const MOST_LINKS = 8;
+const MAX_FOUND = 256;
+const MAX_LINKS = 8;
 
 /** Never rejects. */
 export async function findDependentNodes(
@@ -31,8 +31,8 @@ export async function findDependentNodes(
   try {
     const graph = await readDependents([...new Set(all.flatMap(({ own, stopped }) => [...own, ...stopped]))]);
     const found = all.flatMap((one) => listDependents(graph, one, all));
-    const error = found.length > MOST_FOUND ? `more than ${MOST_FOUND} of its nodes depend on others` : "";
-    return { found: found.slice(0, MOST_FOUND), error };
+    const error = found.length > MAX_FOUND ? `more than ${MAX_FOUND} of its nodes depend on others` : "";
+    return { found: found.slice(0, MAX_FOUND), error };
   } catch (error) {
     return { found: [], error: describeError(error) };
   }
@@ -57,7 +57,7 @@ function listDependents(graph: UnitGraph, { node, stopped }: NodeUnits, all: rea
   return all.flatMap(({ node: other, own }) => {
     const reached = other === node ? [] : own.filter((unit) => paths.get(findId(unit))?.length);
     const active = reached.find((unit) => graph.get(unit)?.isActive);
-    const links = paths.get(findId(active ?? reached[0] ?? ""))?.slice(0, MOST_LINKS);
+    const links = paths.get(findId(active ?? reached[0] ?? ""))?.slice(0, MAX_LINKS);
     if (!links) return [];
     const pair = { cluster: other.cluster, node: other.node, stoppedCluster: node.cluster, stoppedNode: node.node };
     return { ...pair, links, isActive: active !== undefined };

@@ -3,7 +3,7 @@ import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 
 /** Rejects with the system's error code, or with what is wrong with the file, as the message. Never waits for a pipe. */
-export async function readSmallFile(file: string, mostBytes: number): Promise<Buffer> {
+export async function readSmallFile(file: string, maxBytes: number): Promise<Buffer> {
   await using handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK).catch(
     (error: NodeJS.ErrnoException) => {
       throw new Error(error.code);
@@ -11,6 +11,6 @@ export async function readSmallFile(file: string, mostBytes: number): Promise<Bu
   );
   const stat = await handle.stat();
   if (!stat.isFile()) throw new Error("it is not a regular file");
-  if (stat.size > mostBytes) throw new Error(`it is larger than ${mostBytes} bytes`);
+  if (stat.size > maxBytes) throw new Error(`it is larger than ${maxBytes} bytes`);
   return await handle.readFile();
 }

@@ -37,7 +37,7 @@ export interface More {
   readonly more: number;
 }
 
-export function firstOf<T, U>(items: readonly T[], most: number, describe: (item: T) => U): (U | More)[] {
-  const shown = items.slice(0, most).map(describe);
-  return items.length > most ? [...shown, { more: items.length - most }] : shown;
+export function firstOf<T, U>(items: readonly T[], max: number, describe: (item: T) => U): (U | More)[] {
+  const shown = items.slice(0, max).map(describe);
+  return items.length > max ? [...shown, { more: items.length - max }] : shown;
 }

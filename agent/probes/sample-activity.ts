@@ -12,9 +12,9 @@ import { readUnit } from "./process-entry.ts";
 const SAMPLE_MS = 250;
 /** Processes read per turn of the event loop. */
 const CHUNK = 64;
-const MOST_LISTED = 20;
+const MAX_LISTED = 20;
 /** Of one process. */
-const MOST_THREADS = 512;
+const MAX_THREADS = 512;
 /** What a server says of a process stands at the beginning of its title. */
 const TITLE_CHARACTERS = 256;
 const MOST_TELLING_FIRST: readonly ProcessActivity["state"][] = ["stopped", "io", "running", "sleeping"];
@@ -47,7 +47,7 @@ export async function sampleActivity(search: ActivitySearch, proc: string, signa
   // The definition's advice reads titles, so many busy sessions must not displace the processes that have one.
   const rank = ({ state, titles }: ProcessActivity): number =>
     titles.length > 0 && state !== "stopped" ? 0.5 : MOST_TELLING_FIRST.indexOf(state);
-  const listed = all.toSorted((a, b) => rank(a) - rank(b)).slice(0, MOST_LISTED);
+  const listed = all.toSorted((a, b) => rank(a) - rank(b)).slice(0, MAX_LISTED);
   const processes = MOST_TELLING_FIRST.flatMap((state) => listed.filter((one) => one.state === state));
   return { processes, count: all.length };
 }
@@ -74,7 +74,7 @@ function takeSample(proc: string, pid: number): Sample | null {
   const stat = readStat(`${proc}/${pid}`);
   if (stat === null || (stat.ended && stat.threads <= 1)) return null;
   const atMs = performance.now();
-  const threads = tryOr(() => listPids(`${proc}/${pid}/task`), []).slice(0, MOST_THREADS);
+  const threads = tryOr(() => listPids(`${proc}/${pid}/task`), []).slice(0, MAX_THREADS);
   return { ...stat, pid, atMs, blocked: threads.filter((id) => readStat(`${proc}/${pid}/task/${id}`)?.state === "D") };
 }
 

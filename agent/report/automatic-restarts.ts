@@ -41,18 +41,18 @@ export const THIS_HOST: HostReader = {
 
 /** Units that this host does not have are left out. Throws if something cannot be read. */
 export function findAutomaticRestarts(units: readonly string[], host: HostReader): AutomaticRestart[] {
-  const judges = [
-    ["needrestart", judgeNeedrestart(host)],
-    ["unattended-upgrades", judgeUnattendedUpgrades(host)],
-    ["dnf-automatic", judgeDnfAutomatic(host)],
+  const checks = [
+    ["needrestart", evaluateNeedrestart(host)],
+    ["unattended-upgrades", evaluateUnattendedUpgrades(host)],
+    ["dnf-automatic", evaluateDnfAutomatic(host)],
   ] as const;
-  if (judges.every(([, judge]) => judge === null)) return [];
+  if (checks.every(([, check]) => check === null)) return [];
   return units.flatMap((name) => {
     const shown = host.run("systemctl", "show", "--property=Id,FragmentPath", "--", name);
     const [unit, file] = ["Id", "FragmentPath"].map((key) => new RegExp(`^${key}=(.+)`, "m").exec(shown)?.[1]);
     if (!unit || !file) return [];
-    return judges.flatMap(([by, judge]) => {
-      const why = judge?.(unit, file);
+    return checks.flatMap(([by, check]) => {
+      const why = check?.(unit, file);
       return why ? [{ by, unit, why }] : [];
     });
   });
@@ -62,7 +62,7 @@ export function findAutomaticRestarts(units: readonly string[], host: HostReader
 type Judge = ((unit: string, unitFile: string) => string | null) | null;
 
 /** Its configuration is Perl, and is never executed here: only the usual forms are understood. */
-function judgeNeedrestart({ read }: HostReader): Judge {
+function evaluateNeedrestart({ read }: HostReader): Judge {
   const hook = read("/etc/apt/apt.conf.d/99needrestart").replaceAll(/^\s*(#|\/\/).*/gm, "");
   if (!hook.includes("apt-pinvoke") || read("/usr/lib/needrestart/apt-pinvoke") === "") return null;
   const perl = `${read("/etc/needrestart/needrestart.conf")}\n${read("/etc/needrestart/conf.d/")}`.replaceAll(
@@ -81,7 +81,7 @@ function judgeNeedrestart({ read }: HostReader): Judge {
   return (unit) => (spared.some(([, pattern = ""]) => matchesPattern(unit, pattern)) ? null : why);
 }
 
-function judgeUnattendedUpgrades({ read, run }: HostReader): Judge {
+function evaluateUnattendedUpgrades({ read, run }: HostReader): Judge {
   if (read("/usr/bin/unattended-upgrade") === "" || !isEnabled(run, "apt-daily-upgrade.timer")) return null;
   const settings = run("apt-config", "dump");
   const readAll = (key: string) =>
@@ -102,7 +102,7 @@ function judgeUnattendedUpgrades({ read, run }: HostReader): Judge {
   };
 }
 
-function judgeDnfAutomatic({ read, run }: HostReader): Judge {
+function evaluateDnfAutomatic({ read, run }: HostReader): Judge {
   const settings = read("/etc/dnf/automatic.conf");
   const applies =
     /^\s*apply_updates\s*=\s*(yes|true|1)/im.test(settings) &&

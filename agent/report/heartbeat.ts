@@ -139,7 +139,12 @@ interface HealthInput {
 }
 
 /** Empty if nothing is wrong. */
-export function healthText({ definitions, nodes, settings = [], busAwaySince }: HealthInput): string {
+export function healthText({
+  definitions,
+  nodes,
+  settings = [],
+  busAwaySince: busUnavailableSince,
+}: HealthInput): string {
   const missing = new Set(
     nodes
       .all()
@@ -147,7 +152,9 @@ export function healthText({ definitions, nodes, settings = [], busAwaySince }: 
       .filter((product) => !definitions.definitions.has(product) && !definitions.definitions.invalid?.has(product)),
   );
   const parts = [
-    ...(busAwaySince === null ? [] : [`NATS is unreachable since ${new Date(busAwaySince).toISOString()}`]),
+    ...(busUnavailableSince === null
+      ? []
+      : [`NATS is unreachable since ${new Date(busUnavailableSince).toISOString()}`]),
     ...definitions.problems.map((p) => `${p.file}:${p.line}: ${p.message}`),
     ...[...missing].map((product) => `no definition of the product ${product}`),
     ...(nodes.problem ? [nodes.problem] : []),

@@ -3,7 +3,7 @@
  */
 import type { Bus } from "../../shared/bus/bus.ts";
 
-export type ReportBus = Pick<Bus, "connected" | "awaySince" | "publish" | "onReconnect">;
+export type ReportBus = Pick<Bus, "connected" | "unavailableSince" | "publish" | "onReconnect">;
 
 /** The fence that this agent follows, for its heartbeat. */
 export interface ControllerEpoch {

@@ -11,7 +11,11 @@ import { listWrongSettings } from "../../shared/config/find-mistakes.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { tryOr } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
-import { definitionName, type HeldDefinitions, INVALID_DIGEST } from "../../shared/products/held-definitions.ts";
+import {
+  type AvailableDefinitions,
+  definitionName,
+  INVALID_DIGEST,
+} from "../../shared/products/available-definitions.ts";
 import type { LoadedProducts } from "../../shared/products/load-products.ts";
 import { ANNOUNCE_SPREAD_MS, agentSubject, PRESENCE_REQUEST } from "../../shared/subjects.ts";
 import { type AgentBeat, agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
@@ -48,7 +52,7 @@ export interface ReportingOptions {
   readonly address?: string;
   readonly definitions: LoadedProducts;
   /** The installed definitions and the earlier ones; only the installed if left out. */
-  readonly held?: HeldDefinitions;
+  readonly held?: AvailableDefinitions;
   readonly bus: ReportBus & Pick<Bus, "subscribe">;
   readonly log: Logger;
   readonly clock: Clock;
@@ -110,8 +114,13 @@ export function createReporting(options: ReportingOptions): Reporting {
   const random = options.random ?? Math.random;
   const settings = listWrongSettings(config);
   const degraded = () => {
-    const awayMs = bus.awaySince === null ? null : (clock.now() - bus.awaySince) / speed;
-    return healthText({ definitions, nodes, settings, busAwaySince: awayMs === null ? null : clock.wall() - awayMs });
+    const unavailableMs = bus.unavailableSince === null ? null : (clock.now() - bus.unavailableSince) / speed;
+    return healthText({
+      definitions,
+      nodes,
+      settings,
+      busAwaySince: unavailableMs === null ? null : clock.wall() - unavailableMs,
+    });
   };
 
   const probes = probeDependencies(options);

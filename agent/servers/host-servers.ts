@@ -36,7 +36,7 @@ const USABLE_MS = 2 * 60_000;
 /** By then a server has opened its ports, or its status says why not. */
 const SETTLED_MS = 60_000;
 /** Of remembered entries of each kind. */
-const MOST = 128;
+const MAX = 128;
 
 const memorySchema = z.object({
   /** By product. */
@@ -299,7 +299,7 @@ export class HostServers implements ServerFinder {
         return [{ ...one, ...nothing, running: false, enabled: unit.enabled, pid: 0 }];
       });
       const found: FoundServer[] = [];
-      for (const { pid, ...one } of [...result.running, ...stopped].slice(0, MOST)) {
+      for (const { pid, ...one } of [...result.running, ...stopped].slice(0, MAX)) {
         const key = `${one.server}/${one.unit}`;
         const last = state.scripts.get(key);
         const isSame = !isDue && last && (pid === 0 || pid === last.pid) && last.stamp === stampFiles(last);
@@ -329,7 +329,7 @@ export class HostServers implements ServerFinder {
   /** A full disk only costs the memory after a restart. */
   #save(): void {
     for (const entries of [this.#memory.units, this.#memory.options, this.#memory.ranWith])
-      for (const key of Object.keys(entries).slice(0, -MOST)) delete entries[key];
+      for (const key of Object.keys(entries).slice(0, -MAX)) delete entries[key];
     const text = JSON.stringify(this.#memory);
     const file = this.#file;
     if (file === null || text === this.#saved) return;

@@ -22,7 +22,7 @@ const READ_MS = 5_000;
 /** Between two lookups of the same names. */
 const RESOLVE_MS = 5 * 60_000;
 /** Of remembered nodes, and of the addresses of one name. */
-const MOST = 32;
+const MAX = 32;
 
 type ResolvedNames = z.infer<typeof resolvedNamesSchema>;
 type LookUp = (name: string) => Promise<readonly { readonly address: string }[]>;
@@ -87,7 +87,7 @@ export class MemberNames {
     for (const name of names)
       try {
         const addresses = new Set((await this.#lookUp(name)).map(({ address }) => address));
-        resolved.push({ name, addresses: [...addresses].sort().slice(0, MOST) });
+        resolved.push({ name, addresses: [...addresses].sort().slice(0, MAX) });
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== "ENOTFOUND")
           resolved.push(...earlier.filter((one) => one.name === name));
@@ -99,7 +99,7 @@ export class MemberNames {
     if (JSON.stringify(resolved) === JSON.stringify(this.#resolved.get(key) ?? [])) return;
     this.#resolved.delete(key);
     this.#resolved.set(key, resolved);
-    const newest = Object.fromEntries([...this.#resolved].slice(-MOST));
+    const newest = Object.fromEntries([...this.#resolved].slice(-MAX));
     tryOr(() => replaceFileSync(this.#file, JSON.stringify(newest)), undefined);
   }
 }

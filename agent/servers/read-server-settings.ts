@@ -11,7 +11,7 @@ import { type ProbeAnswer, seen } from "../probes/probe-answer.ts";
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 
 const WITHIN_MS = 10_000;
-const MOST_SETTINGS = 128;
+const MAX_SETTINGS = 128;
 const SETTING_CHARACTERS = 2_000;
 
 /** As the server's user, who can change its configuration anyway. `pid` is 0 for a stopped server. */
@@ -39,7 +39,7 @@ export async function readServerSettings(
   for (const source of sources.filter((one) => one !== undefined)) {
     const { yields } = await source({ ...read, unit, program, home, folder, pid: String(pid) });
     if (yields.result !== "seen") return { settings, error: yields.reason };
-    for (const [name, value] of Object.entries(yields.value as object).slice(0, MOST_SETTINGS))
+    for (const [name, value] of Object.entries(yields.value as object).slice(0, MAX_SETTINGS))
       if (typeof value === "string" && value !== "" && value.length <= SETTING_CHARACTERS) read[name] = value;
   }
   return { settings: read, error: "" };

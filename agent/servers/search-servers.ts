@@ -7,7 +7,7 @@ import { basename, dirname } from "node:path";
 import type { ServerDefinition } from "../../shared/definition/schema/server-schema.ts";
 import { tryOr } from "../../shared/errors.ts";
 import { listPids } from "../../shared/proc-stat.ts";
-import type { FoundServer, Listener, Stray } from "../../shared/state/found-server.ts";
+import type { FoundServer, Listener, UnmatchedServer } from "../../shared/state/found-server.ts";
 import { isRoot, whyUnsafeForRoot } from "../host/unsafe-for-root.ts";
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 import { type DENIED, findOldest, type ProcessEntry, readProcess, readUnit } from "../probes/process-entry.ts";
@@ -37,7 +37,7 @@ interface RunningServer extends FoundServer {
 
 export interface SearchResult {
   readonly running: readonly RunningServer[];
-  readonly strays: readonly Stray[];
+  readonly strays: readonly UnmatchedServer[];
   readonly units: readonly SystemUnit[];
 }
 
@@ -54,7 +54,7 @@ export interface Search {
 export const BOOTED_BY_SYSTEMD = "/run/systemd/system";
 
 /** Of units that are examined, of strays that are reported, and of programs in one unit. */
-const MOST = 32;
+const MAX = 32;
 const SCRIPT_BYTES = 64 * 1024;
 
 interface HostProcess extends ProcessEntry {
@@ -81,12 +81,12 @@ export async function searchServers(
     ),
   }));
   const seen = matches.flatMap(({ byUnit }) => [...byUnit.keys()].filter((unit) => unit.endsWith(".service")));
-  const names = [...new Set([...wanted.units, ...seen.slice(0, MOST).map(withoutSuffix)])];
+  const names = [...new Set([...wanted.units, ...seen.slice(0, MAX).map(withoutSuffix)])];
   const valid = names.filter((name) => UNIT_NAME.test(name));
   const units = (await readNextStarts(valid, dependencies, signal)).map(toSystemUnit);
   const sockets = seen.length > 0 ? readUnixListeners(proc) : new Map<string, string>();
   const running: RunningServer[] = [];
-  const strays: Stray[] = [];
+  const strays: UnmatchedServer[] = [];
   for (const { name, server, byUnit } of matches)
     for (const group of byUnit.values()) {
       const unit = units.find((one) => one.names[0] === withoutSuffix(group[0]?.unit ?? ""));
@@ -118,7 +118,7 @@ export async function searchServers(
         otherUnits: [],
       });
     }
-  return { running, strays: strays.slice(0, MOST), units };
+  return { running, strays: strays.slice(0, MAX), units };
 }
 
 const pathOf = (link: string | typeof DENIED | null): string => (typeof link === "string" ? link : "");
@@ -135,7 +135,7 @@ function whyUnmanaged(
   unit: SystemUnit | undefined,
   pinned: readonly string[],
   proc: string,
-): Stray["why"] | null {
+): UnmatchedServer["why"] | null {
   if (process.inContainer) return "container";
   // A user's own systemd may have a unit of the same name.
   if (!unit || unit.isTransient || !isInUnit(proc, process.pid, unit)) return "no-unit";
@@ -172,7 +172,7 @@ async function describeListeners(
     inUnit.filter(({ exe, uid }) => exe !== server.exe && uid === server.uid),
     ({ exe }) => exe,
   );
-  const firsts = [server, ...[...others.values()].slice(0, MOST).flatMap((same) => findOldest(proc, same) ?? [])];
+  const firsts = [server, ...[...others.values()].slice(0, MAX).flatMap((same) => findOldest(proc, same) ?? [])];
   const listens: Listener[] = [];
   const processes: FoundServer["processes"] = [];
   for (const one of firsts) {
@@ -180,8 +180,8 @@ async function describeListeners(
     const own = inodes
       .flatMap((inode) => tcp.get(inode) ?? [])
       .map(({ address, port }) => ({ address, port }))
-      .slice(0, MOST);
-    const sockets = inodes.flatMap((inode) => unix.get(inode) ?? []).slice(0, MOST);
+      .slice(0, MAX);
+    const sockets = inodes.flatMap((inode) => unix.get(inode) ?? []).slice(0, MAX);
     const program = pathOf(one.exe);
     listens.push(...own);
     // A program that neither is the server nor listens has just been started by it, and comes and goes.

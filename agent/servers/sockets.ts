@@ -43,7 +43,7 @@ export function readUnixListeners(proc: string): Map<string, string> {
 }
 
 /** A server may open its tables before it listens. */
-const MOST_FILES = 100_000;
+const MAX_FILES = 100_000;
 
 /** The inodes of a process's sockets. Empty if it is gone or hidden. */
 export async function listSockets(proc: string, pid: number): Promise<string[]> {
@@ -54,7 +54,7 @@ export async function listSockets(proc: string, pid: number): Promise<string[]> 
       const inode = /^socket:\[(\d+)\]$/.exec(tryOr(() => readlinkSync(`${proc}/${pid}/fd/${name}`), ""))?.[1];
       if (inode) inodes.push(inode);
       read += 1;
-      if (read >= MOST_FILES) break;
+      if (read >= MAX_FILES) break;
     }
   } catch {
     // What was read until it ended still holds.

@@ -10,7 +10,7 @@ import { batchWrites } from "./batch-writes.ts";
 const CALL_MS = 10_000;
 
 /** Nothing was sent. */
-export class BusAway extends Error {}
+export class BusUnavailable extends Error {}
 /** The call was sent, but no reply came. */
 class ReplyLost extends Error {}
 
@@ -47,7 +47,7 @@ export class Connection {
       live = await opening;
     } catch (error) {
       if (this.#live === opening) this.#live = null;
-      throw new BusAway(`cannot reach the system bus: ${describeError(error)}`, { cause: error });
+      throw new BusUnavailable(`cannot reach the system bus: ${describeError(error)}`, { cause: error });
     }
     try {
       return await call(live.bus, message, live.waiting, withinMs);

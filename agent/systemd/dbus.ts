@@ -3,7 +3,7 @@
  */
 import { type Message, type MessageBus, type MessageLike, Variant } from "@jellybrick/dbus-next";
 import { describeError, quoteForShell } from "../../shared/text.ts";
-import { BusAway, Connection, DAEMON, DBusError, formatUnitPath, MANAGER, SYSTEMD } from "./connection.ts";
+import { BusUnavailable, Connection, DAEMON, DBusError, formatUnitPath, MANAGER, SYSTEMD } from "./connection.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "./manager.ts";
 import { parseVersion } from "./next-start.ts";
 import { connectUnitCalls } from "./skipped-units.ts";
@@ -81,7 +81,9 @@ async function readVersion(bus: Connection): Promise<number> {
     const [{ value }] = (await bus.call({ ...MANAGER, ...get })).body as [Variant];
     return parseVersion(String(value));
   } catch (cause) {
-    throw cause instanceof BusAway ? cause : new BusAway(`systemd does not report its version: ${cause}`, { cause });
+    throw cause instanceof BusUnavailable
+      ? cause
+      : new BusUnavailable(`systemd does not report its version: ${cause}`, { cause });
   }
 }
 
@@ -102,7 +104,7 @@ async function startTransient(
         ? { reply: "exists" }
         : { reply: "refused", reason: `${error.type}: ${reason}` };
     }
-    if (error instanceof BusAway) return { reply: "away", reason };
+    if (error instanceof BusUnavailable) return { reply: "away", reason };
     return { reply: "lost", reason };
   }
 }

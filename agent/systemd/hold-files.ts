@@ -19,7 +19,7 @@ export interface HoldFiles {
 }
 
 const SUFFIX = ".conf";
-const MOST_BYTES = 65_536;
+const MAX_BYTES = 65_536;
 
 /** The condition names the file itself, so deleting it lifts the hold, and `systemctl status` shows the command. */
 const formatDropIn = (command: string, path: string, units: readonly string[]): string =>
@@ -38,7 +38,7 @@ const formatDropIn = (command: string, path: string, units: readonly string[]): 
 function readDropIn(path: string): string {
   try {
     const found = statSync(path);
-    return found.isFile() && found.size <= MOST_BYTES ? readFileSync(path, "utf8") : "";
+    return found.isFile() && found.size <= MAX_BYTES ? readFileSync(path, "utf8") : "";
   } catch {
     return "";
   }

@@ -35,7 +35,7 @@ type Unit = z.infer<typeof ofUnit>;
 const BOOT_TARGET = /^(sysinit|basic|multi-user|graphical|default)\.target$/;
 const FSTAB_TARGET = /^(local|remote)-fs\.target$/;
 /** A real chain from a mount to a boot target has a few units. */
-const MOST_DEPENDENTS = 100;
+const MAX_DEPENDENTS = 100;
 
 /** `services`: the units of the node. Rejects if systemd does not answer. */
 export async function readBootUnit(name: string, services: readonly UnitProperties[]): Promise<BootUnit> {
@@ -74,7 +74,7 @@ async function listDependents(unit: Unit, read: (id: string) => Promise<Unit>): 
   const found = new Set(listDirect(unit).filter((id) => !(isFromFstab(unit) && FSTAB_TARGET.test(id))));
   for (const id of found) {
     if ([...found].some((one) => BOOT_TARGET.test(one))) break;
-    if (found.size > MOST_DEPENDENTS) throw new Error(`more than ${MOST_DEPENDENTS} units depend on it`);
+    if (found.size > MAX_DEPENDENTS) throw new Error(`more than ${MAX_DEPENDENTS} units depend on it`);
     if (!id.endsWith(".device")) for (const next of listDirect(await read(id))) found.add(next);
   }
   return [...found];

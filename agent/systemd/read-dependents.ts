@@ -42,7 +42,7 @@ const SETTINGS = {
 } as const;
 
 /** The stop of a database reaches a few units. */
-const MOST_UNITS = 500;
+const MAX_UNITS = 500;
 /** The controller waits five seconds for the whole call. */
 const READ_WITHIN_MS = 3_000;
 
@@ -59,7 +59,7 @@ export async function readDependents(units: readonly string[]): Promise<UnitGrap
     for (const unit of units) await inTime(loadUnit(bus, unit));
     const reached = new Set(units);
     for (const name of reached) {
-      if (graph.size >= MOST_UNITS) throw new Error(`more than ${MOST_UNITS} units depend on those of its nodes`);
+      if (graph.size >= MAX_UNITS) throw new Error(`more than ${MAX_UNITS} units depend on those of its nodes`);
       const unit = await inTime(readProperties(bus, await inTime(loadUnit(bus, name)), "Unit", ofUnit));
       const links = Object.entries(SETTINGS).flatMap(([property, setting]) =>
         unit[property as keyof typeof SETTINGS].map((dependent) => ({ stopped: unit.Id, dependent, setting })),

@@ -9,7 +9,7 @@ import { ROLES } from "./roles.ts";
 /** Time to walk to the other terminal. */
 export const GOOD_FOR_MS = 15 * 60_000;
 /** A fleet of 5,000 hosts may be invited at once. */
-const MOST_INVITATIONS = 10_000;
+const MAX_INVITATIONS = 10_000;
 
 const schema = z.object({
   kind: z.enum(IDENTITY_KINDS),
@@ -33,7 +33,7 @@ export const formatTokenId = ({ hash }: Pick<UnusedToken, "hash">): string => ha
 
 export class Invitations extends OneTimeSecrets<Invitation> {
   constructor(folder: string) {
-    super({ folder, schema, goodForMs: GOOD_FOR_MS, most: MOST_INVITATIONS, refused });
+    super({ folder, schema, goodForMs: GOOD_FOR_MS, most: MAX_INVITATIONS, refused });
   }
 
   /** Uses it up. Throws MusterError("not-allowed"), which does not say which secrets exist. */
@@ -50,9 +50,9 @@ export class Invitations extends OneTimeSecrets<Invitation> {
 
 const HOSTS_GOOD_FOR = "24h";
 const LONGEST_MS = 90 * 24 * 3_600_000;
-const MOST_HOST_TOKENS = 1_000;
+const MAX_HOST_TOKENS = 1_000;
 /** Each further one multiplies the time of a match. */
-const MOST_WILDCARDS = 3;
+const MAX_WILDCARDS = 3;
 
 export interface HostTokenRequest {
   readonly pattern: string;
@@ -65,7 +65,7 @@ export interface HostTokenRequest {
 /** Tokens that work once for each of many hosts. */
 export class HostTokens extends OneTimeSecrets<Invitation> {
   constructor(folder: string) {
-    super({ folder, schema, goodForMs: LONGEST_MS, most: MOST_HOST_TOKENS, refused });
+    super({ folder, schema, goodForMs: LONGEST_MS, most: MAX_HOST_TOKENS, refused });
   }
 
   /** Throws MusterError("bad-input"). */
@@ -76,12 +76,12 @@ export class HostTokens extends OneTimeSecrets<Invitation> {
     const forMs = readDuration(expires || HOSTS_GOOD_FOR)?.ms ?? 0;
     if (forMs <= 0 || forMs > LONGEST_MS)
       throw new MusterError("bad-input", "expires must be a duration of at most 90d, such as 7d");
-    if (count < 1 || count > MOST_INVITATIONS)
-      throw new MusterError("bad-input", `a token for many hosts needs a count from 1 to ${MOST_INVITATIONS}`);
-    if (!/^[\w.*?-]{1,200}$/.test(pattern) || pattern.split("*").length > MOST_WILDCARDS + 1)
+    if (count < 1 || count > MAX_INVITATIONS)
+      throw new MusterError("bad-input", `a token for many hosts needs a count from 1 to ${MAX_INVITATIONS}`);
+    if (!/^[\w.*?-]{1,200}$/.test(pattern) || pattern.split("*").length > MAX_WILDCARDS + 1)
       throw new MusterError(
         "bad-input",
-        `the pattern must be a host name, with ? for one character and at most ${MOST_WILDCARDS} * for any number`,
+        `the pattern must be a host name, with ? for one character and at most ${MAX_WILDCARDS} * for any number`,
       );
     const token: Invitation = {
       kind: "agent",

@@ -100,14 +100,14 @@ export class OneTimeSecrets<Value extends Limited> {
   }
 
   #sweep(nowMs: number): void {
-    const { folder, goodForMs, most, refused } = this.#options;
+    const { folder, goodForMs, most: max, refused } = this.#options;
     const files = readdirSync(folder).map((name) => join(folder, name));
     const old = files.filter((file) => {
       const stat = statSync(file, { throwIfNoEntry: false });
       return stat === undefined || Math.abs(nowMs - stat.mtimeMs) > goodForMs;
     });
     for (const file of old) rmSync(file, { force: true });
-    if (files.length - old.length >= most)
-      throw refused(`is not made: ${most} are open already, wait until the first are too old`);
+    if (files.length - old.length >= max)
+      throw refused(`is not made: ${max} are open already, wait until the first are too old`);
   }
 }

@@ -15,7 +15,7 @@ import { mayAct, type Rights, ROLES, type Role } from "../access/roles.ts";
 import type { Approval } from "../cluster/approvals/approval.ts";
 import { listRebootNeighbours } from "../cluster/plan/reboots.ts";
 import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
-import { listNeighbours, type OrderScope, resolveScope } from "../store/jobs/scope.ts";
+import { type JobScope, listNeighbours, resolveScope } from "../store/jobs/scope.ts";
 import { decodePlanOptions } from "./messages/plan-options.ts";
 import type { OrchestratorApi } from "./orchestrator-api.ts";
 
@@ -109,7 +109,7 @@ export function rightsOfCaller({ rightsOf }: AccessRules, caller: Caller): Right
 
 type Orchestrator = Pick<
   OrchestratorApi,
-  "kinds" | "clusterOf" | "openRuns" | "orders" | "clusters" | "approvals" | "leading" | "facts"
+  "kinds" | "clusterOf" | "openRuns" | "jobs" | "clusters" | "approvals" | "leading" | "readClusterRecord"
 >;
 
 /** `orchestrator` null: there is none yet, so no run is known either. */
@@ -214,19 +214,19 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
   try {
     if (request.run) {
       // GetUndo and GetResume also take an order.
-      const order = orchestrator.orders.find(request.run);
-      if (order) return order.clusters;
+      const job = orchestrator.jobs.find(request.run);
+      if (job) return job.clusters;
       const cluster = orchestrator.clusterOf(request.run);
       return cluster === null ? [] : [cluster, ...(orchestrator.openRuns(cluster)[0]?.run.plan.neighbours ?? [])];
     }
     if (request.approval) return listAffected(orchestrator, orchestrator.approvals.get(request.approval).wants);
-    if (request.order) return orchestrator.orders.find(request.order)?.clusters ?? [];
+    if (request.order) return orchestrator.jobs.find(request.order)?.clusters ?? [];
   } catch (error) {
     if (error instanceof MusterError && error.code === "not-found") return [];
     throw error;
   }
-  const { cluster, clusters = [], all, options = null, job } = request;
-  if (cluster && job) return [cluster, ...listHalfPatchedNeighbours(orchestrator, [cluster], job)];
+  const { cluster, clusters = [], all, options = null, job: jobId } = request;
+  if (cluster && jobId) return [cluster, ...listHalfPatchedNeighbours(orchestrator, [cluster], jobId)];
   const verb = readVerb(request.verb ?? "");
   if (all || options?.wholeSite) return [null];
   const scope = { verb, clusters: cluster ? [cluster, ...clusters] : clusters, options: decodePlanOptions(options) };
@@ -236,7 +236,7 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
 }
 
 /** With those on the hosts that it switches or reboots. */
-function listAffected(orchestrator: Orchestrator, scope: OrderScope): readonly string[] {
+function listAffected(orchestrator: Orchestrator, scope: JobScope): readonly string[] {
   const { clusters, options } = scope;
   const fleet = orchestrator.clusters();
   return [
@@ -249,14 +249,17 @@ function listAffected(orchestrator: Orchestrator, scope: OrderScope): readonly s
 }
 
 /** The record of a host's patch protects every cluster there, and closing it releases them all. `job`: only of that patch. */
-function listHalfPatchedNeighbours(orchestrator: Orchestrator, clusters: readonly string[], job?: string): string[] {
+function listHalfPatchedNeighbours(orchestrator: Orchestrator, clusters: readonly string[], jobId?: string): string[] {
   const fleet = orchestrator.clusters();
   const hosts = fleet
     .filter(({ cluster }) => clusters.includes(cluster.name))
     .flatMap(({ cluster }) =>
-      listUnfinished({ cluster, facts: orchestrator.facts(cluster.name) }, { kind: "half-patched" }),
+      listUnfinished(
+        { cluster, clusterRecord: orchestrator.readClusterRecord(cluster.name) },
+        { kind: "half-patched" },
+      ),
     )
-    .flatMap(({ patch }) => ((job ?? patch.job) === patch.job ? patch.host : []));
+    .flatMap(({ patch }) => ((jobId ?? patch.job) === patch.job ? patch.host : []));
   return fleet.flatMap(({ cluster }) => (cluster.nodes.some(({ host }) => hosts.includes(host)) ? cluster.name : []));
 }
 

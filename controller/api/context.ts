@@ -71,18 +71,18 @@ export function requireFields(fields: Readonly<Record<string, string>>): void {
 function notLeading(orchestrator: OrchestratorApi): MusterError {
   const lead = orchestrator.leading();
   const leader = lead.leads ? null : lead.leader;
-  const away = natsAway(orchestrator);
+  const unavailable = natsUnavailable(orchestrator);
   const unwritable = orchestrator.whyUnwritable?.();
   if (leader === null && unwritable) return new MusterError("journal-unwritable", unwritable);
-  return leader === null && away !== "" ? new MusterError("bus-away", away) : new NotLeaderError(leader);
+  return leader === null && unavailable !== "" ? new MusterError("bus-away", unavailable) : new NotLeaderError(leader);
 }
 
 /**
  * The message that NATS is away: since when, what still works, what to do. Agents report through NATS, so their
  * silence then says nothing. Empty while NATS is connected.
  */
-export function natsAway(orchestrator: Pick<OrchestratorApi, "natsAwaySince">): string {
-  const since = orchestrator.natsAwaySince();
+export function natsUnavailable(orchestrator: Pick<OrchestratorApi, "natsUnavailableSince">): string {
+  const since = orchestrator.natsUnavailableSince();
   if (since === null) return "";
   return [
     `NATS has not answered since ${new Date(since).toISOString().slice(11, 19)}Z.`,

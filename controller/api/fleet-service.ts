@@ -14,11 +14,11 @@ import { approvalCalls } from "./handlers/approval-handler.ts";
 import { eventCalls } from "./handlers/event-handler.ts";
 import { followUpCalls } from "./handlers/follow-up-handler.ts";
 import { inventoryCalls } from "./handlers/inventory-handler.ts";
+import { jobCalls } from "./handlers/job-handler.ts";
 import { logCalls } from "./handlers/log-handler.ts";
 import type { consoleCalls, memberCalls } from "./handlers/member-handler.ts";
 import { muteCalls } from "./handlers/mute-handler.ts";
 import { nodeCalls } from "./handlers/node-handler.ts";
-import { orderCalls } from "./handlers/order-handler.ts";
 import { planCalls } from "./handlers/plan-handler.ts";
 import { surveyCalls } from "./handlers/probe-all-handler.ts";
 import { resumeCalls } from "./handlers/resume-handler.ts";
@@ -53,7 +53,7 @@ export function fleetHandlers(
     ...planCalls(context),
     ...runCalls(context),
     ...logCalls(context),
-    ...orderCalls(context),
+    ...jobCalls(context),
     ...approvalCalls(context),
     ...surveyCalls(context),
     ...upsCalls(context),

@@ -9,11 +9,11 @@ import type { HoldsChoice } from "../cluster/plan/unfinished/holds.ts";
 import type { ClosedChange } from "../cluster/plan/unfinished/unfinished.ts";
 import type { Needs } from "../cluster/related/needs.ts";
 import type { StopVerdict } from "../cluster/related/ok-to-stop.ts";
-import type { RunOutline, RunSearch } from "../cluster/run/earlier/run-outline.ts";
+import type { RunSearch, RunSummary } from "../cluster/run/earlier/summarize-run.ts";
 import type { OperatorRequest } from "../cluster/run/operator-request.ts";
 import type { HoldFault } from "../health/hold-problems.ts";
+import type { JobApi } from "../jobs/engine/job-api.ts";
 import type { JobKind } from "../jobs/engine/kind.ts";
-import type { OrderApi } from "../jobs/engine/order-api.ts";
 import type { AutostartApi, UpsApi } from "../jobs/engine/services.ts";
 import type { DurationCounts } from "../journal/append-times.ts";
 import type { HostFacts } from "../runtime/agents/agents.ts";
@@ -24,7 +24,7 @@ import type { FleetReader } from "../runtime/planning/live-queries.ts";
 import type { CapturedNode } from "../runtime/planning/probe-all.ts";
 import type { HostDeadRequest, RunRecord, StartRunRequest } from "../runtime/run-requests.ts";
 import type { FilePreview, KnownCluster } from "../store/cluster-registry.ts";
-import type { WantedRecord } from "../store/desired-state/wanted-record.ts";
+import type { DesiredState } from "../store/desired-state/desired-state.ts";
 import type { Mute, MuteEvent } from "../store/mutes.ts";
 import type { Notified } from "../store/notified.ts";
 import type { RunResults } from "../store/run-results.ts";
@@ -33,7 +33,7 @@ export interface OrchestratorApi extends FleetReader, BackupSource {
   /** The state of each node, from new observations. */
   observeNodes(cluster: string): Promise<readonly PlannedNode[]>;
   /** Closes what a job has left unfinished in a cluster, and returns that. Throws not-found, wrong-run-state. */
-  acceptChange(cluster: string, job: string, who: string, reason: string): Promise<readonly ClosedChange[]>;
+  acceptChange(cluster: string, jobId: string, who: string, reason: string): Promise<readonly ClosedChange[]>;
   /** By host. One whose agent is silent, or too old to list them, is left out. */
   listOfferedTasks(hosts: readonly string[]): Promise<ReadonlyMap<string, readonly OfferedTask[]>>;
 
@@ -49,7 +49,7 @@ export interface OrchestratorApi extends FleetReader, BackupSource {
   /** Agents were just asked to announce themselves: more hosts may appear. */
   collecting(): boolean;
   /** Since when NATS has been away, in milliseconds since 1970. Null while it answers. */
-  natsAwaySince(): number | null;
+  natsUnavailableSince(): number | null;
 
   /** Open, and not paused. */
   listMovingRuns(): string[];
@@ -68,7 +68,7 @@ export interface OrchestratorApi extends FleetReader, BackupSource {
   /** Clusters that the journal lacks, each with the hosts whose agents still probe it. */
   listMissingClusters(): ReadonlyMap<string, ReadonlySet<string>>;
 
-  readWanted(cluster: string): WantedRecord;
+  readDesiredState(cluster: string): DesiredState;
 
   apply(file: string, text: string, who: string): Promise<{ readonly known: KnownCluster; readonly changed: boolean }>;
   /** Stores nothing. `needs`: of all clusters, as they would be. Throws InputError where `apply` would. */
@@ -98,16 +98,16 @@ export interface OrchestratorApi extends FleetReader, BackupSource {
   /** `run` is null if the plan is refused. Throws run-open, in-order, plan-changed. */
   start(request: StartRunRequest): Promise<{ readonly run: RunRecord | null; readonly plan: Plan }>;
   readonly kinds: readonly JobKind[];
-  readonly orders: OrderApi;
+  readonly jobs: JobApi;
   readonly approvals: ApprovalApi;
   readonly ups: UpsApi;
   readonly autostart: AutostartApi;
   /** The open runs. `cluster`: only that of this one, which has at most one. */
   openRuns(cluster: string | null): readonly RunRecord[];
   /** The open runs and the last that have ended, newest first. */
-  runs(cluster: string | null): readonly RunOutline[];
+  runs(cluster: string | null): readonly RunSummary[];
   /** The newest runs, at most so many, newest first: older ones than `runs` knows are read from the journal. */
-  listRuns(cluster: string | null, most: number, search?: RunSearch): Promise<readonly RunOutline[]>;
+  listRuns(cluster: string | null, max: number, search?: RunSearch): Promise<readonly RunSummary[]>;
   /** All runs of a cluster that have ever ended, counted. */
   results(cluster: string): RunResults;
   /** The clusters that somebody was notified about, removed ones too. */

@@ -8,9 +8,9 @@ import type { DiagnoseRequest } from "../../shared/wire/generated/muster/control
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import { buildBundle } from "./bundle.ts";
+import { evaluateFacts } from "./evaluate-facts.ts";
 import { type FleetAccess, inspectFleet } from "./inspect-fleet.ts";
 import { inspectInstallation } from "./inspect-installation.ts";
-import { judgeFacts } from "./judge-facts.ts";
 
 /** The problems in the status of a cluster, muted ones too. An empty `cluster` means all. */
 type ListProblems = (cluster: string) => readonly AttentionInput[];
@@ -46,14 +46,14 @@ export class Doctor {
     const lead = orchestrator?.leading();
     // Agents accept calls only with an epoch. A leader keeps its own while NATS is away.
     const hasEpoch = (orchestrator?.epoch() ?? 0) > 0;
-    if (!hasEpoch && lead?.leads === false && lead.leader !== null && orchestrator?.natsAwaySince() === null)
+    if (!hasEpoch && lead?.leads === false && lead.leader !== null && orchestrator?.natsUnavailableSince() === null)
       throw new NotLeaderError(lead.leader);
     const [installation, fleet] = await Promise.all([
       inspectInstallation(this.#config),
       access && hasEpoch ? inspectFleet(access, cluster) : null,
     ]);
     const state = !orchestrator ? "starting" : orchestrator.leading().leads ? "leading" : "not-leading";
-    return judgeFacts({
+    return evaluateFacts({
       ...{ ...installation, fleet, atMs: systemClock.wall(), version: BUILD },
       problems: fleet ? this.#listProblems(cluster) : [],
       redundancy: this.readRedundancy?.(),

@@ -1,6 +1,6 @@
 /** Everything that `muster doctor` can find, in the order in which to fix it. Codes are released: they may be added, never changed. Pure. */
 
-import { OLDEST_SYNCING_NATS } from "../../shared/bus/judge-nats-version.ts";
+import { OLDEST_SYNCING_NATS } from "../../shared/bus/evaluate-nats-version.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { shortenText } from "../../shared/shorten-text.ts";
 import type { Finding } from "../../shared/wire/generated/muster/controller/v1/Finding.ts";
@@ -138,7 +138,7 @@ export interface Result {
 }
 
 /** With 5,000 nodes, all reasons would not fit into one answer. */
-const MOST_DETAILS = 20;
+const MAX_DETAILS = 20;
 const DETAIL_CHARACTERS = 500;
 
 /** One finding for all subjects with the same result. */
@@ -155,7 +155,7 @@ export function groupResults(results: readonly Result[]): Finding[] {
           ({ detail = "" }) => detail,
         ),
       ]
-        .slice(0, MOST_DETAILS)
+        .slice(0, MAX_DETAILS)
         .map(([detail, [first]]) => sanitize(`${first?.subject}: ${shortenText(detail, DETAIL_CHARACTERS)}`)),
       remedy,
     })),

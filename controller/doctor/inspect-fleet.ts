@@ -93,7 +93,7 @@ async function inspectHosts(
     return { host, removed, call, system, dependents: { found: declared, error } };
   };
   const called = await Promise.all(hosts.map((host) => turns.take(() => callHost(host))));
-  const hasNats = () => orchestrator.natsAwaySince() === null;
+  const hasNats = () => orchestrator.natsUnavailableSince() === null;
   // An agent that has just ended still counts as present: only a new heartbeat proves this direction.
   if (hasNats()) await presence.collect(called.filter(({ call }) => call.ok).map(({ host }) => host));
   const validUntil = certificates?.validUntil;
@@ -139,9 +139,15 @@ async function inspectCluster(
     }),
   );
   const readObservation = results.ok ? results.value.read : noObservations;
-  const snapshot = { cluster, definition, readObservation, baseline: orchestrator.facts(name).baseline };
+  const snapshot = { cluster, definition, readObservation, baseline: orchestrator.readClusterRecord(name).baseline };
   const options = { overrides: [], without: [], leader: null };
-  const request = { ...snapshot, verb, options, probing: "live", facts: orchestrator.facts(name) } as const;
+  const request = {
+    ...snapshot,
+    verb,
+    options,
+    probing: "live",
+    clusterRecord: orchestrator.readClusterRecord(name),
+  } as const;
   const boundNodes: Record<string, string> = {};
   for (const binding of Object.keys(definition.bindings)) {
     const bound = resolveBinding(cluster, definition, binding, readObservation);
@@ -178,14 +184,14 @@ async function inspectCluster(
     };
   });
   const last = orchestrator.runs(name).find(({ verb }) => !isRollHalf(verb));
-  const wasStopped = last?.verb === "stop" && last.life.is === "ended" && last.life.how === "done";
+  const wasStopped = last?.verb === "stop" && last.status.is === "ended" && last.status.how === "done";
   const listUnits = ({ name: node, host, roles }: ClusterNode): readonly BootUnit[] =>
     units.get(`${name}/${node}/${host}`) ?? listBootUnits(definition, roles).map(() => ({ node, unit: "", state: "" }));
   return {
     ...{ name, product, digest: definition.digest, nodes },
     run: open ? "open" : wasStopped ? "stopped" : "other",
     layout: {
-      differences: listAlarms(snapshot, request.facts.undeclared).map(formatDifference),
+      differences: listAlarms(snapshot, request.clusterRecord.undeclared).map(formatDifference),
       unchecked: nodes.every(({ state }) => state === "up") ? compareLayout(snapshot).unchecked : [],
     },
     autostart: known.cluster.autostart ?? false,

@@ -1,14 +1,14 @@
 /** The problems of the agents on a cluster's hosts: silent, unreachable, hindered, or with another version or definition. Pure. */
 
 import { inOneUnit } from "../../shared/duration-text.ts";
-import { INVALID_DIGEST } from "../../shared/products/held-definitions.ts";
+import { INVALID_DIGEST } from "../../shared/products/available-definitions.ts";
 import { VERSION } from "../../shared/version.ts";
 import { listAgentFaults } from "../cluster/observations/agent-faults.ts";
 import type { AgentPresence } from "../cluster/observations/agent-presence.ts";
-import { holdsDefinition } from "../cluster/observations/held-by-host.ts";
+import { hasDefinition } from "../cluster/observations/definitions-of-host.ts";
 import { versionGaps } from "../cluster/observations/version-gap.ts";
 import { listHostDrains } from "../cluster/plan/unfinished/unfinished.ts";
-import { readIntent } from "../store/desired-state/wanted-record.ts";
+import { readIntent } from "../store/desired-state/desired-state.ts";
 import type { Serving } from "./availability.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
 import { describeLoss, isLeftDown } from "./node-problems.ts";
@@ -20,7 +20,7 @@ export interface AgentSituation {
   /** The hosts that cannot reach NATS, because it listens on loopback only. */
   readonly cannotReport: ReadonlySet<string>;
   /** Agents report through NATS: without it, their silence says nothing. */
-  readonly natsIsAway: boolean;
+  readonly natsIsUnavailable: boolean;
 }
 
 type Hosts = ReadonlyMap<string, AgentPresence>;
@@ -59,7 +59,7 @@ export function listAgentProblems(
     const subjects = same.map(({ host }) => host);
     problems.push({ code, subjects, message: listSome(texts, "; "), cost: CANNOT_ACT, command: "muster doctor" });
   }
-  if (!situation.natsIsAway)
+  if (!situation.natsIsUnavailable)
     problems.push(...listSilent(view, serving, omitHosts(hosts, unreached)), ...listHindered(hosts));
   for (const message of outdated) problems.push({ code: "definition-differs", message, command: "muster products" });
   if (outdated.length === 0) problems.push(...listOtherDefinitions(view, hosts));
@@ -96,7 +96,9 @@ function listSilent(view: ClusterView, serving: Serving, hosts: Hosts): Problem[
   // A host that never reported has not joined yet, and `muster hosts` says how it does.
   if (subjects.every((host) => hosts.get(host)?.is === "never-seen"))
     return [{ code: "agent-silent", subjects, message, cost: CANNOT_ACT, command: "muster hosts" }];
-  const wanted = view.nodes.filter(({ node, host }) => gone.has(host) && !isLeftDown(readIntent(view.wanted, node)));
+  const wanted = view.nodes.filter(
+    ({ node, host }) => gone.has(host) && !isLeftDown(readIntent(view.desiredState, node)),
+  );
   const steps = {
     remedy:
       "Check the host's console or BMC. If it runs, start muster-agent there and check its network. If it is lost, this guide has the steps",
@@ -128,13 +130,13 @@ function describeTooFewSeen(
   return `it serves only if silent hosts still run (${listSome([...silent.keys()])}). Without them, ${serving.wouldLack}`;
 }
 
-const describeLastHeartbeat = ({ sighting, ageMs }: AgentPresence & { is: "silent" }, speed: number): string =>
-  sighting.retained ? "not heard since this controller started" : `last heard ${inOneUnit(ageMs / speed)} ago`;
+const describeLastHeartbeat = ({ lastSeen, ageMs }: AgentPresence & { is: "silent" }, speed: number): string =>
+  lastSeen.retained ? "not heard since this controller started" : `last heard ${inOneUnit(ageMs / speed)} ago`;
 
 function listHindered(hosts: Hosts): Problem[] {
   const problems: Problem[] = [];
   for (const [host, presence] of hosts) {
-    const degraded = presence.is === "present" ? presence.sighting.heartbeat.degraded : "";
+    const degraded = presence.is === "present" ? presence.lastSeen.heartbeat.degraded : "";
     if (degraded === "") continue;
     const message = `the agent on ${host}: ${degraded}`;
     problems.push({ code: "agent-hindered", subjects: [host], message, command: "muster hosts" });
@@ -145,8 +147,8 @@ function listHindered(hosts: Hosts): Problem[] {
 function listOtherDefinitions({ definition: { product, digest } }: ClusterView, hosts: Hosts): Problem[] {
   const problems: Problem[] = [];
   for (const [host, presence] of hosts) {
-    if (presence.is !== "present" || holdsDefinition(presence.sighting.heartbeat, product, digest)) continue;
-    const theirs = presence.sighting.heartbeat.digests[product];
+    if (presence.is !== "present" || hasDefinition(presence.lastSeen.heartbeat, product, digest)) continue;
+    const theirs = presence.lastSeen.heartbeat.digests[product];
     if (theirs === INVALID_DIGEST) {
       const message = `plans are refused, because the definition of ${product} is invalid on ${host}`;
       problems.push({ code: "definition-invalid", subjects: [host], message, command: "muster hosts" });

@@ -26,11 +26,11 @@ export const QUIET_FOR_MS = 120_000;
 
 /** Whether a run is autostart's own, and its pause needs no person yet: Muster goes on by itself. */
 export const isLeftToAutostart = (
-  run: Pick<Run, "approval" | "life" | "startedAtMs"> | undefined,
+  run: Pick<Run, "approval" | "status" | "startedAtMs"> | undefined,
   decision: AutostartStatus | null,
 ): boolean =>
   run?.approval?.is === "autostart" &&
-  run.life.is === "paused" &&
-  !isCausedBy(run.life, "person") &&
-  run.life.atMs - run.startedAtMs < QUIET_FOR_MS &&
+  run.status.is === "paused" &&
+  !isCausedBy(run.status, "person") &&
+  run.status.atMs - run.startedAtMs < QUIET_FOR_MS &&
   (decision?.state === "starting" || decision?.state === "waiting");

@@ -102,8 +102,8 @@ export const hasLeader = ({ health, bindings }: Definition): boolean =>
 
 /** For a cluster that serves: the tightest of its quorums and tolerances. Null if its definition has none, or one is unknown. */
 export function countSpareNodes(view: ClusterView): number | null {
-  const { snapshot, facts, open, nodes, definition } = view;
-  const leaving = [...listDrainedNodes(snapshot, facts), ...(open ? listStoppingNodes(open) : [])];
+  const { snapshot, clusterRecord, open, nodes, definition } = view;
+  const leaving = [...listDrainedNodes(snapshot, clusterRecord), ...(open ? listStoppingNodes(open) : [])];
   const groups = [...listQuorums(snapshot, leaving), ...listTolerances(snapshot, leaving, nodes)];
   if (groups.length === 0 || groups.some(({ whyUnknown }) => whyUnknown)) return null;
   // The last node of a role that the product needs is never spare. What a role with only one node costs is up to the tolerances.

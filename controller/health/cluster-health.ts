@@ -65,7 +65,7 @@ export function assessCluster(view: ClusterView, forRules: ClusterView["snapshot
     serving,
     spareNodes: serving.is === "yes" ? countSpareNodes(view) : null,
     problems: [
-      ...(skipsRules ? [] : listRuleProblems(forRules, view.facts, up)),
+      ...(skipsRules ? [] : listRuleProblems(forRules, view.clusterRecord, up)),
       ...findDrift(view),
       ...listLayoutProblems(view),
     ],

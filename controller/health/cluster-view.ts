@@ -7,11 +7,11 @@ import type { RefusedLogin } from "../cluster/plan/checks/refused-logins.ts";
 import type { ClusterSnapshot, ClusterState } from "../cluster/plan/node-states.ts";
 import type { PendingRestart } from "../cluster/plan/pending-restart.ts";
 import type { PlannedNode } from "../cluster/plan/plan-types.ts";
-import type { ClusterFacts } from "../cluster/plan/unfinished/unfinished.ts";
-import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import type { RecordedCluster } from "../cluster/plan/unfinished/unfinished.ts";
+import type { RunSummary } from "../cluster/run/earlier/summarize-run.ts";
 import type { Run } from "../cluster/run/model/run.ts";
-import type { WantedRecord } from "../store/desired-state/wanted-record.ts";
-import type { Order } from "../store/jobs/order.ts";
+import type { DesiredState } from "../store/desired-state/desired-state.ts";
+import type { Job } from "../store/jobs/job.ts";
 import type { AutostartStatus } from "./autostart-status.ts";
 
 /** The one view of a node, which the status, the list of nodes and the metrics all show. */
@@ -41,7 +41,7 @@ export interface Shutdown {
   readonly sinceMs: number;
 }
 
-export interface ClusterView extends ClusterFacts {
+export interface ClusterView extends RecordedCluster {
   readonly definition: Definition;
   readonly snapshot: ClusterSnapshot;
   /** In the order of the cluster file. */
@@ -56,10 +56,10 @@ export interface ClusterView extends ClusterFacts {
   /** What continues on the hosts although the open run is paused, in sentences. */
   readonly ongoingWork: string;
   readonly autostart: AutostartStatus | null;
-  readonly wanted: WantedRecord;
+  readonly desiredState: DesiredState;
   /** The runs that are remembered, newest first. */
-  readonly listRuns: () => readonly RunOutline[];
-  readonly findOrder: (id: string) => Order | undefined;
+  readonly listRuns: () => readonly RunSummary[];
+  readonly findJob: (id: string) => Job | undefined;
   /** The hosts of its nodes. */
   readonly hosts: ReadonlyMap<string, AgentPresence>;
   /** The hosts among them that Muster has switched off. */

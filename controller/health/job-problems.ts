@@ -17,7 +17,7 @@ import {
   listUnfinished,
 } from "../cluster/plan/unfinished/unfinished.ts";
 import { adviseOnSilentHost, listHostsHoldingAbort } from "../cluster/run/base/silent-commands.ts";
-import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../cluster/run/earlier/summarize-run.ts";
 import { isLeftToAutostart, QUIET_FOR_MS } from "./autostart-status.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
 import type { Problem } from "./problem.ts";
@@ -26,7 +26,7 @@ import { isExpectedDown } from "./shutdowns.ts";
 export interface WaitingApproval {
   readonly approval: Approval;
   /** Why it could not start any more, as a sentence. */
-  readonly obstacle: string | undefined;
+  readonly blocker: string | undefined;
 }
 
 export function listJobProblems(view: ClusterView, approvals: readonly WaitingApproval[]): Problem[] {
@@ -34,7 +34,7 @@ export function listJobProblems(view: ClusterView, approvals: readonly WaitingAp
     ...findPausedRun(view),
     ...listStalledAborts(view),
     ...listDeadHostsThatAnswer(view),
-    ...listPausedOrders(view),
+    ...listPausedJobs(view),
     ...approvals.map((waiting) => describeApproval(waiting, view.wallMs)),
     ...listUnfinishedChanges(view),
     ...listOverdueDrains(view),
@@ -43,9 +43,9 @@ export function listJobProblems(view: ClusterView, approvals: readonly WaitingAp
 }
 
 function findPausedRun({ open, autostart, ongoingWork, cluster, wallMs }: ClusterView): Problem[] {
-  if (open?.run.life.is !== "paused" || isLeftToAutostart(open.run, autostart)) return [];
-  const { id, life } = open.run;
-  const message = `${id} paused for ${inOneUnit(wallMs - life.atMs)}: ${life.reason}${ongoingWork && `.${ongoingWork}`}`;
+  if (open?.run.status.is !== "paused" || isLeftToAutostart(open.run, autostart)) return [];
+  const { id, status } = open.run;
+  const message = `${id} paused for ${inOneUnit(wallMs - status.atMs)}: ${status.reason}${ongoingWork && `.${ongoingWork}`}`;
   return [{ code: "run-paused", subjects: [id], message, command: `muster why ${cluster.name}` }];
 }
 
@@ -72,23 +72,23 @@ function listDeadHostsThatAnswer({ open, hosts }: ClusterView): Problem[] {
 }
 
 /** A paused run of an order is reported as that run. */
-function listPausedOrders(view: ClusterView): Problem[] {
+function listPausedJobs(view: ClusterView): Problem[] {
   return listUnfinished(view, { kind: "open-work" }).flatMap(({ work: { id } }): Problem[] => {
-    const { life } = view.findOrder(id) ?? {};
-    if (life?.is !== "paused") return [];
-    const message = `${id} paused for ${inOneUnit(view.wallMs - life.atMs)}: ${life.reason}`;
+    const { status } = view.findJob(id) ?? {};
+    if (status?.is !== "paused") return [];
+    const message = `${id} paused for ${inOneUnit(view.wallMs - status.atMs)}: ${status.reason}`;
     return [{ code: "order-paused", subjects: [id], message, command: `muster why ${id}` }];
   });
 }
 
-function describeApproval({ approval: { id, wants, untilMs }, obstacle }: WaitingApproval, wallMs: number): Problem {
+function describeApproval({ approval: { id, wants, untilMs }, blocker }: WaitingApproval, wallMs: number): Problem {
   const { verb, clusters, who } = wants;
   const hosts = isRollHalf(verb) ? wants.options.hosts : undefined;
   const what = clusters.length === 1 && !hosts ? verb : `${verb} ${(hosts ?? clusters).join(", ")}`;
   const message = `${who} asks to ${what}, and a second person must approve it within ${inOneUnit(untilMs - wallMs)}`;
   const about = { code: "approval-waiting", subjects: [id] } as const;
-  return obstacle
-    ? { ...about, message: `${message}. ${obstacle}`, command: `muster decline ${id}` }
+  return blocker
+    ? { ...about, message: `${message}. ${blocker}`, command: `muster decline ${id}` }
     : { ...about, message, command: `muster approve ${id}` };
 }
 
@@ -123,8 +123,8 @@ function describeBusyHost({ hosts }: ClusterView, text: string, host: string): P
 function listOverdueDrains(view: ClusterView): Problem[] {
   return listHostDrains(view).flatMap((drain): Problem[] => {
     // Nobody is working on a host that an aborted patch has left drained.
-    const order = view.findOrder(drain.by);
-    const isAbandoned = order && bringsBack(order.verb) && order.life.is === "ended" && order.life.how !== "done";
+    const job = view.findJob(drain.by);
+    const isAbandoned = job && bringsBack(job.verb) && job.status.is === "ended" && job.status.how !== "done";
     if (isExpectedDown(drain, view.wallMs) && !isAbandoned) return [];
     const how =
       drain.state === "incomplete" ? `its ${drain.verb} is incomplete, so nodes may run there` : "it has not returned";
@@ -138,7 +138,7 @@ function findBlockedAutostart({ autostart, open, cluster: { name }, listRuns }: 
     const { sentence, command } = autostart;
     return [{ code: "autostart-blocked", message: sentence, ...(command && { command }) }];
   }
-  if (open?.run.approval?.is !== "autostart" || open.run.life.is !== "running") return [];
+  if (open?.run.approval?.is !== "autostart" || open.run.status.is !== "running") return [];
   const failed = findLongTry(listRuns().slice(1));
   if (!failed) return [];
   const took = inOneUnit(failed.lastAtMs - failed.startedAtMs);
@@ -147,10 +147,10 @@ function findBlockedAutostart({ autostart, open, cluster: { name }, listRuns }: 
 }
 
 /** Among the failed tries right before the open run, one whose pause has called a person. `earlier`: newest first. */
-function findLongTry(earlier: readonly RunOutline[]): RunOutline | undefined {
+function findLongTry(earlier: readonly RunSummary[]): RunSummary | undefined {
   for (const run of earlier) {
-    const { isUnattended, verb, life, pauses, startedAtMs, lastAtMs } = run;
-    if (!isUnattended || verb !== "start" || life.is !== "ended" || life.how === "done") return undefined;
+    const { isUnattended, verb, status, pauses, startedAtMs, lastAtMs } = run;
+    if (!isUnattended || verb !== "start" || status.is !== "ended" || status.how === "done") return undefined;
     if (pauses > 0 && lastAtMs - startedAtMs >= QUIET_FOR_MS) return run;
   }
   return undefined;
@@ -165,7 +165,7 @@ export function findDebts(view: ClusterView): Problem[] {
     ({ debt }) => !drained.has(findNode(cluster, debt.node)?.host ?? "") && !isSeenRestored(snapshot, debt),
   );
   if (debts.length === 0) return [];
-  const alike = Map.groupBy(debts, ({ debt, job }) => `${nameOwedState(definition, debt.what)} (run ${job})`);
+  const alike = Map.groupBy(debts, ({ debt, job: jobId }) => `${nameOwedState(definition, debt.what)} (run ${jobId})`);
   const texts = [...alike].map(([leftAs, same]) => `${listSome(same.map(({ debt }) => debt.node))}: ${leftAs}`);
   const subjects = debts.map(({ debt }) => debt.node);
   return [{ code: "debt", subjects, message: `not restored yet on ${listSome(texts, "; ")}` }];

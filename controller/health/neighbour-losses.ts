@@ -7,19 +7,19 @@ import { resolveBinding } from "../cluster/observations/bindings.ts";
 import { hasEnded, type ObservationReader } from "../cluster/observations/observation-reader.ts";
 import type { Loss, NeighbourBaseline } from "../cluster/plan/neighbour-types.ts";
 import { type ClusterSnapshot, goalOf, nodeStateNow } from "../cluster/plan/node-states.ts";
-import type { Facts, PlannedNode } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord, PlannedNode } from "../cluster/plan/plan-types.ts";
 import { probesOn } from "../cluster/plan/required-probes.ts";
 import { listHostDrains } from "../cluster/plan/unfinished/unfinished.ts";
 import type { Run } from "../cluster/run/model/run.ts";
 import { truncateEvidence } from "../cluster/run/model/truncate-evidence.ts";
-import { readIntent, type WantedRecord } from "../store/desired-state/wanted-record.ts";
+import { type DesiredState, readIntent } from "../store/desired-state/desired-state.ts";
 import { evaluateServing, type Serving } from "./availability.ts";
 
 export interface Neighbour {
   readonly cluster: Cluster;
   readonly definition: Definition;
-  readonly facts: Facts;
-  readonly wanted: WantedRecord;
+  readonly clusterRecord: ClusterRecord;
+  readonly desiredState: DesiredState;
   readonly open: Run | null;
 }
 
@@ -49,11 +49,11 @@ export function listStateProbes(definition: Definition, node: ClusterNode): stri
   return [...new Set(probes)].filter((probe) => !isIntrusive(definition.probes[probe]));
 }
 
-const takeSnapshot = ({ cluster, definition, facts }: Neighbour, read: ObservationReader): ClusterSnapshot => ({
+const takeSnapshot = ({ cluster, definition, clusterRecord }: Neighbour, read: ObservationReader): ClusterSnapshot => ({
   cluster,
   definition,
   readObservation: read,
-  baseline: facts.baseline,
+  baseline: clusterRecord.baseline,
 });
 
 function readServing(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[]): Serving {
@@ -68,13 +68,15 @@ function readServing(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[]): 
 export function recordBaseline(
   neighbour: Neighbour,
   read: ObservationReader,
-  order: string | undefined,
+  jobId: string | undefined,
 ): Pick<NeighbourBaseline, "cluster" | "up" | "serves"> | null {
-  const { cluster, wanted } = neighbour;
+  const { cluster, desiredState } = neighbour;
   const snapshot = takeSnapshot(neighbour, read);
   const nodes = cluster.nodes.map((node) => nodeStateNow(snapshot, node));
   if (nodes.every(({ isNow }) => isNow !== "up")) return null;
-  const up = nodes.filter(({ node, isNow }) => isNow === "up" || (order && readIntent(wanted, node).heldBy === order));
+  const up = nodes.filter(
+    ({ node, isNow }) => isNow === "up" || (jobId && readIntent(desiredState, node).stoppedBy === jobId),
+  );
   return {
     cluster: cluster.name,
     up: up.map(({ node, host }) => ({ node, host })),
@@ -87,12 +89,12 @@ function omitMeantDown(neighbour: Neighbour, nodes: readonly ClusterNode[], base
   const { open } = neighbour;
   const drained = new Set(listHostDrains(neighbour).map(({ host }) => host));
   return nodes.filter(({ name, host }) => {
-    const { wanted, heldBy, who, sinceMs } = readIntent(neighbour.wanted, name);
-    if (wanted === "down" || drained.has(host)) return false;
+    const { desired, stoppedBy, who, sinceMs } = readIntent(neighbour.desiredState, name);
+    if (desired === "down" || drained.has(host)) return false;
     // A paused run does nothing to the nodes that it has not touched.
-    if (heldBy !== undefined) return open?.life.is === "paused" && open.id === heldBy && !open.issued.has(name);
+    if (stoppedBy !== undefined) return open?.status.is === "paused" && open.id === stoppedBy && !open.issued.has(name);
     // As after a quiesce or a skip.
-    return !(wanted === "unknown" && who !== "" && sinceMs >= baselineMs);
+    return !(desired === "unknown" && who !== "" && sinceMs >= baselineMs);
   });
 }
 
@@ -136,7 +138,7 @@ export function findLosses(neighbour: Neighbour, before: NeighbourBaseline, sigh
   );
   const states = cluster.nodes.map((node) => nodeStateNow(snapshot, node));
   // While a run of its own is at work, its other nodes may follow a new leader, and its service may pause. That run watches both.
-  const isBusy = open !== null && open.life.is !== "paused";
+  const isBusy = open !== null && open.status.is !== "paused";
   const losses = states.flatMap(({ node, host, isNow, evidence }): Loss[] => {
     if (!names.has(node) || isNow === "up" || (isBusy && isNow !== "stopped" && isNow !== "unknown")) return [];
     const is = isNow === "stopped" || isNow === "unknown" ? isNow : "not-up";

@@ -8,9 +8,9 @@ import { evaluateForDisplay } from "../cluster/plan/checks/shown-notes.ts";
 import { groupNodes } from "../cluster/plan/pending-restart.ts";
 import { listHostDrains, listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import { listLastReleases, listMixingJobs } from "../cluster/plan/unfinished/version-changes.ts";
-import { compareNewestFirst } from "../cluster/run/earlier/run-outline.ts";
+import { compareNewestFirst } from "../cluster/run/earlier/summarize-run.ts";
 import { createOutageFilter } from "../cluster/run/model/expected-outage.ts";
-import { type NodeIntent, readIntent, releaseNode } from "../store/desired-state/wanted-record.ts";
+import { type NodeIntent, readIntent, releaseNode } from "../store/desired-state/desired-state.ts";
 import { UPS_ACTOR } from "../store/ups-state.ts";
 import { findLastDecisiveRun, findUnfinishedOutage } from "./advice/fleet-state.ts";
 import type { Serving } from "./availability.ts";
@@ -65,17 +65,18 @@ function findCauseOfOutage(view: ClusterView, seen: readonly CurrentNode[], ups:
   // After the outage the UPS has either found the cluster down, or no longer reports it.
   const isForgottenByUps = ups.isIdle && (!ups.reportsUnstarted || !wasStoppedByUps);
   const intents = (seen.length > 0 ? seen : view.nodes)
-    .map(({ node }) => readIntent(view.wanted, node))
-    .map((intent) => (isForgottenByUps && intent.heldBy === UPS_ACTOR ? releaseNode(intent) : intent));
+    .map(({ node }) => readIntent(view.desiredState, node))
+    .map((intent) => (isForgottenByUps && intent.stoppedBy === UPS_ACTOR ? releaseNode(intent) : intent));
   const isMeant = intents.every(isLeftDown);
-  if (isMeant && intents.some(({ heldBy }) => heldBy !== undefined)) return null;
-  const unfinished = findUnfinishedOutage(view.cluster.name, runs, view.findOrder);
+  if (isMeant && intents.some(({ stoppedBy }) => stoppedBy !== undefined)) return null;
+  const unfinished = findUnfinishedOutage(view.cluster.name, runs, view.findJob);
   if (unfinished) return `${unfinished} has ended unfinished`;
   if (isMeant) return null;
   return wasStoppedByUps ? "the UPS has not started them again" : "no run of Muster stopped them";
 }
 
-export const isLeftDown = ({ wanted, heldBy }: NodeIntent): boolean => wanted === "down" || heldBy !== undefined;
+export const isLeftDown = ({ desired, stoppedBy }: NodeIntent): boolean =>
+  desired === "down" || stoppedBy !== undefined;
 
 /** The nodes that differ from the others, unless an open run explains that. Silent agents and drained hosts have their own problems. */
 function listOddNodes(view: ClusterView, isAllStopped: boolean): CurrentNode[] {
@@ -158,7 +159,7 @@ function findLeftRunning({ cluster, state, nodes, listRuns }: ClusterView): Prob
 
 /** A node that is down counts with the version in which a job has left it. */
 export function findMixedVersions(view: ClusterView): Problem[] {
-  const { versionChanges = [] } = view.facts;
+  const { versionChanges = [] } = view.clusterRecord;
   const last = new Map(Object.entries(listLastReleases(versionChanges.filter((change) => change.now))));
   const findVersion = ({ node, restart }: CurrentNode): string | undefined =>
     restart.version || last.get(node)?.version;

@@ -6,15 +6,15 @@ import type { QuorumInput } from "../../shared/wire/generated/muster/controller/
 import { describeSpare, nameQuorum } from "../../shared/wire/spare-nodes.ts";
 import { evaluateRequirement, type RequirementResult } from "../cluster/plan/checks/requirement.ts";
 import { takesDown } from "../cluster/plan/checks/stop-checks.ts";
-import { judgeTolerance } from "../cluster/plan/checks/tolerance.ts";
+import { evaluateTolerance } from "../cluster/plan/checks/tolerance.ts";
 import { type ClusterSnapshot, evaluateState } from "../cluster/plan/node-states.ts";
 import { bindingOf, select } from "../cluster/plan/phases/select.ts";
-import type { Facts, PlannedNode } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord, PlannedNode } from "../cluster/plan/plan-types.ts";
 import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import { currentPhase, type Run } from "../cluster/run/model/run.ts";
 
-export const listDrainedNodes = ({ cluster }: ClusterSnapshot, facts: Facts): string[] =>
-  listUnfinished({ cluster, facts }, { kind: "drain" }).flatMap(({ nodes }) => nodes);
+export const listDrainedNodes = ({ cluster }: ClusterSnapshot, clusterRecord: ClusterRecord): string[] =>
+  listUnfinished({ cluster, clusterRecord }, { kind: "drain" }).flatMap(({ nodes }) => nodes);
 
 /** A node may still be seen up after its stop command has begun. */
 export function listStoppingNodes({
@@ -30,10 +30,14 @@ export function listStoppingNodes({
 }
 
 /** For the status: "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 1/3 ?" if a node is unknown. */
-export function describeQuorums(snapshot: ClusterSnapshot, facts: Facts): string[] {
+export function describeQuorums(snapshot: ClusterSnapshot, clusterRecord: ClusterRecord): string[] {
   return Object.values(snapshot.definition.requirements).flatMap((requirement) => {
     if (requirement.status === undefined) return [];
-    const { showing, unseen, members, needed } = countNodes(snapshot, listDrainedNodes(snapshot, facts), requirement);
+    const { showing, unseen, members, needed } = countNodes(
+      snapshot,
+      listDrainedNodes(snapshot, clusterRecord),
+      requirement,
+    );
     const count = `${requirement.status} ${showing.length}/${members}`;
     const spare = showing.length - (needed ?? 0);
     if (needed === null || spare >= 0) return [needed === null ? count : `${count}, ${spare} spare`];
@@ -75,7 +79,7 @@ export function listTolerances(
     const { spare, whyUnknown } = {
       spare: -1,
       whyUnknown: "",
-      ...judgeTolerance({ ...snapshot, down }, tolerance, up),
+      ...evaluateTolerance({ ...snapshot, down }, tolerance, up),
     };
     const counts = { members: members.length, healthy: up.length, unknown: unknown.length, needed: up.length - spare };
     return { title: tolerance.title, note: tolerance.note ?? "", whyUnknown, ...counts };

@@ -22,9 +22,9 @@ import { ruleScope } from "../cluster/plan/checks/rule-scope.ts";
 import { toRule } from "../cluster/plan/checks/stop-checks.ts";
 import { type ClusterSnapshot, evaluateState, isSeenFalse, nodeStateNow } from "../cluster/plan/node-states.ts";
 import { bindingOf, select } from "../cluster/plan/phases/select.ts";
-import type { Facts } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../cluster/plan/plan-types.ts";
 import { probesOf } from "../cluster/plan/required-probes.ts";
-import type { RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../cluster/run/earlier/summarize-run.ts";
 import { NO_OPTIONS } from "./advice/fleet-state.ts";
 import { listSome } from "./cluster-view.ts";
 import { type HealthRule, listHealthProbes, listHealthRules, listRequired, listRollPhases } from "./health-rules.ts";
@@ -44,12 +44,12 @@ export function readHealthObservations(
   observations: ObservationStore,
   { cluster, definition }: { readonly cluster: Cluster; readonly definition: Definition },
   { now, wallMs }: { readonly now: number; readonly wallMs: number },
-  lastRun: RunOutline | null | undefined,
+  lastRun: RunSummary | null | undefined,
 ): ObservationReader {
   const { digest } = definition;
   const readUsual = latestObservations(observations, cluster.name, now, { digest });
   const readSlow = latestObservations(observations, cluster.name, now, { digest, maxAgeMs: 3 * SLOW_PROBES_EVERY_MS });
-  const sinceRunMs = lastRun?.life.is === "ended" ? (wallMs - lastRun.life.atMs) * observations.speed : -1;
+  const sinceRunMs = lastRun?.status.is === "ended" ? (wallMs - lastRun.status.atMs) * observations.speed : -1;
   return (node, probe) => {
     const reading = (definition.probes[probe]?.beats === false ? readSlow : readUsual)(node, probe);
     const isOutdated = reading.seen && sinceRunMs >= 0 && (reading.ageMs ?? 0) > sinceRunMs;
@@ -70,7 +70,11 @@ interface Failure {
 }
 
 /** `up`: the nodes that are seen up. */
-export function listRuleProblems(snapshot: ClusterSnapshot, facts: Facts, up: ReadonlySet<string>): Problem[] {
+export function listRuleProblems(
+  snapshot: ClusterSnapshot,
+  clusterRecord: ClusterRecord,
+  up: ReadonlySet<string>,
+): Problem[] {
   if (up.size === 0) return [];
   const { cluster, definition, readObservation } = snapshot;
   const boundNodes: Record<string, string> = {};
@@ -82,7 +86,7 @@ export function listRuleProblems(snapshot: ClusterSnapshot, facts: Facts, up: Re
     cluster,
     definition,
     readObservation,
-    facts,
+    clusterRecord,
     verb: "roll",
     options: NO_OPTIONS,
     probing: "live",
@@ -261,7 +265,9 @@ function evaluateOn({ request, snapshot, boundNodes }: RuleInput, name: string, 
   const seenDown = request.cluster.nodes.filter(
     (node) => !["up", "unknown"].includes(nodeStateNow(snapshot, node).isNow),
   );
-  const down = [...new Set([...listDrainedNodes(snapshot, request.facts), ...seenDown.map((node) => node.name)])];
+  const down = [
+    ...new Set([...listDrainedNodes(snapshot, request.clusterRecord), ...seenDown.map((node) => node.name)]),
+  ];
   const own = ruleScope(request, { ...snapshot, down }, nodeNamed(request.cluster, name), boundNodes, [source]);
   const result = evaluate(source, Object.assign(own, Object.fromEntries(shared)));
   return result.known ? result.value : undefined;

@@ -67,8 +67,8 @@ export function findDrift({ open, cluster, definition, snapshot }: ClusterView):
   return [{ code: "site-differs", subjects, message: listSome(texts, "; "), cost, command: "muster doctor" }];
 }
 
-export function listLayoutProblems({ snapshot, cluster, facts }: ClusterView): Problem[] {
-  const differences = listAlarms(snapshot, facts.undeclared);
+export function listLayoutProblems({ snapshot, cluster, clusterRecord }: ClusterView): Problem[] {
+  const differences = listAlarms(snapshot, clusterRecord.undeclared);
   const byCode = Map.groupBy(differences, ({ member }) => (member ? "member-undeclared" : "layout-differs"));
   return [...byCode].map(([code, same]) => ({
     code,

@@ -3,8 +3,8 @@
 import { agentPresence } from "../cluster/observations/agent-presence.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
 import type { DrainedHost } from "../cluster/plan/plan-types.ts";
-import { readIntent } from "../store/desired-state/wanted-record.ts";
-import type { PowerSwitch } from "../store/jobs/past-orders.ts";
+import { readIntent } from "../store/desired-state/desired-state.ts";
+import type { PowerSwitch } from "../store/jobs/past-jobs.ts";
 import { findLastDecisiveRun } from "./advice/fleet-state.ts";
 import type { ClusterView, Shutdown } from "./cluster-view.ts";
 
@@ -25,7 +25,7 @@ export function findHostsOff(
   for (const [host, { verb, boot: bootBefore, ...shutdown }] of switches) {
     if (verb === "power-on") continue;
     const presence = agentPresence(observations, host, now);
-    const boot = presence.is === "never-seen" ? undefined : presence.sighting.heartbeat.boot;
+    const boot = presence.is === "never-seen" ? undefined : presence.lastSeen.heartbeat.boot;
     const hasBooted = Boolean(boot && bootBefore && boot !== bootBefore);
     if (presence.is !== "present" && !hasBooted) off.set(host, shutdown);
   }
@@ -33,13 +33,13 @@ export function findHostsOff(
 }
 
 /** Set if no node is seen running, and somebody has stopped those that are seen, or all if none is. */
-export function findClusterStop({ nodes, wanted, listRuns }: ClusterView): Shutdown | null {
+export function findClusterStop({ nodes, desiredState, listRuns }: ClusterView): Shutdown | null {
   if (nodes.some(({ isNow }) => isNow !== "stopped" && isNow !== "unknown")) return null;
   const seen = nodes.filter(({ isNow }) => isNow === "stopped");
-  const intents = (seen.length > 0 ? seen : nodes).map(({ node }) => readIntent(wanted, node));
+  const intents = (seen.length > 0 ? seen : nodes).map(({ node }) => readIntent(desiredState, node));
   const [first] = intents;
-  if (!first || intents.some((intent) => intent.wanted !== "down")) return null;
+  if (!first || intents.some((intent) => intent.desired !== "down")) return null;
   const run = findLastDecisiveRun(listRuns());
-  const job = run?.verb === "stop" ? (run.order?.id ?? run.id) : "";
+  const job = run?.verb === "stop" ? (run.parentJob?.id ?? run.id) : "";
   return { who: first.who, job, sinceMs: first.sinceMs };
 }

@@ -2,7 +2,7 @@
 
 import { describeRivals, hasOutlastedHandOver, listRivalWriters } from "../cluster/plan/checks/two-leaders.ts";
 import { describeUnfinished } from "../cluster/plan/unfinished/describe-unfinished.ts";
-import { adviseOnRivalry } from "../cluster/plan/unfinished/judge-rivalry.ts";
+import { adviseOnRivalry } from "../cluster/plan/unfinished/evaluate-rivalry.ts";
 import { findRivalry } from "../cluster/plan/unfinished/unfinished.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
 import type { Problem } from "./problem.ts";
@@ -13,11 +13,11 @@ export function listLeaderProblems(view: ClusterView): Problem[] {
 }
 
 /** Once they are on record, two leaders are no hand-over, however briefly this controller has seen them. */
-function findTwoLeaders({ snapshot, cluster, facts, rivalsForMs }: ClusterView): Problem[] {
+function findTwoLeaders({ snapshot, cluster, clusterRecord, rivalsForMs }: ClusterView): Problem[] {
   const writers = rivalsForMs === null ? [] : listRivalWriters(snapshot);
-  const isUndecided = writers.length > 0 && facts.rivalry?.kept.length === 0;
+  const isUndecided = writers.length > 0 && clusterRecord.rivalry?.kept.length === 0;
   if (!isUndecided && !hasOutlastedHandOver(snapshot, writers, rivalsForMs ?? 0)) return [];
-  const [remembered] = Object.values(facts.bindings);
+  const [remembered] = Object.values(clusterRecord.bindings);
   return [
     {
       code: "two-leaders",
@@ -49,7 +49,7 @@ function findRecordedRivals(view: ClusterView): Problem[] {
 }
 
 function listDisputes({ bindings, open }: ClusterView): Problem[] {
-  if (open?.run.life.is === "running") return []; // Nodes disagree during a hand-over, and the run pauses if that lasts.
+  if (open?.run.status.is === "running") return []; // Nodes disagree during a hand-over, and the run pauses if that lasts.
   return Object.entries(bindings).flatMap(([name, bound]): Problem[] => {
     if (bound.is !== "disagreed") return [];
     const message = `the ${name} is disputed: ${bound.reason}`;

@@ -28,7 +28,7 @@ export async function writeEvent(
   let doubt: MusterError | null = null;
   return await retryWhileUnavailable(async () => {
     if (doubt) {
-      await mustStillHold(bus, journalId);
+      await mustStillHaveJournal(bus, journalId);
       if ((await mend?.()) === "stale") return "stale";
     }
     try {
@@ -61,7 +61,7 @@ export async function readMessage(bus: Bus, subject: string): Promise<StoredMess
 }
 
 /** Otherwise a NATS that came back empty would accept event 42 as its first. */
-export async function mustStillHold(bus: Bus, journalId: string): Promise<void> {
+export async function mustStillHaveJournal(bus: Bus, journalId: string): Promise<void> {
   try {
     const stored = await storedId(bus);
     if (stored !== journalId) throw lost(`it holds ${stored ?? "none"} and not ${journalId}`);

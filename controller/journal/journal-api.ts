@@ -40,7 +40,7 @@ export interface Journal {
   /** Stores a snapshot of what `read` adds up to. */
   keep(
     read: WholeJournal,
-    folded: Pick<Snapshot, "heads" | "newest" | "forgottenOrders" | "open" | "state">,
+    folded: Pick<Snapshot, "heads" | "newest" | "forgottenJobs" | "open" | "state">,
   ): Promise<void>;
   /** Copies to this controller's disk the runs for which `begin` did not wait. Returns how many. */
   fileEndedRuns(signal: AbortSignal): Promise<number>;

@@ -77,8 +77,8 @@ export async function openJournal(options: JournalOptions): Promise<Journal> {
 function mustFit(log: string, body: string): void {
   const bytes = Buffer.byteLength(body);
   if (bytes <= LIMITS.messageBytes) return;
-  const most = `${LIMITS.messageBytes} that NATS takes`;
-  throw new MusterError("bad-input", `the next event of ${log} would have ${bytes} bytes, more than the ${most}`);
+  const max = `${LIMITS.messageBytes} that NATS takes`;
+  throw new MusterError("bad-input", `the next event of ${log} would have ${bytes} bytes, more than the ${max}`);
 }
 
 interface Leading {
@@ -295,10 +295,10 @@ class StoredJournal implements Journal {
       ? { sequence: last.sequence, log: last.log, n: last.n, hash: hashOf(last.body) }
       : (snapshot?.until ?? null);
     const earlier = (snapshot?.waiting ?? []).map((one) => ({ ...one, ...decodeBody(one.body) }));
-    const inOrder = contiguousEvents([...earlier, ...found], (log) => (snapshot ? headIn(snapshot, log) : 0));
-    this.#reportGaps(inOrder.leftOut);
-    const waiting = inOrder.leftOut.map(({ log, n, sequence, body }) => ({ log, n, sequence, body }));
-    const events = maskOrphans(correctOrder(inOrder.events), open.flat());
+    const inJob = contiguousEvents([...earlier, ...found], (log) => (snapshot ? headIn(snapshot, log) : 0));
+    this.#reportGaps(inJob.leftOut);
+    const waiting = inJob.leftOut.map(({ log, n, sequence, body }) => ({ log, n, sequence, body }));
+    const events = maskOrphans(correctOrder(inJob.events), open.flat());
     return { snapshot, open: open.map((run) => maskOrphans(run).map(({ event }) => event)), events, until, waiting };
   }
 

@@ -39,7 +39,7 @@ export const stateStream = (replicas: 1 | 3): StreamShape => ({
   subjects: [ALL_STATES, ALL_AGENTS, CONTROLLER_HEARTBEAT],
   replicas,
   perSubject: 1,
-  mostBytes: LIMITS.retainedBytes,
+  maxBytes: LIMITS.retainedBytes,
   storage: "file",
   expendable: true,
   denyDelete: false,
@@ -51,20 +51,20 @@ const snapshotStream = (replicas: 1 | 3): StreamShape => ({
   name: SNAPSHOT_STREAM,
   subjects: [ALL_SNAPSHOTS],
   replicas,
-  mostBytes: LIMITS.snapshotsBytes,
+  maxBytes: LIMITS.snapshotsBytes,
   storage: "file",
   denyDelete: false,
   denyPurge: false,
 });
 
 /** In the memory of one server: whoever reads it can do without. */
-export const pulseStream = (mostAgeMs: number): StreamShape => ({
+export const pulseStream = (maxAgeMs: number): StreamShape => ({
   name: PULSE_STREAM,
   subjects: [ALL_PULSES],
   replicas: 1,
   perSubject: 1,
-  mostAgeMs,
-  mostBytes: LIMITS.pulsesBytes,
+  maxAgeMs,
+  maxBytes: LIMITS.pulsesBytes,
   storage: "memory",
   denyDelete: false,
   denyPurge: false,

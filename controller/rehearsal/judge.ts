@@ -8,7 +8,7 @@ import { type CommandRecord, type HarmRecord, readCommands, readHarm, type Stamp
 /** A vendor command that changes state, as the simulator recorded it. */
 export type RecordedCommand = Omit<CommandRecord, "argv" | "uid">;
 
-export interface Judgement {
+export interface Assessment {
   readonly commands: readonly RecordedCommand[];
   readonly harm: readonly Omit<HarmRecord, keyof Stamp>[];
   /** Commands that began more than once on a node in the same direction without the opposite one in between. */
@@ -18,13 +18,13 @@ export interface Judgement {
   readonly files: { readonly commands: string; readonly harm: string };
 }
 
-export async function judge(worldDir: string): Promise<Judgement> {
+export async function judge(worldDir: string): Promise<Assessment> {
   const files = { commands: join(worldDir, "commands.jsonl"), harm: join(worldDir, "harm.jsonl") };
   const commands = readCommands(worldDir);
   return { commands, harm: readHarm(worldDir), ...findRepeated(commands), files };
 }
 
-export function findRepeated(commands: readonly RecordedCommand[]): Pick<Judgement, "twice" | "overlapping"> {
+export function findRepeated(commands: readonly RecordedCommand[]): Pick<Assessment, "twice" | "overlapping"> {
   const again = repeated(commands);
   const overlapping = again.filter(({ before }) => before === "running");
   return { twice: again.map(written), overlapping: overlapping.map(written) };

@@ -11,7 +11,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
-import { type Judgement, judge } from "./judge.ts";
+import { type Assessment, judge } from "./judge.ts";
 import { type NatsServers, startNatsServers } from "./nats-servers.ts";
 import { freeNetwork } from "./network.ts";
 import { startPacer } from "./pacer.ts";
@@ -79,7 +79,7 @@ export interface Stage extends AsyncDisposable {
   /** Where a simulated host has its files and its ports. */
   placeOf(host: string): { readonly sysroot: string; readonly address: string };
   /** What the simulator's own files say; for the first cluster if none is named. */
-  judge(cluster?: string): Promise<Judgement>;
+  judge(cluster?: string): Promise<Assessment>;
 }
 
 /** Every process of a stage has its directory in the command line. */

@@ -8,7 +8,7 @@ import { describeUnfinished } from "../cluster/plan/unfinished/describe-unfinish
 import { type ClosedChange, findRivalry } from "../cluster/plan/unfinished/unfinished.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
-import { factsLog } from "../store/projection.ts";
+import { clusterRecordLog } from "../store/projection.ts";
 
 interface RivalryDependencies {
   readonly store: EventStore;
@@ -26,13 +26,19 @@ export async function acceptRivalry(
   reason: string,
 ): Promise<ClosedChange> {
   const { cluster, definition } = clusters.get(name);
-  const facts = store.state.facts.get(name);
-  const one = facts && findRivalry({ cluster, facts });
+  const clusterRecord = store.state.clusterRecords.get(name);
+  const one = clusterRecord && findRivalry({ cluster, clusterRecord });
   const readObservation = latestObservations(observations, name, clock.now(), definition);
-  if (listRivalWriters({ cluster, definition, readObservation, baseline: facts?.baseline ?? {} }).length > 0)
+  if (listRivalWriters({ cluster, definition, readObservation, baseline: clusterRecord?.baseline ?? {} }).length > 0)
     throw new MusterError("wrong-run-state", `two nodes of ${name} still take writes; stop one of them first`);
   if (!one) throw new MusterError("not-found", `${name} has no two leaders on record`);
-  await store.write(factsLog(name), { type: "rivals-accepted", atMs: clock.wall(), ignorable: true, who, reason });
+  await store.write(clusterRecordLog(name), {
+    type: "rivals-accepted",
+    atMs: clock.wall(),
+    ignorable: true,
+    who,
+    reason,
+  });
   announce();
   return { job: one.job, kind: one.kind, nodes: one.nodes, message: describeUnfinished(one) };
 }

@@ -12,8 +12,8 @@ import {
   type ApprovalEventBody,
   approvalsLog,
   type GivenApproval,
-  lifeNow,
-  type WantedChange,
+  type RequestedChange,
+  readStatusNow,
 } from "../cluster/approvals/approval.ts";
 import {
   approvalNeeded,
@@ -26,10 +26,10 @@ import type { Plan } from "../cluster/plan/plan-types.ts";
 import { listRebootNeighbours } from "../cluster/plan/reboots.ts";
 import { validateWindowOptions } from "../cluster/windows/window-rule.ts";
 import { type ClusterRegistry, listReadable } from "../store/cluster-registry.ts";
-import { findOrder } from "../store/jobs/order-projection.ts";
+import { findJob } from "../store/jobs/job-projection.ts";
 import { hasDeadline, mustFitRun } from "../store/jobs/scope.ts";
 import type { StoredState } from "../store/projection.ts";
-import type { StartOrderRequest, StartRunRequest } from "./run-requests.ts";
+import type { StartJobRequest, StartRunRequest } from "./run-requests.ts";
 
 export interface ApprovalsDependencies {
   readonly store: { readonly state: StoredState; write(log: string, event: object): Promise<void> };
@@ -37,11 +37,11 @@ export interface ApprovalsDependencies {
   /** Throws MusterError("not-leader"). */
   readonly mustLead: () => void;
   /** Throws not-found, run-open or in-order. */
-  readonly mustBeFree: (wants: WantedChange) => void;
+  readonly mustBeFree: (wants: RequestedChange) => void;
   /** Of an order one plan for each cluster. */
-  readonly plan: (wants: WantedChange) => Promise<{ readonly id: string; readonly plans: readonly Plan[] }>;
+  readonly plan: (wants: RequestedChange) => Promise<{ readonly id: string; readonly plans: readonly Plan[] }>;
   /** Returns the plans of what could not start; null if it has started. Throws plan-changed, and what starting throws. */
-  readonly start: (wants: WantedChange, pin: string, approval: GivenApproval) => Promise<readonly Plan[] | null>;
+  readonly start: (wants: RequestedChange, pin: string, approval: GivenApproval) => Promise<readonly Plan[] | null>;
   readonly onChange: () => void;
 }
 
@@ -65,7 +65,7 @@ export class Approvals implements ApprovalApi {
     if (named) return named;
     const nowMs = this.#dependencies.clock.wall();
     const [found, ...others] = this.all().filter(
-      (one) => one.wants.clusters.includes(name) && lifeNow(one, nowMs).is === "waiting",
+      (one) => one.wants.clusters.includes(name) && readStatusNow(one, nowMs).is === "waiting",
     );
     if (!found) throw new MusterError("not-found", `nothing called "${name}" waits for an approval: muster approvals`);
     if (others.length === 0) return found;
@@ -73,7 +73,7 @@ export class Approvals implements ApprovalApi {
     throw new MusterError("bad-input", `several approvals wait for ${name}; name one: ${ids}`);
   }
 
-  async ask(wants: WantedChange, pin: string): Promise<Approval> {
+  async ask(wants: RequestedChange, pin: string): Promise<Approval> {
     const { clock, mustLead, mustBeFree, plan } = this.#dependencies;
     mustLead();
     if (wants.kind === "run") mustFitRun(wants.verb, wants.options);
@@ -84,7 +84,7 @@ export class Approvals implements ApprovalApi {
     if (pin !== "" && pin !== id) throw new MusterError("plan-changed", `the plan is ${id} now, not ${pin}`);
     const atMs = clock.wall();
     const standing = this.#known.get(id);
-    if (standing && !standing.changedCluster && lifeNow(standing, atMs).is === "waiting") return standing;
+    if (standing && !standing.changedCluster && readStatusNow(standing, atMs).is === "waiting") return standing;
     await this.#write(wants, { type: "approval-asked", id, wants, untilMs: atMs + APPROVAL_WITHIN_MS });
     return this.get(id);
   }
@@ -124,7 +124,7 @@ export class Approvals implements ApprovalApi {
     return approval;
   }
 
-  async #write(wants: WantedChange, event: ApprovalEventBody): Promise<void> {
+  async #write(wants: RequestedChange, event: ApprovalEventBody): Promise<void> {
     const { store, clock, onChange } = this.#dependencies;
     await store.write(approvalsLog(wants), { atMs: clock.wall(), ignorable: true, ...event });
     onChange();
@@ -150,34 +150,34 @@ export interface ApprovalCheckDependencies {
 /** Both return what the journal records with the start, null if it needs nobody. They throw approval-needed, own-approval, approval-over. */
 export interface ApprovalCheck {
   readonly ofRun: (request: StartRunRequest) => GivenApproval | null;
-  readonly ofOrder: (request: StartOrderRequest) => GivenApproval | null;
+  readonly ofJob: (request: StartJobRequest) => GivenApproval | null;
 }
 
 /**
  * Checks right before a run or an order starts whether a second person has approved it, where a cluster needs one. No start goes around it.
  */
 export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependencies): ApprovalCheck {
-  const thatNeedIt = (names: readonly string[], { verb, options }: StartRunRequest | StartOrderRequest) => [
+  const thatNeedIt = (names: readonly string[], { verb, options }: StartRunRequest | StartJobRequest) => [
     ...names.filter((name) => needsApproval(clusters.get(name).cluster, verb, hasTasks(options))),
     ...listRebootNeighbours({ clusters: names, verb, options }, clusters.all())
       .filter((cluster) => needsApproval(cluster, "patch"))
       .map(({ name }) => name),
   ];
-  const alone = (names: readonly string[], request: StartRunRequest | StartOrderRequest) => {
+  const alone = (names: readonly string[], request: StartRunRequest | StartJobRequest) => {
     const { verb, pin, approval } = request;
     const starting = { verb, pin, needing: thatNeedIt(names, request), claimed: approval ?? null };
     return mustBeApproved(starting, store.state.approvals, clock.wall());
   };
   return {
-    ofRun: (request) => (request.order ? ofStep(request, request.order.id) : alone([request.cluster], request)),
-    ofOrder: (request) =>
+    ofRun: (request) => (request.parentJob ? ofStep(request, request.parentJob.id) : alone([request.cluster], request)),
+    ofJob: (request) =>
       alone(hasDeadline(request.options) ? listReadable(clusters, request.clusters) : request.clusters, request),
   };
 
   /** An order is approved as a whole, before its first run. A cluster may have begun to need it since. */
-  function ofStep(request: StartRunRequest, order: string): GivenApproval | null {
+  function ofStep(request: StartRunRequest, jobId: string): GivenApproval | null {
     const { cluster, verb } = request;
-    const given = findOrder(store.state.orders, order)?.approval ?? null;
+    const given = findJob(store.state.jobs, jobId)?.approval ?? null;
     const needing = given ? [] : thatNeedIt([cluster], request);
     if (needing.length > 0) throw approvalNeeded(verb, needing);
     return given;
@@ -191,7 +191,7 @@ export interface ApprovalApi {
   /** By its id, or the name of a cluster for which one waits. Throws MusterError("not-found"). */
   get(name: string): Approval;
   /** Plans the change; starts nothing. If the same plan waits already, returns that. Throws plan-refused, plan-changed, and planning errors. */
-  ask(wants: WantedChange, pin: string): Promise<Approval>;
+  ask(wants: RequestedChange, pin: string): Promise<Approval>;
   /** Starts the change. `shown`: id of the plan that this person has seen; empty: as asked. Throws own-approval, approval-over, plan-changed, and what starting throws. */
   approve(name: string, by: { readonly who: string; readonly shown: string }): Promise<Approval>;
   /** Throws approval-over. */

@@ -7,23 +7,23 @@ import type { Logger } from "../../shared/log.ts";
 import { agentPresence } from "../cluster/observations/agent-presence.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
 import { TWO_LEADERS } from "../cluster/plan/checks/two-leaders.ts";
-import type { Facts } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../cluster/plan/plan-types.ts";
 import { listAttempts, type RunningCommand } from "../cluster/plan/unfinished/changes.ts";
 import { describeUnfinished } from "../cluster/plan/unfinished/describe-unfinished.ts";
 import { type ClosedChange, isAcceptable, isAttended, listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
-import type { FactEvent } from "../cluster/run/model/facts.ts";
+import type { ClusterRecordEvent } from "../cluster/run/model/cluster-record.ts";
 import type { Run } from "../cluster/run/model/run.ts";
 import { numberOf } from "../journal/chain.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
-import { mayCloseOrder } from "../store/jobs/occupancy.ts";
-import { listOpenCommands } from "../store/jobs/order.ts";
-import { ORDER } from "../store/jobs/order-events.ts";
-import { factsLog } from "../store/projection.ts";
+import { listOpenCommands } from "../store/jobs/job.ts";
+import { JOB_LOG } from "../store/jobs/job-events.ts";
+import { mayCloseJob } from "../store/jobs/occupancy.ts";
+import { clusterRecordLog } from "../store/projection.ts";
 import { acceptRivalry } from "./accept-rivalry.ts";
 import type { Agents } from "./agents/agents.ts";
 import { endedOf } from "./agents/command-delivery.ts";
-import { endHolds, endStrayHolds, endTaskHolds, HOLDS } from "./holds/end-holds.ts";
+import { endHolds, endOrphanedHolds, endTaskHolds, HOLDS } from "./holds/end-holds.ts";
 import type { HoldKeeper } from "./holds/hold-keeper.ts";
 
 interface ChangeKeeperDependencies {
@@ -32,7 +32,7 @@ interface ChangeKeeperDependencies {
   readonly clusters: ClusterRegistry;
   readonly agents: Agents;
   readonly observations: ObservationStore;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   readonly clock: Clock;
   readonly log: Logger;
   readonly mayIssue: () => boolean;
@@ -55,13 +55,13 @@ export class ChangeKeeper {
    * no harm. Those of an aborted change stay until the next run ends, because a restored journal may lack that change.
    */
   closeRun(run: Run): void {
-    const { agents, facts, log } = this.#dependencies;
+    const { agents, readClusterRecord, log } = this.#dependencies;
     const { name } = run.cluster;
     const ended = [...(this.#unclosed.get(name) ?? []), run];
     const isAbortedChange =
-      run.life.is === "ended" &&
-      run.life.how === "aborted" &&
-      listAttempts(facts(name).changes).some(({ attempt }) => attempt.command.startsWith(`${run.id}/`));
+      run.status.is === "ended" &&
+      run.status.how === "aborted" &&
+      listAttempts(readClusterRecord(name).changes).some(({ attempt }) => attempt.command.startsWith(`${run.id}/`));
     // Only closing keeps a command that is still on its way from starting.
     const hasOpenCommand = run.open.size > 0 || run.proxies?.commands.some((one) => !one.ended);
     const isKept = isAbortedChange && !hasOpenCommand;
@@ -74,12 +74,12 @@ export class ChangeKeeper {
   }
 
   /** Asks for the results of the commands that no run or order follows any more. Returns at once. */
-  settleCommands(): void {
+  resolveCommands(): void {
     const { store, observations, clock, log } = this.#dependencies;
     for (const command of store.state.commands.values()) {
-      const { id, job, host, boot } = command;
-      const order = store.state.orders.open.get(job);
-      if (boot !== undefined || (order && listOpenCommands(order).some((one) => one.id === id))) continue;
+      const { id, job: jobId, host, boot } = command;
+      const job = store.state.jobs.open.get(jobId);
+      if (boot !== undefined || (job && listOpenCommands(job).some((one) => one.id === id))) continue;
       if (this.#asking.has(id) || agentPresence(observations, host, clock.now()).is !== "present") continue;
       this.#asking.add(id);
       this.#settle(command)
@@ -88,57 +88,57 @@ export class ChangeKeeper {
     }
   }
 
-  async #settle({ id, job, host, target }: RunningCommand): Promise<void> {
+  async #settle({ id, job: jobId, host, target }: RunningCommand): Promise<void> {
     const { store, agents, clusters, clock, mayIssue } = this.#dependencies;
     const cluster = target?.cluster ?? clusters.listOn(host)[0];
     if (cluster === undefined) return;
-    const [command] = await agents.settle(host, [id]);
+    const [command] = await agents.resolveCommands(host, [id]);
     const ended = command && endedOf(command);
     if (!ended || ended.outcome === "unknown" || !mayIssue()) return;
     await this.#write(cluster, { type: "command-settled", atMs: clock.wall(), ignorable: true, id, ended });
-    const isOfRun = numberOf(job).series !== ORDER;
-    if (isOfRun || mayCloseOrder(store.state.orders.open.values(), job, host)) await agents.closeRun(host, job);
+    const isOfRun = numberOf(jobId).series !== JOB_LOG;
+    if (isOfRun || mayCloseJob(store.state.jobs.open.values(), jobId, host)) await agents.closeRun(host, jobId);
   }
 
   /** Call it before a new run, at whose end the hosts forget the earlier ones. */
   async recordLostTasks(cluster: string): Promise<void> {
-    const { facts, clock } = this.#dependencies;
-    const { lostTasks: tasks = [], hasForgottenRuns } = facts(cluster);
+    const { readClusterRecord, clock } = this.#dependencies;
+    const { lostTasks: tasks = [], hasForgottenRuns } = readClusterRecord(cluster);
     if (tasks.length === 0 && !hasForgottenRuns) return;
     const found = { tasks, ...(hasForgottenRuns && { hasForgottenRuns }) };
     await this.#write(cluster, { type: "lost-tasks-found", atMs: clock.wall(), ignorable: true, ...found });
   }
 
   /** Closes what a job has left unfinished, and returns that. Throws not-found, wrong-run-state. */
-  async accept(name: string, job: string, who: string, reason: string): Promise<ClosedChange[]> {
-    const { clusters, facts, clock } = this.#dependencies;
-    if (job === TWO_LEADERS) {
+  async accept(name: string, jobId: string, who: string, reason: string): Promise<ClosedChange[]> {
+    const { clusters, readClusterRecord, clock } = this.#dependencies;
+    if (jobId === TWO_LEADERS) {
       const closed = await acceptRivalry(this.#dependencies, name, who, reason);
       await this.#dependencies.holds.review();
       await this.#dependencies.holds.awaitCalls();
       return [closed];
     }
-    if (job === HOLDS) return await endHolds(this.#dependencies, name, { who, reason });
-    const lifted = await endStrayHolds(this.#dependencies, name, job, { who, reason });
+    if (jobId === HOLDS) return await endHolds(this.#dependencies, name, { who, reason });
+    const lifted = await endOrphanedHolds(this.#dependencies, name, jobId, { who, reason });
     if (lifted.length > 0) return lifted;
-    const known = { cluster: clusters.get(name).cluster, facts: facts(name) };
-    if (isAttended(known, job))
-      throw new MusterError("wrong-run-state", `${job} is still being worked on; finish or abort that first`);
+    const known = { cluster: clusters.get(name).cluster, clusterRecord: readClusterRecord(name) };
+    if (isAttended(known, jobId))
+      throw new MusterError("wrong-run-state", `${jobId} is still being worked on; finish or abort that first`);
     const changes = listUnfinished(known).filter(isAcceptable);
-    const own = changes.filter((one) => one.job === job);
+    const own = changes.filter((one) => one.job === jobId);
     if (own.length === 0) {
       const others = listNames([...new Set(changes.map((one) => one.job))]) || "none";
-      throw new MusterError("not-found", `${job} has left no unfinished change in ${name}; unfinished: ${others}`);
+      throw new MusterError("not-found", `${jobId} has left no unfinished change in ${name}; unfinished: ${others}`);
     }
     const running = listUnfinished(known, { kind: "command" }).find(({ command }) => command.boot === undefined);
     if (running) throw new MusterError("wrong-run-state", `${describeUnfinished(running)}; wait for its end`);
     await this.recordLostTasks(name);
     const hosts = own.flatMap((one) => (one.kind === "half-patched" ? one.patch.host : []));
     const failedNodes = own.flatMap((one) => (one.kind === "failed-check" ? one.node : []));
-    const closed = { job, hosts, ...(failedNodes.length > 0 && { failedNodes }), who, reason };
+    const closed = { job: jobId, hosts, ...(failedNodes.length > 0 && { failedNodes }), who, reason };
     await this.#write(name, { type: "change-accepted", atMs: clock.wall(), ignorable: true, ...closed });
-    await endTaskHolds(this.#dependencies, name, job, { who, reason });
-    return own.map((one) => ({ job, kind: one.kind, nodes: one.nodes, message: describeUnfinished(one) }));
+    await endTaskHolds(this.#dependencies, name, jobId, { who, reason });
+    return own.map((one) => ({ job: jobId, kind: one.kind, nodes: one.nodes, message: describeUnfinished(one) }));
   }
 
   /** A person says that the host is lost for good, so its commands have ended, with an unknown result. */
@@ -152,8 +152,8 @@ export class ChangeKeeper {
     }
   }
 
-  async #write(cluster: string, event: FactEvent): Promise<void> {
-    await this.#dependencies.store.write(factsLog(cluster), event);
+  async #write(cluster: string, event: ClusterRecordEvent): Promise<void> {
+    await this.#dependencies.store.write(clusterRecordLog(cluster), event);
     this.#dependencies.announce();
   }
 }

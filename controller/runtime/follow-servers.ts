@@ -11,8 +11,8 @@ import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import type { NodeEdits } from "../store/file-edits.ts";
 import type { StoredState } from "../store/projection.ts";
 
-export function listNodeEdits({ facts }: StoredState, earlier: Cluster | undefined, next: Cluster): NodeEdits {
-  const before = facts.get(next.name)?.former;
+export function listNodeEdits({ clusterRecords }: StoredState, earlier: Cluster | undefined, next: Cluster): NodeEdits {
+  const before = clusterRecords.get(next.name)?.former;
   const { renamed, former } = matchNodes(earlier, before, next);
   return {
     ...(Object.keys(renamed).length > 0 && { renamed }),
@@ -21,17 +21,17 @@ export function listNodeEdits({ facts }: StoredState, earlier: Cluster | undefin
 }
 
 /** The record of a removed cluster stays under its name. In a cluster of another name, its half changed servers would start unchecked. */
-export function findForeignChanges({ facts, removed }: StoredState, file: string, next: Cluster): Problem[] {
+export function findForeignChanges({ clusterRecords, removed }: StoredState, file: string, next: Cluster): Problem[] {
   return [...removed.keys()].flatMap((name) => {
-    const known = facts.get(name);
+    const known = clusterRecords.get(name);
     if (name === next.name || known?.former?.product !== next.product) return [];
     const nodes = known.former.nodes.flatMap((node) => {
       const found = findNodeInPlace(next, node);
       return found ? { ...found, name: node.name } : [];
     });
     const [first] = listUnfinished(
-      { cluster: { ...next, name, nodes }, facts: known },
-      { effect: "holdsStart" },
+      { cluster: { ...next, name, nodes }, clusterRecord: known },
+      { effect: "blocksStart" },
     ).filter((one) => one.nodes.length > 0);
     if (!first) return [];
     const message = `it has ${listNames(first.nodes)} of the removed cluster ${name}, where ${describeUnfinished(first)}`;

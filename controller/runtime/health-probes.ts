@@ -7,7 +7,7 @@ import type { Clock } from "../../shared/clock.ts";
 import { resolveBinding } from "../cluster/observations/bindings.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../cluster/plan/node-states.ts";
-import type { Facts } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../cluster/plan/plan-types.ts";
 import { probesOf } from "../cluster/plan/required-probes.ts";
 import { findHostDrain, listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import { listHealthProbes } from "../health/health-rules.ts";
@@ -29,12 +29,12 @@ interface HealthProbeDependencies {
   readonly leadership: Pick<Leadership, "mustLead">;
   readonly clusters: Pick<ClusterRegistry, "known">;
   readonly runs: Pick<RunRegistry, "last">;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   readonly probeScheduler: Pick<ProbeScheduler, "request">;
   readonly observations: ObservationStore;
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
 }
 
 interface Round {
@@ -65,24 +65,30 @@ export class HealthProbes {
 
   /** Returns whether it has evaluated the cluster's nodes. */
   #check(known: KnownCluster): boolean {
-    const { runs, facts: readFacts, observations, clock } = this.#dependencies;
+    const { runs, readClusterRecord: readFacts, observations, clock } = this.#dependencies;
     const { cluster, definition } = known;
     const now = clock.now();
     const last = runs.last(cluster.name);
     const before = this.#rounds.get(cluster);
     const round = before?.digest === definition.digest && before.lastRun === last?.id ? before : undefined;
     if (listHealthProbes(definition).size === 0 || (round && now - round.checkedAt < CHECK_EVERY_MS)) return false;
-    const facts = readFacts(cluster.name);
-    if (listUnfinished({ cluster, facts }, { kind: "open-work" }).some(({ work }) => !work.isIdle)) return false;
+    const clusterRecord = readFacts(cluster.name);
+    if (listUnfinished({ cluster, clusterRecord }, { kind: "open-work" }).some(({ work }) => !work.isIdle))
+      return false;
     const time = { now, wallMs: clock.wall() };
     const readAll = readHealthObservations(observations, known, time, undefined);
-    const snapshot: ClusterSnapshot = { cluster, definition, readObservation: readAll, baseline: facts.baseline };
-    const up = listIdleNodes(snapshot, facts);
+    const snapshot: ClusterSnapshot = {
+      cluster,
+      definition,
+      readObservation: readAll,
+      baseline: clusterRecord.baseline,
+    };
+    const up = listIdleNodes(snapshot, clusterRecord);
     const layout = [...up, ...listBoundNodes(snapshot)].join();
     if (round?.layout === layout && now - round.askedAt < SLOW_PROBES_EVERY_MS) {
       round.checkedAt = now;
       const sinceRun = { ...snapshot, readObservation: readHealthObservations(observations, known, time, last) };
-      round.isClear ||= listRuleProblems(sinceRun, facts, new Set(up)).length === 0;
+      round.isClear ||= listRuleProblems(sinceRun, clusterRecord, new Set(up)).length === 0;
       if (round.isClear || now - round.askedAt < CONFIRM_AFTER_MS) return true;
     }
     this.#request(known, up, round === undefined);
@@ -100,7 +106,7 @@ export class HealthProbes {
 
   /** `isFirst`: earlier results no longer count, so it does not wait for the next heartbeat of the usual probes either. */
   #request({ cluster, definition }: KnownCluster, up: readonly string[], isFirst: boolean): void {
-    const { leadership, probeScheduler, technical } = this.#dependencies;
+    const { leadership, probeScheduler, realTime } = this.#dependencies;
     const isAsked = (probe: string): boolean =>
       listHealthProbes(definition).has(probe) && (isFirst || definition.probes[probe]?.beats === false);
     const names = new Set(up);
@@ -109,15 +115,15 @@ export class HealthProbes {
       .map((node) => ({ node: node.name, probes: probesOf(definition, node).filter(isAsked) }))
       .filter(({ probes }) => probes.length > 0);
     if (wanted.length === 0) return;
-    const floor = leadership.mustLead().nextToken();
-    const requests = wanted.map((one) => ({ ...one, floor }));
-    void requestInSlices(technical, probeScheduler, cluster, definition, requests, 0, ROUTINE);
+    const watermark = leadership.mustLead().nextToken();
+    const requests = wanted.map((one) => ({ ...one, watermark }));
+    void requestInSlices(realTime, probeScheduler, cluster, definition, requests, 0, ROUTINE);
   }
 }
 
 /** The nodes that are up, on hosts that are not drained and run no command of Muster's. */
-function listIdleNodes(snapshot: ClusterSnapshot, facts: Facts): string[] {
-  const known = { cluster: snapshot.cluster, facts };
+function listIdleNodes(snapshot: ClusterSnapshot, clusterRecord: ClusterRecord): string[] {
+  const known = { cluster: snapshot.cluster, clusterRecord };
   return snapshot.cluster.nodes.flatMap((node) => {
     const isBusy =
       findHostDrain(known, node.host) || listUnfinished(known, { kind: "command", host: node.host }).length > 0;

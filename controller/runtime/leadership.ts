@@ -9,7 +9,7 @@ export interface LeadershipDependencies {
   /** Name of this controller, for the error. */
   readonly name: string;
   /** Real time, as the lease needs it. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
   readonly degraded: () => string;
 }
 
@@ -31,7 +31,7 @@ export class Leadership {
   }
 
   mayIssue(): boolean {
-    return this.#lease !== null && !this.#lease.lost.aborted && this.#lease.held(this.#dependencies.technical.now());
+    return this.#lease !== null && !this.#lease.lost.aborted && this.#lease.held(this.#dependencies.realTime.now());
   }
 
   /**
@@ -39,12 +39,12 @@ export class Leadership {
    * instead of being refused.
    */
   async awaitRenewal(): Promise<void> {
-    const { technical, degraded } = this.#dependencies;
+    const { realTime, degraded } = this.#dependencies;
     const lease = this.#lease;
     // Counted in polls: a deadline would pass during the next stall.
     for (let polls = HOLD_MS / RENEWED_POLL_MS; polls > 0; polls -= 1) {
       if (!lease || lease.lost.aborted || this.mayIssue() || degraded() !== "") return;
-      await trySleep(technical, RENEWED_POLL_MS, lease.lost);
+      await trySleep(realTime, RENEWED_POLL_MS, lease.lost);
     }
   }
 

@@ -22,7 +22,7 @@ export interface NodeAssignmentDependencies {
   readonly runs: RunRegistry;
   readonly probeScheduler: ProbeScheduler;
   /** Real time, even in a rehearsal. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
 }
 
 export interface Assignment {
@@ -34,19 +34,19 @@ export interface Assignment {
 
 /** Does nothing before this controller leads. */
 export function assignNodes(
-  { leadership: { lease }, clusters, runs, probeScheduler, technical }: NodeAssignmentDependencies,
+  { leadership: { lease }, clusters, runs, probeScheduler, realTime }: NodeAssignmentDependencies,
   name: string,
   { host, probes }: Assignment = {},
 ): void {
   const known = clusters.known.get(name);
   if (!lease || !known) return;
   const { cluster, definition } = known;
-  const floor = lease.nextToken();
+  const watermark = lease.nextToken();
   const nodes = host === undefined ? cluster.nodes : listNodesOn(cluster, host);
   const now = probes ?? Object.keys(definition.probes).filter((probe) => !definition.probes[probe]?.verbs);
-  const wanted = nodes.map((node) => ({ node: node.name, probes: now, floor }));
-  if (runs.openOf(name)) void requestInSlices(technical, probeScheduler, cluster, definition, wanted, RUN_HEARTBEAT_MS);
-  else void requestInSlices(technical, probeScheduler, cluster, definition, wanted, IDLE_HEARTBEAT_MS, ROUTINE);
+  const wanted = nodes.map((node) => ({ node: node.name, probes: now, watermark }));
+  if (runs.openOf(name)) void requestInSlices(realTime, probeScheduler, cluster, definition, wanted, RUN_HEARTBEAT_MS);
+  else void requestInSlices(realTime, probeScheduler, cluster, definition, wanted, IDLE_HEARTBEAT_MS, ROUTINE);
 }
 
 /**
@@ -56,7 +56,7 @@ export function assignNodes(
 export function repeatLostAssignments(
   dependencies: NodeAssignmentDependencies & { readonly observations: ObservationStore },
 ): (host: string) => void {
-  const { leadership, clusters, runs, probeScheduler, observations, technical } = dependencies;
+  const { leadership, clusters, runs, probeScheduler, observations, realTime } = dependencies;
   const lostSinceMs = new Map<string, number>();
   const isLost = (name: string, host: string): boolean => {
     const known = clusters.known.get(name);
@@ -70,8 +70,8 @@ export function repeatLostAssignments(
   };
   return (host) => {
     const lost = leadership.mayIssue() ? clusters.listOn(host).filter((name) => isLost(name, host)) : [];
-    const sinceMs = lostSinceMs.get(host) ?? technical.now();
-    const isDue = technical.now() - sinceMs >= IDLE_HEARTBEAT_MS;
+    const sinceMs = lostSinceMs.get(host) ?? realTime.now();
+    const isDue = realTime.now() - sinceMs >= IDLE_HEARTBEAT_MS;
     if (lost.length === 0 || isDue) lostSinceMs.delete(host);
     else lostSinceMs.set(host, sinceMs);
     if (isDue) for (const name of lost) assignNodes(dependencies, name, { host, probes: [ROLL_CALL_PROBE] });
@@ -116,7 +116,7 @@ export interface NodeRefresherDependencies {
   readonly observations: ObservationStore;
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
   readonly signal: AbortSignal;
 }
 
@@ -135,22 +135,22 @@ export class NodeRefresher {
 
   /** Returns when the answers are there, or after two seconds. A run probes for itself, and only the leader may call agents. */
   async refresh(name: string, isForced = false): Promise<void> {
-    const { leadership, clusters, runs, technical } = this.#dependencies;
+    const { leadership, clusters, runs, realTime } = this.#dependencies;
     const known = clusters.known.get(name);
     if (!known || !leadership.mayIssue() || runs.openOf(name)) return;
     const before = this.#newest.get(name);
-    if (before && technical.now() - before.atMs < (isForced ? FORCED_EVERY_MS : FRESH_MS)) return await before.answered;
+    if (before && realTime.now() - before.atMs < (isForced ? FORCED_EVERY_MS : FRESH_MS)) return await before.answered;
     const answered = this.#probe(known, isForced ? -1 : FRESH_MS);
-    this.#newest.set(name, { atMs: technical.now(), answered });
+    this.#newest.set(name, { atMs: realTime.now(), answered });
     await answered;
   }
 
   async #probe({ cluster, definition }: KnownCluster, freshMs: number): Promise<void> {
-    const { agents, observations, clock, technical, signal } = this.#dependencies;
+    const { agents, observations, clock, realTime, signal } = this.#dependencies;
     const began = clock.now();
     const receivedAt = (key: string) => observations.observations.get(key)?.receivedAt ?? Number.NEGATIVE_INFINITY;
     const missing = new Set<string>();
-    await visitInSlices(technical, cluster.nodes, (node) => {
+    await visitInSlices(realTime, cluster.nodes, (node) => {
       const beating = probesOf(definition, node).filter((probe) => definition.probes[probe]?.beats !== false);
       const keys = [...beating, ROLL_CALL_PROBE]
         .map((probe) => observationKey(cluster.name, node.name, probe))
@@ -164,9 +164,9 @@ export class NodeRefresher {
         for (const key of keys) missing.delete(key);
       });
     });
-    const until = technical.now() + ANSWERS_WITHIN_MS;
-    while (missing.size > 0 && technical.now() < until && !signal.aborted) {
-      await technical.sleep(POLL_MS, signal).catch(() => {});
+    const until = realTime.now() + ANSWERS_WITHIN_MS;
+    while (missing.size > 0 && realTime.now() < until && !signal.aborted) {
+      await realTime.sleep(POLL_MS, signal).catch(() => {});
       for (const key of missing) if (receivedAt(key) >= began) missing.delete(key);
     }
   }

@@ -8,16 +8,21 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { readNodeCommand } from "../../shared/node-command.ts";
-import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import type { AvailableDefinitions } from "../../shared/products/available-definitions.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
 import type { ClusterRuns } from "../../shared/wire/generated/muster/state/v1/ClusterRuns.ts";
 import { decodeEvent } from "../cluster/codec/stored-events.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
 import { select } from "../cluster/plan/phases/select.ts";
-import type { Facts } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../cluster/plan/plan-types.ts";
 import { listAttempts } from "../cluster/plan/unfinished/changes.ts";
 import { addLostTask, doubtUnfinishedJobs, type LostTask } from "../cluster/plan/unfinished/update-changes.ts";
-import { compareNewestFirst, outlineOf, type RunOutline, type RunSearch } from "../cluster/run/earlier/run-outline.ts";
+import {
+  compareNewestFirst,
+  type RunSearch,
+  type RunSummary,
+  summarizeRun,
+} from "../cluster/run/earlier/summarize-run.ts";
 import { fold } from "../cluster/run/model/evolve-run.ts";
 import type { Run } from "../cluster/run/model/run.ts";
 import type { RunEvent } from "../cluster/run/model/run-events.ts";
@@ -25,7 +30,7 @@ import { numberNext, numberOf } from "../journal/chain.ts";
 import type { Journal } from "../journal/journal-api.ts";
 import type { ClusterRegistry, KnownCluster } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
-import { outlineIn, type StoredState } from "../store/projection.ts";
+import { findRunSummary, type StoredState } from "../store/projection.ts";
 import type { ExecutorRegistry } from "./execution/executor-registry.ts";
 import type { RunRecord } from "./run-requests.ts";
 
@@ -35,7 +40,7 @@ export interface RunRegistryDependencies {
   readonly executors: ExecutorRegistry;
   readonly clusters: ClusterRegistry;
   readonly definitions: ReadonlyMap<string, Definition>;
-  readonly held: HeldDefinitions;
+  readonly held: AvailableDefinitions;
   readonly speed: number;
   /** Address of the leader, if another controller leads and is known. */
   readonly leader: () => string | null;
@@ -49,29 +54,29 @@ export class RunRegistry {
   }
 
   /** The open runs and the last that have ended, newest first. `cluster`: only those of that one. */
-  all(cluster: string | null): readonly RunOutline[] {
+  all(cluster: string | null): readonly RunSummary[] {
     const ended = [...this.#dependencies.store.state.ended.values()];
-    return [...this.allOpen().map(outlineOf), ...ended]
+    return [...this.allOpen().map(summarizeRun), ...ended]
       .filter((run) => cluster === null || run.cluster === cluster)
       .toSorted(compareNewestFirst);
   }
 
   /** The open or last run of a cluster. */
-  last = (cluster: string): RunOutline | null =>
-    outlineIn(this.#dependencies.store.state, `${cluster}.${this.#newest(cluster)}`);
+  last = (cluster: string): RunSummary | null =>
+    findRunSummary(this.#dependencies.store.state, `${cluster}.${this.#newest(cluster)}`);
 
   /** The newest runs, at most so many, newest first. Reads from the journal those that are not remembered. */
-  async list(cluster: string | null, most: number, search?: RunSearch): Promise<readonly RunOutline[]> {
+  async list(cluster: string | null, max: number, search?: RunSearch): Promise<readonly RunSummary[]> {
     const named = cluster === null ? [...this.#dependencies.store.state.newest.keys()] : [cluster];
     const clusters = search ? named.filter(search.hasCluster) : named;
-    const listed: RunOutline[] = [];
+    const listed: RunSummary[] = [];
     // The newest run of each cluster that is not listed yet.
     const next = await Promise.all(clusters.map((name) => this.#before(name, this.#newest(name) + 1)));
     for (;;) {
       const [run] = next.filter((one) => one !== null).sort(compareNewestFirst);
       if (!run || (search && run.startedAtMs < search.sinceMs)) return listed;
       if (!search || search.matches(run)) listed.push(run);
-      if (listed.length === most) return listed;
+      if (listed.length === max) return listed;
       next[next.indexOf(run)] = await this.#before(run.cluster, numberOf(run.id).number ?? 0);
     }
   }
@@ -80,7 +85,7 @@ export class RunRegistry {
    * The runs of an order in one cluster, oldest first, from the journal. Its log does not name them, so they are searched among those that
    * began between two places in the stream.
    */
-  async readOfOrder(order: string, cluster: string, first: number, last: number): Promise<RunOutline[]> {
+  async readOfJob(jobId: string, cluster: string, first: number, last: number): Promise<RunSummary[]> {
     const peek = (n: number) => this.#dependencies.journal.peek(`${cluster}.${n}`, 1);
     let [low, high] = [0, this.#newest(cluster) + 1];
     while (high - low > 1) {
@@ -88,15 +93,15 @@ export class RunRegistry {
       if (((await peek(this.#skipGap(cluster, middle)))?.sequence ?? 0) > last) high = middle;
       else low = middle;
     }
-    const runs: RunOutline[] = [];
+    const runs: RunSummary[] = [];
     // From the first run after them, which may have been on its way when the order was aborted.
     for (let n = high; n > 0; n = this.#skipGap(cluster, n - 1)) {
       const { sequence = first, event } = (await peek(n)) ?? {};
       if (sequence < first) break;
       const run =
-        (decodeEvent(event) as Partial<Run> | undefined)?.order?.id === order &&
+        (decodeEvent(event) as Partial<Run> | undefined)?.parentJob?.id === jobId &&
         (await this.#readRun(`${cluster}.${n}`));
-      if (run) runs.unshift(outlineOf(run));
+      if (run) runs.unshift(summarizeRun(run));
     }
     return runs;
   }
@@ -154,13 +159,13 @@ export class RunRegistry {
   #newest = (cluster: string): number => this.#dependencies.store.state.newest.get(cluster) ?? 0;
 
   /** The newest run of a cluster with a lower number. */
-  async #before(cluster: string, number: number): Promise<RunOutline | null> {
+  async #before(cluster: string, number: number): Promise<RunSummary | null> {
     for (let n = this.#dependencies.store.state.follows.get(`${cluster}.${number}`) ?? number - 1; n > 0; n -= 1) {
       const id = `${cluster}.${n}`;
-      const known = outlineIn(this.#dependencies.store.state, id);
+      const known = findRunSummary(this.#dependencies.store.state, id);
       if (known) return known;
       const run = await this.#readRun(id);
-      if (run) return outlineOf(run);
+      if (run) return summarizeRun(run);
     }
     return null;
   }
@@ -175,8 +180,9 @@ export class RunRegistry {
     const { product } = run.cluster;
     const definition = executor?.definition ?? held.find(product, run.digest) ?? definitions.get(product);
     if (!definition) throw new MusterError("unknown-product", `${product} of run ${run.id} is not installed here`);
-    const sentence = executor?.sentence ?? (run.life.is === "ended" ? run.life.verdict : this.#drivenElsewhere(run));
-    const { versionChanges } = this.#dependencies.store.state.facts.get(run.cluster.name) ?? {};
+    const sentence =
+      executor?.sentence ?? (run.status.is === "ended" ? run.status.verdict : this.#drivenElsewhere(run));
+    const { versionChanges } = this.#dependencies.store.state.clusterRecords.get(run.cluster.name) ?? {};
     return { run: executor?.run ?? run, sentence, definition, speed, movedAt: executor?.movedAt, versionChanges };
   }
 
@@ -195,7 +201,7 @@ export const findOpenRun = ({ runs }: StoredState, cluster: string): Run | null 
  * `journal.newest`: the number of the cluster's newest run in the journal. A host is believed only about its own nodes.
  */
 export function addLostRuns(
-  facts: Facts,
+  clusterRecord: ClusterRecord,
   { cluster, definition }: Pick<KnownCluster, "cluster" | "definition">,
   journal: {
     readonly id: string;
@@ -206,9 +212,9 @@ export function addLostRuns(
     readonly isCutOff?: boolean;
   },
   agents: ObservationStore["agents"],
-): Facts {
+): ClusterRecord {
   let last = journal.newest;
-  const debts = [...facts.debts];
+  const debts = [...clusterRecord.debts];
   const lostTasks: LostTask[] = [];
   const reports: ClusterRuns[] = [];
   for (const { name, host } of cluster.nodes) {
@@ -233,13 +239,13 @@ export function addLostRuns(
       debts.push(...[...subjects].map((owed) => ({ node: owed, ...debt })));
     }
   }
-  const doubted = hasForgottenRun(reports, journal, facts) ? doubtChanges(facts) : facts;
+  const doubted = hasForgottenRun(reports, journal, clusterRecord) ? doubtChanges(clusterRecord) : clusterRecord;
   const known =
     lostTasks.length === 0
       ? doubted
       : { ...doubted, lostTasks, changes: lostTasks.reduce(addLostTask, doubted.changes ?? []) };
-  if (last === journal.newest && debts.length === facts.debts.length) return known;
-  const unconfirmed = Object.values(facts.bindings).map(
+  if (last === journal.newest && debts.length === clusterRecord.debts.length) return known;
+  const unconfirmed = Object.values(clusterRecord.bindings).map(
     (fact) => [fact.binding, { ...fact, standing: "seen" }] as const,
   );
   return { ...known, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
@@ -247,9 +253,9 @@ export function addLostRuns(
 
 const omitAttempt = (command: string): string => command.slice(0, command.lastIndexOf("/"));
 
-const doubtChanges = (facts: Facts): Facts => ({
-  ...facts,
-  ...(facts.changes && { changes: doubtUnfinishedJobs(facts.changes) }),
+const doubtChanges = (clusterRecord: ClusterRecord): ClusterRecord => ({
+  ...clusterRecord,
+  ...(clusterRecord.changes && { changes: doubtUnfinishedJobs(clusterRecord.changes) }),
   hasForgottenRuns: true,
 });
 
@@ -257,10 +263,10 @@ const doubtChanges = (facts: Facts): Facts => ({
 function hasForgottenRun(
   reports: readonly ClusterRuns[],
   journal: { readonly newest: number; readonly isCutOff?: boolean },
-  { changes }: Facts,
+  { changes }: ClusterRecord,
 ): boolean {
   const first = journal.newest + (journal.isCutOff ? 0 : 1);
-  const last = reports.reduce((most, { newest }) => Math.max(most, newest), 0);
+  const last = reports.reduce((max, { newest }) => Math.max(max, newest), 0);
   if (last < first) return false;
   const listed = new Set(reports.flatMap(({ started }) => started.map(({ run }) => run)));
   const onRecord = new Map(listAttempts(changes).map(({ attempt }) => [omitAttempt(attempt.command), attempt]));

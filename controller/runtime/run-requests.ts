@@ -2,9 +2,9 @@
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Verb } from "../../shared/verbs.ts";
 import type { GivenApproval } from "../cluster/approvals/approval.ts";
-import type { Facts, PlanOptions } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord, PlanOptions } from "../cluster/plan/plan-types.ts";
 import type { Run } from "../cluster/run/model/run.ts";
-import type { OfOrder } from "../cluster/run/model/run-events.ts";
+import type { ParentJob } from "../cluster/run/model/run-events.ts";
 
 export interface RunRecord {
   readonly run: Run;
@@ -16,7 +16,7 @@ export interface RunRecord {
   /** When a node that the run waits for last showed progress, by the clock of the observations. Missing if none tells. */
   readonly movedAt?: number | undefined;
   /** Of its cluster. They decide whether an undo is offered. */
-  readonly versionChanges?: Facts["versionChanges"];
+  readonly versionChanges?: ClusterRecord["versionChanges"];
 }
 
 export interface StartRunRequest {
@@ -32,12 +32,12 @@ export interface StartRunRequest {
   /** Chosen by the caller. Who asks again with the same key gets what the first request started. */
   readonly key?: string;
   /** The order that this run is a step of, if any. Its approval counts for the run. */
-  readonly order?: OfOrder;
+  readonly parentJob?: ParentJob;
   /** What the caller says about the second person that a cluster may need. Checked when the run starts. */
   readonly approval?: GivenApproval;
 }
 
-export interface StartOrderRequest extends Omit<StartRunRequest, "cluster" | "order"> {
+export interface StartJobRequest extends Omit<StartRunRequest, "cluster" | "order"> {
   readonly clusters: readonly string[];
 }
 

@@ -16,7 +16,7 @@ export async function listDroppedRealMembers(
   const earlier = clusters.known.get(next.cluster.name);
   const dropped = listDroppedMembers(earlier?.cluster, next);
   const { name } = next.cluster;
-  if (!earlier || dropped.length === 0 || !store.state.facts.get(name)?.takenDown) return dropped;
+  if (!earlier || dropped.length === 0 || !store.state.clusterRecords.get(name)?.isStoppedOnPurpose) return dropped;
   const last = runs.all(name).find(({ verb }) => verb === "stop" || verb === "restart");
   if (!last) return dropped;
   const { cluster: atStop, plan } = (await runs.get(last.id)).run;

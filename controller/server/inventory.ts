@@ -36,7 +36,7 @@ export interface ClusterFilesDependencies {
 /** What the journal adds to the text of a file: its path, who applied it, the writer and a hash. */
 const ENVELOPE_BYTES = 8_192;
 /** Agents choose these names, and each becomes an alarm. */
-const MOST_MISSING = 100;
+const MAX_MISSING = 100;
 
 /** Call this before reading the stored files or these `texts`. If the thread fails, they are parsed on the event loop. */
 export async function prepareClusterFiles(
@@ -143,7 +143,7 @@ export async function removeCluster(
   // A cluster whose definition is gone is stored but not loaded, and can be removed too. So can one that only agents know.
   const probing = listMissingClusters(parts).get(name);
   if (!store.state.files.has(name) && !probing) clusters.get(name);
-  parts.orderRegistry.mustBeFree(name, "a removal");
+  parts.jobRegistry.mustBeFree(name, "a removal");
   if (starter.isStarting(name)) throw new MusterError("run-open", `someone is starting a run of ${name} right now`);
   const dependents = [...store.state.files].flatMap(([other, { file, text }]) => {
     const needs = clusters.known.get(other)?.cluster.needs ?? readNeeds(file, text);
@@ -153,7 +153,7 @@ export async function removeCluster(
   mustChooseForHolds(parts, name, holds);
   const hosts = probing ?? new Set(clusters.known.get(name)?.cluster.nodes.map(({ host }) => host));
   const cluster = clusters.known.get(name)?.cluster;
-  const edits = cluster && { former: listRemovedNodes(cluster, store.state.facts.get(name)?.former) };
+  const edits = cluster && { former: listRemovedNodes(cluster, store.state.clusterRecords.get(name)?.former) };
   // Before the write, so that no run starts during it.
   clusters.delete(name);
   try {
@@ -183,7 +183,7 @@ export function listMissingClusters({
       const [cluster = ""] = node.split("/", 1);
       if (files.has(cluster) || removed.has(cluster) || !clusterName.safeParse(cluster).success) continue;
       if (agentPresence(observations, host, clock.now()).is !== "present") continue;
-      if (missing.has(cluster) || missing.size < MOST_MISSING)
+      if (missing.has(cluster) || missing.size < MAX_MISSING)
         missing.set(cluster, (missing.get(cluster) ?? new Set<string>()).add(host));
     }
   return missing;

@@ -1,7 +1,7 @@
 /** What a running controller does so that Muster outlives a host: keeps its copy, repairs the journal, and completes the group. */
 import { systemClock } from "../../shared/clock.ts";
+import { evaluateInstallation } from "../doctor/evaluate-facts.ts";
 import { inspectInstallation } from "../doctor/inspect-installation.ts";
-import { judgeInstallation } from "../doctor/judge-facts.ts";
 import { newestClaim } from "../journal/leadership/epochs.ts";
 import { retryWhileUnavailable } from "../journal/retry-while-unavailable.ts";
 import { JOURNAL_STREAM } from "../journal/streams.ts";
@@ -59,7 +59,7 @@ export function keepRedundancy(controller: Controller, peers: Peers): void {
       await replicate(peers, { confirmed: true, who: config.name }, orchestrator.listMovingRuns());
   });
   void repeat(STORE_CHECK_MS, async () => {
-    const results = judgeInstallation(await inspectInstallation(config), systemClock.wall());
+    const results = evaluateInstallation(await inspectInstallation(config), systemClock.wall());
     peers.storeUse =
       results.find(({ code }) => code === "nats-store-filling" || code === "nats-store-full")?.detail ?? null;
   });

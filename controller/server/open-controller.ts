@@ -24,7 +24,7 @@ import { markJournalFormat } from "../journal/journal-format.ts";
 import { checkStoredFormat } from "../journal/leadership/epochs.ts";
 import { proveWritable } from "../journal/prove-writable.ts";
 import { type Agents, connectAgents } from "../runtime/agents/agents.ts";
-import { judgeRefusal } from "../runtime/agents/judge-refusal.ts";
+import { evaluateRefusal } from "../runtime/agents/evaluate-refusal.ts";
 import { connectPower } from "../runtime/agents/power-devices.ts";
 import { PresenceCollector } from "../runtime/agents/presence-collector.ts";
 import { ProbeScheduler } from "../runtime/agents/probe-scheduler.ts";
@@ -104,7 +104,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
       ...peers?.describeNatsGroup(),
       removedControllers: members ? removedControllerKeys(members.all) : [],
     }),
-    judge: (host, refusal) => judgeRefusal(observations, host, refusal, { name: config.name, epoch: status.epoch }),
+    check: (host, refusal) => evaluateRefusal(observations, host, refusal, { name: config.name, epoch: status.epoch }),
   });
   const hasGroup = Boolean(peers?.describeNatsGroup().natsServers.length);
   const tellOfRemovals = tellRemovals({ hasGroup, members, agents, observations, leads: () => status.epoch > 0 });
@@ -142,7 +142,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     redundancy: peers?.describe,
     // In a rehearsal, all hosts are on this machine.
     busIsLocal: () => !config.rehearsal && bus.listensOn !== null && isLoopback(bus.listensOn),
-    natsAwaySince: status.natsAwaySince,
+    natsUnavailableSince: status.natsUnavailableSince,
     leader: () => status.leaderAddress,
   });
   if (config.rehearsal?.worlds) announceRuns(orchestrator, config.rehearsal.worlds);
@@ -164,10 +164,10 @@ export class ControllerStatus {
   wantsLease = false;
   whyUnwritable = (): string => "";
   #waitingFor: string | null = null;
-  readonly #bus: Pick<Bus, "connected" | "awaySince">;
+  readonly #bus: Pick<Bus, "connected" | "unavailableSince">;
   readonly #notifier: Pick<Notifier, "ready" | "status">;
 
-  constructor(bus: Pick<Bus, "connected" | "awaySince">, notifier: Pick<Notifier, "ready" | "status">) {
+  constructor(bus: Pick<Bus, "connected" | "unavailableSince">, notifier: Pick<Notifier, "ready" | "status">) {
     this.#bus = bus;
     this.#notifier = notifier;
   }
@@ -185,8 +185,8 @@ export class ControllerStatus {
     [this.whyUnwritable(), this.#waitingFor ?? (this.#bus.connected ? "" : "NATS is away")].filter(Boolean).join("; ");
 
   /** Milliseconds since 1970, null while NATS answers. */
-  natsAwaySince = (): number | null => {
-    const { awaySince } = this.#bus;
-    return awaySince === null ? null : systemClock.wall() - (systemClock.now() - awaySince);
+  natsUnavailableSince = (): number | null => {
+    const { unavailableSince } = this.#bus;
+    return unavailableSince === null ? null : systemClock.wall() - (systemClock.now() - unavailableSince);
   };
 }

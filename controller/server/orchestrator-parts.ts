@@ -4,20 +4,20 @@ import { type Clock, systemClock } from "../../shared/clock.ts";
 import { powerSchema } from "../../shared/config/power.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
-import { type HeldDefinitions, onlyInstalled } from "../../shared/products/held-definitions.ts";
+import { type AvailableDefinitions, onlyInstalled } from "../../shared/products/available-definitions.ts";
 import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { FleetIdentity } from "../access/fleet-identity.ts";
-import { hostsWithout } from "../cluster/observations/held-by-host.ts";
+import { hostsWithout } from "../cluster/observations/definitions-of-host.ts";
 import { ROLL_CALL_PROBE } from "../cluster/observations/node-evaluation.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
-import type { Facts } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../cluster/plan/plan-types.ts";
+import { JobExecutor } from "../jobs/engine/job-executor.ts";
+import { JobRegistry } from "../jobs/engine/job-registry.ts";
+import { JobService, planJob } from "../jobs/engine/job-service.ts";
 import type { JobKind } from "../jobs/engine/kind.ts";
-import { OrderExecutor } from "../jobs/engine/order-executor.ts";
-import { OrderRegistry } from "../jobs/engine/order-registry.ts";
-import { Orders, planOrder } from "../jobs/engine/orders.ts";
 import { IDLE_SERVICES, type Services, type UpsSetup } from "../jobs/engine/services.ts";
 import { StepRunner } from "../jobs/engine/step-runner.ts";
-import { checkOrderHosts } from "../jobs/hosts/power-verdict.ts";
+import { checkJobHosts } from "../jobs/hosts/power-verdict.ts";
 import { JOB_KINDS } from "../jobs/kinds.ts";
 import type { Journal } from "../journal/journal-api.ts";
 import type { Agents } from "../runtime/agents/agents.ts";
@@ -39,8 +39,8 @@ import { BindingRecorder } from "../runtime/planning/binding-recorder.ts";
 import { checkHostPower } from "../runtime/planning/check-host-power.ts";
 import { spareObservingHosts } from "../runtime/planning/observing-hosts.ts";
 import { Planner } from "../runtime/planning/planner.ts";
-import { findRebootObstacle } from "../runtime/planning/reboot-check.ts";
-import { readFacts } from "../runtime/read-facts.ts";
+import { findRebootBlocker } from "../runtime/planning/reboot-check.ts";
+import { readClusterRecord } from "../runtime/read-cluster-record.ts";
 import { findOpenRun, RunRegistry } from "../runtime/run-registry.ts";
 import type { AskSite } from "../runtime/site-checks/ask-site.ts";
 import type { JobThread } from "../runtime/thread/job-thread.ts";
@@ -69,7 +69,7 @@ export interface OrchestratorDependencies {
   /**
    * For the lease, calls and polls: real time, even in a rehearsal. The system clock, unless a simulation replaces it.
    */
-  readonly technical?: Clock;
+  readonly realTime?: Clock;
   /** Takes its place for everything but the lease: a rehearsal's time, which slows down on a busy machine. */
   readonly paced?: Clock;
   /** The decision function of runs. The simulation replaces it to test deliberate bugs. */
@@ -77,7 +77,7 @@ export interface OrchestratorDependencies {
   /** The installed ones, by product. */
   readonly definitions: ReadonlyMap<string, Definition>;
   /** Also those of earlier versions; only the installed if left out. */
-  readonly held?: HeldDefinitions;
+  readonly held?: AvailableDefinitions;
   /** Without it, as in virtual time, large clusters are parsed and planned on the event loop. */
   readonly thread?: JobThread;
   /** Default: no check exists. */
@@ -89,7 +89,7 @@ export interface OrchestratorDependencies {
   readonly whyUnwritable?: () => string;
   readonly busIsLocal: () => boolean;
   /** Milliseconds since 1970, null while NATS answers. */
-  readonly natsAwaySince: () => number | null;
+  readonly natsUnavailableSince: () => number | null;
   readonly redundancy?: (() => Redundancy) | undefined;
   /** The names in controller.yaml. Left out in a rehearsal, which plays any. */
   readonly siteChecks?: readonly string[] | undefined;
@@ -108,9 +108,9 @@ export function connectParts(given: OrchestratorDependencies) {
     agents: spareOutdatedAgents(given.agents, given.observations),
     held: given.held ?? onlyInstalled(given.definitions),
   };
-  const { observations, technical: real = systemClock, paced: technical = real } = dependencies;
+  const { observations, realTime: real = systemClock, paced: realTime = real } = dependencies;
   const { onChange, announce } = new Changes();
-  const leadership = new Leadership({ ...dependencies, technical: real });
+  const leadership = new Leadership({ ...dependencies, realTime: real });
   const mayIssue = () => leadership.mayIssue();
   const store = new EventStore(dependencies);
   const clusters = new ClusterRegistry({
@@ -124,7 +124,13 @@ export function connectParts(given: OrchestratorDependencies) {
         digest,
       ),
   });
-  const neighbours = new Neighbours({ ...dependencies, technical, store, clusters, facts: (name) => facts(name) });
+  const neighbours = new Neighbours({
+    ...dependencies,
+    realTime,
+    store,
+    clusters,
+    readClusterRecord: (name) => readRecord(name),
+  });
   const executors: ExecutorRegistry = new ExecutorRegistry({
     ...dependencies,
     agents: {
@@ -135,13 +141,13 @@ export function connectParts(given: OrchestratorDependencies) {
       },
     },
     neighbours,
-    callClock: technical,
+    callClock: realTime,
     // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
     nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
     mayIssue,
     checkHostPower: (question) => checkHostPower(context, question),
-    findRebootObstacle: (...reboot) =>
-      findRebootObstacle({ ...context, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
+    findRebootBlocker: (...reboot) =>
+      findRebootBlocker({ ...context, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
     onEvent: (run, event) => {
       if (event) store.applyWritten(run.id, event, run);
       // A person may type the command at once.
@@ -152,56 +158,55 @@ export function connectParts(given: OrchestratorDependencies) {
   const runs = new RunRegistry({ ...dependencies, store, executors, clusters });
   const drainedHosts = (cluster?: string) => listDrainedHosts(store.state, clusters.known, cluster);
   const sources = { ...dependencies, store, clusters, runs };
-  const facts = (cluster: string): Facts => readFacts(sources, cluster);
-  const holds: HoldKeeper = new HoldKeeper({ ...sources, facts, mayIssue, announce });
+  const readRecord = (cluster: string): ClusterRecord => readClusterRecord(sources, cluster);
+  const holds: HoldKeeper = new HoldKeeper({ ...sources, readClusterRecord: readRecord, mayIssue, announce });
   const shared = {
     ...dependencies,
     holds,
     power: spareObservingHosts(given.power ?? connectPower(powerSchema.parse({})), observations),
-    technical,
+    realTime,
     leadership,
     store,
     clusters,
-    facts,
+    readClusterRecord: readRecord,
     drainedHosts,
     executors,
     runs,
     onChange,
   };
-  const orderRegistry = new OrderRegistry(shared);
-  const planner = new Planner({ ...shared, orderRegistry });
-  const context = { ...shared, planner, orderRegistry, mayIssue, announce, mustLead: () => leadership.mustLead() };
+  const jobRegistry = new JobRegistry(shared);
+  const planner = new Planner({ ...shared, jobRegistry });
+  const context = { ...shared, planner, jobRegistry, mayIssue, announce, mustLead: () => leadership.mustLead() };
   const approved = approvalCheck(shared);
   const changes = new ChangeKeeper(context);
   const starter = new RunStarter({ ...context, changes, neighbours, mustBeApproved: approved.ofRun });
-  const executor = new OrderExecutor({
+  const executor = new JobExecutor({
     ...context,
-    checkHosts: (order) => checkOrderHosts(context, order),
+    checkHosts: (job) => checkJobHosts(context, job),
     steps: new StepRunner({ ...context, starter }),
   });
-  const orders = new Orders({
+  const jobs = new JobService({
     ...context,
     executor,
-    plan: (scope) => planOrder(context, scope),
-    mustBeApproved: approved.ofOrder,
+    plan: (scope) => planJob(context, scope),
+    mustBeApproved: approved.ofJob,
   });
   const approvals = new Approvals({
     ...context,
     mustBeFree: (wants) => {
-      orderRegistry.mustAdmitUndo(wants.options.undo);
-      if (wants.kind === "order") orders.mustAdmit(wants);
-      else
-        for (const name of wants.clusters) orderRegistry.mustBeFree(clusters.get(name).cluster.name, { order: null });
+      jobRegistry.mustAdmitUndo(wants.options.undo);
+      if (wants.kind === "order") jobs.mustAdmit(wants);
+      else for (const name of wants.clusters) jobRegistry.mustBeFree(clusters.get(name).cluster.name, { job: null });
     },
     plan: async ({ kind, clusters: names, verb, options }) => {
-      if (kind === "order") return await orders.plan(names, verb, options);
+      if (kind === "order") return await jobs.plan(names, verb, options);
       const plan = await planner.plan(names[0] ?? "", verb, options);
       return { id: plan.id, plans: [plan] };
     },
     start: async ({ kind, clusters: names, ...about }, pin, approval) => {
       if (kind === "order") {
-        const { order, plan } = await orders.start({ ...about, clusters: names, pin, approval });
-        return order ? null : plan.plans;
+        const { job, plan } = await jobs.start({ ...about, clusters: names, pin, approval });
+        return job ? null : plan.plans;
       }
       const { run, plan } = await starter.start({ ...about, cluster: names[0] ?? "", pin, approval });
       return run ? null : [plan];
@@ -222,13 +227,13 @@ export function connectParts(given: OrchestratorDependencies) {
   const refresher = new NodeRefresher(shared);
   const healthProbes = new HealthProbes(shared);
   const reassign = repeatLostAssignments(shared);
-  const provided = dependencies.kinds.map((kind) => kind.createServices?.({ ...context, orders }));
+  const provided = dependencies.kinds.map((kind) => kind.createServices?.({ ...context, jobs }));
   const services: Services = Object.assign({}, IDLE_SERVICES, ...provided);
   return {
     ...context,
     ...services,
     starter,
-    orders,
+    jobs,
     executor,
     approvals,
     bindings,

@@ -18,7 +18,7 @@ import {
   type ObservationStore,
   type ReceivedHeartbeat,
 } from "../cluster/observations/observation-store.ts";
-import type { Facts, Plan, PlanOptions } from "../cluster/plan/plan-types.ts";
+import type { ClusterRecord, Plan, PlanOptions } from "../cluster/plan/plan-types.ts";
 import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import type { OperatorRequest } from "../cluster/run/operator-request.ts";
 import type { JobKind } from "../jobs/engine/kind.ts";
@@ -28,15 +28,15 @@ import { askHosts } from "../runtime/agents/ask-hosts.ts";
 import { prepareOverruling } from "../runtime/execution/overrule-gate.ts";
 import { type Assignment, assignNodes } from "../runtime/node-assignment.ts";
 import { checkOkToPowerOff, checkOkToStop } from "../runtime/planning/live-queries.ts";
-import { recordSightings } from "../runtime/planning/record-sightings.ts";
+import { recordSeenNodes } from "../runtime/planning/record-seen-nodes.ts";
 import type { HostDeadRequest, RunRecord } from "../runtime/run-requests.ts";
 import type { KnownCluster, Unusable } from "../store/cluster-registry.ts";
-import type { WantedRecord } from "../store/desired-state/wanted-record.ts";
+import type { DesiredState } from "../store/desired-state/desired-state.ts";
 import type { EventStore, Since } from "../store/event-store.ts";
 import { FLEET_LOG, type FleetEvent, type Restore } from "../store/fleet-events.ts";
 import { findRefusal } from "../store/jobs/occupancy.ts";
 import type { NotifiedEvent } from "../store/notified.ts";
-import { mutesLog, notifiedLog, readWanted } from "../store/projection.ts";
+import { mutesLog, notifiedLog, readDesiredState } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { isArmed, UPS_LOG, type UpsEvent } from "../store/ups-state.ts";
 import { endRunPausedAtTask } from "./end-paused-run.ts";
@@ -52,7 +52,7 @@ import {
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
 
 /** Interval for recording changed bindings. Plans do not depend on it, because they probe for themselves. */
-const FACTS_EVERY_MS = 2_000;
+const MAIN_LOOP_MS = 2_000;
 
 /** Always the same, so that whoever compares sees no change. */
 const NO_RESULTS: RunResults = {};
@@ -61,7 +61,7 @@ export class Orchestrator implements OrchestratorApi {
   readonly name: string;
   readonly observations: ObservationStore;
   readonly kinds: readonly JobKind[];
-  readonly orders: OrchestratorParts["orders"];
+  readonly jobs: OrchestratorParts["jobs"];
   readonly approvals: OrchestratorParts["approvals"];
   readonly ups: OrchestratorParts["ups"];
   readonly autostart: OrchestratorParts["autostart"];
@@ -76,7 +76,7 @@ export class Orchestrator implements OrchestratorApi {
     this.name = dependencies.name;
     this.observations = dependencies.observations;
     this.kinds = this.#parts.kinds;
-    this.orders = this.#parts.orders;
+    this.jobs = this.#parts.jobs;
     this.approvals = this.#parts.approvals;
     this.ups = this.#parts.ups;
     this.autostart = this.#parts.autostart;
@@ -118,28 +118,28 @@ export class Orchestrator implements OrchestratorApi {
   }
 
   /** Continues the orders and keeps the recorded bindings up to date until the signal aborts. */
-  async attend(signal: AbortSignal): Promise<void> {
-    const { leadership, bindings, technical, store, executor } = this.#parts;
+  async runMainLoop(signal: AbortSignal): Promise<void> {
+    const { leadership, bindings, realTime, store, executor } = this.#parts;
     const { journal, log } = this.#dependencies;
     const filing = journal.fileEndedRuns(signal);
     filing.catch((err: unknown) => log.warn({ err }, "cannot copy earlier runs to this disk; the next leader will"));
-    void this.ups.attend();
-    void this.autostart.attend();
+    void this.ups.runMainLoop();
+    void this.autostart.runMainLoop();
     while (!signal.aborted) {
       executor.turn();
       try {
         if (leadership.mayIssue()) await store.secure();
-        if (leadership.mayIssue()) this.#parts.changes.settleCommands();
+        if (leadership.mayIssue()) this.#parts.changes.resolveCommands();
         if (leadership.mayIssue()) await this.#parts.holds.review();
         if (leadership.mayIssue()) this.#parts.healthProbes.requestDue();
         if (leadership.mayIssue()) await bindings.record();
-        if (leadership.mayIssue()) await recordSightings(this.#parts);
+        if (leadership.mayIssue()) await recordSeenNodes(this.#parts);
         if (leadership.mayIssue()) await store.keepSnapshot();
         if (leadership.mayIssue()) await this.#dependencies.fleet?.audit.drain(this.#writeAudit);
       } catch (error) {
         this.#dependencies.log.warn({ err: error }, "cannot store facts or a snapshot; trying again at the next turn");
       }
-      await technical.sleep(FACTS_EVERY_MS, signal).catch(() => undefined);
+      await realTime.sleep(MAIN_LOOP_MS, signal).catch(() => undefined);
     }
   }
 
@@ -172,10 +172,10 @@ export class Orchestrator implements OrchestratorApi {
   now = (): number => this.#dependencies.clock.now();
   epoch = (): number => this.#parts.leadership.lease?.epoch ?? 0;
   busIsLocal = (): boolean => this.#dependencies.busIsLocal();
-  natsAwaySince = (): number | null => this.#dependencies.natsAwaySince();
+  natsUnavailableSince = (): number | null => this.#dependencies.natsUnavailableSince();
   redundancy: OrchestratorApi["redundancy"] = () => this.#dependencies.redundancy?.() ?? null;
   listMovingRuns = (): string[] =>
-    this.#parts.runs.allOpen().flatMap(({ id, life }) => (life.is === "paused" ? [] : id));
+    this.#parts.runs.allOpen().flatMap(({ id, status }) => (status.is === "paused" ? [] : id));
   hasSiteCheck = (name: string): boolean => this.#dependencies.siteChecks?.includes(name) ?? true;
   whyUnwritable = (): string => this.#dependencies.whyUnwritable?.() ?? "";
   degraded = (): string => this.#dependencies.degraded();
@@ -200,8 +200,8 @@ export class Orchestrator implements OrchestratorApi {
   listMissingClusters = (): ReadonlyMap<string, ReadonlySet<string>> => listMissingClusters(this.#parts);
   listUnusable = (): readonly Unusable[] => this.#parts.clusters.listUnusable();
   products = (): readonly Definition[] => [...this.#dependencies.definitions.values()];
-  facts = (cluster: string): Facts => this.#parts.facts(cluster);
-  readWanted = (cluster: string): WantedRecord => readWanted(this.#parts.store.state, cluster);
+  readClusterRecord = (cluster: string): ClusterRecord => this.#parts.readClusterRecord(cluster);
+  readDesiredState = (cluster: string): DesiredState => readDesiredState(this.#parts.store.state, cluster);
   drainedHosts: OrchestratorApi["drainedHosts"] = (cluster) => this.#parts.drainedHosts(cluster);
   warnOf = (cluster: string, warning: string): void => this.#parts.clusters.warn(cluster, warning);
 
@@ -240,8 +240,8 @@ export class Orchestrator implements OrchestratorApi {
     const { epoch } = leadership.mustLead();
     const takenMs = clock.wall();
     await this.#writeAudit({ atMs: takenMs, who, action: "backup", subject: `controller/${this.name}` });
-    const { files, runs, orders, heads } = store.state;
-    const open = [...runs.keys(), ...orders.open.keys()];
+    const { files, runs, jobs, heads } = store.state;
+    const open = [...runs.keys(), ...jobs.open.keys()];
     return { takenMs, journal: journal.id, epoch, clusters: [...files.keys()], open, heads: new Map(heads) };
   };
 
@@ -265,7 +265,7 @@ export class Orchestrator implements OrchestratorApi {
   capture: OrchestratorApi["capture"] = (cluster) => this.#parts.planner.capture(cluster);
   discover: OrchestratorApi["discover"] = (request) => this.#parts.planner.discover(request);
 
-  occupied = (cluster: string): MusterError | null => findRefusal(this.#parts.orderRegistry, cluster, { order: null });
+  occupied = (cluster: string): MusterError | null => findRefusal(this.#parts.jobRegistry, cluster, { job: null });
   start: OrchestratorApi["start"] = (request) => this.#parts.starter.start(request);
   openRuns: OrchestratorApi["openRuns"] = (cluster) => this.#parts.runs.open(cluster);
   runs: OrchestratorApi["runs"] = (cluster) => this.#parts.runs.all(cluster);
@@ -296,12 +296,9 @@ export class Orchestrator implements OrchestratorApi {
 
   async request(name: string, request: OperatorRequest): Promise<RunRecord> {
     this.#parts.leadership.mustLead();
-    const order = this.orders.holding(name)?.order;
-    if (order && !this.#parts.runs.openOf(name))
-      throw new MusterError(
-        "wrong-run-state",
-        `${name} has no open run, but is part of ${order.id}: name that instead`,
-      );
+    const job = this.jobs.findOccupant(name)?.job;
+    if (job && !this.#parts.runs.openOf(name))
+      throw new MusterError("wrong-run-state", `${name} has no open run, but is part of ${job.id}: name that instead`);
     const record = await this.run(name);
     const sight = { observations: this.observations, now: this.now() };
     const prepared = await prepareOverruling(record, request, sight, this.#parts.planner);
@@ -312,9 +309,9 @@ export class Orchestrator implements OrchestratorApi {
     return await this.run(run.id);
   }
 
-  acceptChange: OrchestratorApi["acceptChange"] = async (cluster, job, who, reason) => {
-    await endRunPausedAtTask(this, this.#dependencies.clock, { cluster, job, who, reason });
-    return await this.#parts.changes.accept(cluster, job, who, reason);
+  acceptChange: OrchestratorApi["acceptChange"] = async (cluster, jobId, who, reason) => {
+    await endRunPausedAtTask(this, this.#dependencies.clock, { cluster, job: jobId, who, reason });
+    return await this.#parts.changes.accept(cluster, jobId, who, reason);
   };
   listOfferedTasks: OrchestratorApi["listOfferedTasks"] = (hosts) => {
     this.#parts.leadership.mustLead();
@@ -327,7 +324,10 @@ export class Orchestrator implements OrchestratorApi {
     declareHostDead(this, this.#dependencies.agents, request, this.#parts.changes);
 }
 
-type HostDeadContext = Pick<OrchestratorApi, "observations" | "now" | "clusters" | "openRuns" | "request" | "facts">;
+type HostDeadContext = Pick<
+  OrchestratorApi,
+  "observations" | "now" | "clusters" | "openRuns" | "request" | "readClusterRecord"
+>;
 type Callers = Pick<Agents, "describe">;
 
 /**
@@ -345,7 +345,8 @@ export async function declareHostDead(
   const open = orchestrator.openRuns(null).filter(({ run }) => run.cluster.nodes.some((n) => n.host === host));
   if (!declared && open.length === 0) throw new MusterError("not-found", `no cluster has a node on a host "${host}"`);
   const isBusy = ({ cluster }: KnownCluster): boolean =>
-    listUnfinished({ cluster, facts: orchestrator.facts(cluster.name) }, { kind: "command", host }).length > 0;
+    listUnfinished({ cluster, clusterRecord: orchestrator.readClusterRecord(cluster.name) }, { kind: "command", host })
+      .length > 0;
   if (open.length === 0 && !orchestrator.clusters().some(isBusy))
     throw new MusterError("wrong-run-state", `no open run has a node on ${host}: nothing waits for it`);
   await mustBeSilent(orchestrator, agents, host);
@@ -361,7 +362,7 @@ const deadAfterMs = ({ heartbeat }: ReceivedHeartbeat) => heartbeat.beatMs * MIS
 /** Neither heartbeats nor a call may show a living agent: only the agent knows what became of its commands. */
 async function mustBeSilent(orchestrator: HostDeadContext, agents: Callers, host: string): Promise<void> {
   const presence = agentPresence(orchestrator.observations, host, orchestrator.now());
-  if (presence.is !== "never-seen" && !presence.sighting.retained && presence.ageMs <= deadAfterMs(presence.sighting))
+  if (presence.is !== "never-seen" && !presence.lastSeen.retained && presence.ageMs <= deadAfterMs(presence.lastSeen))
     throw new MusterError(
       "host-heard",
       `the agent on ${host} was heard ${Math.round(presence.ageMs / orchestrator.observations.speed / 1000)} s ago`,
@@ -377,26 +378,26 @@ async function mustBeSilent(orchestrator: HostDeadContext, agents: Callers, host
  */
 const RUNS_PER_EPOCH = 10;
 /** A controller that restarted for days has used many epochs and no run numbers. */
-const MOST_SKIPPED = 100_000;
+const MAX_SKIPPED = 100_000;
 
 /** The verdict of what was open. */
 const CUT_OFF = "The controller was restored from a backup, so what happened after the last event is unknown.";
 
 /** `epoch`: of the new leader. */
 export async function finishRestore(store: EventStore, restore: Restore, epoch: number, atMs: number): Promise<void> {
-  const { runs, orders, newest, restored } = store.state;
+  const { runs, jobs, newest, restored } = store.state;
   if (restored?.id === restore.id) return;
   const ended = { atMs, how: "aborted", verdict: CUT_OFF };
-  for (const id of [...orders.open.keys()]) await store.write(id, { type: "order-ended", ...ended });
+  for (const id of [...jobs.open.keys()]) await store.write(id, { type: "order-ended", ...ended });
   for (const id of [...runs.keys()]) await store.write(id, { type: "run-ended", ...ended });
   // An admin may have disarmed it after the backup, and an outage of that time is long over.
   if (isArmed(store.state.ups)) {
     const by = { atMs, who: restore.who, reason: "restored from a backup" };
     await store.write(UPS_LOG, { type: "ups-disarmed", ...by, byRestore: true } satisfies UpsEvent);
   }
-  const numbers = [...newest.values(), ...orders.newest];
-  const highest = numbers.reduce((most, number) => Math.max(most, number), restored?.skipTo ?? 0);
-  const skipped = Math.min((epoch - restore.epoch) * RUNS_PER_EPOCH, MOST_SKIPPED);
+  const numbers = [...newest.values(), ...jobs.newest];
+  const highest = numbers.reduce((max, number) => Math.max(max, number), restored?.skipTo ?? 0);
+  const skipped = Math.min((epoch - restore.epoch) * RUNS_PER_EPOCH, MAX_SKIPPED);
   const skipTo = Math.ceil((highest + skipped) / 100) * 100;
   await store.write(FLEET_LOG, { type: "restored", atMs, ...restore, skipTo } satisfies FleetEvent);
 }

@@ -83,7 +83,7 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
     await lead(controller, lease, http?.url, restore);
     recorder.lead();
     if (pending) await notifier.ready();
-    await controller.orchestrator.attend(stopping.signal);
+    await controller.orchestrator.runMainLoop(stopping.signal);
     await shutDown(controller, lease);
   } catch (error) {
     if (!stopping.signal.aborted) {

@@ -9,7 +9,7 @@ import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
-import { findCommonDigest, type HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import { type AvailableDefinitions, findCommonDigest } from "../../shared/products/available-definitions.ts";
 import { type Definitions, describeInvalid } from "../../shared/products/load-products.ts";
 import { getServedCluster } from "../cluster/plan/proxies/proxy-target.ts";
 
@@ -34,7 +34,7 @@ export interface StoredFile {
 export interface ClusterRegistryDependencies {
   /** The installed ones, by product. */
   readonly definitions: Definitions;
-  readonly held: HeldDefinitions;
+  readonly held: AvailableDefinitions;
   readonly log: Logger;
   /** Digest of the definition that the cluster's open run was planned with; null without one. */
   readonly inUse: (cluster: string) => string | null;

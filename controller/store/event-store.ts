@@ -15,7 +15,7 @@ import type { Run } from "../cluster/run/model/run.ts";
 import type { RunEvent } from "../cluster/run/model/run-events.ts";
 import type { Journal, WholeJournal } from "../journal/journal-api.ts";
 import type { Snapshot } from "../journal/snapshots/snapshot.ts";
-import { isOrderId } from "./jobs/order-events.ts";
+import { isJobId } from "./jobs/job-events.ts";
 import { newerType } from "./known-events.ts";
 import { applyEvent, emptyState, headOf, type StoredState } from "./projection.ts";
 
@@ -148,10 +148,10 @@ export class EventStore {
   /** Folds an event that is in the journal. `evolved`: the run after it, from the executor that has written it. */
   applyWritten(log: string, event: object, evolved?: Run): void {
     this.#uncovered += 1;
-    const { heads, orders } = this.#state;
-    const kept = isOrderId(log) ? [...orders.ended.keys()] : [];
+    const { heads, jobs } = this.#state;
+    const kept = isJobId(log) ? [...jobs.ended.keys()] : [];
     applyEvent(this.#state, log, this.#head(log) + 1, event, this.#dependencies.log, { evolved });
-    for (const order of kept) if (!heads.has(order)) this.#dependencies.journal.forget(order);
+    for (const jobId of kept) if (!heads.has(jobId)) this.#dependencies.journal.forget(jobId);
     if (!this.#state.runs.has(log)) this.#seal(log);
     if (this.#state.ended.has(log)) this.#dependencies.journal.finish(log);
   }
@@ -189,12 +189,12 @@ export class EventStore {
  */
 export function encodeState(
   state: StoredState,
-): Pick<Snapshot, "heads" | "newest" | "forgottenOrders" | "open" | "state"> {
+): Pick<Snapshot, "heads" | "newest" | "forgottenJobs" | "open" | "state"> {
   const { heads, newest, runs, newer: _, ...rest } = state;
   return {
     heads: Object.fromEntries(heads),
     newest: Object.fromEntries(newest),
-    forgottenOrders: state.orders.forgotten,
+    forgottenJobs: state.jobs.forgotten,
     open: [...runs.keys()],
     state: encode(rest),
   };

@@ -1,12 +1,15 @@
 /** Folds what an edit of a cluster file means for the records of its nodes. Pure. */
 
-import { type Facts, noFacts } from "../cluster/plan/plan-types.ts";
+import { type ClusterRecord, EMPTY_CLUSTER_RECORD } from "../cluster/plan/plan-types.ts";
 import type { FormerNodes, Renaming } from "../cluster/plan/unfinished/changes.ts";
 import { applyRenames, readNewName } from "../cluster/plan/unfinished/renamed-nodes.ts";
 import type { Run } from "../cluster/run/model/run.ts";
 import type { HostChanges } from "./jobs/host-changes.ts";
 
-type Records = HostChanges & { readonly facts: Map<string, Facts>; readonly runs: ReadonlyMap<string, Run> };
+type Records = HostChanges & {
+  readonly clusterRecords: Map<string, ClusterRecord>;
+  readonly runs: ReadonlyMap<string, Run>;
+};
 
 /** Each is missing if the edit changes nothing about it, and in the events of version 0.6. */
 export interface NodeEdits {
@@ -16,20 +19,20 @@ export interface NodeEdits {
 
 export function learnFromEdit(records: Records, cluster: string, { renamed, former }: NodeEdits): void {
   if (!renamed && !former) return;
-  const facts = records.facts.get(cluster) ?? noFacts;
-  records.facts.set(cluster, {
-    ...facts,
+  const clusterRecord = records.clusterRecords.get(cluster) ?? EMPTY_CLUSTER_RECORD;
+  records.clusterRecords.set(cluster, {
+    ...clusterRecord,
     ...(former && { former }),
-    ...(renamed && { renames: [...(facts.renames ?? []), renamed] }),
+    ...(renamed && { renames: [...(clusterRecord.renames ?? []), renamed] }),
   });
   finishRenames(records, cluster);
 }
 
 /** An open run goes on writing the names with which it began, so renames wait for its end. */
-export function finishRenames({ facts, runs, commands }: Records, cluster: string): void {
-  const known = facts.get(cluster);
+export function finishRenames({ clusterRecords, runs, commands }: Records, cluster: string): void {
+  const known = clusterRecords.get(cluster);
   if (!known?.renames || runs.values().some((run) => run.cluster.name === cluster)) return;
-  facts.set(cluster, applyRenames(known));
+  clusterRecords.set(cluster, applyRenames(known));
   for (const [id, command] of commands) {
     if (command.target?.cluster !== cluster) continue;
     const node = known.renames.reduce((name, renaming) => readNewName(renaming, name), command.target.node);

@@ -3,18 +3,27 @@
  * the folded state, so a controller that meets one must not lead. Pure.
  */
 import type { ApprovalEvent } from "../cluster/approvals/approval.ts";
-import type { FactEvent } from "../cluster/run/model/facts.ts";
+import type { ClusterRecordEvent } from "../cluster/run/model/cluster-record.ts";
 import type { RunEvent } from "../cluster/run/model/run-events.ts";
-import type { BootEvent } from "./desired-state/wanted-record.ts";
+import type { BootEvent } from "./desired-state/desired-state.ts";
 import type { FleetEvent } from "./fleet-events.ts";
-import type { OrderEvent } from "./jobs/order-events.ts";
+import type { JobEvent } from "./jobs/job-events.ts";
 import type { MuteEvent } from "./mutes.ts";
 import type { NotifiedEvent } from "./notified.ts";
 import type { UpsEvent } from "./ups-state.ts";
 
 const KNOWN: Readonly<
   Record<
-    | (RunEvent | OrderEvent | FactEvent | NotifiedEvent | ApprovalEvent | FleetEvent | UpsEvent | BootEvent)["type"]
+    | (
+        | RunEvent
+        | JobEvent
+        | ClusterRecordEvent
+        | NotifiedEvent
+        | ApprovalEvent
+        | FleetEvent
+        | UpsEvent
+        | BootEvent
+      )["type"]
     | MuteEvent["type"]
     | "applied"
     | "cluster-removed",

@@ -15,41 +15,45 @@ import {
 } from "../cluster/approvals/approval.ts";
 import type { ListedMember } from "../cluster/observations/layout/read-layout.ts";
 import { isRollHalf } from "../cluster/plan/drain/roll-halves.ts";
-import { type DrainRecord, type Facts, noFacts } from "../cluster/plan/plan-types.ts";
+import { type ClusterRecord, type DrainRecord, EMPTY_CLUSTER_RECORD } from "../cluster/plan/plan-types.ts";
 import { applyHoldChanges, type HoldsByHost } from "../cluster/plan/unfinished/holds.ts";
-import { outlineOf, type RunOutline } from "../cluster/run/earlier/run-outline.ts";
+import { type RunSummary, summarizeRun } from "../cluster/run/earlier/summarize-run.ts";
 import { RUNS_COUNTED } from "../cluster/run/earlier/typical-duration.ts";
+import { type ClusterRecordEvent, evolveClusterRecord, learnFromRun } from "../cluster/run/model/cluster-record.ts";
 import { copyAlways, type EditMap } from "../cluster/run/model/edit-maps.ts";
 import { begin, evolve } from "../cluster/run/model/evolve-run.ts";
-import { applyFact, type FactEvent, learnFromRun } from "../cluster/run/model/facts.ts";
 import { updateRanWithout } from "../cluster/run/model/ran-without.ts";
 import type { Run } from "../cluster/run/model/run.ts";
 import type { RunEvent } from "../cluster/run/model/run-events.ts";
 import { numberOf } from "../journal/chain.ts";
 import { applyBootEvent, learnFromBoots } from "./desired-state/boot-record.ts";
-import { learnWantedFromOrder, learnWantedFromRun, learnWantedFromUps } from "./desired-state/learn-wanted.ts";
-import type { BootEvent, WantedRecord, WantedRecords } from "./desired-state/wanted-record.ts";
-import { forgetRunning, NO_WANTED_RECORD } from "./desired-state/wanted-record.ts";
+import type { BootEvent, DesiredState, DesiredStates } from "./desired-state/desired-state.ts";
+import { forgetRunning, NO_DESIRED_STATE } from "./desired-state/desired-state.ts";
+import {
+  learnDesiredStateFromJob,
+  learnDesiredStateFromRun,
+  learnDesiredStateFromUps,
+} from "./desired-state/learn-desired-state.ts";
 import { finishRenames, learnFromEdit, type NodeEdits } from "./file-edits.ts";
 import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
 import { learnDrains } from "./jobs/drained-hosts.ts";
 import {
   type HostChanges,
-  learnChangesFromFact,
-  learnChangesFromOrder,
+  learnChangesFromJob,
+  learnChangesFromRecord,
   learnChangesFromRun,
 } from "./jobs/host-changes.ts";
-import { isOrderId, ORDER, type OrderEvent } from "./jobs/order-events.ts";
+import { isJobId, JOB_LOG, type JobEvent } from "./jobs/job-events.ts";
 import {
-  applyOrderEvent,
+  applyJobEvent,
   applyRunChange,
-  emptyOrders,
-  findOrder,
-  forgetOldOrders,
-  type StoredOrders,
-  settleOrderCommand,
-} from "./jobs/order-projection.ts";
-import { listOrdersInUse } from "./jobs/unfinished-orders.ts";
+  emptyJobs,
+  findJob,
+  forgetOldJobs,
+  type JobIndex,
+  resolveJobCommand,
+} from "./jobs/job-projection.ts";
+import { listJobsInUse } from "./jobs/unfinished-jobs.ts";
 import { isKnown, newerType } from "./known-events.ts";
 import { applyMuteEvent, type Mute, type MuteEvent } from "./mutes.ts";
 import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
@@ -79,19 +83,19 @@ export interface StoredState extends HostChanges {
   /** The open runs. */
   readonly runs: Map<string, Run>;
   /** The newest ended runs of each cluster. */
-  readonly ended: Map<string, RunOutline>;
+  readonly ended: Map<string, RunSummary>;
   /** By cluster, newest first: the runs in `ended` that are older than that. See `keepExamples`. */
   readonly examples: Map<string, readonly string[]>;
   /** By cluster: the number of its newest run. */
   readonly newest: Map<string, number>;
   /** By cluster: all that have ever ended. */
   readonly results: Map<string, RunResults>;
-  readonly facts: Map<string, Facts>;
+  readonly clusterRecords: Map<string, ClusterRecord>;
   /** By host. Read it with `listDrainedHosts`. */
   readonly drained: Map<string, DrainRecord>;
   readonly holds: HoldsByHost;
   /** By cluster: what should run. */
-  readonly wanted: WantedRecords;
+  readonly desiredStates: DesiredStates;
   /** By cluster: who was notified of what. */
   readonly notified: Map<string, readonly Notified[]>;
   /** By cluster, or `_fleet`. Some may have expired. */
@@ -108,7 +112,7 @@ export interface StoredState extends HostChanges {
   /** The newest restore from a backup. */
   restored: Extract<FleetEvent, { type: "restored" }> | null;
   ups: UpsState;
-  readonly orders: StoredOrders;
+  readonly jobs: JobIndex;
   /** By plan: what a second person is or was to approve, oldest first. */
   readonly approvals: Map<string, Approval>;
   /** The number of events in each log. Those of runs and orders that ended long ago are forgotten: see `headOf`. */
@@ -123,12 +127,12 @@ export const emptyState = (): StoredState => ({
   examples: new Map(),
   newest: new Map(),
   results: new Map(),
-  facts: new Map(),
+  clusterRecords: new Map(),
   drained: new Map(),
   holds: new Map(),
   patches: new Map(),
   commands: new Map(),
-  wanted: new Map(),
+  desiredStates: new Map(),
   notified: new Map(),
   mutes: new Map(),
   files: new Map(),
@@ -136,16 +140,16 @@ export const emptyState = (): StoredState => ({
   follows: new Map(),
   restored: null,
   ups: NO_UPS_STATE,
-  orders: emptyOrders(),
+  jobs: emptyJobs(),
   approvals: new Map(),
   heads: new Map(),
   newer: null,
 });
 
-export const readWanted = ({ wanted }: StoredState, cluster: string): WantedRecord =>
-  wanted.get(cluster) ?? NO_WANTED_RECORD;
+export const readDesiredState = ({ desiredStates }: StoredState, cluster: string): DesiredState =>
+  desiredStates.get(cluster) ?? NO_DESIRED_STATE;
 
-export const factsLog = (cluster: string) => `${cluster}.facts`;
+export const clusterRecordLog = (cluster: string) => `${cluster}.facts`;
 export const inventoryLog = (cluster: string) => `${cluster}.inventory`;
 export const mutesLog = (cluster: string): string => `${cluster}.mutes`;
 export const notifiedLog = (cluster: string) => `${cluster}.notified`;
@@ -153,15 +157,15 @@ export const notifiedLog = (cluster: string) => `${cluster}.notified`;
 /** The number of events in a log. Infinite for a run or order that ended so long ago that nothing can follow. */
 export function headOf(state: StoredState, log: string): number {
   const { series, number } = numberOf(log);
-  const last = series === ORDER ? state.orders.forgotten : (state.newest.get(series) ?? 0) - RUNS_REMEMBERED;
+  const last = series === JOB_LOG ? state.jobs.forgotten : (state.newest.get(series) ?? 0) - RUNS_REMEMBERED;
   const isLongAgo = number !== null && number <= last;
   return state.heads.get(log) ?? (isLongAgo ? Number.POSITIVE_INFINITY : 0);
 }
 
 /** An open run, or one of the newest that have ended. */
-export function outlineIn({ runs, ended }: StoredState, id: string): RunOutline | null {
+export function findRunSummary({ runs, ended }: StoredState, id: string): RunSummary | null {
   const open = runs.get(id);
-  return open ? outlineOf(open) : (ended.get(id) ?? null);
+  return open ? summarizeRun(open) : (ended.get(id) ?? null);
 }
 
 /**
@@ -182,14 +186,14 @@ export function applyEvent(
   const cluster = log.slice(0, log.lastIndexOf("."));
   const kind = log.slice(cluster.length + 1);
   try {
-    const isOfRun = numberOf(log).number !== null && !isOrderId(log);
+    const isOfRun = numberOf(log).number !== null && !isJobId(log);
     if (!isOfRun && !isKnown(event)) return;
-    if (isOrderId(log)) applyToOrder(state, log, event as OrderEvent);
+    if (isJobId(log)) applyToJob(state, log, event as JobEvent);
     else if (log === FLEET_LOG) applyFleetEvent(state, event as FleetEvent);
     else if (log === UPS_LOG) applyUpsEvent(state, event as UpsEvent);
     else if (kind === "boots") applyToBoots(state, cluster, event as BootEvent);
     else if (kind === "approvals") applyApprovalEvent(state.approvals, event as ApprovalEvent);
-    else if (kind === "facts") applyFactEvent(state, cluster, event as FactEvent);
+    else if (kind === "facts") applyClusterRecordEvent(state, cluster, event as ClusterRecordEvent);
     else if (kind === "inventory") applyFileEvent(state, cluster, event as InventoryEvent);
     else if (kind === "mutes")
       state.mutes.set(cluster, applyMuteEvent(state.mutes.get(cluster) ?? [], event as MuteEvent));
@@ -201,27 +205,30 @@ export function applyEvent(
   }
 }
 
-function applyFactEvent(state: StoredState, cluster: string, event: FactEvent): void {
-  state.facts.set(cluster, applyFact(state.facts.get(cluster) ?? noFacts, event));
-  learnChangesFromFact(state, event);
+function applyClusterRecordEvent(state: StoredState, cluster: string, event: ClusterRecordEvent): void {
+  state.clusterRecords.set(
+    cluster,
+    evolveClusterRecord(state.clusterRecords.get(cluster) ?? EMPTY_CLUSTER_RECORD, event),
+  );
+  learnChangesFromRecord(state, event);
   if (event.type === "holds-compared" || event.type === "holds-lifted") applyHoldChanges(state.holds, event);
-  if (event.type === "command-settled") settleOrderCommand(state.orders, event);
+  if (event.type === "command-settled") resolveJobCommand(state.jobs, event);
 }
 
 function applyUpsEvent(state: StoredState, event: UpsEvent): void {
-  learnWantedFromUps(state.wanted, event, state.ups);
+  learnDesiredStateFromUps(state.desiredStates, event, state.ups);
   state.ups = evolveUps(state.ups, event);
 }
 
-function applyToOrder(state: StoredState, log: string, event: OrderEvent): void {
-  const hasEnded = applyOrderEvent(state.orders, log, event);
+function applyToJob(state: StoredState, log: string, event: JobEvent): void {
+  const hasEnded = applyJobEvent(state.jobs, log, event);
   if ("steps" in event) approved(state, log, event);
-  const order = findOrder(state.orders, log);
-  if (!order) return;
-  learnWantedFromOrder(state.wanted, order, event, state.ups);
-  learnChangesFromOrder(state, order, event);
+  const job = findJob(state.jobs, log);
+  if (!job) return;
+  learnDesiredStateFromJob(state.desiredStates, job, event, state.ups);
+  learnChangesFromJob(state, job, event);
   if (hasEnded)
-    for (const id of forgetOldOrders(state.orders, state.ups.outage, listOrdersInUse(state))) state.heads.delete(id);
+    for (const id of forgetOldJobs(state.jobs, state.ups.outage, listJobsInUse(state))) state.heads.delete(id);
 }
 
 /** The steps of an order carry its approval too. By then it has ended. */
@@ -245,26 +252,26 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
     if (event.follows !== undefined) state.follows.set(log, event.follows);
     approved(state, log, event);
   }
-  if (run.order && run.life !== before?.life) applyRunChange(state.orders, outlineOf(run));
+  if (run.parentJob && run.status !== before?.status) applyRunChange(state.jobs, summarizeRun(run));
   const name = run.cluster.name;
   // After a loss, the end of a run may be stored behind the next run, whose debts it must not replace.
-  const known = state.facts.get(name) ?? noFacts;
-  const facts = learnFromRun(known, run, event);
+  const known = state.clusterRecords.get(name) ?? EMPTY_CLUSTER_RECORD;
+  const clusterRecord = learnFromRun(known, run, event);
   const isNewest = numberOf(log).number === state.newest.get(name);
-  state.facts.set(
+  state.clusterRecords.set(
     name,
-    isNewest ? facts : { ...facts, debts: known.debts, ...(known.trials && { trials: known.trials }) },
+    isNewest ? clusterRecord : { ...clusterRecord, debts: known.debts, ...(known.trials && { trials: known.trials }) },
   );
-  learnDrains(state.drained, run, event, readWanted(state, name));
-  learnChangesFromRun(state, run, event, before?.life);
-  const orderVerb = state.orders.open.get(run.order?.id ?? "")?.verb;
-  learnWantedFromRun(state.wanted, { run, event, life: before?.life, orderVerb });
-  if (run.life.is !== "ended") return;
+  learnDrains(state.drained, run, event, readDesiredState(state, name));
+  learnChangesFromRun(state, run, event, before?.status);
+  const jobVerb = state.jobs.open.get(run.parentJob?.id ?? "")?.verb;
+  learnDesiredStateFromRun(state.desiredStates, { run, event, status: before?.status, jobVerb });
+  if (run.status.is !== "ended") return;
   state.runs.delete(log);
   finishRenames(state, name);
-  const outline = outlineOf(run);
-  state.ended.set(log, outline);
-  state.results.set(name, countResult(state.results.get(name) ?? {}, outline));
+  const summary = summarizeRun(run);
+  state.ended.set(log, summary);
+  state.results.set(name, countResult(state.results.get(name) ?? {}, summary));
 }
 
 /** A run has begun: forgets the one that leaves the newest ones of its cluster. */
@@ -275,24 +282,24 @@ function remember(state: StoredState, log: string): void {
   const old = `${series}.${number - RUNS_REMEMBERED}`;
   if (state.runs.has(old)) return;
   state.heads.delete(old);
-  if (state.ended.get(old)?.order) keepExamples(state, series, old);
+  if (state.ended.get(old)?.parentJob) keepExamples(state, series, old);
   else state.ended.delete(old);
 }
 
 /** One patch makes more runs than are remembered, and estimates and the UPS must still find the last stops: some of each kind stay. */
 function keepExamples({ ended, examples }: StoredState, cluster: string, added: string): void {
   const nameKind = (id: string) => {
-    const { shape, life, pauses, stop } = ended.get(id) ?? {};
+    const { shape, status, pauses, stop } = ended.get(id) ?? {};
     return JSON.stringify([
       shape,
-      life?.is === "ended" && life.how === "done" && pauses === 0,
+      status?.is === "ended" && status.how === "done" && pauses === 0,
       stop?.whole && stop.flags,
     ]);
   };
   const kind = nameKind(added);
-  const most = isRollHalf(ended.get(added)?.verb) ? EXAMPLES_OF_HALVES : RUNS_COUNTED;
+  const max = isRollHalf(ended.get(added)?.verb) ? EXAMPLES_OF_HALVES : RUNS_COUNTED;
   const all = [added, ...(examples.get(cluster) ?? [])];
-  const surplus = all.filter((id) => ended.get(id)?.shape === ended.get(added)?.shape && nameKind(id) === kind)[most];
+  const surplus = all.filter((id) => ended.get(id)?.shape === ended.get(added)?.shape && nameKind(id) === kind)[max];
   examples.set(
     cluster,
     all.filter((id) => id !== surplus),
@@ -313,8 +320,11 @@ function applyFileEvent(state: StoredState, cluster: string, event: InventoryEve
     state.files.set(cluster, { file: event.file, text: event.text, who: event.who, version: version + 1 });
     state.removed.delete(cluster);
     if (event.dropped) {
-      const facts = state.facts.get(cluster) ?? noFacts;
-      state.facts.set(cluster, { ...facts, undeclared: [...(facts.undeclared ?? []), ...event.dropped] });
+      const clusterRecord = state.clusterRecords.get(cluster) ?? EMPTY_CLUSTER_RECORD;
+      state.clusterRecords.set(cluster, {
+        ...clusterRecord,
+        undeclared: [...(clusterRecord.undeclared ?? []), ...event.dropped],
+      });
     }
     return;
   }
@@ -331,26 +341,38 @@ function applyFleetEvent(state: StoredState, event: FleetEvent): void {
   // Only the restore can have ended a run of the backup after the backup was taken.
   for (const [cluster, number] of state.newest) {
     const run = state.ended.get(`${cluster}.${number}`);
-    if (run?.life.is === "ended" && run.life.how === "aborted" && run.life.atMs >= Math.min(event.takenMs, event.atMs))
+    if (
+      run?.status.is === "ended" &&
+      run.status.how === "aborted" &&
+      run.status.atMs >= Math.min(event.takenMs, event.atMs)
+    )
       state.ended.set(run.id, { ...run, isCutOff: true });
   }
 }
 
-function applyToBoots({ wanted, facts, newest }: StoredState, cluster: string, event: BootEvent): void {
+function applyToBoots({ desiredStates, clusterRecords, newest }: StoredState, cluster: string, event: BootEvent): void {
   const newestRun = newest.get(cluster) ?? 0;
-  applyBootEvent(wanted, cluster, event, newestRun);
-  const known = facts.get(cluster) ?? noFacts;
+  applyBootEvent(desiredStates, cluster, event, newestRun);
+  const known = clusterRecords.get(cluster) ?? EMPTY_CLUSTER_RECORD;
   const learnt = learnFromBoots(known, event, newestRun);
-  if (learnt !== known) facts.set(cluster, learnt);
+  if (learnt !== known) clusterRecords.set(cluster, learnt);
 }
 
 /** The journal misses a part of this cluster's life: its leaders may have changed, its nodes been stopped, and its approvals answered. */
-function doubtCluster({ facts, approvals, wanted }: StoredState, cluster: string, atMs: number): void {
-  forgetRunning(wanted, cluster);
-  const known = facts.get(cluster);
-  if (known) facts.set(cluster, updateRanWithout(known, [], known.ranWithout));
-  for (const { binding, node } of Object.values(facts.get(cluster)?.bindings ?? {}))
-    facts.set(cluster, applyFact(facts.get(cluster) ?? noFacts, { type: "fact-doubted", atMs, binding, node }));
+function doubtCluster({ clusterRecords, approvals, desiredStates }: StoredState, cluster: string, atMs: number): void {
+  forgetRunning(desiredStates, cluster);
+  const known = clusterRecords.get(cluster);
+  if (known) clusterRecords.set(cluster, updateRanWithout(known, [], known.ranWithout));
+  for (const { binding, node } of Object.values(clusterRecords.get(cluster)?.bindings ?? {}))
+    clusterRecords.set(
+      cluster,
+      evolveClusterRecord(clusterRecords.get(cluster) ?? EMPTY_CLUSTER_RECORD, {
+        type: "fact-doubted",
+        atMs,
+        binding,
+        node,
+      }),
+    );
   for (const { id, wants, untilMs } of approvals.values())
     if (wants.clusters.includes(cluster))
       endApproval(approvals, id, atMs < untilMs ? { is: "outdated", atMs } : { is: "expired", atMs: untilMs });

@@ -1,7 +1,7 @@
 /** The events of the UPS log, and the state folded from them. Event shapes never change. Pure. */
 
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
-import type { PowerObstacle } from "../cluster/plan/hosts-down/host-power.ts";
+import type { PowerBlocker } from "../cluster/plan/hosts-down/host-power.ts";
 
 export const UPS_LOG = "_fleet.ups";
 /** `who` of the orders that the UPS causes. */
@@ -37,20 +37,20 @@ export type UpsEventBody =
       readonly type: "ups-stop-decided";
       readonly reason: string;
       readonly clusters: readonly StoppedCluster[];
-      readonly afterOrder: number;
+      readonly afterJob: number;
     }
   /** `running`, `unknown`: the clusters that were not seen stopped. */
   | {
       readonly type: "ups-stop-ended";
       readonly verdict: string;
       /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
-      readonly powerObstacles?: readonly PowerObstacle[];
+      readonly powerObstacles?: readonly PowerBlocker[];
       /** Missing in older logs. */
       readonly stopped?: readonly string[];
       readonly running: readonly string[];
       readonly unknown: readonly string[];
     }
-  | { readonly type: "ups-start-decided"; readonly afterOrder: number }
+  | { readonly type: "ups-start-decided"; readonly afterJob: number }
   | {
       readonly type: "ups-outage-ended";
       readonly verdict: string;
@@ -69,7 +69,7 @@ export interface Outage {
   readonly reason: string;
   readonly clusters: readonly StoppedCluster[];
   /** Later orders belong to this phase. */
-  readonly afterOrder: number;
+  readonly afterJob: number;
   /** Power has failed again or the shutdown was forced since the last decision, so the stop must be checked again. */
   readonly isOutdated: boolean;
   /** Mains power has been back after a finished stop. */
@@ -111,7 +111,7 @@ export function evolveUps(state: UpsState, event: UpsEvent): UpsState {
           sinceMs: outage?.sinceMs ?? event.atMs,
           reason: event.reason,
           clusters: [...clusters.values()],
-          afterOrder: continues ? outage.afterOrder : event.afterOrder,
+          afterJob: continues ? outage.afterJob : event.afterJob,
           isOutdated: false,
           ...(outage?.mayHaveBooted && { mayHaveBooted: true }),
           stop: outage?.phase === "starting" ? null : (outage?.stop ?? null),
@@ -121,7 +121,7 @@ export function evolveUps(state: UpsState, event: UpsEvent): UpsState {
     case "ups-stop-ended":
       return change({ phase: "stopped", stop: event });
     case "ups-start-decided":
-      return change({ phase: "starting", afterOrder: event.afterOrder });
+      return change({ phase: "starting", afterJob: event.afterJob });
     case "ups-outage-ended":
       return { ...state, outage: null, last: event, power: power && { ...power, isReported: true } };
   }

@@ -22,9 +22,9 @@ export interface StreamShape {
   /** 1: a newer message replaces the older one of the same subject. Left out: every message is kept forever. */
   readonly perSubject?: 1;
   /** Messages are dropped when they are this old. Left out: never. */
-  readonly mostAgeMs?: number;
+  readonly maxAgeMs?: number;
   /** Beyond this the oldest messages are dropped. Left out: no limit. */
-  readonly mostBytes?: number;
+  readonly maxBytes?: number;
   /** The stream is not created without `mostBytes`, even if the store is too small to reserve them. */
   readonly needsLimit?: true;
   readonly storage: "file" | "memory";
@@ -39,7 +39,7 @@ export interface StreamShape {
 export interface Bus {
   readonly connected: boolean;
   /** Monotonic milliseconds (of the bus's clock) since the connection was lost; null while connected. */
-  readonly awaySince: number | null;
+  readonly unavailableSince: number | null;
   /** The address that the server reports as its own, e.g. 0.0.0.0; null while disconnected. */
   readonly listensOn: string | null;
   /** Number of messages dropped because their handler threw, i.e. malformed ones. */

@@ -13,7 +13,7 @@ import {
 import { systemClock } from "../clock.ts";
 import { MusterError } from "../errors.ts";
 import type { BusMessage, StreamShape } from "./bus.ts";
-import { isVersionBefore, OLDEST_SYNCING_NATS } from "./judge-nats-version.ts";
+import { isVersionBefore, OLDEST_SYNCING_NATS } from "./evaluate-nats-version.ts";
 import {
   busError,
   isConflict,
@@ -89,8 +89,8 @@ export async function ensureStream(nc: NatsConnection, shape: StreamShape): Prom
   try {
     await shapeStream(nc, shape);
   } catch (error) {
-    if (!shape.mostBytes || shape.needsLimit || !isStoreTooSmall(error)) throw error;
-    const { mostBytes: _, ...unlimited } = shape;
+    if (!shape.maxBytes || shape.needsLimit || !isStoreTooSmall(error)) throw error;
+    const { maxBytes: _, ...unlimited } = shape;
     await shapeStream(nc, unlimited);
   }
 }
@@ -108,8 +108,8 @@ async function shapeStream(nc: NatsConnection, shape: StreamShape): Promise<void
     storage: shape.storage === "file" ? StorageType.File : StorageType.Memory,
     num_replicas: shape.replicas,
     max_msgs_per_subject: shape.perSubject ?? -1,
-    max_age: nanos(shape.mostAgeMs ?? 0),
-    max_bytes: shape.mostBytes ?? -1,
+    max_age: nanos(shape.maxAgeMs ?? 0),
+    max_bytes: shape.maxBytes ?? -1,
     discard: DiscardPolicy.Old,
     deny_delete: shape.denyDelete,
     deny_purge: shape.denyPurge,

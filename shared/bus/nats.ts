@@ -58,7 +58,7 @@ interface Interest {
 }
 
 class NatsBus implements Bus {
-  awaySince: number | null;
+  unavailableSince: number | null;
   dropped = 0;
   readonly #config: NatsConfig;
   readonly #log: Logger;
@@ -89,7 +89,7 @@ class NatsBus implements Bus {
     this.#name = name;
     this.#certificates = config.tls ? new Certificates(config.tls) : config.tls === false ? null : certificates;
     this.#signal = AbortSignal.any([signal, this.#ended.signal]);
-    this.awaySince = clock.now();
+    this.unavailableSince = clock.now();
   }
 
   get connected(): boolean {
@@ -227,7 +227,7 @@ class NatsBus implements Bus {
     if (this.#signal.aborted) hangUp();
     try {
       this.#connection = connection;
-      this.awaySince = null;
+      this.unavailableSince = null;
       for (const interest of this.#interests) this.#listen(connection, interest);
       this.#log.info({ server: connection.getServer() }, "connected to NATS");
       attemptOver();
@@ -237,7 +237,7 @@ class NatsBus implements Bus {
     } finally {
       this.#signal.removeEventListener("abort", hangUp);
       this.#connection = null;
-      this.awaySince = this.#clock.now();
+      this.unavailableSince = this.#clock.now();
     }
   }
 

@@ -81,10 +81,10 @@ export const listNodesOn = ({ nodes }: Pick<Cluster, "nodes">, host: string): re
 const byHost = memoizeLast((nodes: readonly ClusterNode[]) => Map.groupBy(nodes, ({ host }) => host));
 
 /** Evaluating more nodes than this takes too long for one turn of the controller's event loop. */
-const MOST_NODES_OF_SMALL = 128;
+const MAX_NODES_OF_SMALL = 128;
 
 export const isLarge = ({ nodes }: { readonly nodes: { readonly length: number } }): boolean =>
-  nodes.length > MOST_NODES_OF_SMALL;
+  nodes.length > MAX_NODES_OF_SMALL;
 
 /** About twice what a busy controller takes for a call and its answers. */
 const QUEUE_MS_PER_NODE = 20;

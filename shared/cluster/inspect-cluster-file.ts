@@ -32,8 +32,8 @@ export async function parseAhead(
 
 /** The limits of a new file are tighter, because what follows the parsing runs on the event loop. A stored file must still open. */
 export function parseClusterFile(text: string, isNew: boolean): ParsedClusterFile {
-  const most = isNew ? LIMITS.appliedFile : LIMITS.clusterFile;
-  const { problems, value, raw, indexLines } = inspectDocument("", text, clusterFileSchema, most);
+  const max = isNew ? LIMITS.appliedFile : LIMITS.clusterFile;
+  const { problems, value, raw, indexLines } = inspectDocument("", text, clusterFileSchema, max);
   return { problems, value, raw, lines: indexLines() };
 }
 

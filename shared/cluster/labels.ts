@@ -7,15 +7,15 @@ export type Labels = Readonly<Record<string, string>>;
 
 const KEY = "[A-Za-z0-9][\\w./-]{0,99}";
 const VALUE = "[\\w.-]{0,63}";
-const MOST_LABELS = 32;
-const MOST_CHARACTERS = 1_000;
+const MAX_LABELS = 32;
+const MAX_CHARACTERS = 1_000;
 
 export const labelsSchema = z
   .record(
     z.string().regex(new RegExp(`^${KEY}$`), "use a-z, A-Z, digits and . _ / -, at most 100"),
     z.string().regex(new RegExp(`^${VALUE}$`), "use a-z, A-Z, digits and . _ -, at most 63"),
   )
-  .refine((labels) => Object.keys(labels).length <= MOST_LABELS, `write at most ${MOST_LABELS} labels`);
+  .refine((labels) => Object.keys(labels).length <= MAX_LABELS, `write at most ${MAX_LABELS} labels`);
 
 const BETWEEN_TERMS = /,(?![^(]*\))/;
 const EXISTS = new RegExp(`^(!?)(${KEY})$`);
@@ -24,8 +24,8 @@ const AMONG = new RegExp(`^(${KEY}) +(in|notin) *\\(([\\w., -]+)\\)$`);
 
 /** An empty selector matches everything. Throws MusterError("bad-input"). */
 export function parseSelector(text: string): (labels: Labels | undefined) => boolean {
-  if (text.length > MOST_CHARACTERS)
-    throw new MusterError("bad-input", `the selector has over ${MOST_CHARACTERS} characters`);
+  if (text.length > MAX_CHARACTERS)
+    throw new MusterError("bad-input", `the selector has over ${MAX_CHARACTERS} characters`);
   const terms = text === "" ? [] : text.split(BETWEEN_TERMS).map((term) => parseTerm(term.trim()));
   return (labels = {}) => terms.every((holds) => holds(labels));
 }

@@ -42,7 +42,7 @@ export const readNeeds = (file: string, text: string): readonly string[] =>
   inspectClusterFile(file, text).value?.needs ?? [];
 
 /** Its name and needs, whatever its product's definition says. Throws InputError if it is malformed. */
-export function readOutline(file: string, text: string): Pick<ClusterFile, "cluster" | "needs"> {
+export function readSummary(file: string, text: string): Pick<ClusterFile, "cluster" | "needs"> {
   const { problems, value } = inspectClusterFile(file, text);
   if (problems.length > 0 || value === null) throw new InputError(problems);
   return value;

@@ -32,7 +32,7 @@ export function suggestNodes(cluster: Cluster, typed: string): string {
 }
 
 /** More warnings of one kind add nothing. */
-const MOST_WARNINGS = 10;
+const MAX_WARNINGS = 10;
 
 export function warnOfTwinHosts({ nodes }: Cluster): string[] {
   const groups = Map.groupBy(new Set(nodes.map(({ host }) => host)), shortenHost);
@@ -42,10 +42,10 @@ export function warnOfTwinHosts({ nodes }: Cluster): string[] {
       return spellings.has(short) ? [hosts] : [...spellings.values()];
     })
     .filter((hosts) => hosts.length > 1)
-    .slice(0, MOST_WARNINGS)
+    .slice(0, MAX_WARNINGS)
     .map(
       (hosts) =>
-        `${hosts.slice(0, MOST_WARNINGS).join(" and ")} may be one host, but each needs an agent of exactly that name: if so, spell them alike`,
+        `${hosts.slice(0, MAX_WARNINGS).join(" and ")} may be one host, but each needs an agent of exactly that name: if so, spell them alike`,
     );
 }
 
@@ -66,13 +66,13 @@ export function warnOfNearAgents(declared: readonly string[], agents: ReadonlyMa
   return missing
     .map((host, i) => ({
       host,
-      near: byShortName.get(shortenHost(host)) ?? (i < MOST_WARNINGS ? findMisspelt(host) : []),
+      near: byShortName.get(shortenHost(host)) ?? (i < MAX_WARNINGS ? findMisspelt(host) : []),
     }))
     .filter(({ near }) => near.length > 0)
-    .slice(0, MOST_WARNINGS)
+    .slice(0, MAX_WARNINGS)
     .map(({ host, near }) => {
       const names = near
-        .slice(0, MOST_WARNINGS)
+        .slice(0, MAX_WARNINGS)
         .map((name) => JSON.stringify(name))
         .join(" or ");
       return `no agent reports as ${host}, but as ${names}: if that is the same host, write that name as \`host:\` in the cluster file`;

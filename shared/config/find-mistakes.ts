@@ -35,7 +35,7 @@ const SERVICE = /^(?:alertmanager|notifications\.receivers\.[\w-]+)$/;
 /** `written`: the document as plain data, where `all` and `[all]` still differ. */
 export function findMistakes(value: unknown, written: unknown = value, path: Path = []): Mistake[] {
   const key = path.join(".");
-  const own = judgeSetting(key, value, written).map(
+  const own = evaluateSetting(key, value, written).map(
     (verdict): Mistake => ({ ...verdict, message: `${key} ${verdict.message}`, path }),
   );
   if (typeof value !== "object" || value === null) return own;
@@ -49,30 +49,31 @@ export function findMistakes(value: unknown, written: unknown = value, path: Pat
 export const listWrongSettings = (config: unknown): string[] =>
   findMistakes(config).flatMap(({ is, message, fix }) => (is === "wrong" ? `${message} (${fix})` : []));
 
-function judgeSetting(key: string, value: unknown, written: unknown): Verdict[] {
-  if (Array.isArray(value) && COMMAND.test(key)) return [...judgeProgram(value[0], true), ...judgeArguments(value)];
+function evaluateSetting(key: string, value: unknown, written: unknown): Verdict[] {
+  if (Array.isArray(value) && COMMAND.test(key))
+    return [...evaluateProgram(value[0], true), ...evaluateArguments(value)];
   if (Array.isArray(value) && CLUSTERS.test(key))
-    return judgeClusters(key.startsWith("ups.") ? value : value.filter((name) => name !== FLEET), written);
+    return evaluateClusters(key.startsWith("ups.") ? value : value.filter((name) => name !== FLEET), written);
   if (key === "ups.startAtCharge" && typeof value === "number" && value > 0 && value < 1)
     return [wrong(`is ${value}, which counts as ${value}%`, `write ${Math.round(value * 100)}%, or 0% for any charge`)];
-  if (SERVICE.test(key)) return judgeLogin(Object(value));
+  if (SERVICE.test(key)) return evaluateLogin(Object(value));
   if (typeof value !== "string") return [];
   if (normalizeText(key + value) !== key + value || /^[‘“„]/.test(value))
     return [doubtful("contains a no-break space, an invisible character or typographic quotes", "type it again")];
   if (ENDPOINT.test(key) && !value.startsWith("unix:") && Number(/:(\d+)$/.exec(value)?.[1]) > 65_535)
     return [wrong(`is ${shorten(value)}`, "write a port up to 65535")];
-  if (PROGRAM.test(key)) return judgeProgram(value, false);
-  return FILE.test(key) || OWN_FILE.test(key) || FOLDER.test(key) ? judgePath(key, value) : [];
+  if (PROGRAM.test(key)) return evaluateProgram(value, false);
+  return FILE.test(key) || OWN_FILE.test(key) || FOLDER.test(key) ? evaluatePath(key, value) : [];
 }
 
-function judgeLogin({ url = "", user, tokenFile }: Login & { readonly url?: string }): Verdict[] {
+function evaluateLogin({ url = "", user, tokenFile }: Login & { readonly url?: string }): Verdict[] {
   if (user && tokenFile) return [wrong("has two logins, and only the token is sent", "keep `user` or `tokenFile`")];
   const { username, password } = URL.parse(url) ?? {};
   const fix = "take it out; for Alertmanager or a receiver of the type json, write `user` and `passwordFile`";
   return username || password ? [wrong("has a login in its URL, which is never sent", fix)] : [];
 }
 
-function judgeClusters(names: readonly string[], written: unknown): Verdict[] {
+function evaluateClusters(names: readonly string[], written: unknown): Verdict[] {
   if (typeof written === "string" && /^(?:all|none)$/.test(written))
     return [
       wrong(
@@ -94,7 +95,7 @@ function judgeClusters(names: readonly string[], written: unknown): Verdict[] {
 /** What only a shell replaces: ~/x, $HOME, $(date), `date`. */
 const EXPANSION = /^~\w*\/|\$[{(A-Za-z_]|`/;
 
-function judgePath(key: string, path: string): Verdict[] {
+function evaluatePath(key: string, path: string): Verdict[] {
   const found = inspectPath(path);
   if (found === "ENOENT" && EXPANSION.test(path))
     return [wrong(`is ${path}, and no shell expands that`, "write the whole path")];
@@ -116,7 +117,7 @@ function judgePath(key: string, path: string): Verdict[] {
   }
 }
 
-function judgeProgram(path: string, takesArguments: boolean): Verdict[] {
+function evaluateProgram(path: string, takesArguments: boolean): Verdict[] {
   const found = inspectPath(path);
   const message = `names the program "${path}", which`;
   if (typeof found !== "string") {
@@ -146,7 +147,7 @@ const TAKES_OPERATORS = new Set(["ssh", "find", "test", "[", "expr"]);
 /** The words after it may be a script: sh -c, bash -lc, perl -e, su --command. */
 const SCRIPT_FLAG = /^(?:-[a-zA-Z]{0,8}[ce]|--command)$/;
 
-function judgeArguments(argv: readonly string[]): Verdict[] {
+function evaluateArguments(argv: readonly string[]): Verdict[] {
   const verdicts = argv.flatMap((word, i) => {
     const before = argv.slice(0, i);
     if (i === 0 || before.some((one) => TAKES_OPERATORS.has(basename(one)))) return [];

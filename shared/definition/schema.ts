@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { actionSchema } from "./schema/action-schema.ts";
-import { bindingSchema, type furthestSchema } from "./schema/binding-schema.ts";
+import { bindingSchema, type mostAdvancedSchema } from "./schema/binding-schema.ts";
 import { conditionSchema } from "./schema/condition-schema.ts";
 import { healthSchema } from "./schema/health-schema.ts";
 import { identitySchema, writersSchema } from "./schema/identity-schema.ts";
@@ -161,7 +161,7 @@ export type PhaseDefinition = z.infer<typeof phaseSchema>;
 export type FirstPhaseDefinition = z.infer<typeof firstPhaseSchema>;
 export type SelectorDefinition = z.infer<typeof selectorSchema>;
 export type BindingDefinition = DefinitionFile["bindings"][string];
-export type FurthestDefinition = z.infer<typeof furthestSchema>;
+export type MostAdvancedDefinition = z.infer<typeof mostAdvancedSchema>;
 export type RuleDefinition = DefinitionFile["rules"][string];
 export type CheckDefinition = z.infer<typeof checkSchema>;
 export type RiskDefinition = z.infer<typeof riskSchema>;

@@ -23,19 +23,19 @@ const BATCH: DocumentLimits = LIMITS.document;
 /** Without empty documents, as after a final `---`. Ends at a limit, which is then the only error. */
 export function composeYaml(
   text: string,
-  most: DocumentLimits,
+  max: DocumentLimits,
   schema: "core" | "failsafe",
   batch: DocumentLimits = BATCH,
 ): { documents: YamlNode[]; errors: YamlError[] } {
   const builder = new TreeBuilder(schema, text.length > batch.bytes ? batch.bytes : null);
   const parser = new Parser();
   function* readTokens(): Generator<CST.Token, void> {
-    if (Buffer.byteLength(text) > most.bytes) throw new RangeError(`it is larger than ${most.bytes / 1024} KiB`);
+    if (Buffer.byteLength(text) > max.bytes) throw new RangeError(`it is larger than ${max.bytes / 1024} KiB`);
     let count = 0;
     let drainedAt = 0;
     for (const lexeme of new Lexer().lex(text)) {
       count += 1;
-      if (count > most.tokens) throw new RangeError(`it has too many entries: more than ${most.tokens} YAML tokens`);
+      if (count > max.tokens) throw new RangeError(`it has too many entries: more than ${max.tokens} YAML tokens`);
       yield* parser.next(lexeme);
       if (parser.stack.length > LIMITS.nesting)
         throw new RangeError(`it is nested more than ${LIMITS.nesting} levels deep`);

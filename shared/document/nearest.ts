@@ -9,10 +9,10 @@ const LETTERS_PER_EDIT = 3;
 const LONGEST = 100;
 
 /** Names listed in one message. A cluster may have thousands. */
-const MOST_LISTED = 100;
+const MAX_LISTED = 100;
 
 export const listNames = (names: readonly string[]): string =>
-  names.slice(0, MOST_LISTED).join(", ") + (names.length > MOST_LISTED ? ", ..." : "");
+  names.slice(0, MAX_LISTED).join(", ") + (names.length > MAX_LISTED ? ", ..." : "");
 
 /** Enough of a text to find it. */
 export const shorten = (text: string): string => (text.length > LONGEST ? `${text.slice(0, LONGEST)}...` : text);
@@ -22,8 +22,8 @@ export function nearest(typed: string, names: Iterable<string>): string[] {
   if (typed.length > LONGEST) return [];
   const word = typed.toLowerCase();
   const ranked = [...new Set(names)].map((name) => ({ name, edits: editsBetween(word, name.toLowerCase()) }));
-  const most = Math.max(1, Math.floor(word.length / LETTERS_PER_EDIT));
-  const near = ranked.filter(({ name, edits }) => edits <= most && edits < name.length);
+  const max = Math.max(1, Math.floor(word.length / LETTERS_PER_EDIT));
+  const near = ranked.filter(({ name, edits }) => edits <= max && edits < name.length);
   const fewest = Math.min(...near.map(({ edits }) => edits));
   return near.filter(({ edits }) => edits === fewest).map(({ name }) => name);
 }

@@ -12,8 +12,8 @@ export function parseJson(text: string, reviver?: Reviver): unknown {
 }
 
 /** Also refuses more than about `mostValues` values, before they take any memory. */
-export function parseSmallJson(text: string, mostValues: number): unknown {
-  checkShape(text, mostValues);
+export function parseSmallJson(text: string, maxValues: number): unknown {
+  checkShape(text, maxValues);
   return JSON.parse(text) as unknown;
 }
 
@@ -21,7 +21,7 @@ const QUOTE = 0x22;
 const COMMA = 0x2c;
 const BACKSLASH = 0x5c;
 
-function checkShape(text: string, mostValues: number): void {
+function checkShape(text: string, maxValues: number): void {
   let depth = 0;
   let values = 1;
   for (let at = 0; at < text.length; at += 1) {
@@ -33,7 +33,7 @@ function checkShape(text: string, mostValues: number): void {
       values += 1;
       if (depth > LIMITS.nesting) throw new SyntaxError(`it is nested more than ${LIMITS.nesting} levels deep`);
     } else if (char === 0x5d || char === 0x7d) depth -= 1;
-    if (values > mostValues) throw new SyntaxError(`it has more than ${mostValues} values`);
+    if (values > maxValues) throw new SyntaxError(`it has more than ${maxValues} values`);
   }
 }
 

@@ -10,16 +10,16 @@ export interface ParsedYaml {
 }
 
 /** `failsafe`: every scalar stays text as written. */
-export function parseYaml(text: string, most: DocumentLimits, schema: "core" | "failsafe" = "core"): ParsedYaml {
-  const { documents, errors } = composeYaml(text, most, schema, most.batch);
+export function parseYaml(text: string, max: DocumentLimits, schema: "core" | "failsafe" = "core"): ParsedYaml {
+  const { documents, errors } = composeYaml(text, max, schema, max.batch);
   const [first = { kind: "scalar", at: 0, value: null, source: "" }, second] = documents;
   if (second) errors.push({ at: second.at, code: "MULTIPLE_DOCS", message: "the file contains several documents" });
-  const root = resolveReferences(first, most, errors);
-  const excess = most.resolved && findExcess(root, most.resolved);
+  const root = resolveReferences(first, max, errors);
+  const excess = max.resolved && findExcess(root, max.resolved);
   return { root, errors: excess ? [...errors, excess] : errors };
 }
 
-function findExcess(root: YamlNode, most: NonNullable<DocumentLimits["resolved"]>): YamlError | null {
+function findExcess(root: YamlNode, max: NonNullable<DocumentLimits["resolved"]>): YamlError | null {
   let [values, characters] = [1, 0];
   const refuse = ({ at }: YamlNode, message: string): YamlError => ({ at, code: "RESOURCE_EXHAUSTION", message });
   const ahead = [root];
@@ -27,12 +27,12 @@ function findExcess(root: YamlNode, most: NonNullable<DocumentLimits["resolved"]
     if ("source" in node) characters += node.source.length;
     else {
       const entries = node.items.length / (node.kind === "map" ? 2 : 1);
-      if (entries > most.entries) return refuse(node, `a ${node.kind} has more than ${most.entries} entries`);
+      if (entries > max.entries) return refuse(node, `a ${node.kind} has more than ${max.entries} entries`);
       values += entries;
       ahead.push(...node.items);
     }
-    if (values > most.values) return refuse(root, `it has more than ${most.values} values`);
-    if (characters > most.characters) return refuse(root, "its aliases repeat too much");
+    if (values > max.values) return refuse(root, `it has more than ${max.values} values`);
+    if (characters > max.characters) return refuse(root, "its aliases repeat too much");
   }
   return null;
 }
@@ -58,13 +58,13 @@ export function toData(node: YamlNode, asWritten = false): unknown {
 const CHARACTERS_PER_VALUE = 128;
 
 /** Replaces aliases and merge keys in place, and checks keys. The limits hold for the expanded document too. */
-function resolveReferences(root: YamlNode, most: DocumentLimits, errors: YamlError[]): YamlNode {
+function resolveReferences(root: YamlNode, max: DocumentLimits, errors: YamlError[]): YamlNode {
   const anchors = new Map<string, YamlNode>();
   const fail = ({ at }: YamlNode, code: string, message: string): void => {
     // A hundred duplicate keys must not hide an error that makes the document unreadable.
     if (errors.length < LIMITS.problems * (code === "DUPLICATE_KEY" ? 1 : 2)) errors.push({ at, code, message });
   };
-  let budget = most.tokens;
+  let budget = max.tokens;
   const charge = (node: YamlNode, depth: number): boolean => {
     budget -=
       depth > LIMITS.nesting ? Infinity : 1 + ("source" in node ? node.source.length / CHARACTERS_PER_VALUE : 0);

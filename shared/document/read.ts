@@ -51,9 +51,9 @@ export function readDocument<T>(
   file: string,
   text: string,
   schema: z.ZodType<T>,
-  most: DocumentLimits = LIMITS.document,
+  max: DocumentLimits = LIMITS.document,
 ): ReadDocument<T> {
-  const { problems, value, lineOf } = inspectDocument(file, text, schema, most);
+  const { problems, value, lineOf } = inspectDocument(file, text, schema, max);
   if (problems.length > 0 || value === null) throw new InputError(problems);
   return { value, file, text, lineOf };
 }
@@ -63,18 +63,18 @@ export function inspectDocument<T>(
   file: string,
   text: string,
   schema: z.ZodType<T>,
-  most: DocumentLimits = LIMITS.document,
+  max: DocumentLimits = LIMITS.document,
 ): InspectedText<T> {
-  let exact: InspectedText<T> | null = inspectText(file, text, schema, most);
+  let exact: InspectedText<T> | null = inspectText(file, text, schema, max);
   // With CR alone as line end, a first comment swallows the whole file.
   if ((exact.problems.length === 0 && Object.keys(exact.raw ?? {}).length > 0) || isNormalText(text)) return exact;
   // Frees the first reading of a large capture before the second.
   exact = null;
-  return inspectText(file, normalizeText(text), schema, most);
+  return inspectText(file, normalizeText(text), schema, max);
 }
 
-function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: DocumentLimits): InspectedText<T> {
-  const { root, errors } = parseYaml(text, most);
+function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, max: DocumentLimits): InspectedText<T> {
+  const { root, errors } = parseYaml(text, max);
   const lineAt = createLineCounter(text);
   const lineOf: LineOf = (path) => lineAt(findPosition(root, path));
   const syntaxFix =
@@ -199,7 +199,7 @@ const rightKey = (key: string, known: readonly string[]) =>
 
 /** The branch of a union that the writer most likely meant: its issues lie deepest. */
 function nearest(issue: z.core.$ZodIssueInvalidUnion): readonly z.core.$ZodIssue[] {
-  const depth = (branch: readonly z.core.$ZodIssue[]) => branch.reduce((most, i) => Math.max(most, i.path.length), 0);
+  const depth = (branch: readonly z.core.$ZodIssue[]) => branch.reduce((max, i) => Math.max(max, i.path.length), 0);
   const misfit = ([first]: readonly z.core.$ZodIssue[]) => Number(first?.code === "invalid_type");
   const ranked = issue.errors.toSorted((a, b) => depth(b) - depth(a) || misfit(a) - misfit(b) || a.length - b.length);
   return ranked[0]?.slice(0, LIMITS.problems) ?? [];

@@ -66,7 +66,7 @@ const STREAM_BROKE = /^(Received RST_STREAM|Received HTTP status code|Write erro
  * The catalogue error that the daemon raised. If no daemon answered (unreachable, deadline, broken stream): `away`, which names
  * the daemon that was called.
  */
-export function fromServiceError(error: unknown, away: ErrorCode): MusterError {
+export function fromServiceError(error: unknown, unavailable: ErrorCode): MusterError {
   if (error instanceof MusterError) return error;
   if (!isServiceError(error)) return new MusterError("internal", String(error), { cause: error });
   const code = text(error, CODE_KEY);
@@ -75,7 +75,7 @@ export function fromServiceError(error: unknown, away: ErrorCode): MusterError {
   if (code === "not-leader") return new NotLeaderError(text(error, LEADER_KEY));
   if (code && isErrorCode(code)) return new MusterError(code, error.details, { cause: error });
   const unanswered = UNANSWERED.has(error.code) || STREAM_BROKE.test(error.details);
-  return new MusterError(unanswered ? away : "internal", reasonOf(error), { cause: error });
+  return new MusterError(unanswered ? unavailable : "internal", reasonOf(error), { cause: error });
 }
 
 /** For a refused connection gRPC wraps the reason (`connect ECONNREFUSED ...`) in text about itself. */

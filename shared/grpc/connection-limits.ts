@@ -74,8 +74,8 @@ export class ConnectionPool {
   readonly #most: number;
   readonly #open = new Set<Connection>();
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(max: number) {
+    this.#most = max;
   }
 
   add(close: () => void): Connection {

@@ -15,7 +15,7 @@ export const LEADER_KEY = "muster-leader";
 /** Metadata key of an InputError's problems, as JSON. */
 export const PROBLEMS_KEY = "muster-problems-bin";
 /** HTTP/2 peers limit headers (commonly to 16 KiB in total): longer lists of problems are sent only in the message. */
-const MOST_PROBLEM_BYTES = 4096;
+const MAX_PROBLEM_BYTES = 4096;
 
 /** What gRPC sends, and the error itself for callers in this process. */
 export type HandlerError = Pick<ServiceError, "code" | "details" | "metadata"> & { readonly cause: unknown };
@@ -37,7 +37,7 @@ export function toServiceError(error: unknown): HandlerError {
   if (error instanceof NotLeaderError && error.leader !== null) metadata.set(LEADER_KEY, error.leader);
   if (error instanceof InputError) {
     const problems = Buffer.from(JSON.stringify(fitProblems(error.problems)));
-    if (problems.length <= MOST_PROBLEM_BYTES) metadata.set(PROBLEMS_KEY, problems);
+    if (problems.length <= MAX_PROBLEM_BYTES) metadata.set(PROBLEMS_KEY, problems);
   }
   return { code: error.status, details: error.message.slice(0, LIMITS.reasonCharacters), metadata, cause: error };
 }
@@ -46,7 +46,7 @@ export function toServiceError(error: unknown): HandlerError {
 function fitProblems(problems: readonly Problem[]): readonly Problem[] {
   let fitted = problems;
   for (const [kept, { file, line }] of [...problems.slice(0, LIMITS.problems).entries()].slice(1).reverse()) {
-    if (Buffer.byteLength(JSON.stringify(fitted)) <= MOST_PROBLEM_BYTES) break;
+    if (Buffer.byteLength(JSON.stringify(fitted)) <= MAX_PROBLEM_BYTES) break;
     const message = `the list ends here, after ${kept} of ${problems.length} errors`;
     fitted = [...problems.slice(0, kept), { file, line, message, fix: "correct these, and try again" }];
   }

@@ -8,7 +8,7 @@ import { MusterError } from "../errors.ts";
 
 const PREFIX = "unix:";
 /** What the kernel's address structure holds, without the zero at its end. */
-const MOST_PATH_BYTES = 107;
+const MAX_PATH_BYTES = 107;
 /** A listening process on the same host accepts at once. */
 const ANSWER_WITHIN_MS = 1_000;
 
@@ -19,10 +19,10 @@ const pathOf = (address: string) => address.slice(PREFIX.length);
 /** Replaces the socket that a dead daemon left. Throws if a living one listens there. */
 export async function bindSocket(server: Server, address: string): Promise<number> {
   const path = pathOf(address);
-  if (Buffer.byteLength(path) > MOST_PATH_BYTES)
+  if (Buffer.byteLength(path) > MAX_PATH_BYTES)
     throw new MusterError(
       "bad-input",
-      `${path} is longer than the ${MOST_PATH_BYTES} bytes that a socket's path may have`,
+      `${path} is longer than the ${MAX_PATH_BYTES} bytes that a socket's path may have`,
     );
   if (await isServed(path)) throw new Error(`EADDRINUSE: another process listens on ${path}`);
   rmSync(path, { force: true });

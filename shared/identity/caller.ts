@@ -16,7 +16,7 @@ export type Caller =
 export const LOCAL: Caller = { is: "local" };
 const STRANGER: Caller = { is: "stranger" };
 /** Every call of a connection has the same certificate. More connections than this at once only cost time. */
-const MOST_REMEMBERED = 1_000;
+const MAX_REMEMBERED = 1_000;
 const remembered = new Map<string, Caller>();
 
 /** `certificate`: only if the connection has verified it. */
@@ -26,7 +26,7 @@ export function callerWith(certificate: PeerCertificate | undefined): Caller {
   if (known) return known;
   const identity = identityIn(certificate.subjectaltname);
   const caller: Caller = identity ? { is: "certified", identity, key: keyFingerprint(certificate.raw) } : STRANGER;
-  if (remembered.size >= MOST_REMEMBERED) remembered.clear();
+  if (remembered.size >= MAX_REMEMBERED) remembered.clear();
   remembered.set(certificate.fingerprint512, caller);
   return caller;
 }

@@ -15,7 +15,7 @@ export interface Identity {
 }
 
 /** As for names of hosts and controllers elsewhere. */
-const MOST_NAME_CHARACTERS = 200;
+const MAX_NAME_CHARACTERS = 200;
 const FLEET = /^[a-z0-9][a-z0-9-]{0,62}$/;
 
 export const identityUri = ({ fleet, kind, name }: Identity): string =>
@@ -25,7 +25,7 @@ export const identityUri = ({ fleet, kind, name }: Identity): string =>
 export function parseIdentity(uri: string): Identity | null {
   const [, fleet = "", kind = "", encoded = ""] = /^muster:\/\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(uri) ?? [];
   const name = tryOr(() => decodeURIComponent(encoded), "");
-  if (!FLEET.test(fleet) || !isKind(kind) || name === "" || name.length > MOST_NAME_CHARACTERS) return null;
+  if (!FLEET.test(fleet) || !isKind(kind) || name === "" || name.length > MAX_NAME_CHARACTERS) return null;
   const identity = { fleet, kind, name };
   return identityUri(identity) === uri ? identity : null;
 }

@@ -98,16 +98,16 @@ function makeWritable(folder: string): void {
 function presentedAuthority(controller: string): Promise<X509Certificate> {
   const { host, port } = hostAndPort(controller);
   return new Promise((resolve, reject) => {
-    const away = (why: string) =>
+    const unavailable = (why: string) =>
       reject(new MusterError("controller-away", `no controller answers at ${controller}: ${why}`));
     const socket = connect({ host, port, rejectUnauthorized: false, ALPNProtocols: ["h2"] });
     socket.setTimeout(CONNECT_WITHIN_MS, () => socket.destroy(new Error("no answer")));
-    socket.once("error", (error) => away(describeError(error)));
+    socket.once("error", (error) => unavailable(describeError(error)));
     socket.once("secureConnect", () => {
       const last = issuerOf(socket.getPeerCertificate(true));
       socket.destroy();
       if (last) resolve(last);
-      else away("it shows no authority");
+      else unavailable("it shows no authority");
     });
   });
 }

@@ -26,10 +26,10 @@ export type ErrorsValue = Result<typeof errorsResult>;
 
 const USUAL = ["fatal", "panic", "critical", "error", "exception", "fail", "denied", "cannot", "can't", "unable"];
 /** Together they fill a screen. */
-const MOST_SOURCES = 3;
-const MOST_LINES = 10;
+const MAX_SOURCES = 3;
+const MAX_LINES = 10;
 /** Longer lines contain a stack trace or a statement, with the cause at the beginning. */
-const MOST_CHARACTERS = 400;
+const MAX_CHARACTERS = 400;
 /** The lines after an error that belong to it, and the last lines of a log without an error. */
 const FEW = 3;
 
@@ -52,7 +52,7 @@ export function pickErrors(
     .filter(({ lines }) => lines.length > 0)
     .toSorted((a, b) => a.rank - b.rank);
   const telling = picked.filter(({ first }) => first !== "");
-  const excerpts = (telling.length > 0 ? telling : picked).slice(0, MOST_SOURCES);
+  const excerpts = (telling.length > 0 ? telling : picked).slice(0, MAX_SOURCES);
   return { first: telling[0]?.first ?? "", excerpts: excerpts.map(({ source, lines }) => ({ source, lines })) };
 }
 
@@ -116,7 +116,7 @@ function pickLines(text: string, rankOf: (line: string) => number): { rank: numb
   if (!cause)
     return { rank: Number.MAX_SAFE_INTEGER, first: systemd[0] ?? "", lines: [...own.slice(-FEW), ...systemd] };
   const kept = new Set([cause]);
-  let room = MOST_LINES - cause.lines.length;
+  let room = MAX_LINES - cause.lines.length;
   for (const error of errors.toReversed()) {
     if (error !== cause) room -= error.lines.length;
     if (room >= 0) kept.add(error);
@@ -155,9 +155,9 @@ function distinct<T>(items: readonly T[], textOf: (item: T) => string): T[] {
 
 const lower = (text: string): string => text.toLowerCase();
 const shorten = (text: string): string =>
-  text.length > MOST_CHARACTERS
+  text.length > MAX_CHARACTERS
     ? `${text
-        .slice(0, MOST_CHARACTERS - 1)
+        .slice(0, MAX_CHARACTERS - 1)
         .replace(/ \S{0,40}$/, " ")
         .toWellFormed()}…`
     : text;

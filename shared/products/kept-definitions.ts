@@ -14,11 +14,11 @@ import { readText } from "../document/read-text.ts";
 import type { Logger } from "../log.ts";
 import { replaceFileSync } from "../replace-file.ts";
 import { BUILD } from "../version.ts";
-import { definitionName, type HeldDefinitions } from "./held-definitions.ts";
+import { type AvailableDefinitions, definitionName } from "./available-definitions.ts";
 import { listReleasedDigests, readReleasedDefinition } from "./released-definitions.ts";
 
 /** Of each product, besides those in use. Nobody upgrades a fleet so often before its last host has the first of them. */
-const KEPT_MOST = 8;
+const MAX_KEPT = 8;
 
 const indexSchema = z.object({
   /** The version of Muster that has read them. */
@@ -31,7 +31,7 @@ const indexSchema = z.object({
 });
 type Kept = z.infer<typeof indexSchema>["products"][string][number];
 
-export class KeptDefinitions implements HeldDefinitions {
+export class KeptDefinitions implements AvailableDefinitions {
   readonly #folder: string;
   readonly #installed: ReadonlyMap<string, Definition>;
   readonly #log: Logger;
@@ -91,7 +91,7 @@ export class KeptDefinitions implements HeldDefinitions {
   prune(inUse: ReadonlySet<string>): void {
     let pruned = false;
     for (const [product, kept] of this.#kept) {
-      const gone = kept.filter(({ digest }, i) => i >= KEPT_MOST && !inUse.has(digest));
+      const gone = kept.filter(({ digest }, i) => i >= MAX_KEPT && !inUse.has(digest));
       if (gone.length === 0) continue;
       pruned = true;
       this.#kept.set(

@@ -47,7 +47,7 @@ export const foundServerSchema = z.object({
 });
 
 /** A process with a server's name that Muster cannot manage. */
-const straySchema = z.object({
+const unmatchedServerSchema = z.object({
   server: z.string(),
   pid: z.number(),
   why: z.enum(["container", "no-unit", "foreign-unit"]),
@@ -59,7 +59,7 @@ export const resolvedNamesSchema = z.array(z.object({ name: z.string(), addresse
 const siteSchema = z.object({
   /** Of the product, on the whole host. */
   servers: z.array(foundServerSchema),
-  strays: z.array(straySchema),
+  strays: z.array(unmatchedServerSchema),
   /** By server: the unit of this node. */
   units: z.record(z.string(), z.string()),
   /** By server: the unit that a node gets which names none. */
@@ -74,7 +74,7 @@ const siteSchema = z.object({
 
 export type Listener = z.infer<typeof listener>;
 export type FoundServer = z.infer<typeof foundServerSchema>;
-export type Stray = z.infer<typeof straySchema>;
+export type UnmatchedServer = z.infer<typeof unmatchedServerSchema>;
 export type Site = z.infer<typeof siteSchema>;
 
 /** The cluster of the provisional nodes of a discovery. No cluster file may have this name. */

@@ -11,10 +11,10 @@ export type NodeActivity = Result<typeof nodeActivity>;
 /** An agent samples processes once the node's last command is this old. Most commands have reached their goal by then. */
 export const SAMPLED_AFTER_MS = 10_000;
 /** More would not fit into a sentence. */
-const MOST_NAMED = 6;
+const MAX_NAMED = 6;
 
 export function describeActivity({ processes, count }: NodeActivity): string {
-  const named = processes.slice(0, MOST_NAMED).map((one) => {
+  const named = processes.slice(0, MAX_NAMED).map((one) => {
     const title = one.titles.length > 0 ? ` (${one.titles.join(", ")})` : "";
     const isHelper = processes.some(({ pid, name }) => pid === one.parent && name !== one.name);
     const origin = isHelper

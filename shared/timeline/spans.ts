@@ -88,7 +88,7 @@ export interface Timed {
 export const readTime = ({ times }: Timed, kind: TimeKind | "total"): number => times?.[`${kind}Ms`] ?? 0;
 
 export const findLongestMs = (rows: readonly Timed[]): number =>
-  rows.reduce((most, row) => Math.max(most, readTime(row, "total")), 0);
+  rows.reduce((max, row) => Math.max(max, readTime(row, "total")), 0);
 
 /** In a roll of many nodes each takes too little of the run to be seen on its time axis. */
 export const areBarsTiny = (timeline: Timed & { readonly rows: readonly Timed[] }): boolean =>

@@ -42,7 +42,7 @@ export const FIELD_LIMITS: Readonly<Record<string, Partial<FieldLimits>>> = {
   "PlanOptions.siteChecks": DEFAULTS,
   "PlanOptions.setJson": JSON_TEXT,
   "DiscoverRequest.optionsJson": JSON_TEXT,
-  "DiscoverRequest.hosts": { entries: LIMITS.hostsPerOrder },
+  "DiscoverRequest.hosts": { entries: LIMITS.hostsPerJob },
   "FollowUpRequest.overrides": OF_FLEET,
   "ResumeRequest.accept": OF_FLEET,
   "SetRoleRequest.scope": OF_ROLE,
@@ -121,11 +121,11 @@ function visitFields(end: number, walk: Walk, visit: (id: number, valueEnd: numb
   }
 }
 
-function checkText(field: protobuf.Field, end: number, most: number, { bytes, reader: { pos } }: Walk): void {
-  if (end - pos <= most) return;
+function checkText(field: protobuf.Field, end: number, max: number, { bytes, reader: { pos } }: Walk): void {
+  if (end - pos <= max) return;
   const name = `${field.repeated || field.map ? "a value of " : ""}${nameField(field)}`;
-  if (field.type === "bytes") requireAtMost(name, end - pos, "bytes", most);
-  requireAtMost(name, bytes.toString("utf8", pos, end).length, "characters", most);
+  if (field.type === "bytes") requireAtMost(name, end - pos, "bytes", max);
+  requireAtMost(name, bytes.toString("utf8", pos, end).length, "characters", max);
 }
 
 const knownLimits = new WeakMap<protobuf.Field, FieldLimits>();
@@ -141,6 +141,6 @@ const nameField = ({ name }: protobuf.Field): string =>
   name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
 /** Throws MusterError("bad-input"). */
-export function requireAtMost(what: string, count: number, unit: string, most: number): void {
-  if (count > most) throw new MusterError("bad-input", `${what} has ${count} ${unit}, more than ${most}`);
+export function requireAtMost(what: string, count: number, unit: string, max: number): void {
+  if (count > max) throw new MusterError("bad-input", `${what} has ${count} ${unit}, more than ${max}`);
 }

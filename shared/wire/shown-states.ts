@@ -65,8 +65,8 @@ export const nameVerdictState = (
 ): string => (ended.state === "done" && ended.powerObstacles.length > 0 ? "not verified" : nameResult(ended));
 
 /** The steps of an order or its plan, for people: the only rolls of a restart are its canaries. */
-export const showSteps = <Step extends { readonly verb: string }>(order: {
+export const showSteps = <Step extends { readonly verb: string }>(job: {
   readonly verb: string;
   readonly steps: readonly Step[];
 }): Step[] =>
-  order.steps.map((step) => (order.verb === "restart" && step.verb === "roll" ? { ...step, verb: "canary of" } : step));
+  job.steps.map((step) => (job.verb === "restart" && step.verb === "roll" ? { ...step, verb: "canary of" } : step));

@@ -7,15 +7,15 @@ import type { Route } from "../../controller/api/http/routes/route.ts";
 import { sessionRoutes } from "../../controller/api/http/routes/session-routes.ts";
 import { ROUTES } from "../../controller/api/http/routes/table.ts";
 import { watchRoutes } from "../../controller/api/http/routes/watch-routes.ts";
-import type { OrderState, OrderStepState } from "../../controller/api/messages/order-message.ts";
+import type { JobState, JobStepState } from "../../controller/api/messages/job-message.ts";
 import type { RunState } from "../../controller/api/messages/run-message.ts";
 import type { RunStepState } from "../../controller/api/messages/step-message.ts";
-import type { ApprovalLife } from "../../controller/cluster/approvals/approval.ts";
+import type { ApprovalStatus } from "../../controller/cluster/approvals/approval.ts";
 import type { ClusterState } from "../../controller/cluster/plan/node-states.ts";
 import type { DrainedHost, PlannedNode } from "../../controller/cluster/plan/plan-types.ts";
 import type { RunPhase } from "../../controller/cluster/run/model/run.ts";
 import type { AutostartStatus } from "../../controller/health/autostart-status.ts";
-import type { Power } from "../../controller/store/jobs/order-events.ts";
+import type { Power } from "../../controller/store/jobs/job-events.ts";
 import type { PowerSource, UpsState } from "../../controller/store/ups-state.ts";
 import { PROTO_FOLDER } from "../../shared/wire/load-proto.ts";
 
@@ -59,12 +59,19 @@ const STATES: Readonly<Record<string, readonly string[]>> = {
     "skipped",
     "without",
   ),
-  "Order.state": listAll<OrderState>()("running", "paused", "done", "failed", "aborted"),
+  "Order.state": listAll<JobState>()("running", "paused", "done", "failed", "aborted"),
   "OrderStep.state": [
     ...RUN_STATES,
-    ...listAll<Exclude<OrderStepState, RunState>>()("waiting", "beginning", "skipped", "unneeded", "untouched"),
+    ...listAll<Exclude<JobStepState, RunState>>()("waiting", "beginning", "skipped", "unneeded", "untouched"),
   ],
-  "Approval.state": listAll<ApprovalLife["is"]>()("waiting", "approved", "declined", "expired", "outdated", "replaced"),
+  "Approval.state": listAll<ApprovalStatus["is"]>()(
+    "waiting",
+    "approved",
+    "declined",
+    "expired",
+    "outdated",
+    "replaced",
+  ),
   "ControllerState.state": ["leading", "standby", "starting", "unreachable", "removed"],
   "ClusterStatus.state": CLUSTER_STATES,
   "RelatedCluster.state": CLUSTER_STATES,

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { judgeNatsVersion, OLDEST_SYNCING_NATS } from "../../shared/bus/judge-nats-version.ts";
+import { evaluateNatsVersion, OLDEST_SYNCING_NATS } from "../../shared/bus/evaluate-nats-version.ts";
 import { buildPackages } from "./build.ts";
 import { describeBuild, type Release } from "./release.ts";
 
@@ -17,7 +17,7 @@ async function main(): Promise<void> {
   const nats = (await execa(natsServer, ["--version"])).stdout.replace(/^\D*/, "");
   if (nats.localeCompare("2.10.27", "en", { numeric: true }) < 0)
     throw new Error(`nats-server ${nats} may hang after a full disk. ${CHOOSE_NATS}`);
-  if (judgeNatsVersion(nats) === "nats-vulnerable")
+  if (evaluateNatsVersion(nats) === "nats-vulnerable")
     throw new Error(`nats-server ${nats} lets clients past their permissions. ${CHOOSE_NATS}`);
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as { version: string };
   const release: Release = {
@@ -36,7 +36,7 @@ async function main(): Promise<void> {
   await buildPackages(ROOT, release, natsServer, OUT);
   for (const file of readdirSync(OUT).sort())
     console.log(`${(statSync(join(OUT, file)).size / 1e6).toFixed(1).padStart(6)} MB  dist/${file}`);
-  if (judgeNatsVersion(nats) === "nats-unsupported")
+  if (evaluateNatsVersion(nats) === "nats-unsupported")
     console.warn(`The packaged nats-server ${nats} gets no more fixes. ${CHOOSE_NATS}`);
 }
 

@@ -11,7 +11,7 @@ import {
   recordObservation,
 } from "../../controller/cluster/observations/observation-store.ts";
 import { plan } from "../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../controller/cluster/plan/plan-types.ts";
 import { begin } from "../../controller/cluster/run/model/evolve-run.ts";
 import type { Agents, ProbeRequest, WireCommand } from "../../controller/runtime/agents/agents.ts";
 import { ProbeScheduler } from "../../controller/runtime/agents/probe-scheduler.ts";
@@ -119,12 +119,19 @@ async function stopAll(count: number): Promise<number> {
   };
   for (const name of names) for (const probe of ["light", "wire", ROLL_CALL_PROBE]) observed(name, probe, 1);
   const readObservation = freshObservations(observations, cluster.name, {
-    floor: 0,
+    watermark: 0,
     maxAgeMs: Number.POSITIVE_INFINITY,
     now: clock.now(),
   });
   const options = { overrides: [], without: [], leader: null };
-  const about = { cluster, definition, verb: "stop" as const, readObservation, facts: noFacts, options };
+  const about = {
+    cluster,
+    definition,
+    verb: "stop" as const,
+    readObservation,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
+    options,
+  };
   const made = plan({ ...about, probing: "live" });
   if (made.refused.length > 0) throw new Error(made.refused.map(({ message }) => message).join("; "));
   let token = 1;
@@ -142,7 +149,7 @@ async function stopAll(count: number): Promise<number> {
   });
   const executor: RunExecutor = new RunExecutor(run, definition, {
     checkHostPower: async () => [],
-    findRebootObstacle: async () => null,
+    findRebootBlocker: async () => null,
     ...{ agents, observations, log, clock, callClock: clock, speed: 1 },
     probeScheduler: new ProbeScheduler({ agents, observations, clock, log, speed: 1, onLost: fail }),
     journal: {
@@ -162,11 +169,11 @@ async function stopAll(count: number): Promise<number> {
   void executor.driveRun(new AbortController().signal);
   await time.until(() => {
     pass();
-    return executor.run.life.is !== "running";
+    return executor.run.status.is !== "running";
   }, ENDS_WITHIN_MS);
   const { user, system } = process.cpuUsage(before);
-  const { life } = executor.run;
-  if (life.is !== "ended" || life.how !== "done" || dark.size !== count) throw new Error(executor.sentence);
+  const { status } = executor.run;
+  if (status.is !== "ended" || status.how !== "done" || dark.size !== count) throw new Error(executor.sentence);
   return (user + system) / 1000 / count;
 }
 
@@ -200,7 +207,7 @@ const fail = (reason: unknown) => {
 const unused = {
   describe: () => Promise.reject(new Error("not used")),
   hostFacts: () => Promise.reject(new Error("not used")),
-  settle: () => Promise.reject(new Error("not used")),
+  resolveCommands: () => Promise.reject(new Error("not used")),
   closeRun: () => Promise.resolve(),
   holdUnits: () => Promise.resolve(),
   liftHolds: () => Promise.resolve(),

@@ -7,7 +7,7 @@ import {
   freshObservations,
   recordObservation,
 } from "../../controller/cluster/observations/observation-store.ts";
-import { noFacts } from "../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../controller/cluster/plan/plan-types.ts";
 import { needsOf } from "../../controller/cluster/related/needs.ts";
 import { decideOkToStop, findClustersOn } from "../../controller/cluster/related/ok-to-stop.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
@@ -65,9 +65,9 @@ function measureFleet(definition: Definition, size: number, observe: (cluster: C
     const before = process.threadCpuUsage();
     const clusters = findClustersOn(fleet, hosts).map((known) => ({
       ...known,
-      readObservation: freshObservations(store, known.cluster.name, { floor, maxAgeMs: 1, now: 0, digest }),
+      readObservation: freshObservations(store, known.cluster.name, { watermark: floor, maxAgeMs: 1, now: 0, digest }),
       probing: "live" as const,
-      facts: noFacts,
+      clusterRecord: EMPTY_CLUSTER_RECORD,
       busy: null,
     }));
     const needs = needsOf(fleet.map(({ cluster }) => cluster));

@@ -5,14 +5,14 @@
 
 import { statusView } from "../../controller/api/messages/status-message.ts";
 import { recordHeartbeat, recordObservation } from "../../controller/cluster/observations/observation-store.ts";
-import { OrderRegistry } from "../../controller/jobs/engine/order-registry.ts";
-import { Orders } from "../../controller/jobs/engine/orders.ts";
+import { JobRegistry } from "../../controller/jobs/engine/job-registry.ts";
+import { JobService } from "../../controller/jobs/engine/job-service.ts";
 import { JOB_KINDS } from "../../controller/jobs/kinds.ts";
 import { RunRegistry } from "../../controller/runtime/run-registry.ts";
 import { applyEvent, emptyState } from "../../controller/store/projection.ts";
 import { silentLogger } from "../../shared/log.ts";
 import { FakeOffice } from "../controller/api/fake-orchestrator.ts";
-import { endedOrders } from "../support/ended-orders.ts";
+import { endedJobs } from "../support/ended-jobs.ts";
 import { figures } from "./figures.ts";
 import { BEAT_S, idleCluster, reportOf } from "./idle-fleet.ts";
 
@@ -32,21 +32,21 @@ export interface StatusTimes {
 }
 
 /** Four years of patching 250 hosts. */
-const ENDED_ORDERS = 24_000;
+const ENDED_JOBS = 24_000;
 
-export async function measureStatus(clusters: number, orders = ENDED_ORDERS): Promise<StatusTimes> {
+export async function measureStatus(clusters: number, orders = ENDED_JOBS): Promise<StatusTimes> {
   const office = new FakeOffice();
   const store = { state: emptyState() };
-  const [eventsOf, log] = [await endedOrders(), silentLogger()];
+  const [eventsOf, log] = [await endedJobs(), silentLogger()];
   for (let n = 0; n < orders; n += 1)
     for (const [name, event] of eventsOf(n + 1, `bi-${n % clusters}`, Math.floor(n / clusters) + 1))
       applyEvent(store.state, name, 1, event, log);
-  if ((store.state.orders.newest[0] ?? 0) !== orders) throw new Error("the orders were not folded");
+  if ((store.state.jobs.newest[0] ?? 0) !== orders) throw new Error("the orders were not folded");
   // A status reads only the stored state of both.
   const runs = new RunRegistry({ store } as never);
-  office.orders = new Orders({
+  office.jobs = new JobService({
     kinds: JOB_KINDS,
-    orderRegistry: new OrderRegistry({ kinds: JOB_KINDS, store } as never),
+    jobRegistry: new JobRegistry({ kinds: JOB_KINDS, store } as never),
   } as never);
   office.runs = (cluster) => [...runs.all(cluster)];
   let now = 1_000_000;
@@ -89,7 +89,7 @@ if (import.meta.main) {
   const { nodes, reporting, silent, neverHeard } = await measureStatus(clusters);
   const told = ({ firstMs, laterMs }: CallTimes) => `${firstMs.toFixed(0)} ms, ${laterMs.toFixed(0)} ms`;
   console.log(
-    `${nodes} nodes in ${clusters} clusters after ${ENDED_ORDERS} orders, CPU of one call: the first, and the median of later ones`,
+    `${nodes} nodes in ${clusters} clusters after ${ENDED_JOBS} orders, CPU of one call: the first, and the median of later ones`,
   );
   console.log(
     `all report: ${told(reporting)}\nall are silent: ${told(silent)}\nnone ever reported: ${told(neverHeard)}`,

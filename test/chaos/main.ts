@@ -22,7 +22,7 @@ const BAD_USAGE = 2;
 const SPEED = 20;
 /** Time for the current run to end, once everything works again. */
 const SETTLE_WITHIN_MS = 180_000;
-const MOST_MINUTES = 24 * 60;
+const MAX_MINUTES = 24 * 60;
 
 const { values } = parseArgs({
   options: {
@@ -35,9 +35,9 @@ const { values } = parseArgs({
 const minutes = Number(values.minutes);
 const seed = Number(values.seed);
 const scene = SCENES[values.product];
-if (!scene || !(minutes > 0 && minutes <= MOST_MINUTES) || !Number.isSafeInteger(seed) || values.output !== "json") {
+if (!scene || !(minutes > 0 && minutes <= MAX_MINUTES) || !Number.isSafeInteger(seed) || values.output !== "json") {
   console.error(
-    `Bad usage. npm run -s chaos -- --minutes M (up to ${MOST_MINUTES}) --seed N [--product ${Object.keys(SCENES).join("|")}] -o json`,
+    `Bad usage. npm run -s chaos -- --minutes M (up to ${MAX_MINUTES}) --seed N [--product ${Object.keys(SCENES).join("|")}] -o json`,
   );
   process.exitCode = BAD_USAGE;
 } else process.exitCode = await chaos(scene);

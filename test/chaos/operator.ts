@@ -11,7 +11,7 @@ import type { ChaosScene } from "./scenes.ts";
 
 const EVERY_MS = 500;
 /** A run that pauses more often than this is aborted: the next one continues from the observed state. */
-const MOST_PAUSES = 6;
+const MAX_PAUSES = 6;
 const WHO = "chaos";
 
 export class Operator {
@@ -112,7 +112,7 @@ export class Operator {
     this.#say(`${run.id} paused, ${run.pause?.rule}: ${run.pause?.reason}`);
     // Probing again does not show who led last: the next start's plan compares the copies.
     const hopeless = run.pause?.rule.endsWith("-unconfirmed") === true;
-    if (!resume || hopeless || this.#pauses > MOST_PAUSES)
+    if (!resume || hopeless || this.#pauses > MAX_PAUSES)
       await this.#ask("abort", { run: run.id, who: WHO, reason: "it pauses too often" }, signal);
     else await this.#ask("resume", { run: run.id, who: WHO, accept: roles ? ["roles-changed"] : [] }, signal);
   }

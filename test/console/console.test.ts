@@ -110,7 +110,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await page.keyboard.press("1");
     await page.keyboard.press("Enter");
     await page.getByRole("button", { name: /^Pause/ }).waitFor();
-    expect(site.records[0]?.run).toMatchObject({ life: { is: "running" }, pauses: 1 });
+    expect(site.records[0]?.run).toMatchObject({ status: { is: "running" }, pauses: 1 });
   });
 
   test("leads from what needs a person to a paused patch of 3 hosts, and shows how far it is", async () => {

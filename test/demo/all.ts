@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { follow } from "../../controller/cli/client/follow.ts";
 import { type FleetSession, openSession } from "../../controller/cli/client/session.ts";
 import { untilLeading } from "../../controller/cli/rehearsal/run-rehearsal.ts";
-import type { Judgement } from "../../controller/rehearsal/judge.ts";
+import type { Assessment } from "../../controller/rehearsal/judge.ts";
 import type { StagedCluster } from "../../controller/rehearsal/scenes.ts";
 import { type Stage, setStage } from "../../controller/rehearsal/stage.ts";
 import { systemClock } from "../../shared/clock.ts";
@@ -53,14 +53,14 @@ async function carriedOut(session: FleetSession, verb: string, signal: AbortSign
   const options = { overrides: [], without: [], leader };
   const asked = { all: true, verb, options, who: "demo", reason: "demo" };
   await untilSeen(session, verb, signal);
-  const { order, plan } = await session.call("StartOrder", asked);
+  const { order: job, plan } = await session.call("StartOrder", asked);
   const steps = (plan?.steps ?? []).map(({ cluster, after }) => (after.length > 0 ? `then ${cluster}` : cluster));
   say("");
   sayUnder(`$ muster ${verb} --all     `, `in this order: ${steps.join(", ")}`);
   for (const { refused, cluster } of plan?.plans ?? [])
     for (const { rule, message } of refused) sayUnder("REFUSED ", `${cluster}: ${rule}: ${message}`);
-  if (!order) return `${verb} --all was refused`;
-  const last = await watched(session, order, signal);
+  if (!job) return `${verb} --all was refused`;
+  const last = await watched(session, job, signal);
   return last.state === "done" ? "" : `${verb} --all ended ${last.state}: ${last.sentence || last.verdict}`;
 }
 
@@ -75,7 +75,7 @@ async function untilSeen(session: FleetSession, verb: string, signal: AbortSigna
 }
 
 async function watched(session: FleetSession, first: Order, signal: AbortSignal): Promise<Order> {
-  const narrate = orderNarrator(stopwatch());
+  const narrate = jobNarrator(stopwatch());
   let last = first;
   const isLast = ({ state }: Order) => state !== "running";
   const open = (aborted: AbortSignal) => session.watch("WatchOrder", { order: first.id }, aborted);
@@ -101,7 +101,7 @@ interface Reading {
  * Evaluates the order over three products, from the simulators' own files alone.
  * Prints the result; returns what does not hold.
  */
-function allVerdict(judgements: ReadonlyMap<string, Judgement>, reading: Reading): string[] {
+function allVerdict(judgements: ReadonlyMap<string, Assessment>, reading: Reading): string[] {
   say("");
   say("Recorded by the simulators, independently of Muster:");
   const problems = [...judgements].flatMap(([name, { commands, harm, twice, files }]) => {
@@ -127,7 +127,7 @@ function allVerdict(judgements: ReadonlyMap<string, Judgement>, reading: Reading
 }
 
 /** Null unless the first cluster's stop ended before the second's first command, and its start began after the second's last. */
-function stoppedBefore(judgements: ReadonlyMap<string, Judgement>, { reader, read }: Reading): string | null {
+function stoppedBefore(judgements: ReadonlyMap<string, Assessment>, { reader, read }: Reading): string | null {
   const times = (name: string, event: "began" | "ended") =>
     (judgements.get(name)?.commands ?? []).filter((one) => one.event === event).map(({ at }) => Date.parse(at));
   const firstOfRead = Math.min(...times(read, "began"));
@@ -144,10 +144,10 @@ function stoppedBefore(judgements: ReadonlyMap<string, Judgement>, { reader, rea
  * Prints an order of several clusters as it progresses, one line whenever a cluster's state or phase changes.
  * Called with each state of the order.
  */
-function orderNarrator(time: () => string): (order: Order) => void {
+function jobNarrator(time: () => string): (job: Order) => void {
   const told = new Map<string, string>();
-  return (order) => {
-    for (const { cluster, verb, state, runPhase, runPhases, sentence } of order.steps) {
+  return (job) => {
+    for (const { cluster, verb, state, runPhase, runPhases, sentence } of job.steps) {
       const phase = state === "running" ? ` ${runPhase}/${runPhases}` : "";
       const now = `${verb} ${cluster} ${state}${phase}`;
       if (told.get(`${verb} ${cluster}`) === now) continue;

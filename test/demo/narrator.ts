@@ -9,7 +9,7 @@ import { say, sayUnder } from "./screen.ts";
 /** A pending probe is not evidence, and a goal that is reached only waits for its confirmation. */
 const NOTHING_AGAINST = /no (new )?result from|^reached: /;
 
-const MOST_EVIDENCE = 50;
+const MAX_EVIDENCE = 50;
 
 /** Called with each state of the run, also after another controller took over. */
 export function narrator(time: () => string): (run: Run) => void {
@@ -46,6 +46,6 @@ function tellStep(phase: Phase, step: Step, time: () => string, once: (key: stri
 /** As many of its parts as fit on two lines. */
 function inShort(evidence: string): string {
   const parts = evidence.split(", ");
-  const fitting = parts.filter((_, at) => parts.slice(0, at + 1).join(", ").length <= MOST_EVIDENCE);
+  const fitting = parts.filter((_, at) => parts.slice(0, at + 1).join(", ").length <= MAX_EVIDENCE);
   return fitting.length === parts.length ? evidence : `${fitting.join(", ")} ... (${parts.length} findings)`;
 }

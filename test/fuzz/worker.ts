@@ -6,7 +6,7 @@ import { writeSync } from "node:fs";
 import { allTargets } from "./targets/all.ts";
 
 /** Of this process, not of the clock: a case of a megabyte takes a tenth of a second. Only work that grows faster than its input takes this. */
-const MOST_CPU_MS = 10_000;
+const MAX_CPU_MS = 10_000;
 
 const [name = "", first = "1", last = "1", length = "1000"] = process.argv.slice(2);
 const say = (line: string) => writeSync(1, `${line.replaceAll("\n", " ").slice(0, 500)}\n`);
@@ -22,7 +22,7 @@ for (const [target, run] of Object.entries(allTargets).filter(([target]) => targ
     }
     const { user, system } = process.cpuUsage(before);
     const ms = (user + system) / 1000;
-    if (ms > MOST_CPU_MS) say(`wrong: it took ${Math.round(ms)} ms of CPU time`);
+    if (ms > MAX_CPU_MS) say(`wrong: it took ${Math.round(ms)} ms of CPU time`);
   }
 }
 say("done");

@@ -3,8 +3,8 @@
  * which each command began and ended on one machine.
  */
 import { expect, test } from "vitest";
-import type { Judgement } from "../../controller/rehearsal/judge.ts";
-import type { Order as OrderView } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { Assessment } from "../../controller/rehearsal/judge.ts";
+import type { Order as JobView } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { Plan as PlanView } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { Run as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { StartOrderResponse as Started } from "../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
@@ -43,24 +43,24 @@ async function bothUp(scene: Rehearsed): Promise<void> {
   );
 }
 
-const orderNow = (scene: Rehearsed) => scene.call<OrderView>("getOrder", { order: "order.1" });
+const jobNow = (scene: Rehearsed) => scene.call<JobView>("getOrder", { order: "order.1" });
 
-async function over(scene: Rehearsed): Promise<OrderView> {
-  let last: OrderView | null = null;
+async function over(scene: Rehearsed): Promise<JobView> {
+  let last: JobView | null = null;
   await eventually(
     "the order ends or pauses",
     async () => {
-      last = await orderNow(scene);
+      last = await jobNow(scene);
       return last.state !== "running";
     },
     () => JSON.stringify(last),
   );
-  return last ?? (await orderNow(scene));
+  return last ?? (await jobNow(scene));
 }
 
-const began = ({ commands }: Judgement, command: string) =>
+const began = ({ commands }: Assessment, command: string) =>
   commands.filter((c) => c.event === "began" && c.command === command).map(({ at }) => Date.parse(at));
-const ended = ({ commands }: Judgement, command: string) =>
+const ended = ({ commands }: Assessment, command: string) =>
   commands.filter((c) => c.event === "ended" && c.command === command).map(({ at }) => Date.parse(at));
 
 test("a cluster is touched only when the one that reads from it has stopped, and again up before that one starts, although the controller dies in between", {
@@ -68,9 +68,9 @@ test("a cluster is touched only when the one that reads from it has stopped, and
 }, async () => {
   await using scene = await rehearsed({ text: BI, beside: [WH] });
   const { stage } = scene;
-  const { order, plan } = await startOrder(scene, "restart");
+  const { order: job, plan } = await startOrder(scene, "restart");
   expect(plan?.plans.flatMap(({ refused }) => refused)).toEqual([]);
-  expect(order?.steps.map(({ verb, cluster }) => `${verb} ${cluster}`)).toEqual([
+  expect(job?.steps.map(({ verb, cluster }) => `${verb} ${cluster}`)).toEqual([
     ...["stop bi", "stop wh", "start wh", "start bi"],
   ]);
   const waiting = await scene.call<RunView>("getRun", { run: "wh" });
@@ -81,7 +81,7 @@ test("a cluster is touched only when the one that reads from it has stopped, and
     ["wh starts", async () => began(await stage.judge("wh"), "atscale_start").length > 0],
   ];
   for (const [when, reached] of dies) {
-    await eventually(when, reached, async () => JSON.stringify(await orderNow(scene)));
+    await eventually(when, reached, async () => JSON.stringify(await jobNow(scene)));
     await stage.controller.kill();
     await stage.restartController();
   }
@@ -118,8 +118,8 @@ test("a cluster is not stopped while a dependent runs, and does not start while 
   const options = { ...NO_OPTIONS, overrides: ["needed-by"] };
   const overridden = await scene.call<PlanView>("makePlan", { cluster: "wh", verb: "stop", options });
   expect(overridden.refused).toEqual([]);
-  const { order } = await startOrder(scene, "stop");
-  expect(order?.id).toBe("order.1");
+  const { order: job } = await startOrder(scene, "stop");
+  expect(job?.id).toBe("order.1");
   const last = await over(scene);
   expect(last.state, JSON.stringify(last)).toBe("done");
   const down = await scene.call<PlanView>("makePlan", { cluster: "bi", verb: "start", options: NO_OPTIONS });
@@ -136,12 +136,12 @@ test("an order waits for a person if one of its runs was aborted, and continues 
   timeout: 600_000,
 }, async () => {
   await using scene = await rehearsed({ text: BI, beside: [WH] });
-  const { order, plan } = await startOrder(scene, "stop");
-  expect(order, JSON.stringify(plan?.plans.map(({ refused }) => refused))).not.toBeNull();
+  const { order: job, plan } = await startOrder(scene, "stop");
+  expect(job, JSON.stringify(plan?.plans.map(({ refused }) => refused))).not.toBeNull();
   await eventually(
     "bi begins to stop",
     async () => (await scene.begun()).length > 0,
-    async () => JSON.stringify(await orderNow(scene)),
+    async () => JSON.stringify(await jobNow(scene)),
   );
   await scene.ask("abort");
   const paused = await over(scene);
@@ -153,12 +153,12 @@ test("an order waits for a person if one of its runs was aborted, and continues 
   await eventually(
     "the order ends",
     async () => {
-      const { state } = await orderNow(scene);
+      const { state } = await jobNow(scene);
       if (state === "paused") await scene.call("askOrder", { order: "order.1", who: "test", what: "resume" });
       return state === "done";
     },
-    async () => JSON.stringify(await orderNow(scene)),
+    async () => JSON.stringify(await jobNow(scene)),
   );
-  const last = await orderNow(scene);
+  const last = await jobNow(scene);
   expect(last.steps.map(({ run, state }) => `${run} ${state}`)).toEqual(["bi.2 done", "wh.1 done"]);
 });

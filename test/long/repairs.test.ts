@@ -59,10 +59,10 @@ describe.each(PRODUCTS)("$product", ({ product, faults, build, nodes, node }) =>
       await fleet.settled();
     }
     await fleet.start("restart");
-    if ((await fleet.settled()).life.is === "paused") {
+    if ((await fleet.settled()).status.is === "paused") {
       await repair();
       await continueRun(fleet);
     }
-    expect(fleet.run.life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect(fleet.run.status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   });
 });

@@ -99,14 +99,14 @@ test("a thousand nodes of one phase are stopped and started in order, each comma
   const planned = await operator.start("restart", null);
   expect(planned).toMatchObject({ is: "done", value: { refused: [] } });
   await stage.clock.until(
-    () => operator.run?.life.is === "ended" || operator.run?.life.is === "paused",
+    () => operator.run?.status.is === "ended" || operator.run?.status.is === "paused",
     ENDS_WITHIN_MS,
   );
   const { user, system } = process.cpuUsage(before);
   console.log(
     `${nodes.length} nodes, 2 commands each: ${((user + system) / 2_000 / nodes.length).toFixed(2)} ms of CPU a step`,
   );
-  expect(operator.run?.life, operator.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect(operator.run?.status, operator.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(stage.witness.faults).toEqual([]);
   const { harms, received } = stage.world as Hall;
   expect(harms).toEqual([]);

@@ -72,7 +72,7 @@ test("a node that still runs in an unfinished drain is started again", async () 
   const { world, desk, reach, running, until, office } = await openSite();
   world.setFault("db-c", "commands-fail", true);
   await desk.start([], { hosts: ["c"] }, "drain");
-  await until(() => office().openRuns("db")[0]?.run.life.is === "paused");
+  await until(() => office().openRuns("db")[0]?.run.status.is === "paused");
   world.clearFaults();
   await reach("FSD OB", "stopped");
   expect(running()).toEqual([]);
@@ -130,7 +130,7 @@ test("takeovers with clocks that are behind do not end the stop", async () => {
   const { stage, upsd, desk, reach, running, office } = await openSite();
   upsd.status = "FSD OB";
   for (const orders of [1, 2]) {
-    await desk.until(() => stage.leader !== null && office().orders.all().length === orders);
+    await desk.until(() => stage.leader !== null && office().jobs.all().length === orders);
     for (const controller of stage.controllers) controller.wallOffsetMs -= 60_000;
     stage.leader?.kill();
   }

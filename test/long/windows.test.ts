@@ -67,9 +67,9 @@ test("a roll of SingleStore that can rest between nodes runs the same commands a
   await whole.fleet.start("roll");
   await whole.fleet.settled();
   const { cluster } = await cut.fleet.plan("roll");
-  const orders = cut.fleet.controller.office?.orders;
+  const jobs = cut.fleet.controller.office?.jobs;
   const options = { overrides: [], without: [], leader: null, inWindow: true };
-  void orders?.start({
+  void jobs?.start({
     clusters: [cluster],
     verb: "roll",
     options,
@@ -79,7 +79,7 @@ test("a roll of SingleStore that can rest between nodes runs the same commands a
     ticket: "",
     onPause: "abort",
   });
-  await cut.fleet.until(() => orders?.all()[0]?.life.is === "ended", "the order ends");
-  expect([orders?.all()[0]?.steps.length, cut.begun()]).toEqual([4, whole.begun()]);
+  await cut.fleet.until(() => jobs?.all()[0]?.status.is === "ended", "the order ends");
+  expect([jobs?.all()[0]?.steps.length, cut.begun()]).toEqual([4, whole.begun()]);
   expect(cut.hosts.harms).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { captureReader } from "../../controller/cluster/plan/capture-reader.ts";
 import { plan } from "../../controller/cluster/plan/create-plan.ts";
 import { findStopRefusals } from "../../controller/cluster/plan/hosts-down/stop-refusals.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../../controller/cluster/plan/node-states.ts";
-import { noFacts, type Plan, type Refusal } from "../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type Plan, type Refusal } from "../../controller/cluster/plan/plan-types.ts";
 import { listRuleProblems } from "../../controller/health/rule-problems.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import type { Verb } from "../../shared/verbs.ts";
@@ -58,13 +58,13 @@ export class Recorded {
 
   plan(verb: Verb, overrides: readonly string[] = []): Plan {
     const options = { overrides, without: [], leader: null };
-    return plan({ ...this.snapshot, verb, probing: "capture", facts: noFacts, options });
+    return plan({ ...this.snapshot, verb, probing: "capture", clusterRecord: EMPTY_CLUSTER_RECORD, options });
   }
 
   listRefusals = (verb: Verb): string[] => this.plan(verb).refused.map(formatRefusal);
 
   listStopRefusals(verb: "ok-to-stop" | "drain", ...hosts: readonly string[]): string[] {
-    const request = { ...this.snapshot, verb, probing: "capture", facts: noFacts } as const;
+    const request = { ...this.snapshot, verb, probing: "capture", clusterRecord: EMPTY_CLUSTER_RECORD } as const;
     return findStopRefusals(request, new Set(hosts), new Set()).refused.map(formatRefusal);
   }
 
@@ -72,7 +72,7 @@ export class Recorded {
   listProblems(): string[] {
     const { snapshot } = this;
     const up = snapshot.cluster.nodes.filter((node) => nodeStateNow(snapshot, node).isNow === "up");
-    const problems = listRuleProblems(snapshot, noFacts, new Set(up.map(({ name }) => name)));
+    const problems = listRuleProblems(snapshot, EMPTY_CLUSTER_RECORD, new Set(up.map(({ name }) => name)));
     return problems.map(({ code, name = code, message }) => `${name}: ${message}`);
   }
 

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 
-const MOST_LINES = 550;
+const MAX_LINES = 550;
 
 const readFiles = (pattern: string): { readonly name: string; readonly text: string }[] =>
   globSync(pattern, { cwd: BUNDLED_PRODUCTS }).map((name) => ({
@@ -28,10 +28,10 @@ const scripts = [
   ),
 ];
 
-test(`all definitions together have at most ${MOST_LINES} lines of shell and awk`, () => {
+test(`all definitions together have at most ${MAX_LINES} lines of shell and awk`, () => {
   const lines = scripts.flatMap(({ text }) => text.trimEnd().split("\n"));
   expect(lines.length).toBeGreaterThan(0);
-  expect(lines.length).toBeLessThanOrEqual(MOST_LINES);
+  expect(lines.length).toBeLessThanOrEqual(MAX_LINES);
 });
 
 // systemd 239 prints [unprintable] for a variable with a blank, and no version keeps the quotes of ExecStart.

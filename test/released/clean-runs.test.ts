@@ -37,9 +37,9 @@ test.for(CASES)("%s %s stops, starts, rolls and is patched without a refusal or 
   const rolling = roll && "phases" in roll ? ["roll db", "patch db --reboot never"] : [];
   for (const line of ["stop db", "start db", ...rolling, "patch db --outage db --reboot never"]) {
     await site.carryOut(line);
-    const work = [...site.office().runs("db"), ...site.office().orders.all()];
+    const work = [...site.office().runs("db"), ...site.office().jobs.all()];
     expect(
-      work.map(({ life }) => life),
+      work.map(({ status }) => status),
       line,
     ).toMatchObject(work.map(() => ({ how: "done" })));
   }

@@ -3,7 +3,7 @@ import { execa } from "execa";
 import { connect } from "nats";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ensureStreams, JOURNAL_STREAM, STATE_STREAM, stateStream } from "../../controller/journal/streams.ts";
-import { isVersionBefore } from "../../shared/bus/judge-nats-version.ts";
+import { isVersionBefore } from "../../shared/bus/evaluate-nats-version.ts";
 import { ALL_JOURNAL, CONTROLLER_HEARTBEAT, journalSubject } from "../../shared/subjects.ts";
 import { PATIENTLY } from "../security/fleet.ts";
 import { createNatsHosts } from "../support/nats-hosts.ts";

@@ -4,7 +4,7 @@ import { fleetHandlers } from "../../controller/api/fleet-service.ts";
 import { localCalls } from "../../controller/api/local-calls.ts";
 import { renderLog } from "../../controller/cli/output/log/render-log.ts";
 import { renderTimeline } from "../../controller/cli/output/log/render-timeline.ts";
-import { renderOrder } from "../../controller/cli/output/run/render-order.ts";
+import { renderJob } from "../../controller/cli/output/run/render-job.ts";
 import { systemClock } from "../../shared/clock.ts";
 import { LOCAL } from "../../shared/identity/caller.ts";
 import { silentLogger } from "../../shared/log.ts";
@@ -50,9 +50,9 @@ export function callAt<M extends UnaryMethod>(desk: PatchDesk, wallMs: number, m
 /** `muster why`, `log` and `timeline` of an order, and the JSON of the first. */
 export async function showOrder(desk: PatchDesk, wallMs: number, id: string): Promise<string> {
   const style = { width: 160, colour: false };
-  const order = await callAt(desk, wallMs, "GetOrder", { order: id });
+  const job = await callAt(desk, wallMs, "GetOrder", { order: id });
   const log = await callAt(desk, wallMs, "GetLog", { run: id });
   const timeline = await callAt(desk, wallMs, "GetTimeline", { run: id });
-  const screens = [renderOrder(order, wallMs, style), renderLog(log, style), renderTimeline(timeline, style)];
-  return `${screens.join("\n\n")}\n\n${JSON.stringify(order)}\n`;
+  const screens = [renderJob(job, wallMs, style), renderLog(log, style), renderTimeline(timeline, style)];
+  return `${screens.join("\n\n")}\n\n${JSON.stringify(job)}\n`;
 }

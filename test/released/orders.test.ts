@@ -82,7 +82,7 @@ test("the paused patch finishes without patching a host twice, and the waiting r
   await desk.call(() => stopping);
   const finish = async (order: string) => {
     const isOpen = () =>
-      world.stage.leader?.office?.orders.all().some(({ id, life }) => id === order && life.is !== "ended");
+      world.stage.leader?.office?.jobs.all().some(({ id, status }) => id === order && status.is !== "ended");
     await desk.until(() => isOpen() === false);
     return (await callAt(desk, wallMs, "GetOrder", { order })).verdict;
   };

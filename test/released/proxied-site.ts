@@ -44,10 +44,10 @@ export async function describeKnown(office: Orchestrator): Promise<object> {
   const { cluster, version } = office.cluster("db");
   const runs = [];
   for (const id of ["db.1", "db.2", "db.3"]) {
-    const { plan, life, who, reason } = (await office.run(id)).run;
-    runs.push({ id, plan: encodePlan(plan), life, who, reason });
+    const { plan, status, who, reason } = (await office.run(id)).run;
+    runs.push({ id, plan: encodePlan(plan), status, who, reason });
   }
-  const { debts } = office.facts("db");
+  const { debts } = office.readClusterRecord("db");
   const autostart = office.autostart.describe("db");
   return JSON.parse(JSON.stringify({ cluster, version, runs, debts, autostart, results: office.results("db") }));
 }

@@ -64,9 +64,13 @@ test("the paused roll finishes, and puts the drained server back", async () => {
   stage.world.beginRun?.("roll");
   await stage.pass(30_000);
   await desk.call((office) => office.request("db.3", { do: "resume", who: "ann", accept: [] }));
-  await desk.until(() => stage.leader?.office?.openRuns("db")[0]?.run.life.is !== "running");
-  expect((await desk.call((office) => office.run("db.3"))).run.life).toMatchObject({ is: "ended", how: "done" });
+  await desk.until(() => stage.leader?.office?.openRuns("db")[0]?.run.status.is !== "running");
+  expect((await desk.call((office) => office.run("db.3"))).run.status).toMatchObject({ is: "ended", how: "done" });
   const stopped = stage.witness.starts.flatMap(({ id }) => /\/(\w+)\/stop\//.exec(id)?.[1] ?? []);
   expect(stopped.toSorted()).toEqual(["a", "b", "c"]);
-  expect([proxies.listDrained(), proxies.harms, stage.leader?.office?.facts("db").debts]).toEqual([[], [], []]);
+  expect([proxies.listDrained(), proxies.harms, stage.leader?.office?.readClusterRecord("db").debts]).toEqual([
+    [],
+    [],
+    [],
+  ]);
 });

@@ -19,8 +19,8 @@ const upsd = new SimUpsd(stage.controllers, {
   onlineFor: "5s",
   onBatteryFor: "20s",
 });
-const listOrders = () => stage.leader?.office?.orders.all() ?? [];
-const rest = () => desk.until(() => listOrders()[0]?.life.is !== "running");
+const listOrders = () => stage.leader?.office?.jobs.all() ?? [];
+const rest = () => desk.until(() => listOrders()[0]?.status.is !== "running");
 const start = async (verb: string, clusters: string[], options: Partial<PlanOptions> = {}) =>
   assert.deepEqual(await desk.start(clusters, options, verb), []);
 const carryOut = (...asked: Parameters<typeof start>) => start(...asked).then(rest);

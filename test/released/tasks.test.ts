@@ -42,7 +42,7 @@ test("the holds stay, finished work raises no alarm, and each change can be undo
   await exits(0, "status old --check");
   expect(await exits(3, "start half --yes")).toContain("task-unfinished");
   expect(await exits(3, "start patched --yes")).toContain("host-drained");
-  for (const job of ["failed.1", "half.1", "order.3"]) await exits(0, `abort ${job} --undo`);
+  for (const jobId of ["failed.1", "half.1", "order.3"]) await exits(0, `abort ${jobId} --undo`);
   expect([...tasks.changes].filter((change) => !change.startsWith("old-"))).toEqual([]);
   for (const cluster of ["failed", "half", "patched"]) await exits(0, `status ${cluster} --check`);
 });

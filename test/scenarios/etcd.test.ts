@@ -59,7 +59,7 @@ test(
     const watched = await watchedDuring(lab.members, () => done(lab, "roll"));
 
     expect(watched.looks).toBeGreaterThan(0);
-    expect(watched.mostDown).toBeLessThanOrEqual(1);
+    expect(watched.maxDown).toBeLessThanOrEqual(1);
     expect(watched.lost).toBe(0);
     expect((await commandLog(lab.dir)).slice(before)).toEqual(
       ["etcd-2", "etcd-3", "etcd-1"].flatMap((node) => [

@@ -3,7 +3,7 @@ import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { finishedNotices } from "../../controller/api/notifications/notices.ts";
 import { summaryLines } from "../../controller/cli/output/plan/plan-summary.ts";
-import { outlineOf } from "../../controller/cluster/run/earlier/run-outline.ts";
+import { summarizeRun } from "../../controller/cluster/run/earlier/summarize-run.ts";
 import { openDesk } from "../controller/cluster/run/attended/desk.ts";
 import { Fleet } from "../simulation/cases/fleet.ts";
 import { type Hosts, listRows, type Row, TABLES, type Table } from "../simulation/choices/rows.ts";
@@ -33,7 +33,7 @@ test("a stop that leaves a node running is done, but not safe to power off", SLO
   await type("skip db q1 --reason stuck");
   const result = { state: "done", unverified: ["q1"], safeToPowerOff: false };
   expect([await read("why db.1"), (await read("runs db")).runs[0]]).toMatchObject([result, result]);
-  expect(finishedNotices([outlineOf(fleet.run)], 0)).toMatchObject([
+  expect(finishedNotices([summarizeRun(fleet.run)], 0)).toMatchObject([
     { severity: "warning", unverified: ["q1"], safeToPowerOff: false },
   ]);
   await exits(0, "watch db.1");
@@ -86,7 +86,7 @@ test(
   async () => {
     const { fleet } = await begin("ocient", "*:queries-hidden", "stop db --graceful");
     expect(fleet.run.plan.notes.join()).toContain("WILL PAUSE at the parity width");
-    expect(fleet.run.life).toMatchObject({
+    expect(fleet.run.status).toMatchObject({
       rule: "parity-kept",
       reason: expect.stringContaining("stopping f2 leaves 0 of 2"),
     });
@@ -110,7 +110,7 @@ test("a stepwise roll asks once for each node, and shows the commands of its tur
   const { fleet, type, exits } = await begin("singlestore", "", "roll db --step");
   expect(await exits(0, "why db")).toMatch(/DETACH LEAF.*stop-node.*start-node.*ATTACH LEAF.*REBALANCE PARTITIONS/s);
   for (const _ of fleet.cluster.nodes) await type("resume db");
-  expect(fleet.run).toMatchObject({ life: { how: "done" }, pauses: 4 });
+  expect(fleet.run).toMatchObject({ status: { how: "done" }, pauses: 4 });
 });
 
 /** `rows`: those of one fault. */
@@ -172,8 +172,8 @@ describe.each(Object.entries(TABLES))("%s", (product, table) => {
       // AtScale has no roll, and the small examples have no node to spare.
       if (exit === 3 && /^(roll|quiesce)/.test(line) && (product === "atscale" || file.includes("fleet"))) continue;
       expect(exit, line + out + err).toBe(130);
-      const { life, pauses } = await fleet.settled();
-      expect({ life, pauses }, `${line}: ${fleet.sentence}`).toMatchObject({ life: { how: "done" }, pauses: 0 });
+      const { status, pauses } = await fleet.settled();
+      expect({ status, pauses }, `${line}: ${fleet.sentence}`).toMatchObject({ status: { how: "done" }, pauses: 0 });
     }
     expect(fleet.hosts.harms).toEqual([]);
   });

@@ -9,7 +9,7 @@ import { beforeAll, expect, it } from "vitest";
 import { statusView } from "../../controller/api/messages/status-message.ts";
 import { renderStatus } from "../../controller/cli/output/render-status.ts";
 import { emptyObservations, recordHeartbeat } from "../../controller/cluster/observations/observation-store.ts";
-import type { Facts } from "../../controller/cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../../controller/cluster/plan/plan-types.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { VERSION } from "../../shared/version.ts";
 import type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
@@ -88,13 +88,13 @@ function together(parts: readonly Part[]): Status {
   const now = parts[0]?.fleet.clock.now() ?? 0;
   orchestrator.now = () => now;
   orchestrator.observations = emptyObservations();
-  const facts = new Map<string, Facts>();
+  const clusterRecords = new Map<string, ClusterRecord>();
   for (const { fleet, definition } of parts) {
     const age = (atMs: number) => fleet.clock.now() - atMs;
     for (const [key, sighting] of fleet.view.observations)
       orchestrator.observations.observations.set(key, { ...sighting, receivedAt: now - age(sighting.receivedAt) });
     for (const { host } of fleet.cluster.nodes) hear(orchestrator, host, now, definition);
-    facts.set(fleet.cluster.name, fleet.facts());
+    clusterRecords.set(fleet.cluster.name, fleet.readClusterRecord());
   }
   orchestrator.known = parts.map(({ fleet, definition }) => {
     return { cluster: fleet.cluster, text: "", definition, version: 1, warning: "", behind: [] };
@@ -102,7 +102,7 @@ function together(parts: readonly Part[]): Status {
   orchestrator.records = parts.flatMap(({ fleet, definition, ran }) =>
     ran ? [{ run: fleet.run, sentence: fleet.sentence, definition }] : [],
   );
-  orchestrator.facts = (cluster: string) => facts.get(cluster) ?? orchestrator.remembered;
+  orchestrator.readClusterRecord = (cluster: string) => clusterRecords.get(cluster) ?? orchestrator.remembered;
   const [first] = parts;
   return statusView(orchestrator, "", now + (first?.fleet.controller.wallOffsetMs ?? 0)) as Status;
 }

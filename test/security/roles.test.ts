@@ -15,13 +15,13 @@ import { watchRoutes } from "../../controller/api/http/routes/watch-routes.ts";
 import { ConsoleAccess } from "../../controller/api/http/sessions/console-access.ts";
 import { rehearsalSigner } from "../../controller/api/http/sessions/signer.ts";
 import type { Approval } from "../../controller/cluster/approvals/approval.ts";
-import { evolveOrder } from "../../controller/store/jobs/order.ts";
+import { evolveJob } from "../../controller/store/jobs/job.ts";
 import { systemClock } from "../../shared/clock.ts";
 import type { MusterError } from "../../shared/errors.ts";
 import { Certificates } from "../../shared/identity/certificates.ts";
 import { silentLogger } from "../../shared/log.ts";
 import { FleetClient, type FleetMethod } from "../../shared/wire/fleet-client.ts";
-import { FakeOffice, noApprovals, noOrders } from "../controller/api/fake-orchestrator.ts";
+import { FakeOffice, noApprovals, noJobs } from "../controller/api/fake-orchestrator.ts";
 import { openRun } from "../controller/api/served.ts";
 import { TestFleet } from "./fleet.ts";
 
@@ -290,11 +290,11 @@ function createOffice(): FakeOffice {
   const options = { overrides: [], without: [], leader: null };
   const about = { verb: "stop", options, who: "root@ctl", reason: "", ticket: "", onPause: "ask" } as const;
   const steps = [{ cluster, verb: "stop", after: [] }] as const;
-  const order = evolveOrder(null, { ...about, ...ORDER, type: "order-created", steps, atMs: 0 });
+  const job = evolveJob(null, { ...about, ...ORDER, type: "order-created", steps, atMs: 0 });
   const wants = { ...about, kind: "run", clusters } as const;
-  const approval: Approval = { id: APPROVAL.approval, wants, askedAtMs: 0, untilMs: 1, life: { is: "waiting" } };
+  const approval: Approval = { id: APPROVAL.approval, wants, askedAtMs: 0, untilMs: 1, status: { is: "waiting" } };
   office.records = [openRun()];
-  office.orders = { ...noOrders, find: (id) => (id === order.id ? order : undefined), read: async () => order };
+  office.jobs = { ...noJobs, find: (id) => (id === job.id ? job : undefined), read: async () => job };
   office.approvals = { ...noApprovals, get: () => approval };
   return office;
 }

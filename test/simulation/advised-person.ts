@@ -38,11 +38,11 @@ export interface Followed {
 /** Such advice wastes time, and does no harm. */
 export const FUTILE = /^(\d+ )?(futile advice|refused advice|endless advice|endless wait): /;
 
-const MOST_SCREENS = 90;
+const MAX_SCREENS = 90;
 export const REFUSED = 3;
 export const WAIT_MS = 30_000;
 /** Autostart, and a database that heals itself, need a few of these. */
-const MOST_WAITS = 20;
+const MAX_WAITS = 20;
 const ONLY_SHOWS =
   /^(why|watch|status|tasks \S+$|runs|plan|doctor|hosts|log|capture|approvals|products|ups$|nodes)|--dry-run/;
 const ASKS_TO_WAIT = /^(watch|runs|tasks \S+$|doctor|hosts|products|ups$|nodes)/;
@@ -104,7 +104,7 @@ export async function followAdvice(desk: Desk): Promise<Followed> {
   try {
     let screen: string | null = "";
     for (let screens = 0; screen !== null && desk.stage.witness.faults.length === 0; screens += 1) {
-      if (screens > MOST_SCREENS) throw new Finding(`endless advice: ${screen}`);
+      if (screens > MAX_SCREENS) throw new Finding(`endless advice: ${screen}`);
       screen = await person.answer(screen);
     }
     return { typed, helps, findings: [] };
@@ -188,7 +188,7 @@ class Person {
 
   async #wait(screen: string): Promise<string> {
     this.#waits += 1;
-    if (this.#waits > MOST_WAITS) throw new Finding(`endless wait: ${screen}`);
+    if (this.#waits > MAX_WAITS) throw new Finding(`endless wait: ${screen}`);
     await this.#desk.pass(WAIT_MS);
     return "";
   }
@@ -203,7 +203,9 @@ function watchWay({ stage, listRunning }: Desk, advice: string, screen: string):
     /leaderless|without a leader/.test(screen);
   const [running, sent] = [listRunning(), witness.starts.length];
   return (begun) => {
-    const runs = (stage.leader?.office?.runs(null) ?? []).filter(({ id, order }) => begun.includes(order?.id ?? id));
+    const runs = (stage.leader?.office?.runs(null) ?? []).filter(({ id, parentJob }) =>
+      begun.includes(parentJob?.id ?? id),
+    );
     for (const { id } of isOfJob ? [] : witness.starts.slice(sent)) {
       const [run = "", , node = "", action = ""] = id.split("/");
       const isHarm = (TAKES_DOWN.test(action) && running.includes(node)) || action.startsWith("task.");
@@ -217,20 +219,20 @@ function watchWay({ stage, listRunning }: Desk, advice: string, screen: string):
 
 /** People's orders, and their runs that belong to none. */
 const listWork = ({ stage: { leader } }: Desk): string[] => [
-  ...(leader?.office?.orders.all() ?? []).flatMap(({ id, options }) => (isUnattendedRequest(options) ? [] : id)),
-  ...(leader?.office?.runs(null) ?? []).flatMap(({ id, order }) => (order ? [] : id)),
+  ...(leader?.office?.jobs.all() ?? []).flatMap(({ id, options }) => (isUnattendedRequest(options) ? [] : id)),
+  ...(leader?.office?.runs(null) ?? []).flatMap(({ id, parentJob }) => (parentJob ? [] : id)),
 ];
 
 const isPaused = ({ stage: { leader } }: Desk, work: string): boolean =>
-  leader?.office?.orders.find(work)?.life.is === "paused" ||
+  leader?.office?.jobs.find(work)?.status.is === "paused" ||
   leader?.office
     ?.runs(null)
-    .some(({ id, order, life }) => (id === work || order?.id === work) && life.is === "paused") === true;
+    .some(({ id, parentJob, status }) => (id === work || parentJob?.id === work) && status.is === "paused") === true;
 
 /** Advice that is repeated while this is the same has done nothing. */
 function describeWorld({ stage: { world, witness, leader }, listRunning }: Desk): string {
   const office = leader?.office;
-  const owed = office?.clusters().map(({ cluster }) => office.facts(cluster.name).debts.length);
+  const owed = office?.clusters().map(({ cluster }) => office.readClusterRecord(cluster.name).debts.length);
   const drained = office?.drainedHosts("").size;
   return JSON.stringify([
     listRunning(),

@@ -34,7 +34,7 @@ export function attend(stage: Stage, dice: Dice): () => void {
       await clock.sleep(dice.between(200, 3_000));
       const run = stage.leader?.office?.openRuns(scene.cluster)[0]?.run;
       if (!run) continue;
-      if (run.life.is === "paused" && run.life.rule === GO_AHEAD) resume([]);
+      if (run.status.is === "paused" && run.status.rule === GO_AHEAD) resume([]);
       for (const one of listShown(run)) void type(run, one);
     }
   })();

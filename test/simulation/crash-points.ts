@@ -71,7 +71,7 @@ export async function runOnce(
     for (const one of stage.controllers) if (one.process === process) one.kill();
   };
   await operator.start(stage.scene.verb, stage.scene.leader);
-  const over = () => ["ended", "paused"].includes((operator.open?.run ?? operator.run)?.life.is ?? "");
+  const over = () => ["ended", "paused"].includes((operator.open?.run ?? operator.run)?.status.is ?? "");
   await stage.someoneLeads();
   // If it was killed before the run was journalled, there is none. The person requests it again, once the first plan has been refused.
   if (!(await stage.clock.until(() => operator.run !== null, PLANS_WITHIN_MS)))
@@ -80,8 +80,8 @@ export async function runOnce(
   judgePause(stage, operator, victim);
   const paused = await answerPause(operator);
   if (paused !== null) await stage.clock.until(over, ENDS_WITHIN_MS);
-  const { life } = operator.run ?? {};
-  const ended = life?.is === "ended" ? life.how : (life?.is ?? "no run");
+  const { status } = operator.run ?? {};
+  const ended = status?.is === "ended" ? status.how : (status?.is ?? "no run");
   return {
     points,
     faults: [...stage.witness.faults, ...stage.world.harms.map(({ harm, message }) => `${harm}: ${message}`)],
@@ -92,8 +92,8 @@ export async function runOnce(
 
 /** Only the death of that node's own agent explains a pause. */
 function judgePause({ witness, hosts, scene }: Stage, { run }: Operator, victim: SimHost | null): void {
-  if (run?.life.is !== "paused") return;
-  const { node, reason } = run.life;
+  if (run?.status.is !== "paused") return;
+  const { node, reason } = run.status;
   if (
     node &&
     hosts.get(scene.hosts[node] ?? "") === victim &&
@@ -105,8 +105,8 @@ function judgePause({ witness, hosts, scene }: Stage, { run }: Operator, victim:
 
 /** The person reads why the run is paused, and retries the command that may or may not have run. Null if the run was not paused. */
 async function answerPause(operator: Operator): Promise<string | null> {
-  const { life } = operator.run ?? {};
-  if (life?.is !== "paused") return null;
-  if (life.node) await operator.ask({ do: "retry", who: "a person", node: life.node });
-  return life.reason;
+  const { status } = operator.run ?? {};
+  if (status?.is !== "paused") return null;
+  if (status.node) await operator.ask({ do: "retry", who: "a person", node: status.node });
+  return status.reason;
 }

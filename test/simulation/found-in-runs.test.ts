@@ -55,7 +55,7 @@ test("after a takeover only observations count that were requested once it was j
   await fleet.until(() => begun().length === 1, "the first stop runs");
   fleet.takeOver();
   await fleet.until(() => fleet.controller.leads, "it leads");
-  expect(fleet.run.floor).toBeGreaterThan(
+  expect(fleet.run.watermark).toBeGreaterThan(
     fleet.events().find((event) => event.type === "epoch-began")?.token ?? Number.NaN,
   );
 });
@@ -70,7 +70,7 @@ test("after a takeover the first stop of a phase checks again who leads", async 
   hosts.fault("e1:leader-moves");
   await fleet.pass(5_000);
   fleet.takeOver();
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "roles-changed" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "roles-changed" });
   expect(begun()).toEqual([]);
 });
 
@@ -132,12 +132,15 @@ test("a run whose hosts are further than its journal does not repeat the lost st
   stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, events.length - kept));
   await stage.pass(90_000);
   const run = operator.open?.run;
-  expect(run?.life).toMatchObject({ rule: "journal-behind", reason: expect.stringContaining("has already run start") });
+  expect(run?.status).toMatchObject({
+    rule: "journal-behind",
+    reason: expect.stringContaining("has already run start"),
+  });
   expect(run && choicesOf(run, stage.model.definition).map(({ asks }) => asks)).toEqual(["abort"]);
   await operator.ask({ do: "abort", who: "test", reason: "as advised" });
   await operator.start("start", stage.scene.declared.nodes[0]?.name ?? null);
   await stage.clock.until(() => operator.open === null, 600_000);
-  expect(operator.run).toMatchObject({ id: "db.2", life: { how: "done" } });
+  expect(operator.run).toMatchObject({ id: "db.2", status: { how: "done" } });
   expect([...stage.world.harms, ...stage.witness.faults]).toEqual([]);
 });
 
@@ -149,7 +152,7 @@ test.each([1, 3])("a new leader keeps its lease although a run has an event behi
   stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, size + 1).filter((one) => one !== delayed.subject));
   stage.nats.create(JOURNAL_STREAM, delayed.subject, delayed.bytes);
   await stage.pass(120_000);
-  expect(operator.run?.life).toMatchObject({ how: "done" });
+  expect(operator.run?.status).toMatchObject({ how: "done" });
   expect(
     stage.witness.logs
       .of("db.1")
@@ -163,5 +166,5 @@ test("an Ocient node is not taken for stopped on an old listing of ps", async ()
   await fleet.start("stop");
   await fleet.journalled("the roll call ends", ({ type }) => type === "phase-ended");
   fleet.delivers = ({ node, probe }) => node !== "f-1" || probe !== "age";
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", node: "f-1" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", node: "f-1" });
 });

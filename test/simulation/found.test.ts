@@ -25,7 +25,7 @@ test("if a stream loses its tail while a controller runs, it is restored before 
   const { stage, operator } = await begun();
   await stage.clock.until(() => stage.witness.starts.length === 3, 600_000);
   stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, 6));
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   const numbers = stage.nats
     .all(JOURNAL_STREAM, "muster.journal.bi.1.*")
     .map(({ subject }) => Number(subject.split(".").at(-1)));
@@ -48,7 +48,7 @@ test("a token that was issued while a result was being written does not make ear
       stage.leader?.office?.assignNodes("bi");
     });
   };
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   expect(late).toBe(true);
   expect(stage.witness.faults).toEqual([]);
 });
@@ -63,7 +63,7 @@ test("messages that waited while a controller was paused count with their real a
     process.freeze();
     stage.clock.after(100_000, () => process.thaw());
   };
-  await stage.clock.until(() => operator.run?.life.is === "ended", 900_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 900_000);
   expect(frozen).toBe(true);
   expect(stage.witness.faults).toEqual([]);
 });
@@ -81,14 +81,14 @@ test("a command whose event waited long for NATS is not sent on the basis of ear
       stage.nats.available = true;
     });
   };
-  await stage.clock.until(() => operator.run?.life.is === "ended", 900_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 900_000);
   expect(away).toBe(true);
   expect(stage.witness.faults).toEqual([]);
 });
 
 test("a leader with nothing to write restores the lost end of a run", async () => {
   const { stage, operator } = await begun();
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   await stage.pass(10_000);
   const gone = stage.nats.loseTail(JOURNAL_STREAM, 3);
   stage.witness.logs.lost(gone);
@@ -98,7 +98,7 @@ test("a leader with nothing to write restores the lost end of a run", async () =
 
 test("a run whose end was lost is not continued beside the run that began after it", async () => {
   const { stage, operator } = await begun(2);
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   const { length: started } = stage.witness.starts;
   // The next run's first event is in flight during the loss, and its writer never comes back.
   stage.watch = (process, kind, when) => {
@@ -112,10 +112,10 @@ test("a run whose end was lost is not continued beside the run that began after 
   await operator.start("stop", null);
   // The next leader pauses if its clock is behind.
   await operator.choose(true, 0);
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   expect(stage.witness.logs.of("bi.1").events().at(-1)).toMatchObject({ type: "run-ended", how: "aborted" });
   expect(stage.witness.starts.slice(started).filter(({ id }) => !id.startsWith("bi.2/"))).toEqual([]);
-  expect(operator.run).toMatchObject({ id: "bi.2", life: { how: "done" } });
+  expect(operator.run).toMatchObject({ id: "bi.2", status: { how: "done" } });
   expect(stage.world.harms).toEqual([]);
 });
 
@@ -129,14 +129,14 @@ test("when NATS loses a whole run and its controller never returns, its debt is 
   expect(stage.world.switchedOff?.()).not.toEqual([]);
   await operator.start("start", null);
   expect(operator.open?.run.plan.warnings.join()).toContain("bi.1");
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
-  expect(operator.run).toMatchObject({ id: "bi.2", life: { how: "done" } });
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
+  expect(operator.run).toMatchObject({ id: "bi.2", status: { how: "done" } });
   expect(stage.world.switchedOff?.()).toEqual([]);
 });
 
 test("when NATS loses the end of a run that the hosts have closed, its last command is not said to have never run", async () => {
   const { stage, operator } = await begun(2);
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   stage.leader?.process.freeze();
   const log = stage.witness.logs.of("bi.1");
   const id = stage.witness.starts.at(-1)?.id ?? "";
@@ -160,7 +160,7 @@ test("a debt that NATS lost is recorded again, although the next leader may not 
   });
   await stage.pass(40_000);
   mayIssue.mockRestore();
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   expect(stage.witness.logs.of("bi.1").events()).toContainEqual(expect.objectContaining({ type: "debt-paid", node }));
   expect(stage.world.switchedOff?.()).toEqual([]);
 });
@@ -175,15 +175,17 @@ test("a run that is aborted after NATS lost the record of a debt still owes it",
   for (const controller of stage.controllers) controller.wallOffsetMs += 3_600_000;
   await stage.pass(60_000);
   await operator.ask({ do: "abort", who: "test", reason: "enough" });
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
-  expect(stage.leader?.office?.facts("bi").debts.map(({ node }) => node)).toEqual(stage.world.switchedOff?.());
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
+  expect(stage.leader?.office?.readClusterRecord("bi").debts.map(({ node }) => node)).toEqual(
+    stage.world.switchedOff?.(),
+  );
 });
 
 test("an aborted run whose end NATS lost after the hosts had closed it still owes its debt", async () => {
   const { stage, operator } = await begun(2, withBalancer);
   const abort = async () => {
     await operator.ask({ do: "abort", who: "test", reason: "enough" });
-    await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+    await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   };
   await stage.clock.until(() => stage.world.switchedOff?.().length === 1, 600_000);
   await abort();
@@ -194,7 +196,7 @@ test("an aborted run whose end NATS lost after the hosts had closed it still owe
   for (const controller of stage.controllers) controller.wallOffsetMs += 3_600_000;
   await stage.pass(60_000);
   await abort();
-  const owed = stage.leader?.office?.facts("bi").debts.map(({ node }) => node);
+  const owed = stage.leader?.office?.readClusterRecord("bi").debts.map(({ node }) => node);
   expect(owed).toEqual(expect.arrayContaining([...(stage.world.switchedOff?.() ?? ["none"])]));
 });
 
@@ -202,7 +204,7 @@ test("no retry is offered on a host that has closed the run, whose end NATS has 
   const { stage, operator } = await begun(2);
   await stage.clock.until(() => stage.witness.starts.length === 1, 600_000);
   await operator.ask({ do: "abort", who: "test", reason: "enough" });
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
   await stage.pass(10_000);
   stage.leader?.process.freeze();
   const { length } = stage.nats.all(JOURNAL_STREAM, "muster.journal.bi.1.*");
@@ -212,7 +214,7 @@ test("no retry is offered on a host that has closed the run, whose end NATS has 
   await stage.pass(60_000);
   const { run } = operator.open ?? expect.unreachable();
   const { observations } = stage.leader?.office ?? expect.unreachable();
-  expect(run.life).toMatchObject({ rule: "command-failed" });
+  expect(run.status).toMatchObject({ rule: "command-failed" });
   const choices = choicesOf(run, stage.model.definition, { observations, now: stage.clock.nowMs });
   expect(choices.map(({ asks }) => asks)).toEqual(["abort"]);
 });
@@ -231,7 +233,7 @@ async function restartWithTask(exit: number) {
   const options = { overrides: [], without: [], leader: null, after: "change" };
   const about = { pin: "", who: "ann", reason: "", ticket: "", onPause: "ask" } as const;
   void stage.leader?.office?.start({ cluster: "bi", verb: "restart", options, ...about });
-  await stage.clock.until(() => operator.run?.life.is === (exit ? "paused" : "ended"), 600_000);
+  await stage.clock.until(() => operator.run?.status.is === (exit ? "paused" : "ended"), 600_000);
   await stage.pass(2_000);
   stage.leader?.process.freeze();
   return { stage, operator, tasks };
@@ -256,7 +258,9 @@ test.for([0, 1])("tasks that exited with %i stay on record if NATS loses them an
   await stage.pass(60_000);
   await operator.ask({ do: "abort", who: "test", reason: "enough" });
   await stage.pass(30_000);
-  const results = listAttempts(stage.leader?.office?.facts("bi").changes).map(({ attempt }) => attempt.result);
+  const results = listAttempts(stage.leader?.office?.readClusterRecord("bi").changes).map(
+    ({ attempt }) => attempt.result,
+  );
   expect(results).toEqual(tasks.begun.map(() => (exit ? "failed" : "done")));
   expect(results).not.toEqual([]);
 });

@@ -19,18 +19,18 @@ async function pausedPatroni(flaws: Flaws = sound): Promise<{ stage: Stage; oper
   // The last possible moment: every copy except the leader was seen stopped.
   await stage.clock.until(() => operator.open?.run.achieved.get("e2")?.part === "stop", 600_000);
   stage.world.setFault?.("e1", "paused", true);
-  await stage.clock.until(() => operator.run?.life.is !== "running" || stage.world.harms.length > 0, 600_000);
+  await stage.clock.until(() => operator.run?.status.is !== "running" || stage.world.harms.length > 0, 600_000);
   return { stage, operator };
 }
 
 test("the run pauses before the leader's stop, and continues once Patroni is resumed", async () => {
   const { stage, operator } = await pausedPatroni();
-  expect(operator.run?.life).toMatchObject({ is: "paused", rule: "paused", node: "e1" });
+  expect(operator.run?.status).toMatchObject({ is: "paused", rule: "paused", node: "e1" });
   expect(stage.witness.starts.filter(({ id }) => id.includes("/e1/"))).toEqual([]);
   stage.world.setFault?.("e1", "paused", false);
   await operator.ask({ do: "resume", who: "a person", accept: [] });
-  await stage.clock.until(() => operator.run?.life.is === "ended", 900_000);
-  expect(operator.run?.life).toMatchObject({ is: "ended", how: "done" });
+  await stage.clock.until(() => operator.run?.status.is === "ended", 900_000);
+  expect(operator.run?.status).toMatchObject({ is: "ended", how: "done" });
   expect([...stage.world.harms, ...stage.witness.faults]).toEqual([]);
 });
 

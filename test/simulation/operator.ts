@@ -1,5 +1,5 @@
 import type { Plan } from "../../controller/cluster/plan/plan-types.ts";
-import type { RunOutline } from "../../controller/cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../controller/cluster/run/earlier/summarize-run.ts";
 import type { OperatorRequest } from "../../controller/cluster/run/operator-request.ts";
 import { choicesOf } from "../../controller/cluster/run/pause-options.ts";
 import type { RunRecord } from "../../controller/runtime/run-requests.ts";
@@ -31,7 +31,7 @@ export class Operator {
   }
 
   /** The open or last run, according to the leader. */
-  get run(): RunOutline | null {
+  get run(): RunSummary | null {
     return this.#stage.leader?.office?.runs(this.#stage.scene.cluster)[0] ?? null;
   }
 
@@ -41,8 +41,8 @@ export class Operator {
   }
 
   get sentence(): string {
-    const life = this.run?.life;
-    return this.open?.sentence ?? (life?.is === "ended" ? life.verdict : "nobody leads");
+    const status = this.run?.status;
+    return this.open?.sentence ?? (status?.is === "ended" ? status.verdict : "nobody leads");
   }
 
   async apply(text: string): Promise<Answer<unknown>> {
@@ -82,8 +82,8 @@ export class Operator {
    */
   async choose(wisely: boolean, tried: number): Promise<void> {
     const run = this.open?.run;
-    if (run?.life.is !== "paused") return;
-    const { rule, node: about } = run.life;
+    if (run?.status.is !== "paused") return;
+    const { rule, node: about } = run.status;
     const listed = choicesOf(run, this.#stage.model.definition).map(({ command }) => command.split(" ").slice(1));
     // These people do not know better than a gate.
     const all = listed.filter(

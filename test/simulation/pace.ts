@@ -33,7 +33,7 @@ async function undisturbed(model: ProductModel, seed: number): Promise<void> {
   await operator.start(stage.scene.verb, stage.scene.leader);
   const log = stage.witness.logs.of(`${stage.scene.cluster}.1`);
   await stage.clock.until(() => !log.isOpen || log.pausedMs !== null, ENDS_WITHIN_MS);
-  const life = operator.run?.life;
-  if (life?.is !== "ended" || life.how !== "done" || stage.witness.faults.length > 0)
-    throw new Error(`an undisturbed ${stage.scene.verb} of ${model.name} is ${life?.is}: ${operator.sentence}`);
+  const status = operator.run?.status;
+  if (status?.is !== "ended" || status.how !== "done" || stage.witness.faults.length > 0)
+    throw new Error(`an undisturbed ${stage.scene.verb} of ${model.name} is ${status?.is}: ${operator.sentence}`);
 }

@@ -5,7 +5,7 @@ import { CALM, freeze, loseTail, ROUGH, type Storm } from "./blows.ts";
 import type { SimController } from "./controllers/controller.ts";
 
 /** In one storm, so that it ends. */
-const MOST_FAULTS = 4;
+const MAX_FAULTS = 4;
 /** A fault strikes within so many calls of the recovering controller. */
 const WITHIN_CALLS = 8;
 
@@ -26,7 +26,7 @@ const ROUGH_FAULTS: Readonly<Record<string, Fault | undefined>> = {
 /** Lasts until `clear`. */
 export function armRecoveryFaults(storm: Storm, mayBeRough: boolean): void {
   const { stage, dice } = storm;
-  let left = MOST_FAULTS;
+  let left = MAX_FAULTS;
   let armed: { victim: SimController; recovery: string; steps: number } | null = null;
   const arm = (name: string, recovery: string): void => {
     const victim = stage.controllers.find((one) => one.name === name);

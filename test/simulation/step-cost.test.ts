@@ -26,7 +26,7 @@ test.each([
     await operator.start("restart", null);
     const log = stage.witness.logs.of(`${stage.scene.cluster}.1`);
     await stage.clock.until(() => !log.isOpen || log.pausedMs !== null, 3_600_000);
-    expect(operator.run?.life).toMatchObject({ is: "ended", how: "done" });
+    expect(operator.run?.status).toMatchObject({ is: "ended", how: "done" });
     const cost = countStepCost(model.definition, observations, stage.witness.starts.length);
     expect.soft(cost.probes).toBeLessThanOrEqual(probes);
     expect.soft(cost.programs).toBeLessThanOrEqual(programs);

@@ -39,7 +39,7 @@ function upgrade(part: Part, keeps = true): void {
 }
 
 const ended = (stage: Stage, operator: Operator) =>
-  stage.clock.until(() => ["paused", "ended"].includes(operator.run?.life.is ?? ""), 900_000);
+  stage.clock.until(() => ["paused", "ended"].includes(operator.run?.status.is ?? ""), 900_000);
 
 test.each(["its controller", "its hosts", "both"])(
   "a run goes on as planned after an upgrade of %s in each phase",
@@ -52,7 +52,7 @@ test.each(["its controller", "its hosts", "both"])(
       if (which !== "its hosts") for (const controller of stage.controllers) upgrade(controller);
       await stage.clock.until(() => stage.leader !== null && operator.run !== null, 60_000);
       await ended(stage, operator);
-      expect(operator.run?.life).toMatchObject({ is: "ended", how: "done" });
+      expect(operator.run?.status).toMatchObject({ is: "ended", how: "done" });
       expect(stage.witness.faults).toEqual([]);
     }
   },
@@ -70,7 +70,7 @@ test("while one host has only the old definition, the cluster is stopped with th
     value: { refused: [], notes: [expect.stringContaining(`${late?.name} does not have`)] },
   });
   await ended(stage, operator);
-  expect(operator.run?.life).toMatchObject({ is: "ended", how: "done" });
+  expect(operator.run?.status).toMatchObject({ is: "ended", how: "done" });
   if (late) upgrade(late);
   await stage.pass(60_000);
   const start = await operator.start("start", "e1");
@@ -83,8 +83,8 @@ test("a controller that has lost the definition of an open run pauses it and say
   await operator.start("restart", null);
   await stage.clock.until(() => stage.witness.starts.length === 2, 600_000);
   for (const controller of stage.controllers) upgrade(controller, false);
-  await stage.clock.until(() => stage.leader !== null && operator.run?.life.is === "paused", 60_000);
-  expect(operator.run?.life).toMatchObject({ is: "paused", rule: "definition-changed" });
+  await stage.clock.until(() => stage.leader !== null && operator.run?.status.is === "paused", 60_000);
+  expect(operator.run?.status).toMatchObject({ is: "paused", rule: "definition-changed" });
   expect(stage.witness.faults).toEqual([]);
 });
 

@@ -3,7 +3,7 @@
  * a time of its own. Both definitions mean the same; the newer one has another text and one more probe.
  */
 import type { Definition } from "../../shared/definition/schema.ts";
-import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import type { AvailableDefinitions } from "../../shared/products/available-definitions.ts";
 import { listReleasedDigests, readReleasedDefinition } from "../../shared/products/released-definitions.ts";
 
 /** The probe that only the newer definition has. */
@@ -32,7 +32,7 @@ export const installedOf = (onDisk: OnDisk): Map<string, Definition> =>
 const isProxy = (onDisk: OnDisk, product: string): boolean =>
   onDisk.some((one) => one.product === product && one.proxy);
 
-export const heldOf = (onDisk: OnDisk): HeldDefinitions => ({
+export const heldOf = (onDisk: OnDisk): AvailableDefinitions => ({
   digests: (product) => onDisk.flatMap((one) => (one.product === product ? one.digest : [])),
   find: (product, digest) =>
     onDisk.find((one) => one.digest === digest) ??

@@ -8,7 +8,7 @@ import type { StateSite } from "./state-site.ts";
 import { awaitEnding, formatDryRun, readPlan, typeRequest } from "./type-request.ts";
 
 /** The status, a plan, a run, and the answers to a few pauses. */
-const MOST_SCREENS = 8;
+const MAX_SCREENS = 8;
 
 export async function tryStarts(state: State, openSite: () => Promise<StateSite>): Promise<Finding[]> {
   const off = listNodesThatAre(state, "off");
@@ -40,7 +40,7 @@ async function tryRequest(site: StateSite, request: string): Promise<string> {
 async function tryAdvice(site: StateSite): Promise<string> {
   const typed: string[] = [];
   let screen = (await site.muster("status db")).out;
-  for (let advice = readAdvice(screen); advice && typed.length < MOST_SCREENS; advice = readAdvice(screen)) {
+  for (let advice = readAdvice(screen); advice && typed.length < MAX_SCREENS; advice = readAdvice(screen)) {
     if (typed.includes(advice)) break;
     typed.push(advice);
     const { out, err } = await site.muster(completeAdvice(advice));

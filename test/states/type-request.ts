@@ -33,7 +33,7 @@ export interface Ending {
 }
 
 /** An override may uncover a further refusal. */
-const MOST_ROUNDS = 5;
+const MAX_ROUNDS = 5;
 /** What a last command causes is over within this. */
 const AFTERMATH_MS = 10_000;
 /** The same for a last reboot. */
@@ -43,7 +43,7 @@ const [BAD_USAGE, REFUSED] = [2, 3];
 /** Null if the request stays refused. Changes nothing. */
 export async function readPlan(site: StateSite, request: string): Promise<AcceptedPlan | null> {
   const overridden: Refusal[] = [];
-  for (let round = 0; round < MOST_ROUNDS; round += 1) {
+  for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const line = [request, ...new Set(overridden.map((one) => fillOverride(site, request, one)))].join(" ");
     const { exit, out, err } = await site.muster(`${formatDryRun(line)} -o json`);
     if (exit === BAD_USAGE && round === 0) return null;
@@ -103,13 +103,13 @@ export async function awaitEnding(site: StateSite): Promise<Omit<Ending, "comman
   const [open] = site.office().openRuns(null);
   if (site.isMoving()) return { is: "waiting", says: open?.sentence ?? describeOrder(site) };
   const lives = [
-    open?.run.life,
+    open?.run.status,
     ...site
       .office()
-      .orders.all()
-      .map(({ life }) => life),
+      .jobs.all()
+      .map(({ status }) => status),
   ];
-  const pause = lives.find((life) => life?.is === "paused");
+  const pause = lives.find((status) => status?.is === "paused");
   if (!pause) return { is: "ended", says: "" };
   return { is: "paused", rule: pause.rule, waitedMs: measureWait(), says: pause.reason };
 }
@@ -118,8 +118,8 @@ export async function awaitEnding(site: StateSite): Promise<Omit<Ending, "comman
 function describeOrder(site: StateSite): string {
   const step = site
     .office()
-    .orders.all()
-    .find(({ life }) => life.is === "running")
+    .jobs.all()
+    .find(({ status }) => status.is === "running")
     ?.steps.find(({ state }) => state === "ahead" || state === "open");
   return `The order waits before its step ${[step?.verb, step?.host].filter(Boolean).join(" on ")}.`;
 }

@@ -1,4 +1,4 @@
-import { readSightings } from "../../controller/cluster/discovery/read-sightings.ts";
+import { readSeenServers } from "../../controller/cluster/discovery/read-seen-servers.ts";
 import type { ObservationReader } from "../../controller/cluster/observations/observation-reader.ts";
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
@@ -10,7 +10,7 @@ export function discoverHost(
   node: ClusterNode,
   readObservation: ObservationReader,
 ) {
-  const [first] = readSightings({ cluster, definition, readObservation }, node);
+  const [first] = readSeenServers({ cluster, definition, readObservation }, node);
   if (!first) throw new Error(`nothing is reported of ${node.name}`);
   const { host, roles, member, says, unknown } = first;
   return { host, roles, member, says, unknown };

@@ -2,8 +2,8 @@
 import { basename } from "node:path";
 import { runInspection } from "../../agent/probes/kinds/inspect.ts";
 import { findOptions } from "../../agent/servers/found-options.ts";
-import type { Sighting } from "../../controller/cluster/discovery/discovered-site.ts";
-import { readSightings } from "../../controller/cluster/discovery/read-sightings.ts";
+import type { SeenServer } from "../../controller/cluster/discovery/discovered-site.ts";
+import { readSeenServers } from "../../controller/cluster/discovery/read-seen-servers.ts";
 import { ROLL_CALL_PROBE } from "../../controller/cluster/observations/node-evaluation.ts";
 import type { Reading } from "../../controller/cluster/observations/observation-reader.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
@@ -31,7 +31,7 @@ export function sightServer(
   definition: Definition,
   db: FoundServer,
   answers: Record<string, object | string>,
-): Sighting {
+): SeenServer {
   const site = {
     servers: [db],
     strays: [],
@@ -50,7 +50,9 @@ export function sightServer(
   };
   const text = `cluster: c\nproduct: ${definition.product}\nnodes: { h1: { roles: [member] } }`;
   const { cluster } = readCluster("c.yaml", text, new Map([[definition.product, definition]]));
-  return cluster.nodes.flatMap((node) => readSightings({ cluster, definition, readObservation }, node))[0] as Sighting;
+  return cluster.nodes.flatMap((node) =>
+    readSeenServers({ cluster, definition, readObservation }, node),
+  )[0] as SeenServer;
 }
 
 /** Runs the product's inspection for a mysqld with this version, whose option files have these options. Its data folder has `files`. */

@@ -2,7 +2,7 @@
 import { findOptions } from "../../agent/servers/found-options.ts";
 import { listSupplies, writeClusterFile } from "../../controller/cluster/discovery/cluster-file.ts";
 import { groupClusters, markUnsupported } from "../../controller/cluster/discovery/group-clusters.ts";
-import { readSightings } from "../../controller/cluster/discovery/read-sightings.ts";
+import { readSeenServers } from "../../controller/cluster/discovery/read-seen-servers.ts";
 import { ROLL_CALL_PROBE } from "../../controller/cluster/observations/node-evaluation.ts";
 import type { ObservationReader } from "../../controller/cluster/observations/observation-reader.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
@@ -44,7 +44,7 @@ export function discoverServers(definition: Definition, servers: readonly Probed
         ? { seen: false, why: "unknown", reason: value }
         : { seen: true, value, ageMs: 0, id: "" };
     };
-    return readSightings({ cluster, definition, readObservation }, node);
+    return readSeenServers({ cluster, definition, readObservation }, node);
   });
   const marked = markUnsupported(definition, seen);
   const clusters = groupClusters([{ definition, sightings: marked.filter((one) => one.unsupported === "") }], []);

@@ -31,7 +31,7 @@ export const away = (): MusterError => new MusterError("bus-away", "NATS does no
 
 class MemoryBus implements Bus {
   connected = true;
-  awaySince = null;
+  unavailableSince = null;
   listensOn = "127.0.0.1";
   dropped = 0;
   readonly #nats: MemoryNats;

@@ -6,7 +6,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { promisify } from "node:util";
-import type { Judgement } from "../../controller/rehearsal/judge.ts";
+import type { Assessment } from "../../controller/rehearsal/judge.ts";
 import {
   COMMANDS,
   type CommandName,
@@ -50,7 +50,7 @@ export interface Scene extends AsyncDisposable {
   readonly stage: Pick<Stage, "restartAgent" | "restartController"> & {
     readonly controller: { kill(): Promise<void> };
     readonly agents: ReadonlyMap<string, { kill(): Promise<void> }>;
-    judge(): Promise<Pick<Judgement, "commands" | "harm" | "twice">>;
+    judge(): Promise<Pick<Assessment, "commands" | "harm" | "twice">>;
   };
   readonly cluster: string;
   readonly until: typeof eventually;

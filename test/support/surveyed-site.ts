@@ -1,6 +1,6 @@
 /** What a discovery makes of hosts whose probes show given values. */
 import { groupClusters } from "../../controller/cluster/discovery/group-clusters.ts";
-import { readSightings } from "../../controller/cluster/discovery/read-sightings.ts";
+import { readSeenServers } from "../../controller/cluster/discovery/read-seen-servers.ts";
 import { ROLL_CALL_PROBE } from "../../controller/cluster/observations/node-evaluation.ts";
 import type { ObservationReader } from "../../controller/cluster/observations/observation-reader.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
@@ -39,6 +39,6 @@ export function surveySite(definition: Definition, hosts: Record<string, Surveye
       : { seen: true, value, ageMs: 0, id: probe };
   };
   const survey = { cluster, definition, readObservation };
-  const sightings = cluster.nodes.flatMap((node) => readSightings(survey, node));
+  const sightings = cluster.nodes.flatMap((node) => readSeenServers(survey, node));
   return { sightings, clusters: groupClusters([{ definition, sightings }], []) };
 }

@@ -87,11 +87,11 @@ export function endingArea(ending: Ending): Buffer {
 const LONGEST_REASON = 400;
 /** Limit for argv, for the same reason. */
 const LONGEST_ARGUMENT = 80;
-const MOST_ARGUMENTS = 8;
+const MAX_ARGUMENTS = 8;
 
 const plainText = (text: string, longest: number) => text.replaceAll(/[^\x20-\x7e]/g, "?").slice(0, longest);
 
 function shortened(intent: Intent): Intent {
-  const argv = intent.argv.slice(0, MOST_ARGUMENTS).map((argument) => plainText(argument, LONGEST_ARGUMENT));
-  return { ...intent, argv: intent.argv.length > MOST_ARGUMENTS ? [...argv, "..."] : argv };
+  const argv = intent.argv.slice(0, MAX_ARGUMENTS).map((argument) => plainText(argument, LONGEST_ARGUMENT));
+  return { ...intent, argv: intent.argv.length > MAX_ARGUMENTS ? [...argv, "..."] : argv };
 }

@@ -44,7 +44,7 @@ const JOURNALCTL = "/usr/bin/journalctl";
 /** A failed start writes far less. */
 const JOURNAL_LINES = 1000;
 const FILE_BYTES = 256 * 1024;
-const MOST_FILES = 64;
+const MAX_FILES = 64;
 /** systemd may show a unit as failed before journald has stored its last lines. */
 const JOURNAL_LAG_MS = 250;
 /** How far the journal is read for a unit that starts by itself. */
@@ -147,14 +147,14 @@ async function readJournal(
 }
 
 /** One for each service of a product. */
-const MOST_FOLDERS = 32;
+const MAX_FOLDERS = 32;
 
 async function listFiles(patterns: readonly string[]): Promise<string[]> {
   const lists = patterns.map(async (pattern) => {
     const [folder, [begin = "", end]] = [dirname(pattern), basename(pattern).split("*")];
     if (basename(folder) === "*") {
       const entries = await readdir(dirname(folder), { withFileTypes: true }).catch(ifMissing([]));
-      const folders = entries.filter((entry) => entry.isDirectory() && entry.name !== "*").slice(0, MOST_FOLDERS);
+      const folders = entries.filter((entry) => entry.isDirectory() && entry.name !== "*").slice(0, MAX_FOLDERS);
       return await listFiles(folders.map(({ name }) => join(dirname(folder), name, basename(pattern))));
     }
     const names = await readdir(folder).catch(ifMissing<string[]>([]));
@@ -163,7 +163,7 @@ async function listFiles(patterns: readonly string[]): Promise<string[]> {
     return names
       .filter(fits)
       .sort()
-      .slice(-MOST_FILES)
+      .slice(-MAX_FILES)
       .map((name) => join(folder, name));
   });
   return [...new Set((await Promise.all(lists)).flat())];

@@ -146,16 +146,15 @@ function get(url: string, options: RequestOptions, signal: AbortSignal): Promise
 async function beginning(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
-  let most = LIMITS.bodyBytes + 1;
+  let max = LIMITS.bodyBytes + 1;
   // Leaving the loop destroys the response and with it the connection.
   for await (const chunk of response as AsyncIterable<Buffer>) {
     chunks.push(chunk);
     size += chunk.length;
-    if (most === LIMITS.bodyBytes + 1 && size >= most && beginsLikeJson(text(chunks, most)))
-      most = LIMITS.jsonBytes + 1;
-    if (size >= most) break;
+    if (max === LIMITS.bodyBytes + 1 && size >= max && beginsLikeJson(text(chunks, max))) max = LIMITS.jsonBytes + 1;
+    if (size >= max) break;
   }
-  return text(chunks, most);
+  return text(chunks, max);
 }
 
-const text = (chunks: readonly Buffer[], most: number) => Buffer.concat(chunks).subarray(0, most).toString("utf8");
+const text = (chunks: readonly Buffer[], max: number) => Buffer.concat(chunks).subarray(0, max).toString("utf8");

@@ -29,9 +29,9 @@ export interface ReplacedSearch {
 type ReplacedValue = Result<typeof replacedResult> & { readonly limits?: readonly ProcessLimits[] };
 
 /** Whoever names more has named a server's workers, which map what it maps. */
-const MOST_PROCESSES = 64;
+const MAX_PROCESSES = 64;
 /** Of each list. One is enough for a restart. */
-const MOST_FILES = 20;
+const MAX_FILES = 20;
 /** USER_HZ is 100 on every architecture that Node runs on. */
 const TICK_MS = 10;
 /** The start of a process and the times of files come from different clocks, and a server reads its files after it has started. */
@@ -61,7 +61,7 @@ async function findReplaced(
   deadline: AbortSignal,
 ): Promise<ReplacedValue | null> {
   const pids = [...new Set(search.pids.match(/[1-9]\d*/g))];
-  if (pids.length > MOST_PROCESSES) throw new Error(`there are more than ${MOST_PROCESSES}`);
+  if (pids.length > MAX_PROCESSES) throw new Error(`there are more than ${MAX_PROCESSES}`);
   const nowMs = Date.now();
   const uptimeMs = Number.parseFloat(await readFile(`${proc}/uptime`, "utf8")) * 1000;
   const programs: string[] = [];
@@ -79,8 +79,8 @@ async function findReplaced(
   const settings = await listChanged(search.settings, sinceMs);
   const limits = await readLimits(proc, processes);
   return {
-    programs: [...new Set(programs)].slice(0, MOST_FILES),
-    settings: settings.slice(0, MOST_FILES),
+    programs: [...new Set(programs)].slice(0, MAX_FILES),
+    settings: settings.slice(0, MAX_FILES),
     ...(limits && { limits }),
   };
 }
@@ -119,7 +119,7 @@ async function listDeletedLibraries(maps: string, deadline: AbortSignal): Promis
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   const file = await open(maps);
   try {
-    for (let kept = 0, total = 0; found.size < MOST_FILES; ) {
+    for (let kept = 0, total = 0; found.size < MAX_FILES; ) {
       deadline.throwIfAborted();
       const { bytesRead } = await file.read(chunk, kept, CHUNK_BYTES - kept);
       if (bytesRead === 0) break;

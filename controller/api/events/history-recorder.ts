@@ -5,13 +5,13 @@ import type { AttentionInput } from "../../../shared/wire/generated/muster/contr
 import { nameResult } from "../../../shared/wire/shown-states.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { isNameShared, type ReceivedHeartbeat } from "../../cluster/observations/observation-store.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { EventTracker } from "../../health/history/event-tracker.ts";
 import type { FleetView, ViewedCluster, ViewedJob, ViewedProblem } from "../../health/history/fleet-view.ts";
 import type { ProblemCode } from "../../health/problems.ts";
 import type { History } from "../../runtime/history/history.ts";
-import type { Order } from "../../store/jobs/order.ts";
-import { judgeOrderResult } from "../../store/jobs/results.ts";
+import type { Job } from "../../store/jobs/job.ts";
+import { evaluateJobResult } from "../../store/jobs/results.ts";
 import { stateOf } from "../messages/run-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
@@ -59,7 +59,7 @@ export class HistoryRecorder {
   async #turn(): Promise<void> {
     const [orchestrator, history] = [this.#orchestrator, this.#history];
     // Without NATS every agent seems silent.
-    if (this.#leadsSince === null || !orchestrator.leading().leads || orchestrator.natsAwaySince() !== null) {
+    if (this.#leadsSince === null || !orchestrator.leading().leads || orchestrator.natsUnavailableSince() !== null) {
       await history.follow();
       return;
     }
@@ -91,8 +91,8 @@ export class HistoryRecorder {
         isSilent: agentPresence(orchestrator.observations, host, now).is !== "present",
         version: state.isNow === "up" ? state.restart.version : "",
       }));
-      const { health, run, order, orderSentence } = shown.get(known.cluster.name) ?? {};
-      const isInJob = Boolean(run || (order && !orderSentence));
+      const { health, run, order: jobId, orderSentence } = shown.get(known.cluster.name) ?? {};
+      const isInJob = Boolean(run || (jobId && !orderSentence));
       clusters.set(known.cluster.name, {
         leader: health?.leader ?? "",
         serving: health?.serving ?? "unknown",
@@ -114,15 +114,17 @@ export class HistoryRecorder {
   /** Listing the runs of a large fleet costs more than all else here, so it waits until one has begun, paused or ended. */
   #listJobs(): readonly ViewedJob[] {
     const orchestrator = this.#orchestrator;
-    const [fleet, orders] = [orchestrator.clusters(), orchestrator.orders.all()];
+    const [fleet, jobs] = [orchestrator.clusters(), orchestrator.jobs.all()];
     const summary = JSON.stringify([
-      [...orchestrator.openRuns(null).map(({ run }) => run), ...orders].map(({ id, life }) => [id, life.is]),
+      [...orchestrator.openRuns(null).map(({ run }) => run), ...jobs].map(({ id, status }) => [id, status.is]),
       fleet.map(({ cluster }) => orchestrator.results(cluster.name)),
     ]);
     if (this.#jobs?.summary === summary) return this.#jobs.list;
     const list = [
-      ...orchestrator.runs(null).flatMap((run) => (run.order ? [] : viewJob(run, [run.cluster], run.unverified ?? []))),
-      ...orders.map((order) => viewJob(order, order.clusters, judgeOrderResult(order, fleet).unverified)),
+      ...orchestrator
+        .runs(null)
+        .flatMap((run) => (run.parentJob ? [] : viewJob(run, [run.cluster], run.unverified ?? []))),
+      ...jobs.map((job) => viewJob(job, job.clusters, evaluateJobResult(job, fleet).unverified)),
     ];
     this.#jobs = { summary, list };
     return list;
@@ -150,12 +152,12 @@ const readBoot = (agent: ReceivedHeartbeat, now: number): string =>
 
 const shortenBoot = (id: string): string => id && hash("sha256", id).slice(0, BOOT_CHARACTERS);
 
-function viewJob(job: RunOutline | Order, clusters: readonly string[], unverified: readonly string[]): ViewedJob {
-  const { id, verb, who, reason, ticket, life, startedAtMs } = job;
+function viewJob(job: RunSummary | Job, clusters: readonly string[], unverified: readonly string[]): ViewedJob {
+  const { id, verb, who, reason, ticket, status, startedAtMs } = job;
   return {
     ...{ id, verb, who, reason, ticket, clusters, startedMs: startedAtMs },
     state: nameResult({ state: stateOf(job), unverified }),
-    verdict: life.is === "ended" ? life.verdict : "",
-    endedMs: life.is === "ended" ? life.atMs : null,
+    verdict: status.is === "ended" ? status.verdict : "",
+    endedMs: status.is === "ended" ? status.atMs : null,
   };
 }

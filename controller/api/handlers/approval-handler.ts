@@ -3,14 +3,14 @@
 import { MusterError } from "../../../shared/errors.ts";
 import { readVerb, takesHosts } from "../../../shared/verbs.ts";
 import type { AskApprovalRequest as AskApproval } from "../../../shared/wire/generated/muster/controller/v1/AskApprovalRequest.ts";
-import type { Approval, WantedChange } from "../../cluster/approvals/approval.ts";
+import type { Approval, RequestedChange } from "../../cluster/approvals/approval.ts";
 import { resolveScope } from "../../store/jobs/scope.ts";
 import { type Answers, type ApiContext, leading, requireFields, selectClusters } from "../context.ts";
 import { approvalView } from "../messages/approval-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { streamView } from "../stream-view.ts";
-import { namesOf } from "./order-handler.ts";
+import { namesOf } from "./job-handler.ts";
 import { onPauseOf } from "./plan-handler.ts";
 
 export function approvalCalls(
@@ -42,7 +42,7 @@ export function approvalCalls(
     AskApproval: (request) =>
       leading(orchestrator, async () => {
         requireFields({ verb: request.verb, who: request.who });
-        const wants = wantedBy(orchestrator, request);
+        const wants = readRequestedChange(orchestrator, request);
         const resolved =
           wants.kind === "order" ? resolveScope(orchestrator.kinds, wants, orchestrator.clusters()) : wants;
         return view(await orchestrator.approvals.ask(resolved, request.pin));
@@ -60,7 +60,7 @@ export function approvalCalls(
   };
 }
 
-function wantedBy(orchestrator: OrchestratorApi, request: AskApproval): WantedChange {
+function readRequestedChange(orchestrator: OrchestratorApi, request: AskApproval): RequestedChange {
   const { cluster, clusters, all, who, reason, ticket } = request;
   const verb = readVerb(request.verb);
   const several = all || clusters.length > 0 || takesHosts(verb);

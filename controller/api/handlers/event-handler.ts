@@ -12,7 +12,7 @@ import { type Answers, type ApiContext, requireChoices, selectClusters } from ".
 import { decodeCursor, encodeCursor } from "../cursors.ts";
 import { findHistory } from "../events/attached-history.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
-import { parseMoment } from "./list-history.ts";
+import { parseTime } from "./list-history.ts";
 
 const EVENTS_LISTED = 50;
 export const MAX_EVENTS_LISTED = 1_000;
@@ -28,8 +28,8 @@ function listEvents({ orchestrator, clock }: ApiContext, request: ListEventsRequ
   const query: EventQuery = {
     clusters: chooseClusters(orchestrator, request),
     severity: EVENT_SEVERITIES.find((one) => one === request.severity) ?? "info",
-    sinceMs: parseMoment("since", request.since, clock.wall()) ?? 0,
-    untilMs: parseMoment("until", request.until, clock.wall()) ?? Number.MAX_SAFE_INTEGER,
+    sinceMs: parseTime("since", request.since, clock.wall()) ?? 0,
+    untilMs: parseTime("until", request.until, clock.wall()) ?? Number.MAX_SAFE_INTEGER,
     after: decodeCursor(request.cursor, CURSOR),
     // One more shows whether another page follows.
     limit: limit + 1,

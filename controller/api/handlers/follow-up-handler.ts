@@ -12,7 +12,7 @@ import { listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
 import { needsOf, sortDependentsFirst } from "../../cluster/related/needs.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
-import { isOrderId } from "../../store/jobs/order-events.ts";
+import { isJobId } from "../../store/jobs/job-events.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { currentCluster } from "../messages/cluster-state.ts";
 import { encodePlanOptions } from "../messages/plan-options.ts";
@@ -26,28 +26,28 @@ export function followUpCalls({ orchestrator }: ApiContext): Pick<Answers, "GetU
 
 async function findUndo(orchestrator: OrchestratorApi, name: string): Promise<FollowUpInput> {
   requireFields({ run: name });
-  const work = isOrderId(name) ? await orchestrator.orders.read(name) : (await orchestrator.run(name)).run;
+  const work = isJobId(name) ? await orchestrator.jobs.read(name) : (await orchestrator.run(name)).run;
   if (!hasTasks(work.options))
     throw new MusterError(
       "bad-input",
       `${work.id} has no task to undo; name the run that had one, or leave out --undo`,
     );
-  const job = nameJob({ order: null, ...work });
+  const jobId = nameJob({ parentJob: null, ...work });
   const names = "clusters" in work ? work.clusters : [work.cluster.name];
   const needs = needsOf(orchestrator.clusters().map(({ cluster }) => cluster));
   const [cluster, ...later] = sortDependentsFirst(names, needs)
     .toReversed()
-    .filter((one) => listUndoable(orchestrator.facts(one).changes, job).length > 0);
+    .filter((one) => listUndoable(orchestrator.readClusterRecord(one).changes, jobId).length > 0);
   if (cluster === undefined)
     throw new MusterError(
       "wrong-run-state",
-      `${NOTHING_TO_UNDO}: ${job} has left no task that has an undo. Nothing was aborted`,
+      `${NOTHING_TO_UNDO}: ${jobId} has left no task that has an undo. Nothing was aborted`,
     );
   const nodes = await orchestrator.observeNodes(cluster);
-  const present = { ...orchestrator.cluster(cluster), facts: orchestrator.facts(cluster), nodes };
-  const { verb, options } = await chooseAccepted(orchestrator, cluster, listUndoRequests(present, job));
-  const open = listUnfinished(present, { kind: "open-work" }).filter((one) => one.job === job);
-  const run = orchestrator.openRuns(cluster).find((record) => nameJob(record.run) === job)?.run;
+  const present = { ...orchestrator.cluster(cluster), clusterRecord: orchestrator.readClusterRecord(cluster), nodes };
+  const { verb, options } = await chooseAccepted(orchestrator, cluster, listUndoRequests(present, jobId));
+  const open = listUnfinished(present, { kind: "open-work" }).filter((one) => one.job === jobId);
+  const run = orchestrator.openRuns(cluster).find((record) => nameJob(record.run) === jobId)?.run;
   return {
     verb,
     clusters: [cluster],
@@ -59,7 +59,7 @@ async function findUndo(orchestrator: OrchestratorApi, name: string): Promise<Fo
     ticket: work.ticket,
     // An order goes first, so that it begins no other run.
     open: open.map((one) => one.work.id).reverse(),
-    isMoving: run ? run.life.is !== "paused" || run.open.size > 0 : open.some((one) => !one.work.isIdle),
+    isMoving: run ? run.status.is !== "paused" || run.open.size > 0 : open.some((one) => !one.work.isIdle),
     stopsService: verb === "restart" && nodes.some(({ isNow }) => isNow === "up") && isServing(present),
     hasMore: later.length > 0 && !takesHosts(verb),
   };
@@ -83,7 +83,7 @@ async function chooseAccepted(
 ): Promise<UndoRequest> {
   if (!second) return first;
   const listRefusingRules = async ({ verb, options }: UndoRequest): Promise<string[]> => {
-    const { plans } = await orchestrator.orders.plan([cluster], verb, options);
+    const { plans } = await orchestrator.jobs.plan([cluster], verb, options);
     return plans.flatMap(({ refused }) => refused.map(({ rule }) => rule));
   };
   const rules = await listRefusingRules(first);
@@ -100,7 +100,7 @@ export function describeUndo(orchestrator: OrchestratorApi, run: Run): { verb: V
   if (!known) return null;
   const present = {
     ...known,
-    facts: orchestrator.facts(run.cluster.name),
+    clusterRecord: orchestrator.readClusterRecord(run.cluster.name),
     nodes: currentCluster(orchestrator, known).nodes,
   };
   const [first, second] = listUndoRequests(present, nameJob(run));

@@ -1,17 +1,17 @@
 /** Handles calls about clusters, hosts and products. */
 
-import { compareClusterFiles, readOutline } from "../../../shared/cluster/load-cluster.ts";
+import { compareClusterFiles, readSummary } from "../../../shared/cluster/load-cluster.ts";
 import { warnOfNearAgents, warnOfTwinHosts } from "../../../shared/cluster/names.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { DefinitionPlacesInput } from "../../../shared/wire/generated/muster/controller/v1/DefinitionPlaces.ts";
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import type { ProductInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
-import { holdsDefinition } from "../../cluster/observations/held-by-host.ts";
+import { hasDefinition } from "../../cluster/observations/definitions-of-host.ts";
 import { allNeedsOf, type Needs, needsOf, unknownNeeds } from "../../cluster/related/needs.ts";
 import { warnOfRareWindows } from "../../cluster/windows/window-rule.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import { type Answers, type ApiContext, leading, natsAway, requireFields, selectClusters } from "../context.ts";
+import { type Answers, type ApiContext, leading, natsUnavailable, requireFields, selectClusters } from "../context.ts";
 import { pageByName } from "../cursors.ts";
 import { clusterInfo } from "../messages/cluster-message.ts";
 import { addPendingWork, hostsView, joiningAdvice, unreachableAdvice } from "../messages/hosts-message.ts";
@@ -67,7 +67,7 @@ export function inventoryCalls({
       const { page, nextCursor } = pageByName(all, ({ host = "" }) => host, request);
       const hosts = request.facts ? await leading(orchestrator, () => withFacts(orchestrator, page)) : page;
       return {
-        hosts: addPendingWork(hosts, orchestrator.orders.all(), clock.wall()),
+        hosts: addPendingWork(hosts, orchestrator.jobs.all(), clock.wall()),
         nextCursor,
         advice: hostsAdvice(orchestrator),
         collecting: orchestrator.collecting(),
@@ -83,7 +83,7 @@ export function inventoryCalls({
         requireFields({ name, who });
         if (holds !== "" && holds !== "keep" && holds !== "lift")
           throw new MusterError("bad-input", "holds takes keep or lift");
-        const { debts } = orchestrator.facts(name);
+        const { debts } = orchestrator.readClusterRecord(name);
         const ofHolds = await orchestrator.removeCluster(name, who, reason, holds);
         return {
           name,
@@ -143,7 +143,7 @@ function mustBeExpected(
   { name, ifVersion }: { readonly name: string; readonly ifVersion: string },
 ): void {
   if (name + ifVersion === "") return;
-  const { cluster } = readOutline(file, text);
+  const { cluster } = readSummary(file, text);
   if (name !== "" && name !== cluster)
     throw new MusterError("bad-input", `the file is of the cluster ${cluster}, not of ${name}`);
   const stored = orchestrator.clusters().find((known) => known.cluster.name === cluster)?.version ?? 0;
@@ -177,8 +177,8 @@ async function withFacts(orchestrator: OrchestratorApi, hosts: readonly HostInfo
 }
 
 function hostsAdvice(orchestrator: OrchestratorApi): string[] {
-  const away = natsAway(orchestrator);
-  if (away !== "") return [away];
+  const unavailable = natsUnavailable(orchestrator);
+  if (unavailable !== "") return [unavailable];
   const unreachable = unreachableAdvice(orchestrator);
   return unreachable.length > 0 ? unreachable : joiningAdvice(orchestrator);
 }
@@ -209,7 +209,7 @@ function placesOf({ clusters, observations }: Source, { product, digest: own }: 
     ...beats.flatMap(({ digests }) => digests[product] ?? []),
   ];
   return [...new Set([own, ...elsewhere])].map((digest) => {
-    const holding = beats.filter((beat) => holdsDefinition(beat, product, digest));
+    const holding = beats.filter((beat) => hasDefinition(beat, product, digest));
     const hosts = holding.flatMap(({ host, digests }) => (digests[product] === digest ? [host] : []));
     const kept = holding.flatMap(({ host, digests }) => (digests[product] === digest ? [] : [host]));
     const names = using.flatMap(({ cluster, definition }) => (definition.digest === digest ? [cluster.name] : []));

@@ -5,13 +5,13 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { ListRunsRequest } from "../../../shared/wire/generated/muster/controller/v1/ListRunsRequest.ts";
 import type { ListRunsResponseInput } from "../../../shared/wire/generated/muster/controller/v1/ListRunsResponse.ts";
 import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
-import { compareNewestFirst } from "../../cluster/run/earlier/run-outline.ts";
-import type { Order } from "../../store/jobs/order.ts";
-import { readOrderNumber } from "../../store/jobs/past-orders.ts";
+import { compareNewestFirst } from "../../cluster/run/earlier/summarize-run.ts";
+import type { Job } from "../../store/jobs/job.ts";
+import { readJobNumber } from "../../store/jobs/past-jobs.ts";
 import type { ApiContext } from "../context.ts";
 import { requireChoices, selectClusters } from "../context.ts";
 import { decodeCursor, encodeCursor } from "../cursors.ts";
-import { orderInfo } from "../messages/order-message.ts";
+import { jobInfo } from "../messages/job-message.ts";
 import { describeRunPower } from "../messages/power-message.ts";
 import { runInfo } from "../messages/run-message.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
@@ -20,7 +20,7 @@ const STATES = ["running", "paused", "aborting", "done", "failed", "aborted"];
 const CURSOR = z.tuple([z.number(), z.string()]);
 const TIME = z.union([z.iso.date(), z.iso.datetime({ offset: true }), z.iso.datetime({ offset: true, precision: -1 })]);
 /** Each old run is read from the journal. */
-const MOST_SEARCHED = 20_000;
+const MAX_SEARCHED = 20_000;
 
 const compareRows = (a: RunInfoInput, b: RunInfoInput): number => {
   const toKey = ({ id = "", startedMs }: RunInfoInput) => ({ id, startedAtMs: Number(startedMs) });
@@ -36,7 +36,7 @@ export async function listHistory(
   const selected = new Set(selectClusters(orchestrator, { selector }).map((known) => known.cluster.name));
   const hasCluster = (name: string): boolean =>
     (cluster === "" || name === cluster) && (selector === "" || selected.has(name));
-  const sinceMs = parseMoment("since", request.since, clock.wall()) ?? 0;
+  const sinceMs = parseTime("since", request.since, clock.wall()) ?? 0;
   const matches = createRowFilter(request, clock.wall());
 
   // One more shows whether another page follows.
@@ -49,10 +49,10 @@ export async function listHistory(
   const rows = runs.map(
     (run): RunInfoInput => ({ ...runInfo(run, sentences.get(run.id) ?? ""), ...describeRunPower(orchestrator, run) }),
   );
-  for await (const order of request.orders ? readOrders(orchestrator) : []) {
-    if (order.startedAtMs < (runs[limit]?.startedAtMs ?? sinceMs) || rows.length - runs.length > limit) break;
-    const row = orderInfo(orchestrator, order, clock.wall());
-    if (matches(row) && order.clusters.some(hasCluster)) rows.push(row);
+  for await (const job of request.orders ? readJobs(orchestrator) : []) {
+    if (job.startedAtMs < (runs[limit]?.startedAtMs ?? sinceMs) || rows.length - runs.length > limit) break;
+    const row = jobInfo(orchestrator, job, clock.wall());
+    if (matches(row) && job.clusters.some(hasCluster)) rows.push(row);
   }
   if (request.orders) rows.sort(compareRows);
   const last = rows.length > limit ? rows[limit - 1] : undefined;
@@ -64,15 +64,15 @@ function createRowFilter(
   wallMs: number,
 ): (row: RunInfoInput) => boolean {
   requireChoices("state", states, STATES);
-  const untilMs = parseMoment("until", until, wallMs) ?? Number.POSITIVE_INFINITY;
+  const untilMs = parseTime("until", until, wallMs) ?? Number.POSITIVE_INFINITY;
   const last = decodeCursor(cursor, CURSOR);
   let searched = 0;
   return (row) => {
     const { who = "", state = "" } = row;
-    if (++searched > MOST_SEARCHED)
+    if (++searched > MAX_SEARCHED)
       throw new MusterError(
         "bad-input",
-        `this search would read over ${MOST_SEARCHED} runs; name a cluster, or give since`,
+        `this search would read over ${MAX_SEARCHED} runs; name a cluster, or give since`,
       );
     // Such as "root for ann@db-admin".
     const names = [who, ...who.split(" for ").flatMap((name) => [name, name.split("@")[0]])];
@@ -87,19 +87,19 @@ function createRowFilter(
 }
 
 /** Newest first. A restore skips numbers, and the orders before such a gap are found only while the controller lists them. */
-async function* readOrders({ orders }: OrchestratorApi): AsyncGenerator<Order> {
-  const listed = (await orders.list(null)).map(({ id }) => readOrderNumber(id));
+async function* readJobs({ jobs }: OrchestratorApi): AsyncGenerator<Job> {
+  const listed = (await jobs.list(null)).map(({ id }) => readJobNumber(id));
   for (let number = listed[0] ?? 0; number > 0; ) {
-    const order = await orders.read(`order.${number}`).catch((error: unknown) => {
+    const job = await jobs.read(`order.${number}`).catch((error: unknown) => {
       if (error instanceof MusterError && error.code === "not-found") return null;
       throw error;
     });
-    if (order) yield order;
-    number = order ? number - 1 : (listed.find((one) => one < number) ?? 0);
+    if (job) yield job;
+    number = job ? number - 1 : (listed.find((one) => one < number) ?? 0);
   }
 }
 
-export function parseMoment(field: string, text: string, wallMs: number): number | null {
+export function parseTime(field: string, text: string, wallMs: number): number | null {
   if (text === "") return null;
   // Tables print a space between date and time.
   const time = text.replace(" ", "T");

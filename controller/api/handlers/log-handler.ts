@@ -9,17 +9,17 @@ import type { TimelineInput } from "../../../shared/wire/generated/muster/contro
 import type { TimelineRequest } from "../../../shared/wire/generated/muster/controller/v1/TimelineRequest.ts";
 import { withFound } from "../../cluster/plan/found-options.ts";
 import { findTask } from "../../cluster/plan/phase-kinds.ts";
-import { findTaskCommand } from "../../cluster/plan/tasks/wanted-tasks.ts";
-import { compareNewestFirst, type RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import { findTaskCommand } from "../../cluster/plan/tasks/requested-tasks.ts";
+import { compareNewestFirst, type RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import type { LogEntry } from "../../cluster/run/log/log-entry.ts";
 import { runLog } from "../../cluster/run/log/run-log.ts";
 import { buildTimeline, type Timeline } from "../../cluster/run/log/timeline.ts";
 import type { RunEvent } from "../../cluster/run/model/run-events.ts";
-import { buildOrderLog, buildOrderTimeline, listOrderNews, type TimedRun } from "../../jobs/engine/order-history.ts";
+import { buildJobLog, buildJobTimeline, listJobNews, type TimedRun } from "../../jobs/engine/job-history.ts";
 import { checkLogName } from "../../journal/journal-entry.ts";
 import type { RunRecord } from "../../runtime/run-requests.ts";
-import { listRuns, type Order } from "../../store/jobs/order.ts";
-import { isOrderId, type OrderEvent } from "../../store/jobs/order-events.ts";
+import { type Job, listRuns } from "../../store/jobs/job.ts";
+import { isJobId, type JobEvent } from "../../store/jobs/job-events.ts";
 import { type Answers, type ApiContext, requireFields } from "../context.ts";
 import { invoked } from "../messages/invocations.ts";
 import { logEntryView } from "../messages/log-message.ts";
@@ -35,11 +35,11 @@ export function logCalls(context: ApiContext): Pick<Answers, "GetLog" | "WatchLo
   return {
     GetLog: async ({ run, skip, limit, after }) => {
       requireFields({ run });
-      const most = Math.min(limit || ENTRIES_LISTED, ENTRIES_LISTED);
-      const { entries, ...about } = isOrderId(run)
-        ? await ofOrder(orchestrator, run)
+      const max = Math.min(limit || ENTRIES_LISTED, ENTRIES_LISTED);
+      const { entries, ...about } = isJobId(run)
+        ? await ofJob(orchestrator, run)
         : await ofRun(orchestrator, run, after);
-      return { ...about, total: entries.length, entries: entries.slice(skip, skip + most).map(logEntryView) };
+      return { ...about, total: entries.length, entries: entries.slice(skip, skip + max).map(logEntryView) };
     },
     WatchLog: ({ run, after }, signal) => followLog(context, run, after, signal),
     GetTimeline: (request) => readTimeline(context, request),
@@ -56,7 +56,7 @@ type FullLog = Omit<LogPageInput, "entries" | "total"> & { readonly entries: rea
 export async function ofRun(orchestrator: OrchestratorApi, name: string, after = 0): Promise<FullLog> {
   const record = await orchestrator.run(name);
   const { run, definition } = record;
-  const { plan, who, reason, ticket, startedAtMs, life } = run;
+  const { plan, who, reason, ticket, startedAtMs, status } = run;
   const events = (await orchestrator.events(run.id)) as readonly RunEvent[];
   return {
     run: run.id,
@@ -68,18 +68,18 @@ export async function ofRun(orchestrator: OrchestratorApi, name: string, after =
     ticket,
     state: stateOf(run),
     startedMs: startedAtMs,
-    ...endOf(life),
+    ...endOf(status),
     entries: entriesOf(record, events, after),
   };
 }
 
-const endOf = (life: RunRecord["run"]["life"] | Order["life"]) =>
-  life.is === "ended" ? { endedMs: life.atMs, verdict: life.verdict } : { endedMs: 0, verdict: "" };
+const endOf = (status: RunRecord["run"]["status"] | Job["status"]) =>
+  status.is === "ended" ? { endedMs: status.atMs, verdict: status.verdict } : { endedMs: 0, verdict: "" };
 
-async function ofOrder(orchestrator: OrchestratorApi, id: string): Promise<FullLog> {
-  const order = await orchestrator.orders.read(id);
-  const { verb, who, reason, ticket, life, startedAtMs } = order;
-  const events = (await orchestrator.events(id)) as readonly OrderEvent[];
+async function ofJob(orchestrator: OrchestratorApi, id: string): Promise<FullLog> {
+  const job = await orchestrator.jobs.read(id);
+  const { verb, who, reason, ticket, status, startedAtMs } = job;
+  const events = (await orchestrator.events(id)) as readonly JobEvent[];
   return {
     run: id,
     cluster: "",
@@ -89,9 +89,9 @@ async function ofOrder(orchestrator: OrchestratorApi, id: string): Promise<FullL
     reason,
     ticket,
     startedMs: startedAtMs,
-    state: stateOf(order),
-    ...endOf(life),
-    entries: buildOrderLog(order, events),
+    state: stateOf(job),
+    ...endOf(status),
+    entries: buildJobLog(job, events),
   };
 }
 
@@ -121,9 +121,9 @@ async function* followLog(
   signal: AbortSignal,
 ): AsyncGenerator<EntryMessage, void, void> {
   const { orchestrator } = context;
-  const record = isOrderId(name) ? null : await orchestrator.run(name);
-  const { id } = record?.run ?? (await orchestrator.orders.read(name));
-  const events = [...(await orchestrator.events(id))] as (RunEvent | OrderEvent)[];
+  const record = isJobId(name) ? null : await orchestrator.run(name);
+  const { id } = record?.run ?? (await orchestrator.jobs.read(name));
+  const events = [...(await orchestrator.events(id))] as (RunEvent | JobEvent)[];
   let told = after;
   const toldOfRuns = new Set<string>();
   const readNews = async (): Promise<StreamFrame<LogEntry[]>> => {
@@ -135,10 +135,10 @@ async function* followLog(
       return { view, last: hasEnded };
     }
     // A standby may read the journal ahead of what it knows of the order's runs.
-    const order = await orchestrator.orders.read(id);
-    const view = listOrderNews(order, events as OrderEvent[], told).filter(({ says }) => !toldOfRuns.has(says));
+    const job = await orchestrator.jobs.read(id);
+    const view = listJobNews(job, events as JobEvent[], told).filter(({ says }) => !toldOfRuns.has(says));
     for (const { n, says } of view) if (n === undefined) toldOfRuns.add(says);
-    return { view, last: hasEnded && order.life.is === "ended" };
+    return { view, last: hasEnded && job.status.is === "ended" };
   };
   for await (const entries of streamView(context, signal, readNews)) {
     yield* entries.map(logEntryView);
@@ -162,13 +162,13 @@ async function readTimeline(
   { run: name, match, limit }: TimelineRequest,
 ): Promise<TimelineInput> {
   requireFields({ run: name });
-  if (isOrderId(name)) {
-    const order = await orchestrator.orders.read(name);
-    const { verb, startedAtMs: startedMs } = order;
+  if (isJobId(name)) {
+    const job = await orchestrator.jobs.read(name);
+    const { verb, startedAtMs: startedMs } = job;
     const nowMs = clock.wall();
-    const events = (await orchestrator.events(name)) as readonly OrderEvent[];
-    const timeline = buildOrderTimeline(order, events, await readRuns(orchestrator, order, nowMs), nowMs);
-    const about = { run: name, verb, state: stateOf(order), startedMs };
+    const events = (await orchestrator.events(name)) as readonly JobEvent[];
+    const timeline = buildJobTimeline(job, events, await readRuns(orchestrator, job, nowMs), nowMs);
+    const about = { run: name, verb, state: stateOf(job), startedMs };
     return { ...about, ...encodeTimeline(timeline, match, limit) };
   }
   const { run } = await orchestrator.run(name);
@@ -178,15 +178,15 @@ async function readTimeline(
 }
 
 /** A page that follows a long patch would otherwise read every finished run again and again. */
-const endedSpans = new WeakMap<RunOutline, readonly Span[]>();
+const endedSpans = new WeakMap<RunSummary, readonly Span[]>();
 
-async function readRuns(orchestrator: OrchestratorApi, order: Order, nowMs: number): Promise<TimedRun[]> {
+async function readRuns(orchestrator: OrchestratorApi, job: Job, nowMs: number): Promise<TimedRun[]> {
   const runs: TimedRun[] = [];
-  for (const run of listRuns(order).sort(compareNewestFirst)) {
+  for (const run of listRuns(job).sort(compareNewestFirst)) {
     const spans =
       endedSpans.get(run) ?? buildTimeline((await orchestrator.events(run.id)) as readonly RunEvent[], nowMs).spans;
-    if (run.life.is === "ended") endedSpans.set(run, spans);
-    runs.push({ step: run.order?.step ?? 0, startedAtMs: run.startedAtMs, spans });
+    if (run.status.is === "ended") endedSpans.set(run, spans);
+    runs.push({ step: run.parentJob?.step ?? 0, startedAtMs: run.startedAtMs, spans });
   }
   return runs;
 }

@@ -123,16 +123,16 @@ function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name
   const isAffected = (work: Backing, clusters: readonly string[]): boolean =>
     [work.who, work.approval?.is === "given" && work.approval.who, ...(work.adoptedBy ?? [])].includes(name) &&
     findLostRights(work, clusters, rightsOf) !== null;
-  const orders = orchestrator.orders
+  const orders = orchestrator.jobs
     .all()
-    .filter((order) => order.life.is !== "ended" && isAffected(order, order.clusters))
-    .map((order) => {
-      const rest = order.onPause === "abort" ? "is aborted" : "waits for a person";
-      return `${order.id} (${order.verb} ${order.clusters.join(", ")}) finishes what it has begun; whatever else it would take down ${rest}: muster why ${order.id}`;
+    .filter((job) => job.status.is !== "ended" && isAffected(job, job.clusters))
+    .map((job) => {
+      const rest = job.onPause === "abort" ? "is aborted" : "waits for a person";
+      return `${job.id} (${job.verb} ${job.clusters.join(", ")}) finishes what it has begun; whatever else it would take down ${rest}: muster why ${job.id}`;
     });
   const runs = orchestrator
     .openRuns(null)
-    .filter(({ run }) => !run.order && isAffected({ who: run.who }, [run.cluster.name]))
+    .filter(({ run }) => !run.parentJob && isAffected({ who: run.who }, [run.cluster.name]))
     .map(
       ({ run }) =>
         `${run.id}, which ${name} started, continues. To halt it: ${formatSteering({ do: "pause", target: run.cluster.name })}`,

@@ -17,7 +17,7 @@ import { streamView } from "../stream-view.ts";
 import { refreshCluster } from "./status-handler.ts";
 
 const NODES_LISTED = 500;
-export const MOST_NODES_LISTED = 5_000;
+export const MAX_NODES_LISTED = 5_000;
 /** The revision of the first page, and the last cluster and node. */
 const CURSOR = z.tuple([z.string(), z.string(), z.string()]);
 
@@ -37,7 +37,7 @@ export function nodeCalls(context: ApiContext): Pick<Answers, "ListNodes" | "Wat
     },
     GetHost: ({ host, visible }) => {
       const named = hostsView(orchestrator).filter((one) => one.host === host);
-      const [found] = addPendingWork(named, orchestrator.orders.all(), clock.wall());
+      const [found] = addPendingWork(named, orchestrator.jobs.all(), clock.wall());
       const isVisible = (name: string): boolean => visible.length === 0 || visible.includes(name.split("/")[0] ?? "");
       const nodes = found?.nodes?.filter(isVisible) ?? [];
       if (!found) throw new MusterError("not-found", `there is no host ${host}`);
@@ -92,7 +92,7 @@ function readTable(orchestrator: OrchestratorApi, request: NodesRequest) {
 function listNodes(orchestrator: OrchestratorApi, request: NodesRequest): NodeListInput {
   const { clusters, matches, revision: current } = readTable(orchestrator, request);
   const [revision, lastCluster, lastNode] = decodeCursor(request.cursor, CURSOR) ?? [current, "", ""];
-  const limit = Math.min(request.limit || NODES_LISTED, MOST_NODES_LISTED);
+  const limit = Math.min(request.limit || NODES_LISTED, MAX_NODES_LISTED);
   const nodes: NodeRowInput[] = [];
   const counts: Record<string, number> = {};
   let [total, remaining] = [0, 0];

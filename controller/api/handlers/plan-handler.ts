@@ -58,7 +58,11 @@ export function refusedWhileOccupied(orchestrator: OrchestratorApi, plan: Plan, 
   // An undo is read before its job is aborted.
   if (
     !refusal ||
-    (undo && isAttended({ ...orchestrator.cluster(plan.cluster), facts: orchestrator.facts(plan.cluster) }, undo))
+    (undo &&
+      isAttended(
+        { ...orchestrator.cluster(plan.cluster), clusterRecord: orchestrator.readClusterRecord(plan.cluster) },
+        undo,
+      ))
   )
     return plan;
   const { code: rule, message } = refusal;
@@ -121,11 +125,11 @@ function byHandNow(
   since: number,
 ) {
   const now = orchestrator.now();
-  const demand = { floor: 0, maxAgeMs: now - since, now, digest: definition.digest };
+  const demand = { watermark: 0, maxAgeMs: now - since, now, digest: definition.digest };
   const readObservation = freshObservations(orchestrator.observations, cluster.name, demand);
   const { verb } = plan;
-  const facts = orchestrator.facts(cluster.name);
-  return runbookWork(plan, { cluster, definition, verb, readObservation, probing: "live", facts, options });
+  const clusterRecord = orchestrator.readClusterRecord(cluster.name);
+  return runbookWork(plan, { cluster, definition, verb, readObservation, probing: "live", clusterRecord, options });
 }
 
 /** What the plan does not contain: when it was made, and how long similar runs took. */

@@ -4,8 +4,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { CapturedNodeInput as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
-import type { Capture } from "../../cluster/plan/capture-file.ts";
-import { factsSchema } from "../../cluster/plan/capture-file.ts";
+import { type Capture, encodeCapturedRecord } from "../../cluster/plan/capture-file.ts";
 import type { RunEvent } from "../../cluster/run/model/run-events.ts";
 import { type Answers, type ApiContext, namingLeader, requireFields } from "../context.ts";
 import { discoveryView } from "../messages/discovery-message.ts";
@@ -67,7 +66,8 @@ async function* capture(
       host,
       takenMs,
       clusterFile: forReport && at === 0 ? orchestrator.cluster(cluster).text : "",
-      factsJson: forReport && at === 0 ? JSON.stringify(factsSchema.parse(orchestrator.facts(cluster))) : "",
+      factsJson:
+        forReport && at === 0 ? JSON.stringify(encodeCapturedRecord(orchestrator.readClusterRecord(cluster))) : "",
       agentJson: agent ? JSON.stringify(agent) : "",
       disagreementsJson: disagreements.filter((one) => one.node === node).map((one) => JSON.stringify(one)),
       probes: probes.map(({ probe, output }) =>

@@ -4,13 +4,13 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
 import type { PlannedNode, Refusal } from "../../cluster/plan/plan-types.ts";
 import { waiveOutdated } from "../../cluster/plan/unfinished/outdated-tasks.ts";
-import { type FleetState, findJob, isOrder, listWork, type Work } from "../../health/advice/fleet-state.ts";
-import { describeStage } from "../../health/advice/judge-offers.ts";
+import { describeStage } from "../../health/advice/evaluate-offers.ts";
+import { type FleetState, findRootJobId, isJob, listWork, type Work } from "../../health/advice/fleet-state.ts";
+import { listResumeStages } from "../../health/advice/list-resumes.ts";
 import type { Stage } from "../../health/advice/next-step.ts";
-import { listResumeStages } from "../../health/advice/resume-job.ts";
-import { listOwnClusters } from "../../health/advice/resume-order.ts";
-import { isOrderId } from "../../store/jobs/order-events.ts";
-import { needsOrder, resolveScope } from "../../store/jobs/scope.ts";
+import { listOwnClusters } from "../../health/advice/resume-job.ts";
+import { isJobId } from "../../store/jobs/job-events.ts";
+import { needsJob, resolveScope } from "../../store/jobs/scope.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { adviseOn, readFleetState } from "../messages/next-steps.ts";
 import { encodePlanOptions } from "../messages/plan-options.ts";
@@ -25,26 +25,26 @@ export function resumeCalls(context: ApiContext): Pick<Answers, "GetResume"> {
 async function findResume(context: ApiContext, name: string, overrides: readonly string[]): Promise<FollowUpInput> {
   const { orchestrator, clock } = context;
   requireFields({ run: name });
-  const { id, job, clusters, work } = await findWork(orchestrator, name);
+  const { id, job: jobId, clusters, work } = await findWork(orchestrator, name);
   const open = [
-    ...orchestrator.orders.all().filter((order) => order.life.is !== "ended" && findJob(order) === job),
+    ...orchestrator.jobs.all().filter((job) => job.status.is !== "ended" && findRootJobId(job) === jobId),
     ...clusters
       .flatMap((cluster) => orchestrator.runs(cluster))
-      .filter((run) => run.life.is !== "ended" && findJob(run) === job),
+      .filter((run) => run.status.is !== "ended" && findRootJobId(run) === jobId),
   ];
-  if (open.length > 0) return { job, open: open.map(({ id }) => id) };
+  if (open.length > 0) return { job: jobId, open: open.map(({ id }) => id) };
   const addOverrides = (stage: Stage): Stage => ({ ...stage, options: { ...stage.options, overrides } });
-  const stages = listStages(await observeFleet(orchestrator, clusters, overrides), clusters, job);
+  const stages = listStages(await observeFleet(orchestrator, clusters, overrides), clusters, jobId);
   const [first, ...others] = stages.map(addOverrides);
   if (!first) {
     const [next] = adviseOn(orchestrator, clusters[0] ?? "", clock.wall());
-    const subject = isOrderId(name) || name === id ? job : `${job}, the latest work on ${name},`;
+    const subject = isJobId(name) || name === id ? jobId : `${jobId}, the latest work on ${name},`;
     const why = work ? "has nothing left to resume" : "is too old to be resumed; type its command again";
     throw new MusterError("wrong-run-state", `${subject} ${why}${next ? `. Next: ${next.command}` : ""}`);
   }
   const stage = await chooseStage(orchestrator, first, others);
   return {
-    job,
+    job: jobId,
     verb: stage.verb,
     clusters: [...stage.clusters],
     options: encodePlanOptions(stage.options),
@@ -55,10 +55,10 @@ async function findResume(context: ApiContext, name: string, overrides: readonly
   };
 }
 
-const listStages = (fleet: FleetState, clusters: readonly string[], job: string): readonly Stage[] =>
+const listStages = (fleet: FleetState, clusters: readonly string[], jobId: string): readonly Stage[] =>
   clusters
     .flatMap((cluster) => fleet.readCluster(cluster) ?? [])
-    .map((now) => listResumeStages(fleet, now, job))
+    .map((now) => listResumeStages(fleet, now, jobId))
     .find((stages) => stages.length > 0) ?? [];
 
 interface NamedWork {
@@ -72,14 +72,15 @@ interface NamedWork {
 /** A cluster's name means the latest work that a person has asked of it. Throws not-found. */
 async function findWork(orchestrator: OrchestratorApi, name: string): Promise<NamedWork> {
   const fleet = readFleetState(orchestrator);
-  const id = isOrderId(name) ? name : await findRunOrLatest(orchestrator, fleet, name);
-  const work = isOrderId(id)
-    ? orchestrator.orders.find(id)
+  const id = isJobId(name) ? name : await findRunOrLatest(orchestrator, fleet, name);
+  const work = isJobId(id)
+    ? orchestrator.jobs.find(id)
     : orchestrator.runs(orchestrator.clusterOf(id)).find((run) => run.id === id);
-  if (work) return { id, job: findJob(work), clusters: isOrder(work) ? listOwnClusters(work) : [work.cluster], work };
-  if (!isOrderId(id)) return { id, job: id, clusters: [(await orchestrator.run(id)).run.cluster.name] };
-  const old = await orchestrator.orders.read(id);
-  return { id, job: findJob(old), clusters: listOwnClusters(old) };
+  if (work)
+    return { id, job: findRootJobId(work), clusters: isJob(work) ? listOwnClusters(work) : [work.cluster], work };
+  if (!isJobId(id)) return { id, job: id, clusters: [(await orchestrator.run(id)).run.cluster.name] };
+  const old = await orchestrator.jobs.read(id);
+  return { id, job: findRootJobId(old), clusters: listOwnClusters(old) };
 }
 
 async function findRunOrLatest(orchestrator: OrchestratorApi, fleet: FleetState, name: string): Promise<string> {
@@ -87,7 +88,7 @@ async function findRunOrLatest(orchestrator: OrchestratorApi, fleet: FleetState,
   const [latest] = now ? listWork(fleet, now) : [];
   if (latest) return latest.id;
   const { run } = await orchestrator.run(name);
-  return run.order?.id ?? run.id;
+  return run.parentJob?.id ?? run.id;
 }
 
 /** What is left depends on which nodes run, so they are probed first. */
@@ -105,7 +106,13 @@ async function observeFleet(
   const fleet = readFleetState(orchestrator);
   const readCluster: FleetState["readCluster"] = (name) => {
     const now = fleet.readCluster(name);
-    return now && { ...now, facts: waiveOutdated(now.facts, overrides), nodes: observed.get(name) ?? now.nodes };
+    return (
+      now && {
+        ...now,
+        clusterRecord: waiveOutdated(now.clusterRecord, overrides),
+        nodes: observed.get(name) ?? now.nodes,
+      }
+    );
   };
   return { ...fleet, readCluster };
 }
@@ -122,7 +129,7 @@ async function chooseStage(orchestrator: OrchestratorApi, first: Stage, others: 
 }
 
 async function listRefusals(orchestrator: OrchestratorApi, stage: Stage): Promise<readonly Refusal[]> {
-  if (!needsOrder(stage)) return (await orchestrator.plan(stage.clusters[0] ?? "", stage.verb, stage.options)).refused;
+  if (!needsJob(stage)) return (await orchestrator.plan(stage.clusters[0] ?? "", stage.verb, stage.options)).refused;
   const { clusters, verb, options } = resolveScope(orchestrator.kinds, stage, orchestrator.clusters());
-  return (await orchestrator.orders.plan(clusters, verb, options)).plans.flatMap(({ refused }) => refused);
+  return (await orchestrator.jobs.plan(clusters, verb, options)).plans.flatMap(({ refused }) => refused);
 }

@@ -15,9 +15,9 @@ import type { RunRecord } from "../../runtime/run-requests.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { unapprovedView } from "../messages/approval-message.ts";
 import { currentCluster } from "../messages/cluster-state.ts";
+import { waitingView } from "../messages/job-message.ts";
 import { runNodeView } from "../messages/log-message.ts";
 import { adviseAfterWork, adviseOn } from "../messages/next-steps.ts";
-import { waitingView } from "../messages/order-message.ts";
 import { describeRunPower } from "../messages/power-message.ts";
 import { hindrancesOf, refusedView, runView } from "../messages/run-message.ts";
 import { statusView } from "../messages/status-message.ts";
@@ -59,7 +59,7 @@ export function runCalls(
         (present && orchestrator.clusterOf(run) === null
           ? { cluster: run, state: "none" }
           : shown(await viewInOwnTurn(context, await named(context, run))));
-      return { ...message, present, pausedOrder: findPausedOrder(orchestrator, message.cluster ?? "") };
+      return { ...message, present, pausedOrder: findPausedJob(orchestrator, message.cluster ?? "") };
     },
     GetRunNode: async ({ run, node }) => {
       requireFields({ run, node });
@@ -93,7 +93,7 @@ async function* watch(
   const isOver = () => context.orchestrator.openRuns(cluster.name).every(({ run }) => run.id !== id);
   const frame = async () => {
     const record = await named(context, id);
-    return { view: shown(await viewInOwnTurn(context, record)), last: record.run.life.is === "ended" };
+    return { view: shown(await viewInOwnTurn(context, record)), last: record.run.status.is === "ended" };
   };
   yield* streamView(context, signal, frame, isOver);
 }
@@ -122,18 +122,18 @@ function refusedNow(context: ApiContext, name: string): RunMessage | null {
   const { orchestrator, refusals } = context;
   const refused = refusals.get(name);
   const [last] = orchestrator.runs(name);
-  if (!refused || (last && (last.life.is !== "ended" || last.lastAtMs > refused.atMs))) return null;
+  if (!refused || (last && (last.status.is !== "ended" || last.lastAtMs > refused.atMs))) return null;
   return { ...refusedView(refused, last?.id ?? ""), next: adviseInstead(context, refused.plan) };
 }
 
 async function named({ orchestrator }: ApiContext, run: string): Promise<RunRecord> {
   requireFields({ run });
   const record = await orchestrator.run(run);
-  if (!isLarge(record.run.cluster) || record.run.life.is === "ended") return record;
+  if (!isLarge(record.run.cluster) || record.run.status.is === "ended") return record;
   const { observations } = orchestrator;
   const input = { definition: record.definition, observations, speed: observations.speed, timers: freshTimers };
   // A view shows any live observation.
-  await evaluateAhead(systemClock, { ...record.run, floor: 0, reverify: false }, () => ({
+  await evaluateAhead(systemClock, { ...record.run, watermark: 0, reverify: false }, () => ({
     ...input,
     now: orchestrator.now(),
   }));
@@ -152,27 +152,28 @@ function findMargin(orchestrator: OrchestratorApi, record: RunRecord): string {
   const known = orchestrator.clusters().find(({ cluster }) => cluster.name === name);
   if (!known) return "";
   const { snapshot, nodes } = currentCluster(orchestrator, known);
-  const leaving = [...listDrainedNodes(snapshot, orchestrator.facts(name)), ...listStoppingNodes(record)];
+  const leaving = [...listDrainedNodes(snapshot, orchestrator.readClusterRecord(name)), ...listStoppingNodes(record)];
   return describeMargin(snapshot, leaving, nodes);
 }
 
-const findPausedOrder = (orchestrator: OrchestratorApi, cluster: string): string =>
-  orchestrator.orders.all().find(({ life, clusters }) => life.is === "paused" && clusters.includes(cluster))?.id ?? "";
+const findPausedJob = (orchestrator: OrchestratorApi, cluster: string): string =>
+  orchestrator.jobs.all().find(({ status, clusters }) => status.is === "paused" && clusters.includes(cluster))?.id ??
+  "";
 
 /** Only for the cluster's last run. One that is done has no next step, unless it only prepared the rest of a resume. */
 function adviseAfter(
   orchestrator: OrchestratorApi,
-  { id, life, cluster, options, order }: Run,
+  { id, status, cluster, options, parentJob }: Run,
   wallMs: number,
 ): NextStepInput[] {
-  if (life.is !== "ended" || (life.how === "done" && (!options?.resumes || order))) return [];
+  if (status.is !== "ended" || (status.how === "done" && (!options?.resumes || parentJob))) return [];
   return orchestrator.runs(cluster.name)[0]?.id === id ? adviseAfterWork(orchestrator, cluster.name, wallMs) : [];
 }
 
 function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessage {
   const moment = { now: orchestrator.now(), wallMs: clock.wall() };
   const shown = runView(record, orchestrator.observations, moment, orchestrator.runs(record.run.cluster.name));
-  const old = record.run.life.is !== "ended" && orchestrator.natsAwaySince() !== null;
+  const old = record.run.status.is !== "ended" && orchestrator.natsUnavailableSince() !== null;
   return {
     ...shown,
     ...describeRunPower(orchestrator, { ...record.run, cluster: record.run.cluster.name, verb: record.run.plan.verb }),

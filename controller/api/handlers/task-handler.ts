@@ -10,10 +10,10 @@ import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { findLastAttempts, type NodeChange } from "../../cluster/plan/unfinished/changes.ts";
 import { describeAttempt, describeUnfinished } from "../../cluster/plan/unfinished/describe-unfinished.ts";
 import {
-  type ClusterFacts,
   isAcceptable,
   isAttended,
   listUnfinished,
+  type RecordedCluster,
   type Unfinished,
 } from "../../cluster/plan/unfinished/unfinished.ts";
 import type { Answers } from "../context.ts";
@@ -39,7 +39,10 @@ async function listTasks(orchestrator: OrchestratorApi, name: string): Promise<T
     (host) => agentPresence(orchestrator.observations, host, orchestrator.now()).is === "present",
   );
   const offers = await orchestrator.listOfferedTasks(heard);
-  const records = clusters.map(({ cluster }) => ({ cluster, facts: orchestrator.facts(cluster.name) }));
+  const records = clusters.map(({ cluster }) => ({
+    cluster,
+    clusterRecord: orchestrator.readClusterRecord(cluster.name),
+  }));
   return {
     tasks: records.flatMap((known) => describeTasks(known, offers)),
     unfinished: records.flatMap((known) =>
@@ -61,7 +64,7 @@ const describeChange = (cluster: string, one: Unfinished): UnfinishedChangeInput
 
 /** Those that a host offers to this cluster, and those that have run in it. */
 function describeTasks(
-  { cluster, facts }: ClusterFacts,
+  { cluster, clusterRecord }: RecordedCluster,
   offers: ReadonlyMap<string, readonly OfferedTask[]>,
 ): TaskInfoInput[] {
   const listOffered = (host: string): OfferedTask[] | undefined =>
@@ -70,10 +73,10 @@ function describeTasks(
     cluster.nodes.flatMap(({ host }) => listOffered(host) ?? []),
     ({ name }) => name,
   );
-  const names = new Set([...byName.keys(), ...(facts.changes ?? []).map(({ task }) => task)]);
+  const names = new Set([...byName.keys(), ...(clusterRecord.changes ?? []).map(({ task }) => task)]);
   return [...names].sort().map((name) => {
     const offered = byName.get(name) ?? [];
-    const last = findLastAttempts(facts.changes, name);
+    const last = findLastAttempts(clusterRecord.changes, name);
     const nodes = cluster.nodes.map(({ name: node, host }): TaskOnNodeInput => {
       const isOffered = listOffered(host)?.some((task) => task.name === name);
       return {

@@ -2,7 +2,7 @@
 
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
 import { type ReadingOn, readAgain, recordReadings } from "../../cluster/observations/unchanged-node.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { type Assessment, assessCluster, isChanging } from "../../health/cluster-health.ts";
 import type { ClusterView } from "../../health/cluster-view.ts";
 import { listDrainedNodes } from "../../health/quorums.ts";
@@ -18,7 +18,7 @@ interface KeptAssessment {
   /** What it was made from besides the observations, compared by identity. */
   readonly inputs: readonly unknown[];
   /** It changes only with the inputs, and finding it takes long in a large fleet. */
-  readonly lastRun: RunOutline | undefined;
+  readonly lastRun: RunSummary | undefined;
   readonly readings: readonly ReadingOn[];
   readonly ruleReadings: readonly ReadingOn[];
   checkedAt: number;
@@ -57,11 +57,11 @@ export function readAssessment(orchestrator: OrchestratorApi, view: ClusterView)
 }
 
 function listInputs(orchestrator: OrchestratorApi, view: ClusterView): unknown[] {
-  const { baseline, undeclared } = view.facts;
+  const { baseline, undeclared } = view.clusterRecord;
   return [
     baseline,
     undeclared,
-    listDrainedNodes(view.snapshot, view.facts).join(),
+    listDrainedNodes(view.snapshot, view.clusterRecord).join(),
     isChanging(view),
     view.open?.run,
     orchestrator.results(view.cluster.name),

@@ -27,17 +27,17 @@ export function createHealthReader(
   const fleet: FleetSituation = {
     isRemoved: orchestrator.isRemoved,
     cannotReport: new Set(unreachableHosts(orchestrator)),
-    natsIsAway: orchestrator.natsAwaySince() !== null,
+    natsIsUnavailable: orchestrator.natsUnavailableSince() !== null,
     ups: { isIdle: phase === "idle", reportsUnstarted: alarms.some(({ reason }) => reason === "ups-not-started") },
     findProduct: (name) => orchestrator.products().find(({ product }) => product === name),
   };
-  const hostsOff = findHostsOff(orchestrator.orders.listSwitches(), orchestrator.observations, orchestrator.now());
+  const hostsOff = findHostsOff(orchestrator.jobs.listSwitches(), orchestrator.observations, orchestrator.now());
   return (current) => {
     const { known } = current;
     const view = buildView(orchestrator, current, hostsOff, wallMs);
     const approvals = waitingFor(orchestrator, known.cluster.name, wallMs).map((approval) => ({
       approval,
-      obstacle: describeObstacle(orchestrator, approval, wallMs),
+      blocker: describeBlocker(orchestrator, approval, wallMs),
     }));
     const records = { approvals, outdatedDefinition: notNewest(known), fileWarning: known.warning };
     return evaluateHealth(view, readAssessment(orchestrator, view), records, fleet);
@@ -59,12 +59,12 @@ function buildView(
     ...current,
     cluster,
     definition,
-    facts: orchestrator.facts(cluster.name),
+    clusterRecord: orchestrator.readClusterRecord(cluster.name),
     bindings: readBindings(current.snapshot),
     ongoingWork: meanwhile(going),
-    wanted: orchestrator.readWanted(cluster.name),
+    desiredState: orchestrator.readDesiredState(cluster.name),
     listRuns: () => orchestrator.runs(cluster.name),
-    findOrder: (id) => orchestrator.orders.find(id),
+    findJob: (id) => orchestrator.jobs.find(id),
     hosts,
     hostsOff: new Map([...allHostsOff].filter(([host]) => listNodesOn(cluster, host).length > 0)),
     observations,
@@ -73,7 +73,7 @@ function buildView(
   };
 }
 
-function describeObstacle(orchestrator: OrchestratorApi, approval: Approval, wallMs: number): string | undefined {
+function describeBlocker(orchestrator: OrchestratorApi, approval: Approval, wallMs: number): string | undefined {
   const { wants, askedAtMs, changedCluster } = approval;
   const refusal = foreseeRefusal(orchestrator, wants, wallMs);
   if (refusal) return `It would be refused now: ${refusal.message.replace(/\.$/, "")}`;

@@ -63,8 +63,8 @@ export async function readInput(
 ): Promise<Readonly<Record<string, unknown>>> {
   const repeated = [...new Set(query.keys())].filter((key) => query.getAll(key).length > 1);
   const wrong = repeated.map((key) => problem("query", `${key} is there more than once`, "write it once"));
-  const most = route.open ? LIMITS.strangersBodyBytes : LIMITS.httpBodyBytes;
-  const body = route.body && (await (route.takesFile ? readFileBody(request) : readJson(request, most)));
+  const max = route.open ? LIMITS.strangersBodyBytes : LIMITS.httpBodyBytes;
+  const body = route.body && (await (route.takesFile ? readFileBody(request) : readJson(request, max)));
   const inQuery = route.query.safeParse(Object.fromEntries(query), NAME_MISSING);
   const inBody = route.body?.safeParse(body, NAME_MISSING);
   const long = Object.entries(parts).filter(([, part]) => part.length > LIMITS.nameCharacters);
@@ -101,11 +101,11 @@ async function readFileBody(request: IncomingMessage): Promise<{ readonly text: 
   return { text: await readText(request, LIMITS.clusterFile.bytes) };
 }
 
-async function readJson(request: IncomingMessage, most: number): Promise<unknown> {
-  if (request.headers["content-type"] === undefined && (await readText(request, most)) === "") return {};
+async function readJson(request: IncomingMessage, max: number): Promise<unknown> {
+  if (request.headers["content-type"] === undefined && (await readText(request, max)) === "") return {};
   if (!/^application\/json\s*(;|$)/i.test(request.headers["content-type"] ?? ""))
     throw new HttpError(415, "bad-input", "write the body as JSON, with the header Content-Type: application/json");
-  const text = await readText(request, most);
+  const text = await readText(request, max);
   try {
     return text === "" ? {} : parseSmallJson(text, LIMITS.httpBodyValues);
   } catch (error) {
@@ -113,18 +113,18 @@ async function readJson(request: IncomingMessage, most: number): Promise<unknown
   }
 }
 
-async function readText(request: IncomingMessage, most: number): Promise<string> {
+async function readText(request: IncomingMessage, max: number): Promise<string> {
   const tooLong = () =>
-    new HttpError(413, "bad-input", `the body is longer than ${most} bytes`, { connection: "close" });
+    new HttpError(413, "bad-input", `the body is longer than ${max} bytes`, { connection: "close" });
   const tooSlow = () => new HttpError(408, "bad-input", `the body took longer than ${BODY_WITHIN_MS / 1000} s`);
-  if (Number(request.headers["content-length"] ?? 0) > most) throw tooLong();
+  if (Number(request.headers["content-length"] ?? 0) > max) throw tooLong();
   const late = setTimeout(() => request.destroy(tooSlow()), BODY_WITHIN_MS);
   const chunks: Buffer[] = [];
   let bytes = 0;
   try {
     for await (const chunk of request as AsyncIterable<Buffer>) {
       bytes += chunk.length;
-      if (bytes > most) throw tooLong();
+      if (bytes > max) throw tooLong();
       chunks.push(chunk);
     }
   } finally {

@@ -4,7 +4,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { capitalize } from "../../../shared/text.ts";
 import type { ApprovalInput as ApprovalMessage } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { type Approval, type ApprovalLife, lifeNow } from "../../cluster/approvals/approval.ts";
+import { type Approval, type ApprovalStatus, readStatusNow } from "../../cluster/approvals/approval.ts";
 import { howItEnded } from "../../cluster/approvals/second-person.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { NO_AGE } from "./age.ts";
@@ -13,22 +13,22 @@ import { encodePlanOptions } from "./plan-options.ts";
 export function approvalView(approval: Approval, wallMs: number): ApprovalMessage {
   const { id, wants, askedAtMs, untilMs } = approval;
   const { kind, clusters, verb, options, who, reason, ticket, onPause } = wants;
-  const life = lifeNow(approval, wallMs);
+  const status = readStatusNow(approval, wallMs);
   const over = sanitize(howItEnded(approval, wallMs));
   return {
     ...{ id, kind, verb, who, reason, ticket, onPause, untilMs, askedMs: askedAtMs },
-    state: life.is,
+    state: status.is,
     clusters: [...clusters],
     options: encodePlanOptions(options),
-    sentence: over === "" ? waitsFor(approval) : `${beginsWithName(life) ? over : capitalize(over)}.`,
-    by: life.is === "approved" || life.is === "declined" ? life.who : "",
-    endedMs: life.is === "waiting" ? 0 : life.atMs,
-    run: life.is === "approved" ? life.run : "",
+    sentence: over === "" ? waitsFor(approval) : `${beginsWithName(status) ? over : capitalize(over)}.`,
+    by: status.is === "approved" || status.is === "declined" ? status.who : "",
+    endedMs: status.is === "waiting" ? 0 : status.atMs,
+    run: status.is === "approved" ? status.run : "",
   };
 }
 
 /** Names are written as they are: `bob` is not `Bob`. */
-const beginsWithName = ({ is }: ApprovalLife) => is === "approved" || is === "declined" || is === "replaced";
+const beginsWithName = ({ is }: ApprovalStatus) => is === "approved" || is === "declined" || is === "replaced";
 
 /** Times are in UTC, as everywhere. */
 const waitsFor = ({ id, untilMs }: Approval) =>
@@ -36,7 +36,7 @@ const waitsFor = ({ id, untilMs }: Approval) =>
 
 /** What waits for a second person at this cluster, newest first. */
 export const waitingFor = ({ approvals }: Pick<OrchestratorApi, "approvals">, cluster: string, wallMs: number) =>
-  approvals.all().filter((one) => one.wants.clusters.includes(cluster) && lifeNow(one, wallMs).is === "waiting");
+  approvals.all().filter((one) => one.wants.clusters.includes(cluster) && readStatusNow(one, wallMs).is === "waiting");
 
 /** Stands in for the run of a cluster that waits for a second person. Null if there is nothing to approve. */
 export function unapprovedView(orchestrator: OrchestratorApi, name: string, wallMs: number): RunMessage | null {

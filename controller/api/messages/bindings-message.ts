@@ -9,7 +9,7 @@ import type { ObservationReader } from "../../cluster/observations/observation-r
 import { oldestMs, type ReadingOn, readAgain, recordReadings } from "../../cluster/observations/unchanged-node.ts";
 import type { ClusterSnapshot } from "../../cluster/plan/node-states.ts";
 import { isRolling } from "../../cluster/plan/phases/turns.ts";
-import type { BindingFact, PlannedBinding } from "../../cluster/plan/plan-types.ts";
+import type { PlannedBinding, RecordedBinding } from "../../cluster/plan/plan-types.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 
@@ -50,7 +50,7 @@ export function runBindings(
     const title = titleOf(definition, name);
     if (run.issued.has(now.node) && isRolling(plan)) {
       const snapshot = { cluster, definition, readObservation, baseline: plan.baseline };
-      const seen = run.life.is !== "ended" && name in definition.bindings ? bindingNow(snapshot, name) : null;
+      const seen = run.status.is !== "ended" && name in definition.bindings ? bindingNow(snapshot, name) : null;
       if (seen?.is !== "seen")
         return { name, node: now.node, standing: "earlier", detail: now.detail, ageMs: NO_AGE, title };
       const { node, detail, ageMs, by } = seen;
@@ -68,7 +68,7 @@ export function runBindings(
  */
 export function statusBindings(
   snapshot: ClusterSnapshot,
-  facts: Readonly<Record<string, BindingFact>>,
+  facts: Readonly<Record<string, RecordedBinding>>,
   wallMs: number,
   speed = 1,
 ): BindingStatusInput[] {
@@ -81,7 +81,7 @@ export function statusBindings(
 function statusBinding(
   snapshot: ClusterSnapshot,
   name: string,
-  fact: BindingFact | undefined,
+  fact: RecordedBinding | undefined,
   wallMs: number,
   speed: number,
 ): BindingStatusInput {
@@ -122,7 +122,7 @@ function statusBinding(
   }
 }
 
-const also = (reason: string, fact: BindingFact | undefined) =>
+const also = (reason: string, fact: RecordedBinding | undefined) =>
   fact ? `${reason}; remembered: ${[fact.node, fact.detail].filter((part) => part !== "").join(" ")}` : reason;
 
 interface Known<Value> {

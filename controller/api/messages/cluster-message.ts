@@ -8,7 +8,7 @@ import type { NodeStatusInput } from "../../../shared/wire/generated/muster/cont
 import { readNotes } from "../../cluster/plan/checks/shown-notes.ts";
 import { isSeenRestored } from "../../cluster/plan/node-states.ts";
 import { estimateTimeLeft, listUsualTimes } from "../../cluster/run/earlier/estimate-run.ts";
-import { outlineOf } from "../../cluster/run/earlier/run-outline.ts";
+import { summarizeRun } from "../../cluster/run/earlier/summarize-run.ts";
 import { findQuotedError } from "../../cluster/run/model/quoted-error.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
@@ -20,7 +20,7 @@ import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { statusBindings } from "./bindings-message.ts";
 import type { CurrentCluster, LastSeen } from "./cluster-state.ts";
-import { inOrder } from "./order-message.ts";
+import { describePlaceInJob } from "./job-message.ts";
 import { debtsOf, stateOf } from "./run-message.ts";
 
 export function clusterView(
@@ -31,10 +31,10 @@ export function clusterView(
   isSummary = false,
 ): ClusterStatusInput {
   const { cluster } = now.known;
-  const facts = orchestrator.facts(cluster.name);
+  const clusterRecord = orchestrator.readClusterRecord(cluster.name);
   const { speed } = orchestrator.observations;
-  const bindings = statusBindings(now.snapshot, facts.bindings, wallMs, speed);
-  const debts = facts.debts.filter((debt) => now.open || !isSeenRestored(now.snapshot, debt));
+  const bindings = statusBindings(now.snapshot, clusterRecord.bindings, wallMs, speed);
+  const debts = clusterRecord.debts.filter((debt) => now.open || !isSeenRestored(now.snapshot, debt));
   const nodes = (isSummary ? [] : now.nodes).map((node) => nodeView(lastSeen, now, node, bindings, speed));
   return {
     name: cluster.name,
@@ -53,7 +53,7 @@ export function clusterView(
     labels: { ...cluster.labels },
     description: sanitize(cluster.description ?? ""),
     title: now.known.definition.title,
-    ...inOrder(orchestrator, cluster.name),
+    ...describePlaceInJob(orchestrator, cluster.name),
     ...(now.autostart && {
       autostart: {
         state: now.autostart.state,
@@ -63,7 +63,7 @@ export function clusterView(
       },
     }),
     quorums: [
-      ...describeQuorums(now.snapshot, facts),
+      ...describeQuorums(now.snapshot, clusterRecord),
       ...readNotes(now.snapshot, "status").flatMap(({ texts }) => texts),
       ...describeHolds(orchestrator, now),
     ],
@@ -130,12 +130,12 @@ const oldest = (ages: readonly number[]) => (ages.length === 0 || ages.includes(
 /** The progress of a run in one line: phase, time paused, time left. */
 function progressOf(orchestrator: OrchestratorApi, run: Run | null, wallMs: number) {
   if (!run) return { runPhase: 0, runPhases: 0, runPausedMs: NO_AGE, runLeftMs: NO_AGE };
-  const { phase, phases } = outlineOf(run);
+  const { phase, phases } = summarizeRun(run);
   return {
     runPhase: phase,
     runPhases: phases,
     runError: findQuotedError(run),
-    runPausedMs: run.life.is === "paused" ? wireAge(wallMs - run.life.atMs) : NO_AGE,
+    runPausedMs: run.status.is === "paused" ? wireAge(wallMs - run.status.atMs) : NO_AGE,
     runLeftMs: wireAge(estimateTimeLeft(run, listUsualTimes(run, orchestrator.runs(run.cluster.name)), wallMs)),
   };
 }

@@ -16,7 +16,7 @@ import { returnCommand } from "../../cluster/plan/drain/drained-nodes.ts";
 import type { DrainedHost } from "../../cluster/plan/plan-types.ts";
 import { isDone } from "../../health/advice/fleet-state.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import type { Order } from "../../store/jobs/order.ts";
+import type { Job } from "../../store/jobs/job.ts";
 import { findPendingWork, type Pending } from "../../store/jobs/pending-work.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { wireAge } from "./age.ts";
@@ -24,7 +24,7 @@ import { wireAge } from "./age.ts";
 export function hostsView(
   orchestrator: Pick<
     OrchestratorApi,
-    "clusters" | "observations" | "now" | "name" | "epoch" | "isRemoved" | "drainedHosts" | "orders"
+    "clusters" | "observations" | "now" | "name" | "epoch" | "isRemoved" | "drainedHosts" | "jobs"
   >,
 ): HostInfoInput[] {
   const clusters = orchestrator.clusters();
@@ -36,7 +36,7 @@ export function hostsView(
     const drain = drained.get(host);
     const view = {
       ...hostView(orchestrator.observations, clusters, host, orchestrator.now()),
-      ...(drain && { drained: drainedHostView(drain, orchestrator.orders) }),
+      ...(drain && { drained: drainedHostView(drain, orchestrator.jobs) }),
     };
     if (orchestrator.isRemoved(host)) return { ...view, state: "REMOVED", degraded: "" };
     const ignored = ignoredEpoch(orchestrator.observations, host, controller);
@@ -44,12 +44,8 @@ export function hostsView(
   });
 }
 
-export function addPendingWork(
-  hosts: readonly HostInfoInput[],
-  orders: readonly Order[],
-  wallMs: number,
-): HostInfoInput[] {
-  const pending = findPendingWork(orders);
+export function addPendingWork(hosts: readonly HostInfoInput[], jobs: readonly Job[], wallMs: number): HostInfoInput[] {
+  const pending = findPendingWork(jobs);
   const view = ({ atMs, ...about }: Pending) => ({ ...about, ageMs: wireAge(Math.max(0, wallMs - atMs)) });
   return hosts.map((host) => {
     const { updates, reboot } = pending.get(host.host ?? "") ?? {};
@@ -70,7 +66,7 @@ function hostView(
   if (presence.is === "never-seen") {
     return { host, state: "NEVER_SEEN", version: "", nodes, ageMs: -1, address: "", runner: "", degraded: "" };
   }
-  const { heartbeat, retained } = presence.sighting;
+  const { heartbeat, retained } = presence.lastSeen;
   return {
     host,
     state: stateOf(presence.is),
@@ -106,13 +102,13 @@ function runnerOf(observations: ObservationStore, host: string): string {
   return "";
 }
 
-export function drainedHostView(drain: DrainedHost, orders: Pick<OrchestratorApi["orders"], "find">): DrainedHostInput {
-  const { host, state, who, reason, job, atMs, by, clusters } = drain;
+export function drainedHostView(drain: DrainedHost, jobs: Pick<OrchestratorApi["jobs"], "find">): DrainedHostInput {
+  const { host, state, who, reason, job: jobId, atMs, by, clusters } = drain;
   // A patch that has not finished returns its hosts itself, or says what is left. Before that, a host may be half patched.
-  const order = orders.find(by);
-  const isInPatch = order && bringsBack(order.verb) && !isDone(order);
+  const job = jobs.find(by);
+  const isInPatch = job && bringsBack(job.verb) && !isDone(job);
   return {
-    ...{ host, state, who, job, reason: sanitize(reason), sinceMs: atMs, order: by },
+    ...{ host, state, who, job: jobId, reason: sanitize(reason), sinceMs: atMs, order: by },
     clusters: Object.keys(clusters),
     command: isInPatch ? `muster why ${by}` : returnCommand(drain),
   };

@@ -16,7 +16,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { InvocationInput } from "../../../shared/wire/generated/muster/controller/v1/Invocation.ts";
 import type { GivenValues, PlannedPhase } from "../../cluster/plan/plan-types.ts";
 import { inWords } from "../../cluster/plan/runbook/typed-command.ts";
-import { findTaskCommand } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { findTaskCommand } from "../../cluster/plan/tasks/requested-tasks.ts";
 
 /** One for each node, or several if a repeated command has other arguments each time. Empty for checks. */
 export function invocations(cluster: Cluster, definition: Definition, phase: PlannedPhase): InvocationInput[] {

@@ -20,7 +20,7 @@ export function manualView(
   { run, ...sight }: StepViewInput,
   wallMs: number,
 ): Pick<RunMessage, "commands" | "withdrawn" | "choices"> {
-  if (run.life.is !== "running") return { commands: [], withdrawn: [], choices: [] };
+  if (run.status.is !== "running") return { commands: [], withdrawn: [], choices: [] };
   if (!run.options?.manual || findSoak(run)) return { commands: [], withdrawn: [], choices: offerSoakEnd(run) };
   const { speed } = sight.observations;
   const shown = listShown(run);

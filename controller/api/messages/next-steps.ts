@@ -11,14 +11,14 @@ import type { PlannedNode, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
 import type { Choice } from "../../cluster/run/base/choice.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
-import { judgeWindow, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
-import { listNextSteps, listOtherWays } from "../../health/advice/choose-next.ts";
+import { evaluateWindow, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
+import { listNextSteps, listOtherSuggestions } from "../../health/advice/choose-next.ts";
+import { evaluateRequest, evaluateStep } from "../../health/advice/evaluate-request.ts";
 import type { ClusterNow, FleetState } from "../../health/advice/fleet-state.ts";
-import { judgeRequest, judgeStep } from "../../health/advice/judge-request.ts";
-import type { Judge, NextStep } from "../../health/advice/next-step.ts";
-import { rankOrderChoices } from "../../health/advice/paused-order.ts";
-import { isPower, type Order } from "../../store/jobs/order.ts";
-import { hasDeadline, type OrderScope } from "../../store/jobs/scope.ts";
+import type { NextStep, RequestCheck } from "../../health/advice/next-step.ts";
+import { rankJobChoices } from "../../health/advice/paused-job.ts";
+import { isPower, type Job } from "../../store/jobs/job.ts";
+import { hasDeadline, type JobScope } from "../../store/jobs/scope.ts";
 import { getNodeTable } from "../nodes/node-table.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { type CurrentCluster, currentCluster } from "./cluster-state.ts";
@@ -56,9 +56,9 @@ export function readFleetState(
     const now = {
       cluster,
       definition,
-      facts: orchestrator.facts(name),
+      clusterRecord: orchestrator.readClusterRecord(name),
       nodes: currentCluster(orchestrator, one).nodes,
-      wanted: orchestrator.readWanted(name),
+      desiredState: orchestrator.readDesiredState(name),
       runs: orchestrator.runs(name),
       hostsOff: listHostsOff(orchestrator, name),
       isHeard: (host: string) => agentPresence(orchestrator.observations, host, orchestrator.now()).is === "present",
@@ -70,33 +70,33 @@ export function readFleetState(
     read.set(name, now);
     return now;
   };
-  const { kinds, orders } = orchestrator;
-  const refuseUnfitWindows = (order: Order): Refusal | undefined => orders.refuseUnfitWindows?.(order);
-  return { kinds, clusters: [...known.values()], readCluster, orders: orders.all(), refuseUnfitWindows };
+  const { kinds, jobs } = orchestrator;
+  const refuseUnfitWindows = (job: Job): Refusal | undefined => jobs.refuseUnfitWindows?.(job);
+  return { kinds, clusters: [...known.values()], readCluster, jobs: jobs.all(), refuseUnfitWindows };
 }
 
-function listHostsOff({ orders, observations }: OrchestratorApi, cluster: string): string[] {
-  const last = orders.all().find(({ clusters }) => clusters.includes(cluster));
+function listHostsOff({ jobs, observations }: OrchestratorApi, cluster: string): string[] {
+  const last = jobs.all().find(({ clusters }) => clusters.includes(cluster));
   return (last?.steps ?? []).filter(isPower).flatMap(({ verb, host, clusters, known, boot }) => {
     const isSameBoot = (observations.agents.get(host)?.heartbeat.boot ?? boot) === boot;
     return verb === "power-off" && known?.power === "off" && clusters.includes(cluster) && isSameBoot ? host : [];
   });
 }
 
-function createJudge(fleet: FleetState, wallMs: number): Judge {
-  const judged = new Map<string, ReturnType<Judge>>();
+function createCheck(fleet: FleetState, wallMs: number): RequestCheck {
+  const evaluated = new Map<string, ReturnType<RequestCheck>>();
   return (request) => {
     const key = JSON.stringify(request);
-    const refused = judged.get(key) ?? judgeSafely(() => judgeRequest(fleet, request, wallMs));
-    judged.set(key, refused);
+    const refused = evaluated.get(key) ?? evaluateSafely(() => evaluateRequest(fleet, request, wallMs));
+    evaluated.set(key, refused);
     return refused;
   };
 }
 
 /** A cluster file may have changed since a job began, so that its options no longer fit. */
-function judgeSafely(judge: () => ReturnType<Judge>): ReturnType<Judge> {
+function evaluateSafely(check: () => ReturnType<RequestCheck>): ReturnType<RequestCheck> {
   try {
-    return judge();
+    return check();
   } catch (error) {
     if (!(error instanceof MusterError)) throw error;
     return [{ rule: error.code, message: error.message, passesWhen: "the request fits the cluster", override: null }];
@@ -125,7 +125,9 @@ export function adviseAfterWork(orchestrator: OrchestratorApi, name: string, wal
   const fleet = readFleetState(orchestrator);
   const now = fleet.readCluster(name);
   if (!now || steps[0]?.needs === "wait") return [...steps];
-  const others = listOtherWays(fleet, now, isLarge(now.cluster) ? null : createJudge(fleet, wallMs)).map(nextStepView);
+  const others = listOtherSuggestions(fleet, now, isLarge(now.cluster) ? null : createCheck(fleet, wallMs)).map(
+    nextStepView,
+  );
   return [...steps, ...others.filter(({ command }) => steps.every((step) => step.command !== command))];
 }
 
@@ -137,10 +139,10 @@ function chooseSteps(
 ): NextStep[] {
   const { name } = known.cluster;
   const isComingBack = autostart?.state === "starting" || (autostart?.state === "waiting" && !autostart.waitsForPerson);
-  const isHeldByPerson = open?.run.life.is === "paused" && isCausedBy(open.run.life, "person");
-  if (isComingBack && !isHeldByPerson)
+  const isPausedByPerson = open?.run.status.is === "paused" && isCausedBy(open.run.status, "person");
+  if (isComingBack && !isPausedByPerson)
     return [{ command: `muster runs ${name}`, says: `Wait: ${autostart.sentence}`, needs: "wait" }];
-  if (autostart?.waitsForAgents && !isHeldByPerson)
+  if (autostart?.waitsForAgents && !isPausedByPerson)
     return [
       { command: "muster doctor", says: "Checks the agents. Once they answer, autostart goes on", needs: "repair" },
     ];
@@ -149,7 +151,7 @@ function chooseSteps(
   if (rebooting)
     return [{ command: "muster hosts", says: `Wait: ${rebooting} was just told to go down`, needs: "wait" }];
   // One plan of such a cluster would hold up every other call.
-  return now ? listNextSteps(fleet, now, isLarge(known.cluster) ? null : createJudge(fleet, wallMs)) : [];
+  return now ? listNextSteps(fleet, now, isLarge(known.cluster) ? null : createCheck(fleet, wallMs)) : [];
 }
 
 /** An abort waits for commands, but not for their effect. The way on depends on where those nodes end up. */
@@ -159,12 +161,19 @@ function findMovingNode(
   wallMs: number,
 ): string | undefined {
   const { cluster, definition } = known;
-  const { life, left, floor = 0 } = orchestrator.runs(cluster.name)[0] ?? {};
+  const { status, left, watermark = 0 } = orchestrator.runs(cluster.name)[0] ?? {};
   const wasJustAborted =
-    life?.is === "ended" && life.how === "aborted" && Math.abs(wallMs - life.atMs) < MOVES_WITHIN_MS;
+    status?.is === "ended" && status.how === "aborted" && Math.abs(wallMs - status.atMs) < MOVES_WITHIN_MS;
   if (!wasJustAborted) return undefined;
-  const readObservation = latestObservations(orchestrator.observations, cluster.name, orchestrator.now(), { floor });
-  const sinceCommand = { cluster, definition, readObservation, baseline: orchestrator.facts(cluster.name).baseline };
+  const readObservation = latestObservations(orchestrator.observations, cluster.name, orchestrator.now(), {
+    watermark,
+  });
+  const sinceCommand = {
+    cluster,
+    definition,
+    readObservation,
+    baseline: orchestrator.readClusterRecord(cluster.name).baseline,
+  };
   const isOutdated = ({ node, isNow }: PlannedNode): boolean =>
     isNow !== "unknown" &&
     Boolean(left?.unconfirmed?.includes(node)) &&
@@ -173,10 +182,10 @@ function findMovingNode(
 }
 
 /** A host that is going down looks as it did before, until its agent is missed. */
-function findFreshReboot({ orders }: OrchestratorApi, now: ClusterNow, wallMs: number): string | undefined {
-  return listUnfinished(now, { kind: "command" }).find(({ command: { boot, job } }) => {
-    const { life } = orders.find(job) ?? {};
-    return boot !== undefined && life?.is === "ended" && Math.abs(wallMs - life.atMs) < MISSED_WITHIN_MS;
+function findFreshReboot({ jobs }: OrchestratorApi, now: ClusterNow, wallMs: number): string | undefined {
+  return listUnfinished(now, { kind: "command" }).find(({ command: { boot, job: jobId } }) => {
+    const { status } = jobs.find(jobId) ?? {};
+    return boot !== undefined && status?.is === "ended" && Math.abs(wallMs - status.atMs) < MISSED_WITHIN_MS;
   })?.command.host;
 }
 
@@ -202,44 +211,35 @@ export function findAdvice(
 function describeSituation(orchestrator: OrchestratorApi, sources: ReadonlySet<string>, wallMs: number): string {
   const clusters = orchestrator.clusters().filter(({ cluster }) => sources.has(cluster.name));
   const states = clusters.map((known) => describeCluster(orchestrator, currentCluster(orchestrator, known)));
-  const windows = clusters.map(({ cluster }) => cluster.windows && judgeWindow([cluster], 0, wallMs).is);
+  const windows = clusters.map(({ cluster }) => cluster.windows && evaluateWindow([cluster], 0, wallMs).is);
   return [...states, ...windows].join();
 }
 
 function describeCluster(orchestrator: OrchestratorApi, { known, nodes, autostart, open }: CurrentCluster): string {
   const { cluster } = known;
-  const unfinished = listUnfinished({ cluster, facts: orchestrator.facts(cluster.name) });
+  const unfinished = listUnfinished({ cluster, clusterRecord: orchestrator.readClusterRecord(cluster.name) });
   return JSON.stringify([
     nodes.map(({ isNow }) => isNow),
     unfinished.map((one) => [one.kind, one.job, one.nodes.length, one.kind === "open-work" && one.work.isIdle]),
-    [autostart?.state, open?.run.life.is, orchestrator.results(cluster.name)],
+    [autostart?.state, open?.run.status.is, orchestrator.results(cluster.name)],
   ]);
 }
 
 /** The choices of a paused order, the best first. */
-export function adviseOnOrder(
-  orchestrator: OrchestratorApi,
-  order: Order,
-  choices: Choice[],
-  wallMs: number,
-): Choice[] {
+export function adviseOnJob(orchestrator: OrchestratorApi, job: Job, choices: Choice[], wallMs: number): Choice[] {
   const fleet = readFleetState(orchestrator);
-  return rankOrderChoices(fleet, order, choices, {
-    judgeStep: (step) => judgeSafely(() => judgeStep(fleet, order, step, wallMs)),
-    createJudge: (imagined) => createJudge(imagined, wallMs),
+  return rankJobChoices(fleet, job, choices, {
+    evaluateStep: (step) => evaluateSafely(() => evaluateStep(fleet, job, step, wallMs)),
+    createCheck: (imagined) => createCheck(imagined, wallMs),
   });
 }
 
 /** What would refuse this request now. An order with a deadline waits for all but its window, and a large cluster is not planned. */
-export function foreseeRefusal(
-  orchestrator: OrchestratorApi,
-  request: OrderScope,
-  wallMs: number,
-): Refusal | undefined {
+export function foreseeRefusal(orchestrator: OrchestratorApi, request: JobScope, wallMs: number): Refusal | undefined {
   const fleet = readFleetState(orchestrator);
   const isSmall = fleet.clusters.every(({ cluster }) => !request.clusters.includes(cluster.name) || !isLarge(cluster));
   if (!isSmall || request.options.inWindow || getNodeTable(orchestrator).isUpdatedInBackground) return undefined;
-  const refused = createJudge(fleet, wallMs)(request);
+  const refused = createCheck(fleet, wallMs)(request);
   return hasDeadline(request.options) ? refused.find(({ rule }) => rule === WINDOW_RULE) : refused[0];
 }
 

@@ -26,7 +26,7 @@ export function describeOverdueWait(
 ): string {
   const { run, movedAt, speed = 1 } = record;
   const current = currentPhase(run);
-  if (run.life.is !== "running" || !current || listShown(run).length > 0 || findSoak(run)) return "";
+  if (run.status.is !== "running" || !current || listShown(run).length > 0 || findSoak(run)) return "";
   // No probe shows the progress of a task, and it has its own deadline.
   if (current.phase.plan.kind === "task") return "";
   const elapsedMs = wallMs - (current.phase.beganAtMs ?? run.lastAtMs);

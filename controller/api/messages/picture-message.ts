@@ -27,13 +27,13 @@ export function buildPicture(orchestrator: OrchestratorApi, name: string, wallMs
   const { snapshot, nodes, open } = currentCluster(orchestrator, orchestrator.cluster(name));
   const { cluster, definition } = snapshot;
   const { observations } = orchestrator;
-  const facts = orchestrator.facts(name);
-  const observed = statusBindings(snapshot, facts.bindings, wallMs, observations.speed);
+  const clusterRecord = orchestrator.readClusterRecord(name);
+  const observed = statusBindings(snapshot, clusterRecord.bindings, wallMs, observations.speed);
   const bindings = observed.map((binding) => (open ? fillFromRun(binding, open.run) : binding));
   const boundNodes = Object.fromEntries(bindings.map((binding) => [binding.name, binding.node || undefined]));
   const options = { ...cluster.options, ...open?.run.cluster.options };
   const dependents = orchestrator.clusters().filter((other) => other.cluster.needs.includes(name));
-  const leaving = [...listDrainedNodes(snapshot, facts), ...(open ? listStoppingNodes(open) : [])];
+  const leaving = [...listDrainedNodes(snapshot, clusterRecord), ...(open ? listStoppingNodes(open) : [])];
   return {
     tiers: listStopTiers({ ...cluster, options }, definition, boundNodes),
     bindings,
@@ -82,7 +82,7 @@ function locateRun(orchestrator: OrchestratorApi, { run, definition }: RunRecord
     part: phase.plan.part,
     // The status has the evidence of every node already.
     steps: steps.map((step) => ({ ...step, says: "" })),
-    pausedAt: run.life.is === "paused" ? (run.life.node ?? "") : "",
+    pausedAt: run.status.is === "paused" ? (run.status.node ?? "") : "",
     skipped: [...new Set(run.phases.flatMap(({ skips }) => [...(skips?.keys() ?? [])]))],
     without: [...run.plan.without],
     finished: listFinished(run),

@@ -18,7 +18,7 @@ import type { Plan, PlannedGate, PlannedNode, PlannedPhase, Refusal } from "../.
 import type { HandWork } from "../../cluster/plan/runbook/runbook-steps.ts";
 import type { Estimate } from "../../cluster/run/earlier/estimate-run.ts";
 import { estimateRun } from "../../cluster/run/earlier/estimate-run.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { type TypicalDuration, typicalDuration } from "../../cluster/run/earlier/typical-duration.ts";
 import { wireAge } from "./age.ts";
 import { plannedBindings } from "./bindings-message.ts";
@@ -32,7 +32,7 @@ export interface AboutPlan {
   /** Of the clock that measured the ages. Default 1. */
   readonly speed?: number;
   /** The runs of the cluster, for its estimate. Null if the plan only stands for the runs of an order, which has its own. */
-  readonly earlier: readonly RunOutline[] | null;
+  readonly earlier: readonly RunSummary[] | null;
   /** The clusters of `plan.neighbours`. */
   readonly neighbours?: readonly Cluster[];
 }

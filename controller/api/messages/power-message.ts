@@ -4,45 +4,45 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { leavesDown, takesHosts } from "../../../shared/verbs.ts";
 import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
 import { SAFE_TO_POWER_OFF } from "../../cluster/plan/hosts-down/host-power.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { readRunNumber } from "../../store/desired-state/boot-record.ts";
-import { readIntent } from "../../store/desired-state/wanted-record.ts";
-import { listRuns, type Order } from "../../store/jobs/order.ts";
-import { judgeOrderResult, listOrderHosts } from "../../store/jobs/results.ts";
+import { readIntent } from "../../store/desired-state/desired-state.ts";
+import { type Job, listRuns } from "../../store/jobs/job.ts";
+import { evaluateJobResult, listJobHosts } from "../../store/jobs/results.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 
 /** Replaces these fields of a message. */
 type PowerFields = Pick<RunInfoInput, "safeToPowerOff" | "powerObstacles" | "undone" | "sentence"> & {
   verdict?: string;
 };
-type Ending = Extract<(Order | RunOutline)["life"], { is: "ended" }>;
-type Stop = Pick<RunOutline, "id" | "cluster">;
+type Ending = Extract<(Job | RunSummary)["status"], { is: "ended" }>;
+type Stop = Pick<RunSummary, "id" | "cluster">;
 
 export function describeRunPower(
   orchestrator: OrchestratorApi,
-  run: Stop & Pick<RunOutline, "verb" | "life" | "order">,
+  run: Stop & Pick<RunSummary, "verb" | "status" | "parentJob">,
 ): PowerFields {
-  const { life } = run;
-  if (life.is !== "ended" || life.how !== "done" || run.verb !== "stop") return {};
+  const { status } = run;
+  if (status.is !== "ended" || status.how !== "done" || run.verb !== "stop") return {};
   const fleet = orchestrator.clusters();
   const hosts = fleet.find(({ cluster }) => cluster.name === run.cluster)?.cluster.nodes.map(({ host }) => host) ?? [];
-  const order = run.order && orchestrator.orders.find(run.order.id);
+  const job = run.parentJob && orchestrator.jobs.find(run.parentJob.id);
   return {
-    ...(order && { safeToPowerOff: judgeOrderResult(order, fleet).safeToPowerOff }),
-    ...describeEnding(life, findLaterStart(orchestrator, hosts, life.atMs, [run])),
+    ...(job && { safeToPowerOff: evaluateJobResult(job, fleet).safeToPowerOff }),
+    ...describeEnding(status, findLaterStart(orchestrator, hosts, status.atMs, [run])),
   };
 }
 
-export function describeOrderPower(orchestrator: OrchestratorApi, order: Order): PowerFields {
-  const { life } = order;
-  if (life.is !== "ended" || !leavesDown(order.verb)) return {};
-  if (life.how !== "done") return describeEnding(life, null);
-  const hosts = listOrderHosts(order, orchestrator.clusters());
-  if (!takesHosts(order.verb))
-    return describeEnding(life, findLaterStart(orchestrator, hosts, life.atMs, listRuns(order)));
+export function describeJobPower(orchestrator: OrchestratorApi, job: Job): PowerFields {
+  const { status } = job;
+  if (status.is !== "ended" || !leavesDown(job.verb)) return {};
+  if (status.how !== "done") return describeEnding(status, null);
+  const hosts = listJobHosts(job, orchestrator.clusters());
+  if (!takesHosts(job.verb))
+    return describeEnding(status, findLaterStart(orchestrator, hosts, status.atMs, listRuns(job)));
   const drained = orchestrator.drainedHosts();
   const back = hosts.find((host) => drained.get(host)?.verb !== "drain");
-  return describeEnding(life, back === undefined ? null : `${back} is no longer drained`);
+  return describeEnding(status, back === undefined ? null : `${back} is no longer drained`);
 }
 
 function describeEnding({ verdict: then, powerObstacles = [] }: Ending, undone: string | null): PowerFields {
@@ -69,10 +69,10 @@ function findLaterStart(
       .filter((run) => (stop ? readRunNumber(run) > readRunNumber(stop) : run.startedAtMs >= sinceMs))
       .sort((a, b) => readRunNumber(a) - readRunNumber(b));
     if (start) return stop ? `started again by ${start.id}` : `${start.id} has started nodes on its hosts`;
-    const record = orchestrator.readWanted(cluster.name);
+    const record = orchestrator.readDesiredState(cluster.name);
     const serving = nodes.find(({ name }) => {
       const intent = readIntent(record, name);
-      return intent.wanted === "up" && intent.sinceMs > sinceMs;
+      return intent.desired === "up" && intent.sinceMs > sinceMs;
     });
     if (serving) return `${serving.name} of ${cluster.name} was seen running again`;
   }

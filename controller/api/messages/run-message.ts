@@ -22,7 +22,7 @@ import { realDeadline } from "../../cluster/run/base/deadlines.ts";
 import { freshTimers } from "../../cluster/run/base/timers.ts";
 import { type OngoingWork, ongoingWork } from "../../cluster/run/decide/ongoing-work.ts";
 import { estimateTimeLeft, listUsualTimes } from "../../cluster/run/earlier/estimate-run.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { typicalDuration } from "../../cluster/run/earlier/typical-duration.ts";
 import { listShown } from "../../cluster/run/model/evolve-manual.ts";
 import { findSoak } from "../../cluster/run/model/evolve-rollout.ts";
@@ -32,12 +32,12 @@ import { currentPhase, type Run, type RunPhase } from "../../cluster/run/model/r
 import { listUnreached } from "../../cluster/run/model/run-summary.ts";
 import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
 import { quoteErrors } from "../../cluster/run/nodes/logged-errors.ts";
-import { describeBlockedIo, describeHoldUp } from "../../cluster/run/nodes/stalled-wait.ts";
+import { describeBlockedIo, describeDelay } from "../../cluster/run/nodes/stalled-wait.ts";
 import { choicesOf } from "../../cluster/run/pause-options.ts";
 import type { RunRecord } from "../../runtime/run-requests.ts";
-import type { Order } from "../../store/jobs/order.ts";
-import { judgeRunResult } from "../../store/jobs/results.ts";
-import { natsAway, type RefusedPlan } from "../context.ts";
+import type { Job } from "../../store/jobs/job.ts";
+import { evaluateRunResult } from "../../store/jobs/results.ts";
+import { natsUnavailable, type RefusedPlan } from "../context.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { runBindings } from "./bindings-message.ts";
@@ -49,7 +49,7 @@ import { isActive, type StepViewInput, stepViews } from "./step-message.ts";
 /** How many lines of a failed command's output a pause shows. */
 const OUTPUT_LINES = 20;
 
-export interface Moment {
+export interface Instant {
   /** Monotonic milliseconds, the clock of the fleet. */
   readonly now: number;
   /** Milliseconds since 1970, the clock of the log. */
@@ -60,12 +60,12 @@ export interface Moment {
 export function runView(
   record: RunRecord,
   observations: ObservationStore,
-  { now, wallMs }: Moment,
-  earlier: readonly RunOutline[] = [],
+  { now, wallMs }: Instant,
+  earlier: readonly RunSummary[] = [],
 ): RunMessage {
   const { run, sentence, definition, speed = 1 } = record;
   const seeing: StepViewInput = { run, definition, observations, now };
-  const { life } = run;
+  const { status } = run;
   const going = ongoingWorkNow({ run, definition, observations, speed }, { now, wallMs });
   const readObservation = latestObservations(observations, run.cluster.name, now, definition);
   const usual = listUsualTimes(run, earlier);
@@ -75,7 +75,7 @@ export function runView(
   return {
     id: run.id,
     cluster: run.cluster.name,
-    order: run.order?.id ?? "",
+    order: run.parentJob?.id ?? "",
     product: run.cluster.product,
     verb: run.plan.verb,
     state: stateOf(run),
@@ -86,12 +86,12 @@ export function runView(
     phases: run.phases
       .flatMap((phase, index) => (phase.isRetired ? [] : phaseView(seeing, phase, index, wallMs, usual)))
       .map((phase, index) => ({ ...phase, index })),
-    sentence: life.is === "ended" ? life.verdict : sanitize(`${sentence}${remarks}`),
+    sentence: status.is === "ended" ? status.verdict : sanitize(`${sentence}${remarks}`),
     overdue: overdue !== "",
-    ...(life.is === "paused" ? { pause: pauseView(seeing, life, going, record) } : {}),
-    verdict: life.is === "ended" ? life.verdict : "",
+    ...(status.is === "paused" ? { pause: pauseView(seeing, status, going, record) } : {}),
+    verdict: status.is === "ended" ? status.verdict : "",
     verdictRows: [...(run.verdictRows ?? [])],
-    ...judgeRunResult({ verb: run.plan.verb, life, order: run.order, unverified: listUnreached(run) }),
+    ...evaluateRunResult({ verb: run.plan.verb, status, parentJob: run.parentJob, unverified: listUnreached(run) }),
     bindings: runBindings(run, definition, readObservation, speed),
     debts: debtsOf(run.debts, definition),
     events: run.events,
@@ -118,32 +118,33 @@ function overUsual(run: Run, usual: readonly (number | null)[], wallMs: number):
   const index = run.phases.findIndex((phase) => phase.state === "begun");
   const beganAtMs = run.phases[index]?.beganAtMs ?? null;
   const usualMs = usual[index] ?? null;
-  if (run.life.is !== "running" || beganAtMs === null || usualMs === null || usualMs <= 0) return "";
+  if (run.status.is !== "running" || beganAtMs === null || usualMs === null || usualMs <= 0) return "";
   if (wallMs - beganAtMs <= MUCH_LONGER * usualMs) return "";
   return ` This phase has taken more than twice as long as it usually does here (${formatDuration(Math.max(1_000, Math.round(usualMs / 1_000) * 1_000))}).`;
 }
 
 /** `sentence`: of an open run, what it does or waits for. */
-export function runInfo(run: RunOutline, sentence: string): RunInfoInput {
+export function runInfo(run: RunSummary, sentence: string): RunInfoInput {
   return {
     id: run.id,
     cluster: run.cluster,
-    order: run.order?.id ?? "",
+    order: run.parentJob?.id ?? "",
     verb: run.verb,
     state: stateOf(run),
     who: run.who,
     reason: run.reason,
     startedMs: run.startedAtMs,
     endedMs: endedAt(run) ?? 0,
-    sentence: run.life.is === "ended" ? run.life.verdict : sanitize(sentence),
+    sentence: run.status.is === "ended" ? run.status.verdict : sanitize(sentence),
     ticket: run.ticket,
-    ...judgeRunResult(run),
+    ...evaluateRunResult(run),
   };
 }
 
 export type RunState = "running" | "paused" | "aborting" | "done" | "failed" | "aborted";
 
-export const stateOf = ({ life }: Pick<Run | Order, "life">): RunState => (life.is === "ended" ? life.how : life.is);
+export const stateOf = ({ status }: Pick<Run | Job, "status">): RunState =>
+  status.is === "ended" ? status.how : status.is;
 
 export const debtsOf = (debts: readonly Debt[], definition: Definition): DebtMessage[] =>
   debts.map(({ what, was, node, run, atMs, proxy }) => ({
@@ -154,7 +155,7 @@ export const debtsOf = (debts: readonly Debt[], definition: Definition): DebtMes
     sinceMs: atMs,
   }));
 
-const endedAt = ({ life }: Pick<Run, "life">): number | null => (life.is === "ended" ? life.atMs : null);
+const endedAt = ({ status }: Pick<Run, "status">): number | null => (status.is === "ended" ? status.atMs : null);
 
 function phaseView(
   seeing: StepViewInput,
@@ -189,20 +190,20 @@ const describeTurn = ({ plan: { turn, group = "", nodes, already } }: RunPhase):
 
 function pauseView(
   { run, definition, observations, now }: StepViewInput,
-  life: Run["life"] & { is: "paused" },
+  status: Run["status"] & { is: "paused" },
   going: readonly OngoingWork[],
   { versionChanges = [] }: RunRecord,
 ): PauseInput {
   return {
-    rule: life.rule,
-    reason: sanitize(life.reason),
-    sinceMs: life.atMs,
+    rule: status.rule,
+    reason: sanitize(status.reason),
+    sinceMs: status.atMs,
     choices: choicesOf(run, definition, { observations, now, versionChanges }),
-    node: life.node ?? "",
-    ...outputOf(run, life.node),
+    node: status.node ?? "",
+    ...outputOf(run, status.node),
     error: findQuotedError(run),
-    commands: [...(life.commands ?? [])],
-    excerpts: (life.excerpts ?? []).map(({ source, lines, node = "" }) => ({
+    commands: [...(status.commands ?? [])],
+    excerpts: (status.excerpts ?? []).map(({ source, lines, node = "" }) => ({
       node,
       source: sanitize(source),
       lines: lines.map(sanitize),
@@ -226,9 +227,9 @@ function outputOf(run: Run, node: string | null): Pick<PauseInput, "output" | "o
 
 /** What blocks an open run and can be fixed by a person. While there is any, no screen says "nothing to do". */
 export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, speed = 1 }: RunRecord): string[] {
-  if (run.life.is === "ended") return [];
-  const away = natsAway(orchestrator);
-  if (away !== "") return [away];
+  if (run.status.is === "ended") return [];
+  const unavailable = natsUnavailable(orchestrator);
+  if (unavailable !== "") return [unavailable];
   const current = currentPhase(run)?.phase;
   const active = run.cluster.nodes.filter(
     ({ name, host }) => current && isActive(current, name) && !run.deadHosts.has(host),
@@ -242,21 +243,21 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, s
   };
   // A pause has the same advice in its reason.
   const holdUps =
-    run.life.is === "paused"
+    run.status.is === "paused"
       ? []
-      : active.flatMap(({ name }) => describeHoldUp(run, input, name) || describeBlockedIo(run, input, name) || []);
+      : active.flatMap(({ name }) => describeDelay(run, input, name) || describeBlockedIo(run, input, name) || []);
   const logged =
-    run.life.is === "running" ? active.slice(0, MOST_SAID).flatMap(({ name }) => quoteErrors(run, input, name)) : [];
+    run.status.is === "running" ? active.slice(0, MAX_SAID).flatMap(({ name }) => quoteErrors(run, input, name)) : [];
   return [
     ...[...new Set(active.map(({ host }) => host))].flatMap((host) => silent(orchestrator, host)),
-    ...orchestrator.orders
+    ...orchestrator.jobs
       .all()
       .filter(
-        ({ id, life, deadline, verb, clusters }) =>
+        ({ id, status, deadline, verb, clusters }) =>
           deadline &&
           leavesDown(verb) &&
-          life.is === "running" &&
-          id !== run.order?.id &&
+          status.is === "running" &&
+          id !== run.parentJob?.id &&
           clusters.includes(run.cluster.name),
       )
       .map(
@@ -266,7 +267,7 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, s
     ...(findSoak(run)?.phase.soak?.setbacks && !findSoak(run)?.phase.soak?.healthyMs
       ? ["The soak has had a setback."]
       : []),
-    ...holdUps.slice(0, MOST_SAID).map(sanitize),
+    ...holdUps.slice(0, MAX_SAID).map(sanitize),
     ...new Set(logged.map(sanitize)),
   ];
 }
@@ -293,7 +294,7 @@ function rolesChanged(
 ): RolesChangedInput | null {
   const instead = run.seenInstead;
   const binding = instead ? definition.bindings[instead.binding] : undefined;
-  if (!instead || !binding || (run.life.is === "paused" && run.life.refusal)) return null;
+  if (!instead || !binding || (run.status.is === "paused" && run.status.refusal)) return null;
   const planned = run.plan.bindings[instead.binding];
   const seen = resolveBinding(
     run.cluster,
@@ -362,17 +363,17 @@ export function ongoingWorkNow(
   { run, definition, observations, speed = 1 }: Paused,
   { now, wallMs }: { readonly now: number; readonly wallMs: number },
 ): OngoingWork[] {
-  if (run.life.is !== "paused") return [];
+  if (run.status.is !== "paused") return [];
   return ongoingWork(run, { definition, observations, now, speed, timers: freshTimers }, wallMs);
 }
 
 /** `muster why` lists the rest. What the host itself will end comes first. */
-const MOST_SAID = 2;
+const MAX_SAID = 2;
 
 export function meanwhile(going: readonly OngoingWork[]): string {
   if (going.length === 0) return "";
   const urgent = going.toSorted((a, b) => (a.leftMs ?? Number.MAX_VALUE) - (b.leftMs ?? Number.MAX_VALUE));
-  const texts = urgent.slice(0, MOST_SAID).map(({ node, says }) => `${node}: ${says}.`);
-  const more = going.length > MOST_SAID ? ` And ${going.length - MOST_SAID} more.` : "";
+  const texts = urgent.slice(0, MAX_SAID).map(({ node, says }) => `${node}: ${says}.`);
+  const more = going.length > MAX_SAID ? ` And ${going.length - MAX_SAID} more.` : "";
   return ` Still in progress: ${texts.join(" ")}${more}`;
 }

@@ -3,7 +3,7 @@
 import { FLEET } from "../../../shared/config/notifications.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
-import { natsAway, selectClusters } from "../context.ts";
+import { natsUnavailable, selectClusters } from "../context.ts";
 import {
   listClusterAttention,
   listOwnAttention,
@@ -56,11 +56,11 @@ export function statusView(
     muted: problems.filter(({ mute }) => mute),
     drained: [...drained.values()]
       .filter(({ clusters }) => selector === "" || known.some((one) => one.cluster.name in clusters))
-      .map((drain) => drainedHostView(drain, orchestrator.orders)),
+      .map((drain) => drainedHostView(drain, orchestrator.jobs)),
     controller: orchestrator.name,
     epoch: orchestrator.epoch(),
     degraded:
-      (!orchestrator.whyUnwritable?.() && natsAway(orchestrator)) ||
+      (!orchestrator.whyUnwritable?.() && natsUnavailable(orchestrator)) ||
       [standby(orchestrator), orchestrator.degraded()].filter((part) => part !== "").join("; "),
   };
 }

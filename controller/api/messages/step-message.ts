@@ -12,7 +12,7 @@ import { countActive, issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import { type BoundNodes, select } from "../../cluster/plan/phases/select.ts";
 import { freshTimers } from "../../cluster/run/base/timers.ts";
 import { phaseQuorum } from "../../cluster/run/decide/phase/phase-quorum.ts";
-import { aboutHolders } from "../../cluster/run/decide/step/holders.ts";
+import { decideOnBlockingWork } from "../../cluster/run/decide/step/blocking-work.ts";
 import { listShown } from "../../cluster/run/model/evolve-manual.ts";
 import { findPrintedError } from "../../cluster/run/model/quoted-error.ts";
 import { isOver, type Run, type RunPhase, type Step } from "../../cluster/run/model/run.ts";
@@ -104,7 +104,7 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
       if (listShown(context.run).some(({ command }) => command.node === node))
         return { ...step(node, "shown", ""), ...seen(context, phase, node) };
       return {
-        ...step(node, context.run.life.is === "running" ? "looking" : "ahead", ""),
+        ...step(node, context.run.status.is === "running" ? "looking" : "ahead", ""),
         ...(describeAwaited(context, phase, index) ?? seen(context, phase, node, issuesCommands(phase.plan))),
       };
     }
@@ -115,14 +115,14 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
     case "ended":
       // Muster does not know whether, or how, a person's command has ended.
       if (context.run.options?.manual)
-        return { ...step(node, "looking", ""), ...withHolders(context, phase, index, node) };
+        return { ...step(node, "looking", ""), ...withBlockingWork(context, phase, index, node) };
       return {
         ...step(node, "ended", ""),
-        ...withHolders(context, phase, index, node),
+        ...withBlockingWork(context, phase, index, node),
         command: now.command,
         outcome: outcomeOf(now.ended),
         reached:
-          context.run.life.is !== "ended" &&
+          context.run.status.is !== "ended" &&
           phase.plan.mode !== "serial" &&
           phase.plan.until !== null &&
           evaluateGoal(context, phase, node)?.verdict.holds === "yes",
@@ -170,7 +170,7 @@ const describeAwaited = memoizeLast((context: StepViewInput, phase: RunPhase, in
   if (issuesCommands(phase.plan) || until !== null || !enough.every((name) => definition.requirements[name]))
     return null;
   const input = { definition, observations, now, speed: observations.speed, timers: freshTimers };
-  const quorum = phaseQuorum({ ...context.run, floor: 0 }, input, phase, index);
+  const quorum = phaseQuorum({ ...context.run, watermark: 0 }, input, phase, index);
   if (!quorum) return null;
   return {
     says: sanitize(quorum.ends ? `checking once more: ${gate.condition}` : `waits for ${quorum.missing}`),
@@ -204,11 +204,11 @@ function unanswered(context: StepViewInput, node: string, evaluation: NodeEvalua
 }
 
 /** Adds what holds up a waiting step, as far as live observations show it. */
-function withHolders(context: StepViewInput, phase: RunPhase, index: number, node: string): StepEvidence {
+function withBlockingWork(context: StepViewInput, phase: RunPhase, index: number, node: string): StepEvidence {
   const observed = seen(context, phase, node);
   const { definition, observations, now } = context;
   const input = { definition, observations, now, speed: observations.speed, timers: freshTimers };
-  const held = aboutHolders({ ...context.run, floor: 0 }, input, phase, index, node);
+  const held = decideOnBlockingWork({ ...context.run, watermark: 0 }, input, phase, index, node);
   if (held.is === "nothing" || !held.isHeld) return observed;
   return { ...observed, says: [observed.says, held.says].filter((part) => part !== "").join("; ") };
 }
@@ -223,7 +223,7 @@ function still(
 ): StepEvidence {
   const says = sanitize(then);
   const evaluation =
-    run.life.is !== "ended" && run.achieved.get(node)?.phase === index
+    run.status.is !== "ended" && run.achieved.get(node)?.phase === index
       ? evaluateGoal({ run, ...rest }, phase, node)
       : null;
   if (!evaluation || evaluation.verdict.holds === "unknown") return { says, lookAgeMs: NO_AGE };
@@ -255,7 +255,7 @@ const step = (node: string, state: RunStepState, says: string): RunStepInput => 
 });
 
 /** As many as somebody looks through. */
-const MOST_STEPS = 20;
+const MAX_STEPS = 20;
 /** There is nothing to look at in these. */
 const PLAIN: ReadonlySet<string> = new Set(["ahead", "already", "seen"]);
 
@@ -274,7 +274,7 @@ function exceptional(phase: RunPhaseInput): RunPhaseInput {
     steps: steps
       .filter(({ state = "" }) => !PLAIN.has(state))
       .toSorted((a, b) => concern(a) - concern(b))
-      .slice(0, MOST_STEPS),
+      .slice(0, MAX_STEPS),
   };
 }
 

@@ -8,7 +8,7 @@ import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Up
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { canDrain } from "../../cluster/plan/drain/roll-halves.ts";
 import type { PlannedNode } from "../../cluster/plan/plan-types.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { BUCKETS_SECONDS } from "../../journal/append-times.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { RunResult } from "../../store/run-results.ts";
@@ -36,7 +36,7 @@ export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUnti
   return exposition({
     muster_build_info: [{ labels: { version: BUILD }, value: 1 }],
     muster_leader: [flag(orchestrator.leading().leads)],
-    muster_nats_connected: [flag(orchestrator.natsAwaySince() === null)],
+    muster_nats_connected: [flag(orchestrator.natsUnavailableSince() === null)],
     muster_controller_state: (redundancy?.controllers ?? []).map(({ name, state }) => ({
       labels: { controller: name, state },
       value: 1,
@@ -156,7 +156,7 @@ function runSamples(orchestrator: OrchestratorApi): RunSamples {
   const ended = Map.groupBy(orchestrator.runs(null), ({ cluster }) => cluster);
   return {
     muster_run_active: orchestrator.openRuns(null).map(({ run }) => ({
-      labels: { cluster: run.cluster.name, verb: run.plan.verb, state: run.life.is },
+      labels: { cluster: run.cluster.name, verb: run.plan.verb, state: run.status.is },
       value: 1,
     })),
     muster_waiting_since_timestamp_seconds: clusters.flatMap((known) => waiting(orchestrator, known)),
@@ -169,8 +169,8 @@ function waiting(
   orchestrator: OrchestratorApi,
   { cluster: { name } }: KnownCluster,
 ): Sample<"muster_waiting_since_timestamp_seconds">[] {
-  const lives = [orchestrator.openRuns(name)[0]?.run.life, orchestrator.orders.holding(name)?.order.life];
-  const since = lives.flatMap((life) => (life?.is === "paused" ? [life.atMs] : []));
+  const lives = [orchestrator.openRuns(name)[0]?.run.status, orchestrator.jobs.findOccupant(name)?.job.status];
+  const since = lives.flatMap((status) => (status?.is === "paused" ? [status.atMs] : []));
   return since.length === 0 ? [] : [{ labels: { cluster: name }, value: Math.min(...since) / 1000 }];
 }
 
@@ -190,8 +190,8 @@ function results(orchestrator: OrchestratorApi, { cluster: { name }, definition 
 }
 
 /** Of each procedure, the newest run that was done. `runs`: newest first. */
-function lastDurations(runs: readonly RunOutline[]): Sample<"muster_run_last_duration_seconds">[] {
-  const done = runs.filter(({ life }) => life.is === "ended" && life.how === "done");
+function lastDurations(runs: readonly RunSummary[]): Sample<"muster_run_last_duration_seconds">[] {
+  const done = runs.filter(({ status }) => status.is === "ended" && status.how === "done");
   return [...Map.groupBy(done, ({ verb }) => verb)].flatMap(([verb, [newest]]) =>
     newest ? [{ labels: { cluster: newest.cluster, verb }, value: (newest.lastAtMs - newest.startedAtMs) / 1000 }] : [],
   );

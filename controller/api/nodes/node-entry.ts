@@ -13,7 +13,7 @@ import {
   rememberNode,
 } from "../../cluster/observations/unchanged-node.ts";
 import { findRefusedLogins } from "../../cluster/plan/checks/refused-logins.ts";
-import { type ClusterSnapshot, judgeNode, readNow } from "../../cluster/plan/node-states.ts";
+import { type ClusterSnapshot, checkNode, readNow } from "../../cluster/plan/node-states.ts";
 import { findPendingRestart } from "../../cluster/plan/pending-restart.ts";
 import { probesOn } from "../../cluster/plan/required-probes.ts";
 import type { CurrentNode } from "../../health/cluster-view.ts";
@@ -93,7 +93,7 @@ function evaluateEntry(snapshot: ClusterSnapshot, node: ClusterNode): { state: C
   const { definition } = snapshot;
   const { value, readings } = recordReadings(snapshot.readObservation, (readObservation) => {
     const recorded = { ...snapshot, readObservation };
-    const { state, by } = judgeNode(recorded, node);
+    const { state, by } = checkNode(recorded, node);
     const restart = findPendingRestart(recorded, node, state.isNow);
     const hasFailed =
       state.isNow === "stopped" && readNow(recorded, node.name, definition.failed ?? UNIT_FAILED) === true;

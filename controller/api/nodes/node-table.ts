@@ -54,7 +54,11 @@ export function takeSnapshot(
 ): ClusterSnapshot {
   const [open] = orchestrator.openRuns(cluster.name);
   const readObservation = latestObservations(orchestrator.observations, cluster.name, time, definition);
-  const baseline = mergeBaselines(cluster, orchestrator.facts(cluster.name).baseline, open?.run.plan.baseline);
+  const baseline = mergeBaselines(
+    cluster,
+    orchestrator.readClusterRecord(cluster.name).baseline,
+    open?.run.plan.baseline,
+  );
   return { cluster, definition, readObservation, baseline };
 }
 

@@ -5,9 +5,9 @@ import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { nameResult } from "../../../shared/wire/shown-states.ts";
-import { lifeNow } from "../../cluster/approvals/approval.ts";
+import { readStatusNow } from "../../cluster/approvals/approval.ts";
 import { readRequestOptions } from "../../cluster/plan/repeat-request.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
@@ -15,8 +15,8 @@ import { isLeftToAutostart } from "../../health/autostart-status.ts";
 import { PROBLEMS } from "../../health/problems.ts";
 import type { JobKind } from "../../jobs/engine/kind.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import type { Order } from "../../store/jobs/order.ts";
-import { judgeOrderResult, judgeRunResult } from "../../store/jobs/results.ts";
+import type { Job } from "../../store/jobs/job.ts";
+import { evaluateJobResult, evaluateRunResult } from "../../store/jobs/results.ts";
 import { findKind } from "../../store/jobs/scope.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import type { Notice } from "./notice.ts";
@@ -26,88 +26,96 @@ export const TOLD_WITHIN_MS = 3_600_000;
 
 export function pausedNotices({
   openRuns,
-  orders,
+  jobs,
   autostart,
-}: Pick<OrchestratorApi, "openRuns" | "orders" | "autostart">): Notice[] {
+}: Pick<OrchestratorApi, "openRuns" | "jobs" | "autostart">): Notice[] {
   const runs = openRuns(null).filter(({ run }) => !isLeftToAutostart(run, autostart.describe(run.cluster.name)));
-  return [...runs.flatMap(({ run }) => pausedRun(run)), ...orders.all().flatMap(pausedOrder)];
+  return [...runs.flatMap(({ run }) => pausedRun(run)), ...jobs.all().flatMap(pausedJob)];
 }
 
-function pausedRun({ id, life, pauses, cluster, plan }: Run): Notice[] {
-  if (life.is !== "paused") return [];
-  const asked = isCausedBy(life, "person", "step");
+function pausedRun({ id, status, pauses, cluster, plan }: Run): Notice[] {
+  if (status.is !== "paused") return [];
+  const asked = isCausedBy(status, "person", "step");
   return [
     {
       ...{ id: `${id}/paused/${pauses}`, event: "paused", cluster: cluster.name, run: id, over: false },
       // Whoever pauses a run knows of it, and nobody else should be woken.
       severity: asked ? "info" : PROBLEMS["run-paused"].severity,
       title: `${plan.verb} of ${cluster.name} paused${asked ? "" : " and needs a person"}`,
-      text: sanitize(life.reason),
-      excerpts: sanitize((life.excerpts ?? []).flatMap(({ source, lines }) => [`${source}:`, ...lines]).join("\n")),
+      text: sanitize(status.reason),
+      excerpts: sanitize((status.excerpts ?? []).flatMap(({ source, lines }) => [`${source}:`, ...lines]).join("\n")),
       command: `muster why ${id}`,
       page: `/runs/${id}`,
-      atMs: life.atMs,
+      atMs: status.atMs,
     },
   ];
 }
 
 /** Told with the cluster of its first step. */
-function pausedOrder(order: Order): Notice[] {
-  const { id, life, verb, clusters } = order;
-  if (life.is !== "paused") return [];
+function pausedJob(job: Job): Notice[] {
+  const { id, status, verb, clusters } = job;
+  if (status.is !== "paused") return [];
   const [first] = clusters;
   if (!first) return [];
   return [
     {
-      ...{ id: `${id}/paused/${life.atMs}`, event: "paused", cluster: first, run: id, over: false },
-      severity: isCausedBy(life, "person") ? "info" : PROBLEMS["order-paused"].severity,
+      ...{ id: `${id}/paused/${status.atMs}`, event: "paused", cluster: first, run: id, over: false },
+      severity: isCausedBy(status, "person") ? "info" : PROBLEMS["order-paused"].severity,
       title: `${id}, ${verb} of ${clusters.length === 1 ? first : `${clusters.length} clusters`}, paused`,
-      text: sanitize(life.reason),
+      text: sanitize(status.reason),
       command: `muster why ${id}`,
       page: `/runs/${id}`,
-      atMs: life.atMs,
+      atMs: status.atMs,
     },
   ];
 }
 
 /** `runs`: of one cluster. */
 export function finishedNotices(
-  runs: readonly Pick<RunOutline, "id" | "life" | "cluster" | "verb" | "startedAtMs" | "unverified" | "order">[],
+  runs: readonly Pick<RunSummary, "id" | "status" | "cluster" | "verb" | "startedAtMs" | "unverified" | "parentJob">[],
   wallMs: number,
 ): Notice[] {
-  return runs.flatMap(({ id, life, cluster, verb, startedAtMs, order, unverified = [] }): Notice[] => {
-    if (life.is !== "ended" || wallMs - life.atMs > TOLD_WITHIN_MS) return [];
+  return runs.flatMap(({ id, status, cluster, verb, startedAtMs, parentJob, unverified = [] }): Notice[] => {
+    if (status.is !== "ended" || wallMs - status.atMs > TOLD_WITHIN_MS) return [];
     return [
       {
         ...{ id: `${id}/ended`, event: "finished", cluster, run: id, over: false },
-        ...judgeRunResult({ verb, life, order, unverified }),
+        ...evaluateRunResult({ verb, status, parentJob, unverified }),
         severity:
-          life.how === "failed" ? "critical" : life.how === "done" && unverified.length > 0 ? "warning" : "info",
-        title: `${verb} of ${cluster} ${nameResult({ state: life.how, unverified })} after ${inTwoUnits(life.atMs - startedAtMs)}`,
-        text: sanitize(life.verdict),
+          status.how === "failed" ? "critical" : status.how === "done" && unverified.length > 0 ? "warning" : "info",
+        title: `${verb} of ${cluster} ${nameResult({ state: status.how, unverified })} after ${inTwoUnits(status.atMs - startedAtMs)}`,
+        text: sanitize(status.verdict),
         command: `muster log ${id}`,
         page: `/runs/${id}`,
-        atMs: life.atMs,
+        atMs: status.atMs,
       },
     ];
   });
 }
 
-export const selectNotices = (kinds: readonly JobKind[], order: Order): "runs" | "order" | "both" =>
-  findKind(kinds, order)?.selectNotices?.(order) ?? "runs";
+export const selectNotices = (kinds: readonly JobKind[], job: Job): "runs" | "order" | "both" =>
+  findKind(kinds, job)?.selectNotices?.(job) ?? "runs";
 
 /** Told with each of its clusters, because receivers choose by cluster. */
 export function finishedPatchNotices(
   kinds: readonly JobKind[],
-  orders: readonly Order[],
+  jobs: readonly Job[],
   wallMs: number,
   clusters: readonly KnownCluster[] = [],
 ): Notice[] {
-  return orders.flatMap((order) => {
-    const { id, life, verb, startedAtMs } = order;
-    if (life.is !== "ended" || selectNotices(kinds, order) === "runs") return [];
-    const result = judgeOrderResult(order, clusters);
-    const ended = order.clusters.map((cluster) => ({ id, verb, startedAtMs, life, cluster, order: null, ...result }));
+  return jobs.flatMap((job) => {
+    const { id, status, verb, startedAtMs } = job;
+    if (status.is !== "ended" || selectNotices(kinds, job) === "runs") return [];
+    const result = evaluateJobResult(job, clusters);
+    const ended = job.clusters.map((cluster) => ({
+      id,
+      verb,
+      startedAtMs,
+      status,
+      cluster,
+      parentJob: null,
+      ...result,
+    }));
     return finishedNotices(ended, wallMs).map((notice) => ({
       ...notice,
       ...result,
@@ -139,7 +147,7 @@ export function approvalNotices({ approvals }: Pick<OrchestratorApi, "approvals"
   return approvals.all().flatMap((approval): Notice[] => {
     const { id, wants, askedAtMs } = approval;
     const [cluster] = wants.clusters;
-    if (cluster === undefined || lifeNow(approval, wallMs).is !== "waiting") return [];
+    if (cluster === undefined || readStatusNow(approval, wallMs).is !== "waiting") return [];
     const why = [wants.reason, wants.ticket].filter((part) => part !== "").join(", ");
     const hosts = wants.options.hosts?.length ? ` on ${listed(wants.options.hosts)}` : "";
     const flags = formatOptions({ ...readRequestOptions(wants.options), hosts: [] });

@@ -101,11 +101,9 @@ export class Notifier {
   /** Reads the runs of a cluster only after one has ended. */
   #ended(wallMs: number): readonly Notice[] {
     const { orchestrator } = this.#dependencies;
-    const orders = orchestrator.orders.all();
+    const jobs = orchestrator.jobs.all();
     // An order may be forgotten before its end was told.
-    const patches = new Set(
-      orders.flatMap((order) => (selectNotices(orchestrator.kinds, order) === "order" ? order.id : [])),
-    );
+    const patches = new Set(jobs.flatMap((job) => (selectNotices(orchestrator.kinds, job) === "order" ? job.id : [])));
     for (const { run } of this.#finished) if (run && this.#patches.has(run)) patches.add(run);
     this.#patches = patches;
     const fresh = orchestrator.clusters().flatMap(({ cluster: { name } }) => {
@@ -113,7 +111,7 @@ export class Notifier {
       if (this.#results.get(name) === results) return [];
       this.#results.set(name, results);
       // A patch is told once, not twice for each host.
-      const runs = orchestrator.runs(name).filter(({ order }) => !order || !patches.has(order.id));
+      const runs = orchestrator.runs(name).filter(({ parentJob }) => !parentJob || !patches.has(parentJob.id));
       const isUnfinished = ({ run }: Notice): boolean => run === runs[0]?.id && runs[0].left !== undefined;
       return finishedNotices(runs, wallMs).map((notice) => {
         const [next] = isUnfinished(notice) ? adviseOn(orchestrator, name, wallMs) : [];
@@ -122,7 +120,7 @@ export class Notifier {
     });
     const known = new Map(
       [
-        ...finishedPatchNotices(orchestrator.kinds, orders, wallMs, orchestrator.clusters()),
+        ...finishedPatchNotices(orchestrator.kinds, jobs, wallMs, orchestrator.clusters()),
         ...this.#finished,
         ...fresh,
       ].map((notice) => [notice.id, notice]),

@@ -17,7 +17,7 @@ export interface ProblemNotice extends Notice {
 /** These problems are events too, and have notices of their own. Gives their topic by the job or approval that they are about. */
 const TOLD_AS_EVENT: Partial<Record<ProblemCode, (subject: string) => string>> = {
   "run-paused": (run) => `${run}/paused`,
-  "order-paused": (order) => `${order}/paused`,
+  "order-paused": (jobId) => `${jobId}/paused`,
   "approval-waiting": (approval) => `approval/${approval}`,
 };
 

@@ -31,8 +31,8 @@ function selectText({ excerpts, ...notice }: Notice, quotes: boolean): Notice {
 }
 
 function shortenNotice(notice: Notice): Notice {
-  const shorten = (text: string, most: number) =>
-    text.length <= most ? text : `${text.slice(0, most).toWellFormed()}… (shortened)`;
+  const shorten = (text: string, max: number) =>
+    text.length <= max ? text : `${text.slice(0, max).toWellFormed()}… (shortened)`;
   return { ...notice, title: shorten(notice.title, TITLE_CHARACTERS), text: shorten(notice.text, TEXT_CHARACTERS) };
 }
 

@@ -7,10 +7,9 @@ import { inspectDocument } from "../../../shared/document/read.ts";
 import { tryOr } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { Definitions } from "../../../shared/products/load-products.ts";
-import type { Capture, CapturedAgent } from "../../cluster/plan/capture-file.ts";
+import { type Capture, type CapturedAgent, decodeCapturedRecord } from "../../cluster/plan/capture-file.ts";
 import { captureReader } from "../../cluster/plan/capture-reader.ts";
 import { plan } from "../../cluster/plan/create-plan.ts";
-import { noFacts } from "../../cluster/plan/plan-types.ts";
 import { replayDisagreements } from "../offline/replay-disagreements.ts";
 import { Aliases, type Draw } from "./aliases.ts";
 import { type Disguise, disguiseOutput, disguiseText, joinWords } from "./disguise-text.ts";
@@ -55,8 +54,12 @@ export function anonymizeCapture(
     .flatMap((nodes) => Object.values(nodes))
     .flatMap((ofNode) => listReported(ofNode, definition));
   for (const output of outputs) addOwnKeys(words, output);
-  const { agents = {}, facts } = given;
-  addKeys(words, [Object.values(agents).map(({ rollCall }) => rollCall), facts?.bindings, facts?.debts]);
+  const { agents = {}, facts: clusterRecord } = given;
+  addKeys(words, [
+    Object.values(agents).map(({ rollCall }) => rollCall),
+    clusterRecord?.bindings,
+    clusterRecord?.debts,
+  ]);
   const defined = words.size;
   for (const output of outputs) addParserWords(words, output, aliases);
   // Such as sql-2, which the text of a definition may contain by chance.
@@ -105,7 +108,7 @@ function disguiseReport(given: Report, definition: Definition, disguise: Disguis
     ...(rollCall && { rollCall: disguiseData(rollCall) }),
     ...(options && { options: disguiseData(options) }),
   });
-  const { agents = {}, facts } = given;
+  const { agents = {}, facts: clusterRecord } = given;
   // Comments are dropped, and windows too: they tell the site's time zone and holidays, and no offline plan reads them.
   const { raw } = inspectDocument(FILE, given.clusterFile, clusterFileSchema, LIMITS.clusterFile);
   const clusterFile = stringify(
@@ -126,12 +129,12 @@ function disguiseReport(given: Report, definition: Definition, disguise: Disguis
       },
       answers: disguiseOutputs(answers),
     })),
-    ...(facts && {
+    ...(clusterRecord && {
       facts: {
-        ...facts,
-        bindings: mapValues(facts.bindings, (fact) => ({ ...disguiseData(fact), standing: fact.standing })),
-        baseline: disguiseData(facts.baseline),
-        debts: disguiseData(facts.debts),
+        ...clusterRecord,
+        bindings: mapValues(clusterRecord.bindings, (fact) => ({ ...disguiseData(fact), standing: fact.standing })),
+        baseline: disguiseData(clusterRecord.baseline),
+        debts: disguiseData(clusterRecord.debts),
       },
     }),
     agents: Object.fromEntries(
@@ -155,7 +158,7 @@ function listResults(report: Report, definitions: Definitions): Map<string, stri
       verb,
       readObservation,
       probing: "capture",
-      facts: report.facts ?? noFacts,
+      clusterRecord: decodeCapturedRecord(report.facts),
       options,
     });
     const phases = made.phases.map(({ action, nodes }) => [action, nodes.map((node) => places.get(node))]);

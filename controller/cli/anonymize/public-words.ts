@@ -22,7 +22,7 @@ const COMMON_WORDS = `cluster product nodes roles host id port member options ne
 /** How much text may be parsed in the search of one output. Words that it does not reach are replaced. */
 const SEARCHED_CHARACTERS = 4_000_000;
 
-const MOST_COLUMNS = 50;
+const MAX_COLUMNS = 50;
 const NAME_KEY = /user|owner|database|datname|host|member|cluster|scope|client|^db$|name$/i;
 
 /** All words of the definitions in their order, as `joinWords` returns them. Explanations only add ordinary English. */
@@ -55,7 +55,7 @@ export function listNames(cluster: Cluster, outputs: readonly ProbeOutput[]): st
 export function listHiddenColumns(words: ReadonlySet<string>, outputs: readonly ProbeOutput[]): string[] {
   const keys = outputs.flatMap(({ raw }) => raw.stdout.match(/"[A-Za-z_ ]{2,60}"(?= ?:)/g) ?? []);
   const hidden = new Set(joinWords([...new Set(keys)].join(" ")).split("-"));
-  return [...hidden].filter((word) => !words.has(word)).slice(0, MOST_COLUMNS);
+  return [...hidden].filter((word) => !words.has(word)).slice(0, MAX_COLUMNS);
 }
 
 /** The keys of a value that the agent itself has built are Muster's words, or the columns that the definition selects. */
@@ -84,7 +84,7 @@ export function addParserWords(words: Set<string>, { probe, raw }: ProbeOutput, 
   };
   const expected = describe((word) => words.has(word) || unknown.add(word).has(word));
   // Other words count only by their length, because the parser may pass on an alias, or the beginning of one.
-  const outline = (found: readonly string[]): string =>
+  const summary = (found: readonly string[]): string =>
     found
       .map((word) => (/^\d+$/.test(word) || (word.length > 3 && words.has(word)) ? word : `(${word.length})`))
       .toSorted()
@@ -94,7 +94,7 @@ export function addParserWords(words: Set<string>, { probe, raw }: ProbeOutput, 
     searched += raw.stdout.length + raw.stderr.length;
     if (searched > SEARCHED_CHARACTERS) return;
     const isHidden = new Set(hidden);
-    if (outline(describe((word) => !isHidden.has(word))) === outline(expected)) return;
+    if (summary(describe((word) => !isHidden.has(word))) === summary(expected)) return;
     const half = Math.floor(hidden.length / 2);
     if (half > 0) for (const part of [hidden.slice(0, half), hidden.slice(half)]) search(part);
     else for (const word of hidden) words.add(word);

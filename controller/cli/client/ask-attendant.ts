@@ -1,18 +1,18 @@
 /** Asks the person at the terminal what a stepwise or manual run waits for: a go-ahead, or the confirmation of a command. */
 import type { CliContext } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
-import type { Question, RunOrOrder } from "../output/run/run-or-order.ts";
+import type { Question, RunOrJob } from "../output/run/run-or-job.ts";
 import type { FleetSession } from "./session.ts";
 import { watchStates } from "./states.ts";
 
 /** None if nobody can be asked. */
-export function findQuestion({ terminal, settings, attendant }: CliContext, state: RunOrOrder): Question | undefined {
+export function findQuestion({ terminal, settings, attendant }: CliContext, state: RunOrJob): Question | undefined {
   if (attendant) return attendant.findQuestion(state);
   return terminal.interactive && terminal.redraws && settings.output !== "json" ? state.question : undefined;
 }
 
 /** Returns whether to keep watching. */
-export async function askAttendant(context: CliContext, fleet: FleetSession, state: RunOrOrder): Promise<boolean> {
+export async function askAttendant(context: CliContext, fleet: FleetSession, state: RunOrJob): Promise<boolean> {
   const question = findQuestion(context, state);
   if (!question) return false;
   const answer = context.attendant?.asksFirst === false ? "yes" : await readAnswer(context, fleet, state.id, question);

@@ -1,8 +1,8 @@
 /** Takes the number of a choice from the person who confirmed a job, when that job pauses. */
 import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import { isOrderId } from "../../store/jobs/order-events.ts";
+import { isJobId } from "../../store/jobs/job-events.ts";
 import type { CliContext, RunCommandLine } from "../context/cli-context.ts";
-import type { RunOrOrder } from "../output/run/run-or-order.ts";
+import type { RunOrJob } from "../output/run/run-or-job.ts";
 import type { FleetSession } from "./session.ts";
 import { watchStates } from "./states.ts";
 
@@ -15,7 +15,7 @@ const RUNNABLE = /^muster (resume|retry|skip|abort|host dead) [^;&|]+$/;
 export async function chooseAtPause(
   context: CliContext,
   fleet: FleetSession,
-  state: RunOrOrder,
+  state: RunOrJob,
   runCommandLine: RunCommandLine,
 ): Promise<boolean> {
   const { terminal } = context;
@@ -45,7 +45,7 @@ export async function chooseAtPause(
 }
 
 async function readPause(fleet: FleetSession, id: string): Promise<Pause | null> {
-  const { pause } = await (isOrderId(id) ? fleet.call("GetOrder", { order: id }) : fleet.call("GetRun", { run: id }));
+  const { pause } = await (isJobId(id) ? fleet.call("GetOrder", { order: id }) : fleet.call("GetRun", { run: id }));
   return pause;
 }
 

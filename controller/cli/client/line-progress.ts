@@ -1,10 +1,10 @@
 /** The progress of a run or an order in a pipe or a CI log: a line when something happens, and a long wait now and then. */
 import { type Clock, trySleep } from "../../../shared/clock.ts";
-import type { RunOrOrder } from "../output/run/run-or-order.ts";
+import type { RunOrJob } from "../output/run/run-or-job.ts";
 import { timeOfDay } from "../output/text/times.ts";
 
 export interface Progress {
-  show(state: RunOrOrder): void;
+  show(state: RunOrJob): void;
   /** The controller does not answer. */
   away(): void;
   /** Stops drawing. */
@@ -19,17 +19,17 @@ const LONGEST_SILENCE_MS = 5 * 60_000;
 /** `awayText`: what is said while the controller does not answer. `keys`: what was printed, by subject, also before a question. */
 export function openLineProgress(
   clock: Clock,
-  awayText: string,
+  unavailableText: string,
   write: (line: string) => void,
   keys = new Map<string, string>(),
 ): Progress {
   /** Null at first, and while the controller is away. */
-  let current: RunOrOrder | null = null;
-  let isAway = false;
+  let current: RunOrJob | null = null;
+  let isUnavailable = false;
   let silence = new AbortController();
 
   const describeWait = (): readonly string[] =>
-    current?.waits(clock.wall()) ?? [`${timeOfDay(clock.wall())} ${awayText}`];
+    current?.waits(clock.wall()) ?? [`${timeOfDay(clock.wall())} ${unavailableText}`];
   const reportWait = async (signal: AbortSignal): Promise<void> => {
     for (let ms = FIRST_REPORT_MS; await trySleep(clock, ms, signal); ms = Math.min(2 * ms, LONGEST_SILENCE_MS))
       for (const line of describeWait()) write(line);
@@ -44,18 +44,18 @@ export function openLineProgress(
   return {
     show: (state) => {
       // After an absence the present is printed again, so that the last line does not say that the controller is away.
-      const isFirst = current === null && (isAway || keys.size === 0);
+      const isFirst = current === null && (isUnavailable || keys.size === 0);
       const events = state.events();
       const news = events.filter(({ subject, key, isPast }) => (isFirst ? !isPast : keys.get(subject) !== key));
       for (const { subject, key } of events) keys.set(subject, key);
       current = state;
-      isAway = false;
+      isUnavailable = false;
       if (news.length > 0) print(news.map(({ render }) => render(clock.wall())));
       else if (isFirst) print(describeWait());
     },
     away: () => {
-      if (isAway) return;
-      isAway = true;
+      if (isUnavailable) return;
+      isUnavailable = true;
       current = null;
       print(describeWait());
     },

@@ -2,12 +2,12 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { ResponseOf } from "../../../shared/wire/fleet-methods.ts";
-import { isOrderId } from "../../store/jobs/order-events.ts";
+import { isJobId } from "../../store/jobs/job-events.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";
-import type { RunOrOrder } from "../output/run/run-or-order.ts";
-import { shownOrder } from "../output/run/shown-order.ts";
+import type { RunOrJob } from "../output/run/run-or-job.ts";
+import { shownJob } from "../output/run/shown-job.ts";
 import { shownRun } from "../output/run/shown-run.ts";
 import type { FleetSession } from "./session.ts";
 
@@ -35,19 +35,19 @@ async function askWhatIsPaused(
   name: string,
   request: OperatorRequest,
   who: string,
-): Promise<RunOrOrder> {
-  if (isOrderId(name)) return await askOrderOrItsRuns(fleet, name, request, who);
+): Promise<RunOrJob> {
+  if (isJobId(name)) return await askJobOrItsRuns(fleet, name, request, who);
   try {
-    return await askRunOrOrder(fleet, name, request, who);
+    return await askRunOrJob(fleet, name, request, who);
   } catch (error) {
-    const order = isOutOfPlace(error) || request.what === "hard-off" ? await findOpenOrder(fleet, name) : undefined;
-    if (!order) throw error;
-    return await askRunOrOrder(fleet, order, request, who);
+    const jobId = isOutOfPlace(error) || request.what === "hard-off" ? await findOpenJob(fleet, name) : undefined;
+    if (!jobId) throw error;
+    return await askRunOrJob(fleet, jobId, request, who);
   }
 }
 
 /** The one that has this cluster or run, unless a run is open: its refusal stands. */
-async function findOpenOrder(fleet: FleetSession, name: string): Promise<string | undefined> {
+async function findOpenJob(fleet: FleetSession, name: string): Promise<string | undefined> {
   const run = await fleet.call("GetRun", { run: name }).catch(() => null);
   if (run?.id && run.endedMs === 0) return undefined;
   const cluster = run?.cluster ?? name;
@@ -56,27 +56,27 @@ async function findOpenOrder(fleet: FleetSession, name: string): Promise<string 
   return (own.find(({ state }) => state === "paused") ?? own[0])?.id;
 }
 
-async function askOrderOrItsRuns(
+async function askJobOrItsRuns(
   fleet: FleetSession,
   name: string,
   request: OperatorRequest,
   who: string,
-): Promise<RunOrOrder> {
-  const askOrder = (): Promise<RunOrOrder> => askRunOrOrder(fleet, name, request, who);
-  if (request.what === "pause" || request.what === "hard-off") return await askOrder();
+): Promise<RunOrJob> {
+  const askJob = (): Promise<RunOrJob> => askRunOrJob(fleet, name, request, who);
+  if (request.what === "pause" || request.what === "hard-off") return await askJob();
   const { steps, pause, endedMs } = await fleet.call("GetOrder", { order: name });
   const paused = steps.flatMap(({ state, run }) => (state === "paused" ? run : []));
-  if (paused.length === 0) return await askOrder();
+  if (paused.length === 0) return await askJob();
   if ("node" in request)
     return await askFirstThatFits(fleet, request.what === "skip" ? [name, ...paused] : [...paused, name], request, who);
   // An override names a rule, and the runs of other clusters may have one of the same name.
   if (request.what === "resume" && request.accept.length > 0 && paused.length > 1)
     throw new UsageError(`${paused.join(" and ")} are paused`, "name the run that the override is for");
   // The order goes first, so that it begins no other run after an abort.
-  const ofOrder = request.what === "resume" ? { ...request, accept: [] } : request;
-  if (endedMs === 0 && (pause || request.what === "abort")) await askRunOrOrder(fleet, name, ofOrder, who);
+  const ofJob = request.what === "resume" ? { ...request, accept: [] } : request;
+  if (endedMs === 0 && (pause || request.what === "abort")) await askRunOrJob(fleet, name, ofJob, who);
   for (const run of paused) await askRun(fleet, run, request, who);
-  return shownOrder(await fleet.call("GetOrder", { order: name }));
+  return shownJob(await fleet.call("GetOrder", { order: name }));
 }
 
 /** Throws the refusal of the first. */
@@ -85,11 +85,11 @@ async function askFirstThatFits(
   names: readonly string[],
   request: OperatorRequest,
   who: string,
-): Promise<RunOrOrder> {
+): Promise<RunOrJob> {
   let refusal: unknown;
   for (const name of names) {
     try {
-      return await askRunOrOrder(fleet, name, request, who);
+      return await askRunOrJob(fleet, name, request, who);
     } catch (error) {
       if (!isOutOfPlace(error)) throw error;
       refusal ??= error;
@@ -98,13 +98,13 @@ async function askFirstThatFits(
   throw refusal;
 }
 
-export async function askRunOrOrder(
+export async function askRunOrJob(
   fleet: FleetSession,
   name: string,
   request: OperatorRequest,
   who: string,
-): Promise<RunOrOrder> {
-  if (!isOrderId(name)) return shownRun(await askRun(fleet, name, request, who));
+): Promise<RunOrJob> {
+  if (!isJobId(name)) return shownRun(await askRun(fleet, name, request, who));
   // An ended job takes overrides for its new plan, which the caller then asks for.
   if (request.what === "resume" && request.accept.length > 0)
     throw new MusterError(
@@ -113,7 +113,7 @@ export async function askRunOrOrder(
     );
   const reason = ("reason" in request && request.reason) || "";
   const cluster = "node" in request ? request.node : "";
-  return shownOrder(await fleet.call("AskOrder", { order: name, what: request.what, who, reason, cluster }));
+  return shownJob(await fleet.call("AskOrder", { order: name, what: request.what, who, reason, cluster }));
 }
 
 function askRun(

@@ -4,7 +4,7 @@ import { type CliContext, catchInterrupt } from "../context/cli-context.ts";
 import { EXIT, exitOf } from "../context/exit-codes.ts";
 import type { Terminal } from "../context/terminal.ts";
 import { renderExplain } from "../output/run/render-explain.ts";
-import type { RunOrOrder } from "../output/run/run-or-order.ts";
+import type { RunOrJob } from "../output/run/run-or-job.ts";
 import { askAttendant, findQuestion } from "./ask-attendant.ts";
 import { chooseAtPause } from "./choose-at-pause.ts";
 import { follow } from "./follow.ts";
@@ -51,7 +51,7 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
 }
 
 /** An order that waits for one of its runs has no choices of its own. */
-async function explainPausedRun({ terminal }: CliContext, fleet: FleetSession, last: RunOrOrder): Promise<void> {
+async function explainPausedRun({ terminal }: CliContext, fleet: FleetSession, last: RunOrJob): Promise<void> {
   if (!last.pausedRun) return;
   // Without an answer, the order's last line has named the command that shows them.
   const run = await fleet.call("GetRun", { run: last.pausedRun }).catch(() => null);
@@ -65,9 +65,9 @@ async function lastState(
   { name, known, endsAtPause }: WatchOptions,
   signal: AbortSignal,
   printed: Map<string, string>,
-): Promise<RunOrOrder | null> {
+): Promise<RunOrJob | null> {
   const progress = progressOn(context, name, printed);
-  let last: RunOrOrder | null = null;
+  let last: RunOrJob | null = null;
   const followed = follow({
     // Once the run's id is known, follow that one, even if the next run of the cluster starts.
     open: (aborted) => watchStates(fleet, last?.id ?? name, aborted),
@@ -93,27 +93,27 @@ async function lastState(
 }
 
 function progressOn({ terminal, settings, hint }: CliContext, name: string, printed: Map<string, string>): Progress {
-  const away = `the controller does not answer; the ${kindOf(name)}'s state is unknown until it does`;
+  const unavailable = `the controller does not answer; the ${kindOf(name)}'s state is unknown until it does`;
   const isJson = settings.output === "json";
-  if (terminal.redraws && !isJson) return drawnProgress(terminal, away, hint);
-  return openLineProgress(terminal.clock, `${name} ${away}`, isJson ? terminal.err : terminal.out, printed);
+  if (terminal.redraws && !isJson) return drawnProgress(terminal, unavailable, hint);
+  return openLineProgress(terminal.clock, `${name} ${unavailable}`, isJson ? terminal.err : terminal.out, printed);
 }
 
 /** Ages are shown in seconds. */
 const REDRAW_EVERY_MS = 1_000;
 
 /** `awayText`: what is said while the controller does not answer. */
-function drawnProgress(terminal: Terminal, awayText: string, hint?: string): Progress {
+function drawnProgress(terminal: Terminal, unavailableText: string, hint?: string): Progress {
   const screen = terminal.screen();
-  let last: { state: RunOrOrder; atMs: number } | null = null;
-  let away = false;
+  let last: { state: RunOrJob; atMs: number } | null = null;
+  let unavailable = false;
   const draw = () => {
     if (!last) return;
     const moment = {
       wallMs: terminal.clock.wall(),
       sinceMs: terminal.clock.now() - last.atMs,
       rows: terminal.rows,
-      away: away ? awayText : "",
+      away: unavailable ? unavailableText : "",
       ...(hint === undefined ? {} : { hint }),
     };
     screen.draw(last.state.live(moment, terminal.style()));
@@ -121,12 +121,12 @@ function drawnProgress(terminal: Terminal, awayText: string, hint?: string): Pro
   const timer = setInterval(draw, REDRAW_EVERY_MS);
   return {
     show: (state) => {
-      away = false;
+      unavailable = false;
       last = { state, atMs: terminal.clock.now() };
       draw();
     },
     away: () => {
-      away = true;
+      unavailable = true;
       draw();
     },
     close: () => {
@@ -142,7 +142,7 @@ interface WatchResult {
   /** As the user gave it. */
   readonly name: string;
   /** The last known state, null if there was none. */
-  readonly last: RunOrOrder | null;
+  readonly last: RunOrJob | null;
   readonly detached: boolean;
   /** More keys for `-o json`. */
   readonly also?: object | undefined;

@@ -7,7 +7,7 @@ import { askedBy } from "../output/render-approvals.ts";
 import { sanitizeMessage } from "../output/text/sanitize-message.ts";
 import { wrap } from "../output/text/wrap.ts";
 import { confirmChange } from "./confirm-change.ts";
-import { planOrderOf } from "./plan-order.ts";
+import { planJobOf } from "./plan-job.ts";
 import { planRunOf } from "./plan-run.ts";
 
 export async function approve(context: CliContext, name: string, flags: { readonly yes?: boolean }): Promise<number> {
@@ -32,7 +32,7 @@ export async function approve(context: CliContext, name: string, flags: { readon
 function planOf(fleet: FleetSession, { kind, clusters, verb, options }: Approval) {
   const [cluster = ""] = clusters;
   return kind === "order"
-    ? planOrderOf(fleet, { clusters, all: false, verb, options, needsRole: "approver" }, true)
+    ? planJobOf(fleet, { clusters, all: false, verb, options, needsRole: "approver" }, true)
     : planRunOf(fleet, { cluster, verb, options, needsRole: "approver" });
 }
 

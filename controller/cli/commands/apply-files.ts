@@ -1,7 +1,7 @@
 /** Stores cluster files in the controller, once it has accepted all of them. */
 
 import { resolve } from "node:path";
-import { readOutline } from "../../../shared/cluster/load-cluster.ts";
+import { readSummary } from "../../../shared/cluster/load-cluster.ts";
 import { InputError, tryOr } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ApplyPreview } from "../../../shared/wire/generated/muster/controller/v1/ApplyPreview.ts";
@@ -46,8 +46,8 @@ export async function applyFiles(context: CliContext, paths: readonly string[], 
 /** Returns each file after those that it needs, so that no cycle arises on the way. Throws InputError with the problems of all. */
 async function checkAll(context: CliContext, given: GivenFiles): Promise<Outlined[]> {
   let files = given.files.map(({ file, text }): Outlined => {
-    const outline = tryOr(() => readOutline(file, text), null);
-    return { file, text, name: outline?.cluster ?? "", needs: outline?.needs ?? [] };
+    const summary = tryOr(() => readSummary(file, text), null);
+    return { file, text, name: summary?.cluster ?? "", needs: summary?.needs ?? [] };
   });
   given.recordDuplicates(files.filter(({ name }) => name !== ""));
   try {
@@ -82,7 +82,7 @@ function checkOutlines(given: GivenFiles, files: readonly Outlined[]): void {
   const needs = needsOf(files);
   for (const one of files) {
     try {
-      readOutline(one.file, one.text);
+      readSummary(one.file, one.text);
       const problems = needsProblems(one.file, one.text, one, needs);
       if (problems.length > 0) throw new InputError(problems);
     } catch (error) {

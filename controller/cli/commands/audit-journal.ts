@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { InputError, MusterError } from "../../../shared/errors.ts";
 import type { Finding } from "../../journal/audit/chained-log.ts";
 import { type FiledJournal, readJournalFolder } from "../../journal/audit/journal-folder.ts";
-import { inOrder, parseSeal, type Seal, verifyJournal } from "../../journal/audit/verify-journal.ts";
+import { inJob, parseSeal, type Seal, verifyJournal } from "../../journal/audit/verify-journal.ts";
 import { numberOf } from "../../journal/chain.ts";
 import type { StoredEvent } from "../../journal/journal-entry.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
@@ -25,7 +25,7 @@ export async function verify(context: CliContext, name: string | null, flags: Au
   // All of the cluster: the next run protects the end of this one.
   const { findings, notChained, ...counted } = verifyJournal(events, seals);
   const isAsked = ({ log }: { readonly log: string }) => name === null || name === cluster || log === name;
-  const found = inOrder([...damage, ...findings]).filter(isAsked);
+  const found = inJob([...damage, ...findings]).filter(isAsked);
   if (found.length === 0 && !events.some(isAsked)) found.push(missing(name ?? ""));
   const result = {
     ...counted,
@@ -42,7 +42,7 @@ const missing = (log: string): Finding => ({ log, n: null, says: "is missing" })
 export async function exportEvents(context: CliContext, name: string | null, flags: AuditFlags): Promise<number> {
   if (flags.seals !== undefined) throw new UsageError("--seals is for verify", "leave it out");
   const { events } = await readJournal(context, name, flags);
-  for (const event of inOrder(events))
+  for (const event of inJob(events))
     if (name === null || name === clusterOf(name) || name === event.log)
       context.terminal.out(JSON.stringify(exportedEvent(event)));
   return EXIT.done;

@@ -43,10 +43,10 @@ export async function change(
   if (!several && cluster === "")
     throw new UsageError("missing required argument 'cluster'", `name one: muster ${verb} CLUSTER, or --all`);
   const { confirmAndStart } = await import("./confirm-and-start.ts");
-  const { planOrder } = await import("./plan-order.ts");
+  const { planJob } = await import("./plan-job.ts");
   const { planRun } = await import("./plan-run.ts");
   const fleet = await context.fleet();
-  const planNow = () => (several ? planOrder(fleet, verb, several, flags, true) : planRun(fleet, verb, cluster, flags));
+  const planNow = () => (several ? planJob(fleet, verb, several, flags, true) : planRun(fleet, verb, cluster, flags));
   return await confirmAndStart(context, fleet, planNow, flags);
 }
 

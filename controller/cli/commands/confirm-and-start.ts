@@ -31,7 +31,7 @@ export async function confirmAndStart(
     try {
       started = await plan.start(asked);
     } catch (error) {
-      if (error instanceof MusterError && error.code === "plan-changed" && changes < MOST_CHANGES) continue;
+      if (error instanceof MusterError && error.code === "plan-changed" && changes < MAX_CHANGES) continue;
       throw error;
     }
     if (started.is === "refused") return refused(context, started.plan);
@@ -43,13 +43,13 @@ export async function confirmAndStart(
     const { state, run, sentence } = await awaitApproval(context, fleet, started.approval, flags.detach === true);
     if (state === "waiting") return EXIT.detached;
     if (state === "approved") return await watch(context, fleet, { ...following, name: run });
-    if (state !== "outdated" || changes >= MOST_CHANGES)
+    if (state !== "outdated" || changes >= MAX_CHANGES)
       return notStarted(context, plan, state, `${sentence} Nothing was executed.`);
   }
 }
 
 /** If a plan changes more often than this between plan and start, the cluster is too unstable to be changed. */
-const MOST_CHANGES = 3;
+const MAX_CHANGES = 3;
 
 /**
  * Says that a second person must approve, and waits for the answer until Ctrl-C, across restarts of the controller.

@@ -15,7 +15,7 @@ import { isCheck } from "../output/plan/phase-table.ts";
 import type { DrainFlags } from "./change-flags.ts";
 import { confirmAndStart } from "./confirm-and-start.ts";
 import { planOptions } from "./plan-flags.ts";
-import { plannedOrder } from "./plan-order.ts";
+import { plannedJob } from "./plan-job.ts";
 import type { PlannedChange } from "./planned-change.ts";
 
 interface Attempt {
@@ -48,9 +48,9 @@ export async function drainHost(context: CliContext, verb: RollHalf, host: strin
       return await tryOnce({ context, fleet, verb, host, flags, mayWait });
     } catch (error) {
       // The controller may run on the host that is being rebooted.
-      const isAway =
+      const isUnavailable =
         error instanceof MusterError && ["controller-away", "not-leader", "lease-lost"].includes(error.code);
-      if (!mayWait || !(error instanceof NotYet || isOthersTurn(error) || isAway)) throw error;
+      if (!mayWait || !(error instanceof NotYet || isOthersTurn(error) || isUnavailable)) throw error;
       // Ages and counts in the message change at every attempt.
       const { code, message } = error as NotYet | MusterError;
       if (code !== said) terminal.err(`Waiting to ${verb} ${host}: ${sanitize(message)}`);
@@ -113,7 +113,7 @@ async function planNow({
     toRun: !flags.dryRun,
     needsRole: flags.dryRun ? "" : "operator",
   });
-  const planned = plannedOrder(fleet, request, plan);
+  const planned = plannedJob(fleet, request, plan);
   const start: PlannedChange["start"] = async (asked) => {
     const started = await planned.start(asked);
     if (started.is === "refused" && mayWait) throw new NotYet(`${started.plan.refusal} by now`, "plan-refused");
@@ -141,8 +141,8 @@ function isSettled({ verb, flags }: Attempt, { plans }: OrderPlan, drain: Draine
 
 async function reportUnchanged({ context, fleet, verb, host }: Attempt, why: string): Promise<number> {
   const answer = verb === "drain" ? await fleet.call("OkToStop", { hosts: [host], powerOff: true }) : null;
-  const obstacles = answer?.reasons.map(({ message }) => sanitize(message)).join("; ");
-  const verdict = `${why} ${obstacles ? `Do not power off: ${obstacles}.` : "Nothing to do."}`;
+  const blockers = answer?.reasons.map(({ message }) => sanitize(message)).join("; ");
+  const verdict = `${why} ${blockers ? `Do not power off: ${blockers}.` : "Nothing to do."}`;
   return printResult(
     context,
     { order: null, state: "done", verdict, changed: false, unverified: [], safeToPowerOff: answer?.ok ?? false },

@@ -13,7 +13,7 @@ export function addExplain(program: MusterCommand): void {
       const fleet = await context.fleet();
       const now = await latestState(fleet, run, true);
       // The choices are with whatever is paused.
-      const paused = context.settings.output === "json" ? undefined : (now.pausedRun ?? now.pausedOrder);
+      const paused = context.settings.output === "json" ? undefined : (now.pausedRun ?? now.pausedJob);
       const shown = paused ? [now, await latestState(fleet, paused)] : [now];
       const wallMs = context.terminal.clock.wall();
       return printResult(context, now.document, (style) => shown.map((one) => one.explain(wallMs, style)).join("\n\n"));

@@ -3,7 +3,7 @@ import { Option } from "commander";
 import { type CliContext, type MusterCommand, printResult } from "../context/cli-context.ts";
 
 /** About a screenful. */
-const MOST_BARS = 40;
+const MAX_BARS = 40;
 
 export function addLog(program: MusterCommand): void {
   program
@@ -38,7 +38,7 @@ async function showTimeline(context: CliContext, run: string, match: string): Pr
   const { renderTimeline } = await import("../output/log/render-timeline.ts");
   const { output } = context.settings;
   const fleet = await context.fleet();
-  const timeline = await fleet.call("GetTimeline", { run, match, limit: output === "json" ? 0 : MOST_BARS });
+  const timeline = await fleet.call("GetTimeline", { run, match, limit: output === "json" ? 0 : MAX_BARS });
   return printResult(context, timeline, (style) =>
     output === "markdown"
       ? renderTimeline(timeline, { width: 100, colour: false }).replaceAll(/^(?=.)/gm, "    ")

@@ -10,7 +10,7 @@ import { EXIT, UsageError } from "../context/exit-codes.ts";
 import { loginFiles, openAddressBook, readLogin } from "../login-files.ts";
 
 /** A token has 53 characters. */
-const MOST_TOKEN_BYTES = 1_000;
+const MAX_TOKEN_BYTES = 1_000;
 
 export function addLogin(program: MusterCommand): void {
   program
@@ -30,7 +30,7 @@ async function login({ terminal, settings }: CliContext, controller: string): Pr
     throw new UsageError(`"${controller}" is not a controller address`, "write HOST:PORT, e.g. db-admin:7410");
   const { joinFleet } = await import("../../../shared/identity/join-fleet.ts");
   const question = "Token (from `muster user add`): ";
-  const token = terminal.interactive ? await terminal.ask(question) : await terminal.readAll(MOST_TOKEN_BYTES);
+  const token = terminal.interactive ? await terminal.ask(question) : await terminal.readAll(MAX_TOKEN_BYTES);
   const files = loginFiles(terminal.env);
   const { name, controllers } = await joinFleet({ controller, token, kind: "user", name: "", files: files.tls });
   replaceFileSync(files.controller, `${controller}\n`);

@@ -1,7 +1,7 @@
 /** What a change would do now: to one cluster as a run, or to several as an order. */
 
 import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
-import type { RunOrOrder } from "../output/run/run-or-order.ts";
+import type { RunOrJob } from "../output/run/run-or-job.ts";
 import type { TextStyle } from "../output/text/style.ts";
 import type { ChangeFlags } from "./change-flags.ts";
 
@@ -36,7 +36,7 @@ export interface Asked extends Pick<ChangeFlags, "reason" | "ticket" | "onPause"
 }
 
 export type Started =
-  | { readonly is: "started"; readonly state: RunOrOrder }
+  | { readonly is: "started"; readonly state: RunOrJob }
   | { readonly is: "refused"; readonly plan: PlannedChange }
   /** For a second person. */
   | { readonly is: "waits"; readonly approval: Approval };

@@ -2,7 +2,7 @@
 import { InvalidArgumentError, Option } from "commander";
 import { PROCEDURES } from "../../../shared/definition/procedures.ts";
 import { nearest } from "../../../shared/document/nearest.ts";
-import { TASK_MOMENTS } from "../../../shared/tasks.ts";
+import { HOOK_POINTS } from "../../../shared/tasks.ts";
 import type { CliContext, MusterCommand, RunCommandLine } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import { BLACKOUT, ON_PAUSE, type OnPause } from "../rehearsal/rehearsal-options.ts";
@@ -102,7 +102,7 @@ async function runRehearsal(
 /** A script that has lost its verb must not wait for Ctrl-C. Tasks and site checks only name what is played. */
 function checkSiteFlags({ yes, onPause, ...flags }: Flags): void {
   const { leader: _, siteChecks: __, overrides, without, nodes = [], set = {}, ...rest } = planOptions(flags);
-  const others = Object.keys(rest).filter((name) => !TASK_MOMENTS.some((moment) => moment === name));
+  const others = Object.keys(rest).filter((name) => !HOOK_POINTS.some((moment) => moment === name));
   if (yes || onPause || [...others, ...overrides, ...without, ...nodes, ...Object.keys(set)].length > 0)
     throw new UsageError("these flags are for a run", "name a verb: muster rehearse restart -f FILE");
 }

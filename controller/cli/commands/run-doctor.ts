@@ -9,10 +9,10 @@ import { joinedFiles } from "../../../shared/identity/own-certificates.ts";
 import { BUILD, isOutdated } from "../../../shared/version.ts";
 import type { Diagnosis } from "../../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import { buildBundle } from "../../doctor/bundle.ts";
+import { evaluateFacts, evaluateInstallation } from "../../doctor/evaluate-facts.ts";
 import { attempt, type InstallationFacts } from "../../doctor/facts.ts";
 import { findWorstVerdict, groupResults, mergeFindings } from "../../doctor/findings.ts";
 import { inspectCertificates, inspectInstallation } from "../../doctor/inspect-installation.ts";
-import { judgeFacts, judgeInstallation } from "../../doctor/judge-facts.ts";
 import { CONTROLLER_CONFIG } from "../client/this-controller.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
 import { EXIT } from "../context/exit-codes.ts";
@@ -30,7 +30,7 @@ export async function runDoctor(
   const remote = await askController(context, cluster);
   const local = await inspectThisHost(flags.config, remote.controller);
   const login = settings.tls ? await inspectCertificates("your login", settings.tls) : [];
-  const results = judgeInstallation(
+  const results = evaluateInstallation(
     { ...local, certificates: [...local.certificates, ...login] },
     terminal.clock.wall(),
   );
@@ -56,7 +56,7 @@ async function askController(context: CliContext, cluster: string): Promise<Diag
     // An InputError is about the files of the login.
     if (!(isOld || error instanceof InputError || error.code === "controller-away" || error.code === "not-leader"))
       throw error;
-    return judgeFacts({
+    return evaluateFacts({
       ...{ ...NOTHING, atMs: context.terminal.clock.wall(), version: BUILD, fleet: null },
       controller: {
         name: context.settings.controller,

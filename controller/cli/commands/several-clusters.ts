@@ -1,7 +1,7 @@
 /** Whether a command line asks for an order or for a run. */
 
 import type { Procedure } from "../../../shared/definition/procedures.ts";
-import { findOrderNeed } from "../../../shared/order-need.ts";
+import { findJobNeed } from "../../../shared/job-need.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import type { PlanFlags } from "./plan-flags.ts";
@@ -20,7 +20,7 @@ function severalOf(
 ): Several | null {
   if (all && clusters.length > 0) throw new UsageError(`both --all and ${clusters.join(", ")}`, "give one of them");
   if (flags.within && verb !== "stop") throw new UsageError(`--within is for stop, not for ${verb}`, "leave it out");
-  const need = findOrderNeed({ ...flags, verb, clusters, hasDeadline: Boolean(flags.within) });
+  const need = findJobNeed({ ...flags, verb, clusters, hasDeadline: Boolean(flags.within) });
   if (need === "window" && verb === "quiesce")
     throw new UsageError("a quiesce cannot wait for a window", "use muster host drain HOST --in-window");
   if (need === null || (!all && clusters.length === 0)) return null;

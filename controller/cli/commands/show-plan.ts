@@ -12,7 +12,7 @@ import { planDocument } from "../output/plan/plan-document.ts";
 import { nextSteps, renderPlan } from "../output/plan/render-plan.ts";
 import { renderRunbook } from "../output/plan/render-runbook.ts";
 import { type PlanFlags, planOptions, procedureNamed } from "./plan-flags.ts";
-import { planOrder, type ShownPlan, showOrderPlan } from "./plan-order.ts";
+import { planJob, type ShownPlan, showJobPlan } from "./plan-job.ts";
 import { selectSeveral } from "./several-clusters.ts";
 
 export interface ShowPlanFlags extends PlanFlags {
@@ -39,8 +39,8 @@ export async function showPlan(
       throw new UsageError(`both a cluster (${cluster}) and -f ${flags.file}`, "give one of them");
     const { offlinePlan, planSite } = await import("../offline/offline-plan.ts");
     const request = { verb: wanted, capture: flags.capture ?? null, options, byHand };
-    const order = planSite(flags.file ?? [file], request, context.terminal.err);
-    if (order) return printOrder(context, showOrderPlan(order));
+    const job = planSite(flags.file ?? [file], request, context.terminal.err);
+    if (job) return printJob(context, showJobPlan(job));
     const plan = offlinePlan({ ...request, file });
     return printPlan(context, plan, [
       "",
@@ -59,9 +59,9 @@ export async function showPlan(
       `run muster plan ${wanted} CLUSTER -o runbook for each`,
     );
   if (several) {
-    const order = await planOrder(await context.fleet(), wanted, several, flags, false);
+    const order = await planJob(await context.fleet(), wanted, several, flags, false);
     const command = formatChange({ verb: readVerb(wanted), clusters: several.clusters, options });
-    return printOrder(context, order, several.all ? [] : [`  run      ${command} --plan ${order.id} --reason "..."`]);
+    return printJob(context, order, several.all ? [] : [`  run      ${command} --plan ${order.id} --reason "..."`]);
   }
   if (cluster === undefined)
     throw new UsageError("plan what?", `name a cluster, or a file: muster plan ${wanted} -f FILE`);
@@ -91,8 +91,8 @@ function requireOfflinePlan(wanted: string, flags: ShowPlanFlags): void {
     );
 }
 
-function printOrder(context: CliContext, plan: ShownPlan, waysOn: readonly string[] = []): number {
-  const footer = plan.refusal === null ? waysOn : [];
+function printJob(context: CliContext, plan: ShownPlan, continuations: readonly string[] = []): number {
+  const footer = plan.refusal === null ? continuations : [];
   printResult(context, plan.document, (style) => [plan.render(" Nothing was executed.", style), ...footer].join("\n"));
   return plan.refusal === null ? EXIT.done : EXIT.refused;
 }

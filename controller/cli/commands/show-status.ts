@@ -31,7 +31,7 @@ export async function showStatus(context: CliContext, cluster: string, flags: St
 
 const needsAPerson = ({ attention, degraded }: Status) => attention.length > 0 || degraded !== "";
 
-const AWAY = "the controller does not answer: what is shown above may be out of date";
+const UNAVAILABLE = "the controller does not answer: what is shown above may be out of date";
 
 async function followStatus(
   { terminal }: CliContext,
@@ -54,7 +54,7 @@ async function followStatus(
       signal: stop.signal,
     })) {
       if (seen.is === "view") text = renderStatus(seen.view, cluster !== "", terminal.style());
-      screen.draw(seen.is === "away" ? `${text}\n${AWAY}` : text);
+      screen.draw(seen.is === "away" ? `${text}\n${UNAVAILABLE}` : text);
     }
   } finally {
     screen.done();

@@ -1,7 +1,7 @@
 /** `muster abort --undo`: shows the plan that undoes a job's tasks, and only then ends its run. Repeating it continues with what is left. */
 
 import { MusterError } from "../../../shared/errors.ts";
-import { askRunOrOrder } from "../client/operator-request.ts";
+import { askRunOrJob } from "../client/operator-request.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT } from "../context/exit-codes.ts";
@@ -53,9 +53,9 @@ export async function undoRun(context: CliContext, name: string, flags: FollowUp
   return exit === EXIT.done && chosen.hasMore ? await undoRun(context, name, flags) : exit;
 }
 
-async function askUnlessEnded(...request: Parameters<typeof askRunOrOrder>): Promise<void> {
+async function askUnlessEnded(...request: Parameters<typeof askRunOrJob>): Promise<void> {
   try {
-    await askRunOrOrder(...request);
+    await askRunOrJob(...request);
   } catch (error) {
     if (!(error instanceof MusterError && error.code === "wrong-run-state")) throw error;
   }

@@ -33,27 +33,27 @@ export async function waitForCluster(
   const beganMs = clock.now();
   // A new state needs no extra probes, because agents report it by themselves.
   for (let fresh = true; ; await clock.sleep(AGAIN_MS)) {
-    let obstacles: string[];
+    let blockers: string[];
     try {
       const [status]: ClusterStatus[] = (await fleet.call("GetStatus", { cluster, fresh })).clusters;
       if (status?.name !== cluster) throw new UsageError("wait for what?", "name a cluster");
-      obstacles = listObstacles(status, wanted, Math.min(FRESH_MS, clock.now() - beganMs));
+      blockers = listBlockers(status, wanted, Math.min(FRESH_MS, clock.now() - beganMs));
       fresh = status.state === wanted;
     } catch (error) {
       if (!(error instanceof MusterError && PASSING_ERRORS.includes(error.code))) throw error;
-      obstacles = [error.message];
+      blockers = [error.message];
     }
-    const reached = obstacles.length === 0;
+    const reached = blockers.length === 0;
     if (!reached && clock.now() - beganMs < timeoutMs) continue;
     const text = reached
       ? `Every node of ${cluster} is ${wanted}.`
-      : `${cluster} is not ${wanted} after ${timeout}: ${shortList(obstacles)}.`;
-    printResult(context, { cluster, for: wanted, reached, obstacles }, () => sanitize(text));
+      : `${cluster} is not ${wanted} after ${timeout}: ${shortList(blockers)}.`;
+    printResult(context, { cluster, for: wanted, reached, obstacles: blockers }, () => sanitize(text));
     return reached ? EXIT.done : EXIT.ended;
   }
 }
 
-function listObstacles({ run, nodes }: ClusterStatus, wanted: string, freshMs: number): string[] {
+function listBlockers({ run, nodes }: ClusterStatus, wanted: string, freshMs: number): string[] {
   const ofNodes = nodes.flatMap(({ node, state, failed, ageMs }) => {
     if (state !== wanted) return `${node} is ${nameNodeState({ state, failed })}`;
     return ageMs < 0 || ageMs > freshMs ? `${node} has no new observation` : [];

@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import { StrictCommand } from "../../../shared/strict-command.ts";
 import type { FleetSession } from "../client/session.ts";
-import type { Question, RunOrOrder } from "../output/run/run-or-order.ts";
+import type { Question, RunOrJob } from "../output/run/run-or-job.ts";
 import type { TextStyle } from "../output/text/style.ts";
 import { EXIT } from "./exit-codes.ts";
 import type { Settings } from "./settings.ts";
@@ -13,7 +13,7 @@ import type { Terminal } from "./terminal.ts";
 export interface Attendant {
   /** False: every question is answered with yes. */
   readonly asksFirst: boolean;
-  findQuestion(state: RunOrOrder): Question | undefined;
+  findQuestion(state: RunOrJob): Question | undefined;
 }
 
 export interface CliContext {

@@ -30,7 +30,7 @@ export interface Terminal {
    */
   show(text: string, to: "out" | "err"): void;
   /** Reads all of stdin. Throws RangeError beyond `mostBytes`. */
-  readAll(mostBytes: number): Promise<string>;
+  readAll(maxBytes: number): Promise<string>;
   /** An area of stdout that can be redrawn. */
   screen(): Screen;
   /** Calls the handler on the first Ctrl-C instead of ending the program. Returns a function that removes it. */
@@ -69,12 +69,12 @@ export function processTerminal(noColour: boolean): Terminal {
   };
 }
 
-async function readAll(mostBytes: number): Promise<string> {
+async function readAll(maxBytes: number): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > mostBytes) throw new RangeError(`more than ${mostBytes} bytes`);
+    if (size > maxBytes) throw new RangeError(`more than ${maxBytes} bytes`);
     chunks.push(chunk);
   }
   return decodeText(Buffer.concat(chunks));

@@ -46,7 +46,7 @@ const RUN_PAUSES: Readonly<Record<keyof typeof PAUSE_REASONS, string>> = {
   "version-changed": "A node has come back in another version than the run allows.",
 };
 
-const ORDER_PAUSES: Readonly<Record<string, string>> = {
+const JOB_PAUSES: Readonly<Record<string, string>> = {
   "cluster-changed": "A cluster or its file has changed since the job was planned.",
   "command-overdue": "A patch or another command of a host has taken longer than its timeout.",
   "host-down": "A host has not come back after its reboot or power-on.",
@@ -85,7 +85,7 @@ export function writeRulesReference(): string {
     formatSection(
       "Pauses",
       "A job also pauses under the name of a rule that no longer passes. `muster why` lists your choices.",
-      tabulate("reason", { ...RUN_PAUSES, ...ORDER_PAUSES }),
+      tabulate("reason", { ...RUN_PAUSES, ...JOB_PAUSES }),
     ),
     formatSection(
       "Problems",

@@ -4,7 +4,7 @@ import { readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { findLayoutProblems } from "../../../shared/cluster/layout.ts";
-import { readCluster, readOutline } from "../../../shared/cluster/load-cluster.ts";
+import { readCluster, readSummary } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { warnOfTwinHosts } from "../../../shared/cluster/names.ts";
 import { toBePinned } from "../../../shared/definition/host-options.ts";
@@ -108,8 +108,8 @@ interface Declared extends Pick<Cluster, "name" | "needs"> {
 
 /** None unless it has the form of a cluster file. */
 function readDeclared(file: string, text?: string): Declared[] {
-  const outline = tryOr(() => readOutline(file, text ?? readText(file, LIMITS.clusterFile.bytes)), null);
-  return outline ? [{ file, name: outline.cluster, needs: outline.needs }] : [];
+  const summary = tryOr(() => readSummary(file, text ?? readText(file, LIMITS.clusterFile.bytes)), null);
+  return summary ? [{ file, name: summary.cluster, needs: summary.needs }] : [];
 }
 
 /** Detects keys that only a definition has. Broken YAML is parsed as far as possible. */

@@ -3,7 +3,7 @@ import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { noObservations } from "../../cluster/observations/observation-reader.ts";
 import { loadCapture } from "../../cluster/plan/capture-file.ts";
 import { captureReader } from "../../cluster/plan/capture-reader.ts";
-import { noFacts } from "../../cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../cluster/plan/plan-types.ts";
 import { probesOf } from "../../cluster/plan/required-probes.ts";
 import { needsOf } from "../../cluster/related/needs.ts";
 import {
@@ -33,7 +33,7 @@ export function decideFromFiles(
 
 function readCluster(file: string, captureFile: string | undefined): ObservedCluster & { notes: string[] } {
   const { cluster, definition } = loadCluster(file, knownProducts(file));
-  const common = { cluster, definition, facts: noFacts, busy: null };
+  const common = { cluster, definition, clusterRecord: EMPTY_CLUSTER_RECORD, busy: null };
   if (captureFile === undefined) {
     const notes = [`${cluster.name}: without --capture every node is unknown`];
     return { ...common, probing: "none", readObservation: noObservations, notes };

@@ -11,23 +11,24 @@ import type {
   PlanInput as PlanSent,
 } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { planView } from "../../api/messages/plan-message.ts";
+import { encodeSteps } from "../../cluster/codec/stored-events.ts";
 import { candidates } from "../../cluster/observations/bindings.ts";
 import { noObservations } from "../../cluster/observations/observation-reader.ts";
-import { loadCapture, loadClusterFileIn } from "../../cluster/plan/capture-file.ts";
+import { decodeCapturedRecord, loadCapture, loadClusterFileIn } from "../../cluster/plan/capture-file.ts";
 import { captureReader } from "../../cluster/plan/capture-reader.ts";
 import { foldUnknowns } from "../../cluster/plan/checks/fold-unknowns.ts";
 import { plan } from "../../cluster/plan/create-plan.ts";
-import { noFacts, type Plan, type PlanOptions, type PlanRequest } from "../../cluster/plan/plan-types.ts";
+import type { Plan, PlanOptions, PlanRequest } from "../../cluster/plan/plan-types.ts";
 import { listProxyTargets } from "../../cluster/plan/proxies/proxy-target.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
 import { runbookWork } from "../../cluster/plan/runbook/runbook-work.ts";
 import { addTasks } from "../../cluster/plan/tasks/add-tasks.ts";
-import { validateTaskOptions } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { validateTaskOptions } from "../../cluster/plan/tasks/requested-tasks.ts";
 import { needsOf, unknownNeeds } from "../../cluster/related/needs.ts";
 import { addCanarySteps, sequenceClusters } from "../../jobs/clusters/sequence-clusters.ts";
-import { digestPlan } from "../../jobs/engine/planned-order.ts";
-import { CLUSTER_VERBS } from "../../store/jobs/order-events.ts";
-import { mustFitOrder } from "../../store/jobs/scope.ts";
+import { digestPlan } from "../../jobs/engine/planned-job.ts";
+import { CLUSTER_VERBS } from "../../store/jobs/job-events.ts";
+import { mustFitJob } from "../../store/jobs/scope.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import { isOneFile } from "./given-files.ts";
 import { knownProducts } from "./known-products.ts";
@@ -62,7 +63,7 @@ export function planSite(
   const site = loadSite(paths, warn);
   const names = site.map(({ cluster }) => cluster.name);
   const needs = needsOf(site.map(({ cluster }) => cluster));
-  mustFitOrder({ verb, clusters: names, options: request.options }, site);
+  mustFitJob({ verb, clusters: names, options: request.options }, site);
   const sequenced = sequenceClusters(verb, names, needs);
   const findPlace = ({ cluster }: SiteFile): number => sequenced.findIndex((step) => step.cluster === cluster.name);
   const planned = site
@@ -80,7 +81,7 @@ export function planSite(
   const { responseSerialize, responseDeserialize } = FleetClient.service.PlanOrder;
   const message = {
     id: digestPlan(
-      steps,
+      encodeSteps(steps),
       planned.map(({ made }) => made.id),
     ),
     verb,
@@ -131,7 +132,7 @@ function planFile(request: OfflineRequest): { readonly made: Plan; readonly mess
     verb: request.verb,
     readObservation: capture ? captureReader(capture, definition) : noObservations,
     probing: capture ? "capture" : "none",
-    facts: capture?.facts ?? noFacts,
+    clusterRecord: decodeCapturedRecord(capture?.facts),
     proxies: proxies.map((target) => ({ ...target, state: null })),
     options: resolvePlanOptions(cluster, definition, request.options),
   };

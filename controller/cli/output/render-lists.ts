@@ -83,15 +83,15 @@ export function drainedLines(
   alarmed: readonly string[] = [],
 ): string[] {
   if (hosts.length === 0) return [];
-  const lines = hosts.flatMap(({ host, state, sinceMs, who, reason, order, clusters, command }) => [
+  const lines = hosts.flatMap(({ host, state, sinceMs, who, reason, order: jobId, clusters, command }) => [
     ...wrapUnder(
       `  ${host}  `,
-      joinParts([state, clusters.join(", "), `since ${dateAndTime(sinceMs)}`, who, order, reason]),
+      joinParts([state, clusters.join(", "), `since ${dateAndTime(sinceMs)}`, who, jobId, reason]),
       style.width,
     ),
     ...(clusters.some((name) => alarmed.includes(name))
       ? []
-      : [`    ${state === "draining" || state === "returning" ? `muster watch ${order}` : command}`]),
+      : [`    ${state === "draining" || state === "returning" ? `muster watch ${jobId}` : command}`]),
   ]);
   return ["", paint(style, "warn", "Drained hosts, counted as down"), ...lines];
 }

@@ -94,8 +94,8 @@ function listRoles({ bindings, quorums }: ClusterStatus): string[] {
 }
 
 /** ".42 2/6 ~16 min left", ".42 PAUSED 3 min": short enough that the table fits into 80 columns. */
-function run({ run: id, runState, runPhase, runPhases, runPausedMs, runLeftMs, order }: ClusterStatus): string {
-  if (id === "") return order === "" ? "-" : `waits, ${order}`;
+function run({ run: id, runState, runPhase, runPhases, runPausedMs, runLeftMs, order: jobId }: ClusterStatus): string {
+  if (id === "") return jobId === "" ? "-" : `waits, ${jobId}`;
   const number = id.slice(id.lastIndexOf("."));
   if (runState === "paused") return `${number} PAUSED${runPausedMs < 0 ? "" : ` ${age(runPausedMs)}`}`;
   const left = runLeftMs < 0 ? "" : ` ~${about(runLeftMs)} left`;
@@ -163,9 +163,9 @@ function versionLines(all: readonly NodeStatus[], style: TextStyle): string[] {
   ];
 }
 
-const MOST_NAMED = 6;
+const MAX_NAMED = 6;
 const shortNames = (names: readonly string[]): string =>
-  names.length <= MOST_NAMED ? names.join(", ") : `${names.slice(0, 2).join(", ")} and ${names.length - 2} others`;
+  names.length <= MAX_NAMED ? names.join(", ") : `${names.slice(0, 2).join(", ")} and ${names.length - 2} others`;
 
 const listPending = ({ nodes }: ClusterStatus): string[] =>
   nodes.filter(({ needsRestart }) => needsRestart === "yes").map(({ node }) => node);

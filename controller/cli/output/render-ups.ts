@@ -16,7 +16,7 @@ export function renderUps(message: Ups, style: TextStyle): string {
     NUT:
       ups.name &&
       `needs HOSTSYNC ${ups.hostsyncSeconds} on the primary. Secondaries need /usr/lib/muster/after-stop with ${ups.hostsyncSeconds} s in SHUTDOWNCMD, and the default FINALDELAY (docs/power.md)`,
-    Follow: ups.orders.map((order) => `muster watch ${order}`).join("; "),
+    Follow: ups.orders.map((jobId) => `muster watch ${jobId}`).join("; "),
     "To start": ups.toStart.join(", "),
     Last: ups.lastVerdict && `${formatTime(ups.lastAtMs)}: ${ups.lastVerdict}`,
   };

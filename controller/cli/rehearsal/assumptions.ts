@@ -30,7 +30,7 @@ export function listAssumptions(asked: Asked, simulated: SimulatedCluster): Assu
 function assumeOutage(asked: Asked, simulated: SimulatedCluster): Assumption | null {
   if (asked.verb !== "patch" || asked.flags.outage?.includes(simulated.cluster.name)) return null;
   if (asked.flags.hosts && listNodesOn(simulated.cluster, asked.flags.hosts).length === 0) return null;
-  const reasons = listRollObstacles(asked, simulated);
+  const reasons = listRollBlockers(asked, simulated);
   if (reasons.length === 0) return null;
   const { name } = simulated.cluster;
   const says = `${name} cannot roll: ${reasons.join("; ")}. In production its patch needs --outage ${name}; the rehearsal assumes it.`;
@@ -38,7 +38,7 @@ function assumeOutage(asked: Asked, simulated: SimulatedCluster): Assumption | n
 }
 
 /** Those that follow from the product and the size of the cluster. */
-function listRollObstacles({ file, flags }: Asked, { cluster, definition }: SimulatedCluster): string[] {
+function listRollBlockers({ file, flags }: Asked, { cluster, definition }: SimulatedCluster): string[] {
   if (!canDrain(definition)) return [`${definition.title} has no procedure that takes one host down at a time`];
   const options = { ...planOptions(flags), nodes: listNodesOn(cluster, flags.hosts ?? []) };
   const { refused } = offlinePlan({ verb: "roll", file, capture: null, options });

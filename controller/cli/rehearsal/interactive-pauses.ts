@@ -5,7 +5,7 @@
 import { type Clock, trySleep } from "../../../shared/clock.ts";
 import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import { readFaults } from "../../rehearsal/staged-faults.ts";
-import { isOrderId } from "../../store/jobs/order-events.ts";
+import { isJobId } from "../../store/jobs/job-events.ts";
 import { runChosen, splitCommand } from "../client/choose-at-pause.ts";
 import type { FleetSession } from "../client/session.ts";
 import { watch } from "../client/watch.ts";
@@ -137,10 +137,10 @@ async function untilMoved({ hasMoved }: Question, clock: Clock, signal: AbortSig
  * for a moment.
  */
 async function latest(fleet: FleetSession, cluster: string, known: Progress): Promise<Progress> {
-  if (isOrderId(known.id))
+  if (isJobId(known.id))
     return await fleet
       .call("GetOrder", { order: known.id })
-      .then((order) => addRunPause(fleet, order))
+      .then((job) => addRunPause(fleet, job))
       .catch(() => known);
   const run = await fleet.call("GetRun", { run: cluster }).catch(() => known);
   return run.id === "" ? known : run;

@@ -87,9 +87,9 @@ export function recordSession({ terminal, output, session, signal, attendant }: 
 }
 
 /** An order also counts as paused while one of its runs is. */
-export async function addRunPause(session: FleetSession, order: Order): Promise<Progress> {
-  const run = order.steps.find(({ state }) => state === "paused")?.run;
-  return run && !order.pause ? { ...order, pause: (await session.call("GetRun", { run })).pause } : order;
+export async function addRunPause(session: FleetSession, job: Order): Promise<Progress> {
+  const run = job.steps.find(({ state }) => state === "paused")?.run;
+  return run && !job.pause ? { ...job, pause: (await session.call("GetRun", { run })).pause } : job;
 }
 
 const hintOf = ({ address }: FleetSession) =>

@@ -4,7 +4,7 @@ import { copyFile, mkdir, mkdtemp, readdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import { type Judgement, judge, type RecordedCommand } from "../../rehearsal/judge.ts";
+import { type Assessment, judge, type RecordedCommand } from "../../rehearsal/judge.ts";
 import type { Scene } from "../../rehearsal/scenes.ts";
 import { type CommandRecord, type HarmRecord, readCommands, readHarm } from "../../rehearsal/simulator/records.ts";
 import { EXIT } from "../context/exit-codes.ts";
@@ -140,14 +140,14 @@ const isClean = (rehearsed: RehearsalResult) => rehearsed.evidence.harm.length =
 const unasked = ({ asked, evidence }: RehearsalResult) => (asked ? evidence.overlapping : evidence.twice);
 
 /** Commands in the order in which they started, each with its end if there is one. */
-function begun({ commands }: Judgement): { began: RecordedCommand; ended: RecordedCommand | undefined }[] {
+function begun({ commands }: Assessment): { began: RecordedCommand; ended: RecordedCommand | undefined }[] {
   const ended = new Map(commands.filter(({ event }) => event === "ended").map((command) => [command.n, command]));
   return commands.filter(({ event }) => event === "began").map((began) => ({ began, ended: ended.get(began.n) }));
 }
 
 // Saves the simulator's files, the evidence of a rehearsal, before they are deleted.
 
-export interface Evidence extends Judgement {
+export interface Evidence extends Assessment {
   readonly dir: string;
 }
 

@@ -6,10 +6,10 @@ import { parse, stringify } from "yaml";
 import { type Clock, systemClock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { createLogger } from "../../../shared/log.ts";
-import { hasTasks, TASK_MOMENTS } from "../../../shared/tasks.ts";
+import { HOOK_POINTS, hasTasks } from "../../../shared/tasks.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import { needsApproval } from "../../cluster/approvals/second-person.ts";
-import { validateTaskOptions } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { validateTaskOptions } from "../../cluster/plan/tasks/requested-tasks.ts";
 import { DEADLINE_FLOOR_MS } from "../../cluster/run/base/deadlines.ts";
 import { killAgentsOfDeadHosts } from "../../rehearsal/blackout.ts";
 import { runByHand } from "../../rehearsal/run-by-hand.ts";
@@ -186,7 +186,7 @@ async function perform(
 const listPlayedTasks = ({ verb, flags }: RehearseOptions): string[] => [
   ...new Set([
     ...(verb === "" ? [PRACTICE_TASK, "upgrade"] : []),
-    ...TASK_MOMENTS.flatMap((moment) => flags[moment] || []),
+    ...HOOK_POINTS.flatMap((moment) => flags[moment] || []),
   ]),
 ];
 

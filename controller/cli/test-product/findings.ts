@@ -50,7 +50,7 @@ export function findingsOf(subject: Subject, probed: ReadonlyMap<string, Probed>
   }));
   const scope = nodeScope({ ...snapshot, node, baseline: {} }, readings);
   const told = (source: string, within: Scope = scope): Told => toldBy(evaluate(source, within), probed);
-  const judged = (path: readonly PropertyKey[], source: string, filled: string): Judged => {
+  const evaluated = (path: readonly PropertyKey[], source: string, filled: string): Judged => {
     const result = told(filled);
     const is = "unknown" in result ? "unknown" : result.value === true ? "yes" : "no";
     return { line: written.lineOf(path), written: source, is, reason: "unknown" in result ? result.unknown : "" };
@@ -59,7 +59,11 @@ export function findingsOf(subject: Subject, probed: ReadonlyMap<string, Probed>
     filled.all.flatMap((clause, i) => {
       if (clause.on && !clause.on.some((role) => node.roles.includes(role))) return [];
       return [
-        judged(["conditions", name, "all", i, "that"], written.value.conditions[name]?.all[i]?.that ?? "", clause.that),
+        evaluated(
+          ["conditions", name, "all", i, "that"],
+          written.value.conditions[name]?.all[i]?.that ?? "",
+          clause.that,
+        ),
       ];
     });
   const rollCall = probed.get(ROLL_CALL_PROBE)?.yields;
@@ -85,7 +89,7 @@ export function findingsOf(subject: Subject, probed: ReadonlyMap<string, Probed>
       Object.entries(definition.rules).flatMap(([name, { passes }]) =>
         passes === undefined || readsOthers(passes)
           ? []
-          : [[name, judged(["rules", name, "passes"], written.value.rules[name]?.passes ?? "", passes)]],
+          : [[name, evaluated(["rules", name, "passes"], written.value.rules[name]?.passes ?? "", passes)]],
       ),
     ),
     actions: rollCall?.result === "seen" ? (rollCall.value as Pick<Findings, "actions">).actions : {},

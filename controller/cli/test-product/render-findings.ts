@@ -10,7 +10,7 @@ import type { Findings, Judged, Probed, Told } from "./findings.ts";
 import type { Subject } from "./subject.ts";
 
 /** `-o json` has the whole value. */
-const MOST_CHARACTERS = 600;
+const MAX_CHARACTERS = 600;
 
 export function renderFindings(
   { definition, node, cluster, alone }: Subject,
@@ -104,7 +104,7 @@ function shown(value: unknown): string {
   const spaced = (JSON.stringify(value, null, 1) ?? "nothing").replaceAll(/\n */g, " ");
   // Lines within a text, too, are where it may be wrapped.
   const text = sanitize(spaced.replaceAll("\\n", "\\n "));
-  return text.length <= MOST_CHARACTERS ? text : `${text.slice(0, MOST_CHARACTERS)} ... (-o json has all of it)`;
+  return text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS)} ... (-o json has all of it)`;
 }
 
 const toneOf = (is: string): Tone =>

@@ -11,15 +11,15 @@ const OVER_REMEMBERED = 100;
 export interface Approval {
   /** Of the plan, or of the planned order: it counts for nothing else. */
   readonly id: string;
-  readonly wants: WantedChange;
+  readonly wants: RequestedChange;
   readonly askedAtMs: number;
   readonly untilMs: number;
-  readonly life: ApprovalLife;
+  readonly status: ApprovalStatus;
   /** A cluster whose file has changed since the request. The id of a plan covers that file. */
   readonly changedCluster?: string;
 }
 
-export type ApprovalLife =
+export type ApprovalStatus =
   | { readonly is: "waiting" }
   /** `run`: what it has become, a run or an order. */
   | { readonly is: "approved"; readonly who: string; readonly atMs: number; readonly run: string }
@@ -31,11 +31,11 @@ export type ApprovalLife =
   /** Not in the journal: nobody has answered in time. */
   | { readonly is: "expired"; readonly atMs: number };
 
-export const approvalsLog = ({ kind, clusters }: Pick<WantedChange, "kind" | "clusters">): string =>
+export const approvalsLog = ({ kind, clusters }: Pick<RequestedChange, "kind" | "clusters">): string =>
   `${kind === "order" ? "order" : clusters[0]}.approvals`;
 
-export function lifeNow({ life, untilMs }: Approval, wallMs: number): ApprovalLife {
-  return life.is === "waiting" && wallMs >= untilMs ? { is: "expired", atMs: untilMs } : life;
+export function readStatusNow({ status, untilMs }: Approval, wallMs: number): ApprovalStatus {
+  return status.is === "waiting" && wallMs >= untilMs ? { is: "expired", atMs: untilMs } : status;
 }
 
 /** Oldest first, as they were asked for. */
@@ -47,7 +47,7 @@ export function applyApprovalEvent(approvals: Map<string, Approval>, event: Appr
       for (const other of approvals.values())
         if (isSameWish(other.wants, wants)) endApproval(approvals, other.id, { is: "replaced", atMs });
       approvals.delete(id);
-      approvals.set(id, { id, wants, askedAtMs: atMs, untilMs, life: { is: "waiting" } });
+      approvals.set(id, { id, wants, askedAtMs: atMs, untilMs, status: { is: "waiting" } });
       forget(approvals, atMs);
       return;
     }
@@ -61,22 +61,22 @@ export function applyApprovalEvent(approvals: Map<string, Approval>, event: Appr
 
 export function noteChangedFile(approvals: Map<string, Approval>, cluster: string): void {
   for (const approval of approvals.values())
-    if (approval.life.is === "waiting" && approval.wants.clusters.includes(cluster))
+    if (approval.status.is === "waiting" && approval.wants.clusters.includes(cluster))
       approvals.set(approval.id, { ...approval, changedCluster: cluster });
 }
 
 /** Only what still waits can end. */
-export function endApproval(approvals: Map<string, Approval>, id: string, life: ApprovalLife): void {
+export function endApproval(approvals: Map<string, Approval>, id: string, status: ApprovalStatus): void {
   const approval = approvals.get(id);
-  if (approval?.life.is === "waiting") approvals.set(id, { ...approval, life });
+  if (approval?.status.is === "waiting") approvals.set(id, { ...approval, status });
 }
 
 /** One person wants one thing of a cluster at a time. */
-const isSameWish = (a: WantedChange, b: WantedChange) =>
+const isSameWish = (a: RequestedChange, b: RequestedChange) =>
   a.who === b.who && a.kind === b.kind && String([...a.clusters].sort()) === String([...b.clusters].sort());
 
 function forget(approvals: Map<string, Approval>, atMs: number): void {
-  const over = [...approvals.values()].filter((approval) => lifeNow(approval, atMs).is !== "waiting");
+  const over = [...approvals.values()].filter((approval) => readStatusNow(approval, atMs).is !== "waiting");
   for (const { id } of over.slice(0, Math.max(0, over.length - OVER_REMEMBERED))) approvals.delete(id);
 }
 
@@ -84,7 +84,7 @@ function forget(approvals: Map<string, Approval>, atMs: number): void {
 // approved is part of `run-created` or `order-created`, so that no crash can separate the two. Event shapes never change.
 
 /** What starts as soon as it is approved. */
-export interface WantedChange {
+export interface RequestedChange {
   readonly kind: "run" | "order";
   readonly clusters: readonly string[];
   readonly verb: Verb;
@@ -103,7 +103,7 @@ export type ApprovalEventBody =
   | {
       readonly type: "approval-asked";
       readonly id: string;
-      readonly wants: WantedChange;
+      readonly wants: RequestedChange;
       readonly untilMs: number;
     }
   | { readonly type: "approval-declined"; readonly id: string; readonly who: string; readonly reason: string }

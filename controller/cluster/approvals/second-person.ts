@@ -4,7 +4,7 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { PROCEDURES, type Procedure } from "../../../shared/definition/procedures.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Verb } from "../../../shared/verbs.ts";
-import { type Approval, type GivenApproval, isStanding, lifeNow } from "./approval.ts";
+import { type Approval, type GivenApproval, isStanding, readStatusNow } from "./approval.ts";
 
 const INCLUDES = new Map<string, readonly Procedure[]>([
   ["restart", ["stop", "start"]],
@@ -59,20 +59,21 @@ export function mayApprove(approval: Approval, who: string, wallMs: number): voi
 
 /** Throws approval-over, which says how it ended. */
 export function mustWait(approval: Approval, wallMs: number): void {
-  const life = lifeNow(approval, wallMs);
-  if (life.is !== "waiting") throw new MusterError("approval-over", `${approval.id}: ${howItEnded(approval, wallMs)}`);
+  const status = readStatusNow(approval, wallMs);
+  if (status.is !== "waiting")
+    throw new MusterError("approval-over", `${approval.id}: ${howItEnded(approval, wallMs)}`);
 }
 
 /** Empty while it waits. */
 export function howItEnded(approval: Approval, wallMs: number): string {
-  const life = lifeNow(approval, wallMs);
-  switch (life.is) {
+  const status = readStatusNow(approval, wallMs);
+  switch (status.is) {
     case "waiting":
       return "";
     case "approved":
-      return `${life.who} has approved it: ${life.run}`;
+      return `${status.who} has approved it: ${status.run}`;
     case "declined":
-      return `${life.who} has declined it${life.reason === "" ? "" : `: "${life.reason}"`}`;
+      return `${status.who} has declined it${status.reason === "" ? "" : `: "${status.reason}"`}`;
     case "outdated":
       return "the plan has changed since, so it must be asked for again";
     case "replaced":

@@ -2,31 +2,51 @@
  * Converts between the events that the code works with and those that journals hold. Only this folder knows the stored form, and what
  * earlier releases wrote. It lies below the store because plan ids hash that form too. Pure.
  */
+
+import type { PlannedPhase } from "../plan/plan-types.ts";
 import { decodeOptions, encodeOptions } from "./stored-options.ts";
-import { decodePhase, decodePlan, encodePhase, encodePlan } from "./stored-plan.ts";
+import { decodePhase, decodePlan, encodePhase, encodePlan, type StoredPhase } from "./stored-plan.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-interface Conversion {
-  readonly encode: (value: never) => unknown;
-  readonly decode: (stored: never) => unknown;
+interface StoredField {
+  /** Default: its name in the code. */
+  readonly name?: string;
+  readonly encode?: (value: never) => unknown;
+  readonly decode?: (stored: never) => unknown;
 }
 
-const convertEach = <Working, Stored>(
-  encode: (one: Working) => Stored,
-  decode: (one: Stored) => Working,
-): Conversion => ({
-  encode: (values: readonly Working[]) => values.map(encode),
-  decode: (stored: readonly Stored[]) => stored.map(decode),
-});
+/** By the names of fields in the code. Other fields are stored as they are. */
+type StoredFields = Readonly<Record<string, StoredField>>;
 
-const OPTIONS: Conversion = { encode: encodeOptions, decode: decodeOptions };
+const STEP_FIELDS: StoredFields = { batch: { name: "unit" } };
 
-/** By type of event: its fields whose values are stored in another form. */
-const CONVERTED_FIELDS: Readonly<Record<string, Readonly<Record<string, Conversion>>>> = {
-  "run-created": { plan: { encode: encodePlan, decode: decodePlan }, options: OPTIONS },
-  "turns-replanned": { phases: convertEach(encodePhase, decodePhase) },
-  "order-created": { options: OPTIONS },
+/** For the id of a job's plan, which hashes the stored form. */
+export const encodeSteps = (steps: readonly object[]): object[] => steps.map((step) => encodeFields(step, STEP_FIELDS));
+
+const OPTIONS: StoredField = { encode: encodeOptions, decode: decodeOptions };
+
+/** By type of event. */
+const EVENT_FIELDS: Readonly<Record<string, StoredFields>> = {
+  "run-created": { plan: { encode: encodePlan, decode: decodePlan }, options: OPTIONS, parentJob: { name: "order" } },
+  "turns-replanned": {
+    phases: {
+      encode: (phases: readonly PlannedPhase[]) => phases.map(encodePhase),
+      decode: (phases: readonly StoredPhase[]) => phases.map(decodePhase),
+    },
+  },
+  "run-ended": { keepsDesiredState: { name: "keepsWanted" } },
+  "order-created": {
+    job: { name: "order" },
+    options: OPTIONS,
+    steps: {
+      encode: encodeSteps,
+      decode: (steps: readonly object[]) => steps.map((step) => decodeFields(step, STEP_FIELDS)),
+    },
+  },
+  "nodes-released": { job: { name: "order" } },
+  "ups-stop-decided": { afterJob: { name: "afterOrder" } },
+  "ups-start-decided": { afterJob: { name: "afterOrder" } },
 };
 
 /** Releases up to 0.6 gave some jobs a type of their own, so that a controller without that feature would not lead. */
@@ -34,7 +54,7 @@ const EARLIER_JOB_TYPES = /^(host|asking|task|window|deadline|power)-order-creat
 /** The same releases wrote these before some runs, for the same reason. They record nothing. */
 const ANNOUNCEMENTS = /^(attended-run|rollout|tasks|changes)-announced$/;
 
-export const encodeEvent = (event: object): object => convertFields(event as Fields, "encode");
+export const encodeEvent = (event: object): object => encodeFields(event, EVENT_FIELDS[String((event as Fields).type)]);
 
 /** An event of an unknown type is returned as it is. */
 export function decodeEvent(stored: unknown): unknown {
@@ -42,17 +62,27 @@ export function decodeEvent(stored: unknown): unknown {
   if (typeof type !== "string") return stored;
   const event = stored as Fields;
   if (ANNOUNCEMENTS.test(type)) return { ...event, ignorable: true };
-  return convertFields(EARLIER_JOB_TYPES.test(type) ? { ...event, type: "order-created" } : event, "decode");
+  if (EARLIER_JOB_TYPES.test(type)) return decodeEvent({ ...event, type: "order-created" });
+  return decodeFields(event, EVENT_FIELDS[type]);
 }
 
-/** Keeps the order of the fields. */
-function convertFields(event: Fields, direction: keyof Conversion): Fields {
-  const present = Object.entries(CONVERTED_FIELDS[String(event.type)] ?? {}).filter(
-    ([name]) => event[name] !== undefined,
-  );
-  if (present.length === 0) return event;
-  return {
-    ...event,
-    ...Object.fromEntries(present.map(([name, how]) => [name, how[direction](event[name] as never)])),
-  };
+function encodeFields(value: object, fields: StoredFields | undefined): object {
+  if (!fields) return value;
+  return mapEntries(value, (key, one) => {
+    const { name = key, encode } = fields[key] ?? {};
+    return [name, encode ? encode(one as never) : one];
+  });
 }
+
+function decodeFields(stored: object, fields: StoredFields | undefined): object {
+  if (!fields) return stored;
+  return mapEntries(stored, (name, one) => {
+    const key = Object.keys(fields).find((candidate) => fields[candidate]?.name === name) ?? name;
+    const decode = fields[key]?.decode;
+    return [key, decode ? decode(one as never) : one];
+  });
+}
+
+/** Keeps the order of the fields, and leaves out those that JSON would. */
+const mapEntries = (value: object, convert: (key: string, one: unknown) => [string, unknown]): object =>
+  Object.fromEntries(Object.entries(value).flatMap(([key, one]) => (one === undefined ? [] : [convert(key, one)])));

@@ -10,7 +10,7 @@ interface OriginFlags {
   readonly rebooted?: readonly string[];
   readonly warnsOfBoot?: true;
   readonly ofRestart?: true;
-  readonly taskJob?: TaskJob;
+  readonly taskJob?: Omit<TaskJob, "job"> & { readonly order: string };
   readonly earlierTurns?: RolloutMemory;
   readonly checks?: "refuse" | "skip" | "midway";
   readonly seenOff?: readonly string[];
@@ -76,7 +76,8 @@ export function decodeOptions(stored: StoredOptions): PlanOptions {
 function encodeOrigin(origin: Origin): OriginFlags {
   const ofOutage = origin.outage && { checks: CHECKS_BY_OUTAGE[origin.outage] };
   if (origin.is === "unattended") return { ...ofOutage, unattended: true, ...(origin.isShown && { isShown: true }) };
-  const { is, outage: _, ...flags } = origin;
+  const { is, outage: _, taskJob, ...others } = origin;
+  const flags = { ...others, ...(taskJob && { taskJob: encodeTaskJob(taskJob) }) };
   if (is === "deadline-step") return { ...flags, checks: "skip" };
   return {
     ...flags,
@@ -92,7 +93,7 @@ function decodeOrigin(stored: StoredOptions): Origin {
   const outage = checks === "refuse" ? "begins" : checks === "midway" ? "continues" : undefined;
   if (unattended) return { is: "unattended", ...(outage && { outage }), ...(isShown && { isShown }) };
   const step = {
-    ...(taskJob && { taskJob }),
+    ...(taskJob && { taskJob: decodeTaskJob(taskJob) }),
     ...(earlierTurns && { earlierTurns }),
     ...(warnsOfBoot && { warnsOfBoot }),
   };
@@ -100,3 +101,8 @@ function decodeOrigin(stored: StoredOptions): Origin {
   if (ofHost) return { is: "host-step", ...step, ...(outage && { outage }), ...(rebooted && { rebooted }) };
   return { is: ofRestart ? "restart-step" : "cluster-step", ...step, ...(outage && { outage }) };
 }
+
+type StoredTaskJob = NonNullable<OriginFlags["taskJob"]>;
+
+const encodeTaskJob = ({ job, ...rest }: TaskJob): StoredTaskJob => ({ order: job, ...rest });
+const decodeTaskJob = ({ order, ...rest }: StoredTaskJob): TaskJob => ({ job: order, ...rest });

@@ -3,27 +3,27 @@
 import { isAt } from "../observations/is-at.ts";
 import { sameHost } from "../observations/match-member.ts";
 import type { ListedServer } from "../plan/proxies/proxy-state.ts";
-import type { DiscoveredProxy, ProxySighting, SeenBackend, Sighting } from "./discovered-site.ts";
+import type { DiscoveredProxy, SeenBackend, SeenProxy, SeenServer } from "./discovered-site.ts";
 
 /** `hasLeader`: the product has a binding. */
 export function attachProxies(
-  nodes: readonly Sighting[],
-  proxies: readonly ProxySighting[],
+  nodes: readonly SeenServer[],
+  proxies: readonly SeenProxy[],
   hasLeader: boolean,
 ): DiscoveredProxy[] {
-  const findDirect = (from: ProxySighting, { address }: ListedServer): Sighting | undefined =>
+  const findDirect = (from: SeenProxy, { address }: ListedServer): SeenServer | undefined =>
     nodes.find((node) => node.ports.length > 0 && isAt(node, address, from));
-  const listNext = (from: ProxySighting, { address }: ListedServer): ProxySighting[] =>
+  const listNext = (from: SeenProxy, { address }: ListedServer): SeenProxy[] =>
     proxies.filter((to) => to !== from && to.ports.length > 0 && isAt(to, address, from));
   /** Also through a pooler on the node's own host. */
-  const findNode = (from: ProxySighting, server: ListedServer): Sighting | undefined =>
+  const findNode = (from: SeenProxy, server: ListedServer): SeenServer | undefined =>
     findDirect(from, server) ??
     listNext(from, server)
       .flatMap((next) => next.backends.flatMap(({ servers }) => servers.map((one) => findDirect(next, one))))
       .find((node) => node && isAt({ ...node, ports: [] }, server.address, from));
-  const isOwn = (from: ProxySighting, { servers }: SeenBackend): boolean => servers.some((one) => findNode(from, one));
+  const isOwn = (from: SeenProxy, { servers }: SeenBackend): boolean => servers.some((one) => findNode(from, one));
   /** Where a balancer's configuration does not tell, a backend is the leader's if only the leader passes its check. */
-  const isForLeader = (from: ProxySighting, { forLeader, servers }: SeenBackend): boolean => {
+  const isForLeader = (from: SeenProxy, { forLeader, servers }: SeenBackend): boolean => {
     const followsLead = (one: ListedServer): boolean =>
       (one.health !== "down") === (findNode(from, one)?.leads === true);
     const hasBoth =
@@ -32,7 +32,7 @@ export function attachProxies(
     return forLeader ?? (hasLeader && hasBoth && servers.every(followsLead));
   };
   /** A pooler's backend has one server, which may be a balancer. */
-  const leadsToLeader = (from: ProxySighting, { servers: [server] }: SeenBackend): boolean => {
+  const leadsToLeader = (from: SeenProxy, { servers: [server] }: SeenBackend): boolean => {
     if (!server) return false;
     const direct = findDirect(from, server);
     if (direct) return direct.leads === true || direct.host === from.host;

@@ -33,7 +33,7 @@ export interface DiscoveredNode extends DiscoveredHost {
 }
 
 /** A node, with what tells which cluster it belongs to. */
-export interface Sighting extends DiscoveredNode {
+export interface SeenServer extends DiscoveredNode {
   /** Empty if unknown. */
   readonly identity: string;
   readonly name: string;
@@ -59,14 +59,14 @@ export interface SeenBackend {
   readonly servers: readonly ListedServer[];
 }
 
-export interface ProxySighting extends Sighting {
+export interface SeenProxy extends SeenServer {
   readonly product: string;
   /** It can drain a server. */
   readonly drains: boolean;
   readonly backends: readonly SeenBackend[];
 }
 
-export interface DiscoveredProxy extends Pick<ProxySighting, "product" | "host" | "options"> {
+export interface DiscoveredProxy extends Pick<SeenProxy, "product" | "host" | "options"> {
   readonly backends: readonly string[];
   readonly leaderBackends: readonly string[];
   /** Names that do not tell their node, which is given by its place in the cluster's `nodes`. */

@@ -4,26 +4,26 @@ import { adviseBootSetup } from "../../../shared/definition/boot-setup.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { isAt } from "../observations/is-at.ts";
 import { attachProxies } from "./attach-proxies.ts";
-import type { DiscoveredCluster, ProxySighting, Sighting } from "./discovered-site.ts";
+import type { DiscoveredCluster, SeenProxy, SeenServer } from "./discovered-site.ts";
 
-export interface ProductSightings {
+export interface SeenProduct {
   readonly definition: Definition;
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly SeenServer[];
 }
 
 interface Group {
   readonly definition: Definition;
-  readonly nodes: readonly Sighting[];
+  readonly nodes: readonly SeenServer[];
 }
 
 /** `managed`: the clusters that have a file already. Each in the result comes after those that it needs. */
 export function groupClusters(
-  products: readonly ProductSightings[],
+  products: readonly SeenProduct[],
   managed: readonly Cluster[],
-  proxies: readonly ProxySighting[] = [],
+  proxies: readonly SeenProxy[] = [],
 ): DiscoveredCluster[] {
-  const groups = products.flatMap(({ definition, sightings }) =>
-    groupNodes(definition, sightings).map((nodes): Group => ({ definition, nodes })),
+  const groups = products.flatMap(({ definition, sightings: seenServers }) =>
+    groupNodes(definition, seenServers).map((nodes): Group => ({ definition, nodes })),
   );
   const taken = new Set(managed.map(({ name }) => name));
   const named = groups.map((group) => {
@@ -70,10 +70,10 @@ export function groupClusters(
 }
 
 /** Marks the nodes of each cluster that lacks a role that the definition requires. A node whose roles are unknown may have it. */
-export function markUnsupported(definition: Definition, sightings: readonly Sighting[]): Sighting[] {
+export function markUnsupported(definition: Definition, seenServers: readonly SeenServer[]): SeenServer[] {
   const required = Object.entries(definition.discovery?.requires ?? {});
-  const groups = required.length > 0 ? groupNodes(definition, sightings) : [];
-  return sightings.map((one) => {
+  const groups = required.length > 0 ? groupNodes(definition, seenServers) : [];
+  return seenServers.map((one) => {
     const group = groups.find((nodes) => nodes.includes(one)) ?? [];
     const [, why = ""] =
       required.find(([role]) => group.every(({ roles }) => roles.length > 0 && !roles.includes(role))) ?? [];
@@ -82,7 +82,7 @@ export function markUnsupported(definition: Definition, sightings: readonly Sigh
 }
 
 /** A host that is asked for a secret then decides the options that go with it, so it must pin them too. */
-function borrowOptions({ options: declared }: Definition, nodes: readonly Sighting[]): Sighting[] {
+function borrowOptions({ options: declared }: Definition, nodes: readonly SeenServer[]): SeenServer[] {
   const lent = nodes.find(({ lends }) => lends)?.lends ?? {};
   const forFile = Object.fromEntries(Object.entries(lent).filter(([name]) => !declared[name]?.decidedBy));
   return nodes.map((node) => {
@@ -93,7 +93,7 @@ function borrowOptions({ options: declared }: Definition, nodes: readonly Sighti
 }
 
 /** Only a proposal: applying `autostart` lets Muster act without a person. */
-function proposeBootSetup(definition: Definition, nodes: readonly Sighting[]): string[] {
+function proposeBootSetup(definition: Definition, nodes: readonly SeenServer[]): string[] {
   const units = nodes.flatMap(({ host, units: own }) =>
     own.map(({ unit, enabled }) => ({ node: host, unit, state: enabled ? "enabled" : "disabled" })),
   );
@@ -125,19 +125,19 @@ export function sortByNeeds<T extends { readonly needs: readonly string[] }>(
 }
 
 /** Two identities never share a cluster, whatever the nodes list: one may be a copy of the other, or a new member not yet joined. */
-function groupNodes({ discovery, servers }: Definition, sightings: readonly Sighting[]): Sighting[][] {
-  if (!discovery?.identity && !discovery?.members) return sightings.length > 0 ? [[...sightings]] : [];
-  const groups = [...Map.groupBy(sightings, (one) => one.identity || one).values()];
-  const lists = (from: Sighting, to: Sighting): boolean => from.members.some((entry) => isAt(to, entry, from));
-  const isLinked = (a: Sighting, b: Sighting): boolean => lists(a, b) || lists(b, a);
+function groupNodes({ discovery, servers }: Definition, seenServers: readonly SeenServer[]): SeenServer[][] {
+  if (!discovery?.identity && !discovery?.members) return seenServers.length > 0 ? [[...seenServers]] : [];
+  const groups = [...Map.groupBy(seenServers, (one) => one.identity || one).values()];
+  const lists = (from: SeenServer, to: SeenServer): boolean => from.members.some((entry) => isAt(to, entry, from));
+  const isLinked = (a: SeenServer, b: SeenServer): boolean => lists(a, b) || lists(b, a);
   // Nodes that say nothing yet, as before a login exists, get one incomplete file. Hosts of a product without
   // servers that name nobody are one cluster too: the limits of its roles show where they are not.
-  const isMute = ({ identity, members, unknown }: Sighting): boolean =>
+  const isMute = ({ identity, members, unknown }: SeenServer): boolean =>
     identity === "" && members.length === 0 && (unknown.length > 0 || !servers);
-  const belongTogether = (a: readonly Sighting[], b: readonly Sighting[]): boolean =>
+  const belongTogether = (a: readonly SeenServer[], b: readonly SeenServer[]): boolean =>
     (!a.some(({ identity }) => identity) || !b.some(({ identity }) => identity)) &&
     (a.some((one) => b.some((other) => isLinked(one, other))) || [...a, ...b].every(isMute));
-  const merged: Sighting[][] = [];
+  const merged: SeenServer[][] = [];
   for (const group of groups) {
     for (let at = 0; at < merged.length; at += 1) {
       if (!belongTogether(group, merged[at] ?? [])) continue;
@@ -146,19 +146,19 @@ function groupNodes({ discovery, servers }: Definition, sightings: readonly Sigh
     }
     merged.push(group);
   }
-  return merged.map((group) => group.toSorted((a, b) => sightings.indexOf(a) - sightings.indexOf(b)));
+  return merged.map((group) => group.toSorted((a, b) => seenServers.indexOf(a) - seenServers.indexOf(b)));
 }
 
-function listStrangers(nodes: readonly Sighting[]): string[] {
+function listStrangers(nodes: readonly SeenServer[]): string[] {
   const strangers = nodes.flatMap((from) => from.members.filter((entry) => !nodes.some((to) => isAt(to, entry, from))));
   return [...new Set(strangers)];
 }
 
 /** Servers of different kinds on one host are one node with the roles of all. */
-function mergeOnHosts({ roles: declared, servers = {} }: Definition, nodes: readonly Sighting[]): Sighting[] {
-  const merged: Sighting[] = [];
+function mergeOnHosts({ roles: declared, servers = {} }: Definition, nodes: readonly SeenServer[]): SeenServer[] {
+  const merged: SeenServer[] = [];
   for (const node of nodes) {
-    const isOtherKind = (other: Sighting): boolean =>
+    const isOtherKind = (other: SeenServer): boolean =>
       other.host === node.host && other.id === node.id && !other.roles.some((role) => node.roles.includes(role));
     const at = Object.keys(servers).length > 1 ? merged.findIndex(isOtherKind) : -1;
     const other = merged[at];

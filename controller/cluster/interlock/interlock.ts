@@ -35,10 +35,10 @@ export interface Verdict {
 }
 
 /** Empty if the move is clear. */
-export function judgeMove(order: ClusterOrder, states: MemberStates, name: string, move: Move): Verdict[] {
+export function evaluateMove(order: ClusterOrder, states: MemberStates, name: string, move: Move): Verdict[] {
   const node = order.byName.get(name);
   if (!node) return [];
-  const judge = (member: Member, risks: readonly Risk[]): Verdict[] => {
+  const check = (member: Member, risks: readonly Risk[]): Verdict[] => {
     const is = states.readState(member.name) === "unknown" ? "unknown" : "blocked";
     return risks.map((risk) => ({ is, node: name, move, by: member.name, risk }));
   };
@@ -47,14 +47,14 @@ export function judgeMove(order: ClusterOrder, states: MemberStates, name: strin
   return [
     ...unmoved.flatMap((member) => {
       const risks = listRisksOfOvertaking(order, member, node, move);
-      return judge(member, move === "stop" ? risks : risks.filter((risk) => holdsAtStart(risk, states, member.name)));
+      return check(member, move === "stop" ? risks : risks.filter((risk) => appliesAtStart(risk, states, member.name)));
     }),
-    ...rivals.flatMap((member) => judge(member, [describeSecondCluster(member, node)])),
+    ...rivals.flatMap((member) => check(member, [describeSecondCluster(member, node)])),
   ];
 }
 
 /** A member that is still starting has begun in order. Only the safety of the data needs it to be ready. */
-const holdsAtStart = ({ losesData }: Risk, states: MemberStates, name: string): boolean =>
+const appliesAtStart = ({ losesData }: Risk, states: MemberStates, name: string): boolean =>
   losesData ? !states.hasLeft(name) : states.readState(name) !== "running";
 
 /** The tiers that must have moved before this node. Empty if an exception applies. */

@@ -17,8 +17,8 @@ export function listAgentFaults(observations: ObservationStore, hosts: Iterable<
   return [...new Set(hosts)].flatMap((host): AgentFault[] => {
     const presence = agentPresence(observations, host, now);
     if (presence.is !== "present") return [];
-    const { heartbeat, other, callFailure } = presence.sighting;
-    if (other && isNameShared(presence.sighting, now)) {
+    const { heartbeat, other, callFailure } = presence.lastSeen;
+    if (other && isNameShared(presence.lastSeen, now)) {
       const places = [heartbeat, other.heartbeat].map(locateAgent).sort().join(" and ");
       const message = `two agents report as ${host}, from ${places}`;
       return [

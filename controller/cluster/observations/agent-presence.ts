@@ -3,11 +3,11 @@ import { isUnheard, type ObservationStore, type ReceivedHeartbeat, unheardMs } f
 
 export type AgentPresence =
   /** Heartbeats or pulses arrive. */
-  | { readonly is: "present"; readonly sighting: ReceivedHeartbeat; readonly ageMs: number }
+  | { readonly is: "present"; readonly lastSeen: ReceivedHeartbeat; readonly ageMs: number }
   /** Missed three of them. */
-  | { readonly is: "silent"; readonly sighting: ReceivedHeartbeat; readonly ageMs: number }
+  | { readonly is: "silent"; readonly lastSeen: ReceivedHeartbeat; readonly ageMs: number }
   /** Not heard since this controller listens, and may still answer. */
-  | { readonly is: "awaited"; readonly sighting: ReceivedHeartbeat; readonly ageMs: number }
+  | { readonly is: "awaited"; readonly lastSeen: ReceivedHeartbeat; readonly ageMs: number }
   | { readonly is: "never-seen" };
 
 /** After a restart of NATS the last of a thousand agents is back within ten seconds, and sends its heartbeat within two. */
@@ -15,12 +15,12 @@ const BACK_WITHIN_MS = 15_000;
 
 /** For an agent without a live heartbeat, `ageMs` counts from when this controller started to listen. */
 export function agentPresence(observations: ObservationStore, host: string, now: number): AgentPresence {
-  const sighting = observations.agents.get(host);
-  if (!sighting) return { is: "never-seen" };
-  const ageMs = unheardMs(sighting, now);
-  if (!isUnheard(sighting, now)) return { is: sighting.retained ? "awaited" : "present", sighting, ageMs };
+  const lastSeen = observations.agents.get(host);
+  if (!lastSeen) return { is: "never-seen" };
+  const ageMs = unheardMs(lastSeen, now);
+  if (!isUnheard(lastSeen, now)) return { is: lastSeen.retained ? "awaited" : "present", lastSeen, ageMs };
   const { listeningSince } = observations;
-  const heardSince = !sighting.retained && now - ageMs >= listeningSince;
+  const heardSince = !lastSeen.retained && now - ageMs >= listeningSince;
   const mayBeBack = !heardSince && now - listeningSince < BACK_WITHIN_MS;
-  return { is: mayBeBack ? "awaited" : "silent", sighting, ageMs };
+  return { is: mayBeBack ? "awaited" : "silent", lastSeen, ageMs };
 }

@@ -20,7 +20,7 @@ type Question = Omit<ConditionInput, "readObservation">;
 interface Known {
   readonly question: Question;
   readonly readings: readonly { readonly probe: string; readonly reading: Reading }[];
-  readonly judged: Evaluation;
+  readonly evaluated: Evaluation;
 }
 
 /** By cluster, then by node: a joined key would have to be built and hashed at each call. */
@@ -30,7 +30,7 @@ export function cachedEvaluation(
   condition: ConditionDefinition,
   question: ConditionInput,
   readings: Known["readings"],
-  judge: () => Evaluation,
+  check: () => Evaluation,
 ): Evaluation {
   let nodes = newest.get(condition)?.get(question.cluster.name);
   if (!nodes) {
@@ -41,10 +41,10 @@ export function cachedEvaluation(
   const slots = nodes.get(key) ?? new Array<Known>(SLOTS);
   const slot = chooseSlot(question, readings);
   const known = slots[slot];
-  if (known && sameQuestion(known.question, question) && sameReadings(known.readings, readings)) return known.judged;
-  const evaluation = judge();
+  if (known && sameQuestion(known.question, question) && sameReadings(known.readings, readings)) return known.evaluated;
+  const evaluation = check();
   const { readObservation: _, ...kept } = question;
-  slots[slot] = { question: kept, readings, judged: evaluation };
+  slots[slot] = { question: kept, readings, evaluated: evaluation };
   nodes.set(key, slots);
   return evaluation;
 }

@@ -6,7 +6,7 @@ import { askerOf } from "../../../shared/state/observation.ts";
 import type { ObservationStore } from "./observation-store.ts";
 
 /** Each start of a leader takes one epoch. A journal that lost its tail is some behind, never as many as this. */
-const MOST_AHEAD = 1_000;
+const MAX_AHEAD = 1_000;
 
 /**
  * Counts only agents that follow this journal. `known`: the highest epoch of all other sources. Agents more than MOST_AHEAD beyond all others
@@ -20,7 +20,7 @@ export function highestEpoch({ agents }: Pick<ObservationStore, "agents">, journ
   let highest = known;
   for (const [i, epoch] of epochs.entries()) {
     const agreeing = epochs.length - i;
-    if (epoch > highest + MOST_AHEAD && (agreeing < 2 || agreeing * 2 <= epochs.length)) break;
+    if (epoch > highest + MAX_AHEAD && (agreeing < 2 || agreeing * 2 <= epochs.length)) break;
     highest = Math.max(highest, epoch);
   }
   return highest;
@@ -33,7 +33,7 @@ export function ignoredEpoch(
   { name, epoch }: { readonly name: string; readonly epoch: number },
 ): string | null {
   const heartbeat = agents.get(host)?.heartbeat;
-  if (!heartbeat || epoch === 0 || heartbeat.epoch <= epoch + MOST_AHEAD) return null;
+  if (!heartbeat || epoch === 0 || heartbeat.epoch <= epoch + MAX_AHEAD) return null;
   if (askerOf(heartbeat.journal, name) !== listener) return null;
   return `obeys no epoch below ${heartbeat.epoch}, and controllers are at ${epoch}; on ${host}: sudo muster-agent accept-journal ${heartbeat.journal}`;
 }

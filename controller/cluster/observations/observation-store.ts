@@ -173,7 +173,7 @@ export const copyObservations = (store: ObservationStore): ObservationStore => (
 
 export interface Freshness {
   /** Observations must carry at least this token. */
-  readonly floor: number;
+  readonly watermark: number;
   readonly maxAgeMs: number;
   /** Current monotonic time. */
   readonly now: number;
@@ -196,10 +196,10 @@ export function freshObservations(
     const ageMs = demand.now - received.receivedAt;
     const other = otherDefinition(observation, demand.digest);
     if (other) return other;
-    if (observation.token >= demand.floor && ageMs <= demand.maxAgeMs)
+    if (observation.token >= demand.watermark && ageMs <= demand.maxAgeMs)
       return checkObserver(observations, received, demand.now) ?? readingOf(observation, ageMs);
     const silent = silence(observations, observation.host, demand.now);
-    if (observation.token < demand.floor) return stale(silent + describeNoNewResult(node));
+    if (observation.token < demand.watermark) return stale(silent + describeNoNewResult(node));
     return stale(`${silent}last check of ${node} (${probe}) is ${Math.round(ageMs / observations.speed / 1000)} s old`);
   };
 }
@@ -247,7 +247,7 @@ export function latestObservations(
   observations: ObservationStore,
   cluster: string,
   now: number,
-  { floor = 0, digest, maxAgeMs = 0 }: Partial<Omit<Freshness, "now">> = {},
+  { watermark = 0, digest, maxAgeMs = 0 }: Partial<Omit<Freshness, "now">> = {},
 ): ObservationReader {
   return (node, probe) => {
     const received = observations.observations.get(observationKey(cluster, node, probe));
@@ -256,7 +256,7 @@ export function latestObservations(
     const agent = observations.agents.get(received.observation.host);
     const outdated = describeOutdatedAgent(observations, received.observation.host);
     if (outdated) return stale(outdated);
-    if (received.observation.token < floor) return stale(describeNoNewResult(node));
+    if (received.observation.token < watermark) return stale(describeNoNewResult(node));
     if (received.retained) return stale(`${node} was not checked since this controller started`);
     if (agent && isNameShared(agent, now)) return stale(`two agents report as ${received.observation.host}`);
     // An observation is a sign of life too.

@@ -5,7 +5,7 @@
 import { parseJson } from "../../../shared/document/parse-json.ts";
 
 /** The values of 5,000 nodes have about 10 million characters where each is different. */
-const MOST_CHARACTERS = 16 * 1024 * 1024;
+const MAX_CHARACTERS = 16 * 1024 * 1024;
 /** Long ones are listings that differ each time. */
 const LONGEST = 8 * 1024;
 
@@ -27,7 +27,7 @@ export class ParsedValues {
   #keep(text: string, value: unknown): void {
     this.#recent.set(text, value);
     this.#characters += text.length;
-    if (this.#characters < MOST_CHARACTERS / 2) return;
+    if (this.#characters < MAX_CHARACTERS / 2) return;
     this.#earlier = this.#recent;
     this.#recent = new Map();
     this.#characters = 0;

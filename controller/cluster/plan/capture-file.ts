@@ -8,6 +8,7 @@ import { allowSpellings, type ReadDocument, readDocument } from "../../../shared
 import { readText } from "../../../shared/document/read-text.ts";
 import { InputError, type Problem } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import { type ClusterRecord, EMPTY_CLUSTER_RECORD } from "./plan-types.ts";
 
 const rawSchema = z.strictObject({ exit: z.int(), stdout: z.string(), stderr: z.string().default("") });
 
@@ -55,7 +56,7 @@ const copySchema = z.object({
 const LAST_MS = 8.64e15;
 
 /** What the controller remembered of the cluster. A start is planned from it. */
-export const factsSchema = z.object({
+const clusterRecordSchema = z.object({
   bindings: z.record(
     z.string(),
     z.object({
@@ -84,6 +85,18 @@ export const factsSchema = z.object({
   isFirstBack: z.literal(true).exactOptional(),
 });
 
+type CapturedRecord = z.infer<typeof clusterRecordSchema>;
+
+/** The part of a cluster's record that a capture holds. */
+export const encodeCapturedRecord = (record: ClusterRecord): CapturedRecord =>
+  clusterRecordSchema.parse({ ...record, takenDown: record.isStoppedOnPurpose });
+
+export function decodeCapturedRecord(captured: CapturedRecord | undefined): ClusterRecord {
+  if (!captured) return EMPTY_CLUSTER_RECORD;
+  const { takenDown, ...record } = captured;
+  return { ...record, isStoppedOnPurpose: takenDown };
+}
+
 /** @public Loaded by path in test/released/list-surface.ts. */
 export const captureSchema = z.strictObject({
   cluster: z.string().min(1),
@@ -95,7 +108,7 @@ export const captureSchema = z.strictObject({
   notes: z.array(z.string()).optional(),
   clusterFile: z.string().optional(),
   disagreements: z.array(disagreementSchema).optional(),
-  facts: factsSchema.optional(),
+  facts: clusterRecordSchema.optional(),
   /** By node. */
   agents: z.record(z.string(), agentSchema).optional(),
   nodes: outputsSchema,

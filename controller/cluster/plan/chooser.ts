@@ -3,21 +3,24 @@
  * Each of them offers candidates, the smallest first, and one fixed way on for the case that none passes.
  */
 
-export interface Candidate<Way> {
-  readonly way: Way;
+export interface Candidate<Suggestion> {
+  readonly suggestion: Suggestion;
   /** Why it would not work now, or would do harm. Undefined if it passes. Called only if no earlier candidate has passed. */
-  readonly findObstacle: () => string | undefined;
+  readonly findBlocker: () => string | undefined;
 }
 
 /** `offerWayOut` gets the obstacle of the first candidate. */
-export function chooseWay<Way>(candidates: Iterable<Candidate<Way>>, offerWayOut: (obstacle: string) => Way): Way {
+export function chooseSuggestion<Suggestion>(
+  candidates: Iterable<Candidate<Suggestion>>,
+  offerFallback: (blocker: string) => Suggestion,
+): Suggestion {
   let first: string | undefined;
-  for (const { way, findObstacle } of candidates) {
-    const obstacle = findObstacle();
-    if (obstacle === undefined) return way;
-    first ??= obstacle;
+  for (const { suggestion, findBlocker } of candidates) {
+    const blocker = findBlocker();
+    if (blocker === undefined) return suggestion;
+    first ??= blocker;
   }
-  return offerWayOut(first ?? "");
+  return offerFallback(first ?? "");
 }
 
 /**
@@ -27,10 +30,10 @@ export function chooseWay<Way>(candidates: Iterable<Candidate<Way>>, offerWayOut
 export function rankChoices<Choice extends { readonly command?: string; readonly recommended?: boolean }>(
   choices: readonly Choice[],
   candidates: Iterable<Candidate<Choice>>,
-  offerWayOut: (obstacle: string) => Choice,
+  offerFallback: (blocker: string) => Choice,
   isAssured: (chosen: Choice) => boolean,
 ): Choice[] {
-  const chosen = chooseWay(candidates, offerWayOut);
+  const chosen = chooseSuggestion(candidates, offerFallback);
   const first = isAssured(chosen) ? { ...chosen, recommended: true } : chosen;
   return [first, ...choices.filter(({ command }) => command !== chosen.command)];
 }

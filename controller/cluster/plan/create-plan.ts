@@ -18,14 +18,14 @@ import { nodeScope, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import { resolveBindings } from "./bindings/resolve-bindings.ts";
 import { refuseManualReboot, warnOfAttendance } from "./checks/attended-runs.ts";
-import { judgeBootChecks } from "./checks/boot-checks.ts";
-import { judgeLayout } from "./checks/layout-refusals.ts";
+import { evaluateBootChecks } from "./checks/boot-checks.ts";
+import { evaluateLayout } from "./checks/layout-refusals.ts";
 import { planNotes, unaskedNotes } from "./checks/notes.ts";
 import { applyOverrides } from "./checks/overrides.ts";
 import { CLUSTER_DOWN, refusals } from "./checks/refusals.ts";
 import { mergeLoginRefusals } from "./checks/refused-logins.ts";
-import { judgeStartEvidence } from "./checks/start-evidence.ts";
-import { judgeChecks } from "./checks/stop-checks.ts";
+import { evaluateStartEvidence } from "./checks/start-evidence.ts";
+import { evaluateChecks } from "./checks/stop-checks.ts";
 import { refuseTwoLeaders } from "./checks/two-leaders.ts";
 import { warnOfUncheckedRules } from "./checks/unchecked-rules.ts";
 import { planWarnings, vendorWarnings } from "./checks/warnings.ts";
@@ -37,12 +37,12 @@ import { isHostStep, readStepOrigin } from "./origin.ts";
 import { explainChoice, recordVersions } from "./pending-restart.ts";
 import { issuesCommands } from "./phase-kinds.ts";
 import { addGivenValues } from "./phases/given-values.ts";
-import { judgeGroups } from "./phases/group-turns.ts";
+import { evaluateGroups } from "./phases/group-turns.ts";
 import { omitPassedChecks } from "./phases/passed-checks.ts";
 import { buildPhases, knownOrder, partsOf } from "./phases/phases.ts";
 import { selectFirstSteps } from "./phases/rolling-phases.ts";
-import { judgeUncheckedPhases } from "./phases/unchecked-phases.ts";
-import type { Facts, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "./plan-types.ts";
+import { evaluateUncheckedPhases } from "./phases/unchecked-phases.ts";
+import type { ClusterRecord, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "./plan-types.ts";
 import { planProxySteps } from "./proxies/proxy-steps.ts";
 import { probesOf } from "./required-probes.ts";
 import { addCanary } from "./rollout/canary.ts";
@@ -53,12 +53,12 @@ import { warnOfUnusedOptions } from "./run-options.ts";
 import { recordLimits } from "./server-limits.ts";
 import { recordNodeDetails } from "./tasks/node-details.ts";
 import { describeChangeChecks, recordChangedNodes } from "./unfinished/changed-nodes.ts";
-import { judgeJobFit } from "./unfinished/job-fit.ts";
-import { judgeUnfinished } from "./unfinished/judge-unfinished.ts";
+import { evaluateUnfinished } from "./unfinished/evaluate-unfinished.ts";
+import { evaluateJobFit } from "./unfinished/job-fit.ts";
 import { findHostDrain } from "./unfinished/unfinished.ts";
-import { judgeOrder } from "./walk/judge-order.ts";
+import { evaluateOrder } from "./walk/evaluate-order.ts";
 import { arrangeCluster } from "./walk/members.ts";
-import { judgeWayBack } from "./way-back/judge-way-back.ts";
+import { evaluateWayBack } from "./way-back/evaluate-way-back.ts";
 
 export function plan(request: PlanRequest): Plan {
   const made = planProcedure(request);
@@ -78,7 +78,7 @@ function planProcedure(request: PlanRequest): Plan {
     cluster,
     definition,
     readObservation: request.readObservation,
-    baseline: request.facts.baseline,
+    baseline: request.clusterRecord.baseline,
     restartedFirst: request.restartedFirst,
     forgiving: request.probing === "capture",
   };
@@ -92,19 +92,19 @@ function planProcedure(request: PlanRequest): Plan {
   const { phases: ordered, notes } = knownOrder(definition, verb, allPhases, bound.boundNodes);
   const leader = Object.values(bound.bindings)[0]?.node;
   const { phases, ...proxied } = planProxySteps(request, addGivenValues(snapshot, request, ordered, leader), leader);
-  const checked = judgeChecks({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases);
-  const ofBoot = judgeBootChecks(request, allPhases);
-  const ofGroups = judgeGroups(request, allPhases);
-  const ofLayout = judgeLayout(request, snapshot, nodes, allPhases);
-  const baseline = baselines(snapshot, nodes, request.facts);
-  const ofStart = judgeStartEvidence(request, { ...snapshot, baseline }, nodes, allPhases, bound.boundNodes);
-  const unfinished = judgeUnfinished(request, nodes, allPhases, bound.bindings);
-  const fit = judgeJobFit(request, snapshot, allPhases);
-  const unchecked = judgeUncheckedPhases(snapshot, request, bound.boundNodes);
+  const checked = evaluateChecks({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases);
+  const ofBoot = evaluateBootChecks(request, allPhases);
+  const ofGroups = evaluateGroups(request, allPhases);
+  const ofLayout = evaluateLayout(request, snapshot, nodes, allPhases);
+  const baseline = baselines(snapshot, nodes, request.clusterRecord);
+  const ofStart = evaluateStartEvidence(request, { ...snapshot, baseline }, nodes, allPhases, bound.boundNodes);
+  const unfinished = evaluateUnfinished(request, nodes, allPhases, bound.bindings);
+  const fit = evaluateJobFit(request, snapshot, allPhases);
+  const unchecked = evaluateUncheckedPhases(snapshot, request, bound.boundNodes);
   const ofRules = parts.length > 0 ? refusals(request, snapshot, nodes, allPhases, bound.boundNodes) : [];
   const order = arrangeCluster(request, bound.boundNodes, ofLayout.undeclared);
   const walked = ofRules.some(({ rule }) => rule === CLUSTER_DOWN) ? [] : allPhases;
-  const ofOrder = judgeOrder(
+  const ofOrder = evaluateOrder(
     { request, snapshot, order, nodes, phases: walked, refused: ofRules },
     ofLayout.undeclared,
   );
@@ -127,7 +127,7 @@ function planProcedure(request: PlanRequest): Plan {
     ...proxied.refused,
     ...refuseManualReboot(request, phases),
   ];
-  const wayBack = judgeWayBack(
+  const wayBack = evaluateWayBack(
     { request, snapshot: { ...snapshot, baseline }, nodes, ...bound, phases: walked },
     direct,
   );
@@ -210,15 +210,19 @@ function planProcedure(request: PlanRequest): Plan {
 }
 
 /** What the stop found on each node that was not stopped yet. For stopped nodes, what an earlier stop found. */
-function baselines(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[], facts: Facts): Record<string, Baseline> {
+function baselines(
+  snapshot: ClusterSnapshot,
+  nodes: readonly PlannedNode[],
+  clusterRecord: ClusterRecord,
+): Record<string, Baseline> {
   const kept: Record<string, Baseline> = { ...snapshot.baseline };
   const states = new Map(nodes.map((one) => [one.node, one]));
   for (const node of snapshot.cluster.nodes) {
     const now = states.get(node.name);
     if (now?.isNow !== "up" && now?.isNow !== "partial") continue;
     // An earlier run stopped it halfway: what still runs there is less than what must come back.
-    const drain = findHostDrain({ cluster: snapshot.cluster, facts }, node.host);
-    const wasStopped = facts.takenDown || drain?.clusters[snapshot.cluster.name] !== undefined;
+    const drain = findHostDrain({ cluster: snapshot.cluster, clusterRecord }, node.host);
+    const wasStopped = clusterRecord.isStoppedOnPurpose || drain?.clusters[snapshot.cluster.name] !== undefined;
     if (wasStopped && Object.keys(snapshot.definition.baseline).some((name) => name in (kept[node.name] ?? {})))
       continue;
     const found = baselineOf(snapshot, node);

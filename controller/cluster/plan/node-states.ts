@@ -29,7 +29,7 @@ export interface ClusterSnapshot {
 }
 
 export const nodeStateNow = (snapshot: ClusterSnapshot, node: ClusterNode): PlannedNode =>
-  judgeNode(snapshot, node).state;
+  checkNode(snapshot, node).state;
 
 /** For whoever must stop it: a node that is seen not to be stopped runs in part, even if its health is unknown. */
 export function readStateForStop(snapshot: ClusterSnapshot, node: ClusterNode): PlannedNode["isNow"] {
@@ -39,7 +39,7 @@ export function readStateForStop(snapshot: ClusterSnapshot, node: ClusterNode): 
 }
 
 /** `by`: the condition whose evidence and age are the node's. */
-export function judgeNode(
+export function checkNode(
   snapshot: ClusterSnapshot,
   node: ClusterNode,
 ): { readonly state: PlannedNode; readonly by: string | null } {

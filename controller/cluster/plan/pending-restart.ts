@@ -31,8 +31,8 @@ export interface PendingRestart {
 }
 
 const NONE: PendingRestart = { version: "", needed: "no", settings: [], programs: [], unknown: "" };
-const MOST_ENTRIES = 20;
-const MOST_NAMED = 3;
+const MAX_ENTRIES = 20;
+const MAX_NAMED = 3;
 const LONGEST_VERSION = 80;
 const LONGEST_ENTRY = 300;
 
@@ -108,15 +108,15 @@ const listProbedNodes = memoizeLast(({ nodes }: Cluster, on: readonly string[] |
 
 function listEntries(result: Evaluated): string[] {
   const entries = result.known && Array.isArray(result.value) ? [...new Set(result.value)] : [];
-  return entries.slice(0, MOST_ENTRIES).map((entry) => sanitize(String(entry)).slice(0, LONGEST_ENTRY));
+  return entries.slice(0, MAX_ENTRIES).map((entry) => sanitize(String(entry)).slice(0, LONGEST_ENTRY));
 }
 
 /** "changed: max_connections; replaced: libssl.so.3", or why that is unknown. */
 export function describeNeed({ needed, settings, programs, unknown }: PendingRestart): string {
   if (needed !== "yes") return unknown;
   const name = (what: string, all: readonly string[]): string[] => {
-    const more = all.length > MOST_NAMED ? ` and ${all.length - MOST_NAMED} more` : "";
-    return all.length === 0 ? [] : [`${what}: ${all.slice(0, MOST_NAMED).join(", ")}${more}`];
+    const more = all.length > MAX_NAMED ? ` and ${all.length - MAX_NAMED} more` : "";
+    return all.length === 0 ? [] : [`${what}: ${all.slice(0, MAX_NAMED).join(", ")}${more}`];
   };
   const files = [...new Set(programs.map((path) => basename(path)))];
   return [...name("changed", settings), ...name("replaced", files)].join("; ");

@@ -10,8 +10,8 @@ import type { LimitsByNode } from "../../../shared/state/process-limits.ts";
 import type { NodeDetails } from "../../../shared/tasks.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import type { Baseline } from "../observations/condition-input.ts";
-import type { Copy } from "../observations/furthest.ts";
 import type { ListedMember } from "../observations/layout/read-layout.ts";
+import type { Copy } from "../observations/most-advanced.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { Debt } from "./debt.ts";
 import type { NeighbourBaseline } from "./neighbour-types.ts";
@@ -50,7 +50,7 @@ export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "with
 }
 
 /** A binding that is remembered beyond a run. */
-export interface BindingFact {
+export interface RecordedBinding {
   readonly binding: string;
   readonly node: string;
   readonly identity: string | null;
@@ -72,8 +72,8 @@ export interface MissedBootstrap {
 }
 
 /** Ask `listUnfinished` about its trials, drains, patches, commands, open jobs and rivalry. */
-export interface Facts {
-  readonly bindings: Readonly<Record<string, BindingFact>>;
+export interface ClusterRecord {
+  readonly bindings: Readonly<Record<string, RecordedBinding>>;
   /** The bindings of which a copy could be read before the last stop. That counts if the stop was interrupted before its record. */
   readonly readableBindings?: readonly string[];
   /** By node: what the last stop found there. */
@@ -104,7 +104,7 @@ export interface Facts {
   /** What runs switched off and have not yet restored. */
   readonly debts: readonly Debt[];
   /** A stop has begun, and no start has finished since: the current state is not the normal one. */
-  readonly takenDown: boolean;
+  readonly isStoppedOnPurpose: boolean;
   /** Since that stop, an unfinished start has seen the node up that must start first of all copies. */
   readonly isFirstBack?: true;
   /** The nodes that the cluster was seen to run without, and that have not run since. */
@@ -144,7 +144,7 @@ export interface DrainedHost extends DrainRecord {
   readonly state: "draining" | "drained" | "returning" | "incomplete";
 }
 
-export const noFacts: Facts = { bindings: {}, baseline: {}, debts: [], takenDown: false };
+export const EMPTY_CLUSTER_RECORD: ClusterRecord = { bindings: {}, baseline: {}, debts: [], isStoppedOnPurpose: false };
 
 export interface PlanRequest {
   /** A canary that is not up now. It runs again when these phases begin, so it needs all their steps. */
@@ -155,7 +155,7 @@ export interface PlanRequest {
   readonly readObservation: ObservationReader;
   /** `live`: agents were asked. `capture`: recorded outputs. `none`: only the cluster file. */
   readonly probing: "live" | "capture" | "none";
-  readonly facts: Facts;
+  readonly clusterRecord: ClusterRecord;
   readonly options: PlanOptions;
   /** Current wall time, to give the age of what is remembered, for display. Omitted for offline plans. */
   readonly wallMs?: number;

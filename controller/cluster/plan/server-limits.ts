@@ -26,7 +26,7 @@ const STOPPING_VERBS = ["stop", "restart", "roll", "drain"];
 const STARTING_VERBS = ["start", "return"];
 /** Runtimes that raise their own limit stop just below the hard one in some versions, and at it in others. */
 const TOLERANCE = 0.01;
-const MOST_PROCESSES = 64;
+const MAX_PROCESSES = 64;
 const LONGEST_NAME = 64;
 
 const limit = z.union([z.number().nonnegative(), z.literal("unlimited")]);
@@ -36,7 +36,7 @@ const processSchema = z.object({
   fromMemory: z.array(z.enum(RESOURCE_NAMES)).max(RESOURCE_NAMES.length),
   isRecent: z.literal(true).optional(),
 });
-const valueSchema = z.object({ limits: z.array(processSchema).max(MOST_PROCESSES) });
+const valueSchema = z.object({ limits: z.array(processSchema).max(MAX_PROCESSES) });
 
 export const listLimitProbes = (definition: Definition, node: ClusterNode): string[] =>
   probesOf(definition, node).filter((probe) => "replaced" in (definition.probes[probe] ?? {}));
@@ -60,13 +60,13 @@ export function readNodeLimits(
 /** The limits that each node of the plan has before it is stopped, or had when an earlier run stopped it. */
 export function recordLimits(
   snapshot: ClusterSnapshot,
-  { verb, probing, facts, options }: PlanRequest,
+  { verb, probing, clusterRecord, options }: PlanRequest,
   phases: readonly PlannedPhase[],
 ): { readonly limits?: LimitsByNode } {
   const stops = STOPPING_VERBS.includes(verb);
   if (probing !== "live" || !(stops || STARTING_VERBS.includes(verb))) return {};
   const actedOn = new Set(phases.flatMap((phase) => (issuesCommands(phase) ? [...phase.nodes, ...phase.already] : [])));
-  const remembered = new Map(Object.entries(facts.limits ?? {}));
+  const remembered = new Map(Object.entries(clusterRecord.limits ?? {}));
   const findBefore = (node: ClusterNode): LimitsByNode[string] | undefined => {
     const earlier = remembered.get(node.name);
     // A node that its host has started at boot gets no command, and is compared all the same.

@@ -9,7 +9,7 @@ import type { Verb } from "../../../shared/verbs.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import { clusterState } from "../plan/node-states.ts";
 import type { Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
-import { type ClusterFacts, findHostDrain } from "../plan/unfinished/unfinished.ts";
+import { findHostDrain, type RecordedCluster } from "../plan/unfinished/unfinished.ts";
 
 /** By cluster: the clusters it reads from, known or not. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
@@ -97,10 +97,10 @@ export interface RelatedCluster {
   /** It is partly up, and that is enough to start a cluster that needs it. */
   readonly serves?: boolean;
   /** An order that is about to start the rest of it, and that goes first. */
-  readonly startingOrder?: string | undefined;
+  readonly startingJob?: string | undefined;
 }
 
-interface DefinedCluster extends ClusterFacts {
+interface DefinedCluster extends RecordedCluster {
   readonly definition: Definition;
 }
 
@@ -112,7 +112,8 @@ function servesWithoutSome(nodes: readonly PlannedNode[], known: DefinedCluster)
   const managers = listManagers(known).map(({ name }) => name);
   if (nodes.some(({ node, isNow }) => managers.includes(node) && isNow === "up")) return true;
   const counted = nodes.filter(({ host }) => !findHostDrain(known, host));
-  if (known.facts.takenDown || counted.some(({ isNow }) => isNow !== "up" && isNow !== "stopped")) return false;
+  if (known.clusterRecord.isStoppedOnPurpose || counted.some(({ isNow }) => isNow !== "up" && isNow !== "stopped"))
+    return false;
   return [...new Set(nodes.flatMap(({ roles }) => roles))].every((role) => {
     const own = counted.filter(({ roles }) => roles.includes(role));
     return 2 * own.filter(({ isNow }) => isNow === "up").length > own.length;
@@ -173,8 +174,8 @@ export function needsRefusals(verb: Verb, cluster: string, { dependents, needs }
   ];
 }
 
-const servesEnough = (verb: Verb, { serves, run, startingOrder }: RelatedCluster): boolean =>
-  verb === "start" && serves === true && run === null && !startingOrder;
+const servesEnough = (verb: Verb, { serves, run, startingJob }: RelatedCluster): boolean =>
+  verb === "start" && serves === true && run === null && !startingJob;
 
 const settled = ({ state, run }: RelatedCluster, wanted: RelatedCluster["state"]) => state === wanted && run === null;
 
@@ -192,7 +193,7 @@ const needsDown = (verb: Verb, cluster: string, needed: RelatedCluster): Refusal
   override: `needs-down:${needed.cluster}`,
 });
 
-function stands({ state, run, startingOrder }: RelatedCluster): string {
+function stands({ state, run, startingJob }: RelatedCluster): string {
   if (run !== null) return `has the open run ${run}`;
   switch (state) {
     case "up":
@@ -200,7 +201,7 @@ function stands({ state, run, startingOrder }: RelatedCluster): string {
     case "stopped":
       return "is stopped";
     case "partial":
-      return startingOrder ? `is partly up, and is being started by ${startingOrder}` : "is partly up";
+      return startingJob ? `is partly up, and is being started by ${startingJob}` : "is partly up";
     case "unknown":
       return "is in an unknown state";
   }

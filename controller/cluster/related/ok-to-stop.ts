@@ -9,7 +9,7 @@ import { listDrainRefusals } from "../plan/hosts-down/drain-refusals.ts";
 import { findStopRefusals, type StopRequest } from "../plan/hosts-down/stop-refusals.ts";
 import type { Refusal } from "../plan/plan-types.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
-import { HOST_BUSY } from "../plan/unfinished/judge-unfinished.ts";
+import { HOST_BUSY } from "../plan/unfinished/evaluate-unfinished.ts";
 import { listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { allNeedsOf, type Needs } from "./needs.ts";
 

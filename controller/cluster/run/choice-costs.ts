@@ -16,11 +16,11 @@ import { NODES_SKIPPED } from "./model/run-tasks.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
 import { walkRun } from "./nodes/walk-run.ts";
-import { holdsRun } from "./preconditions/order-precondition.ts";
+import { blocksRun } from "./preconditions/order-precondition.ts";
 import {
+  evaluateSkips,
   findSkipRisks,
   findUnreachableGate,
-  judgeSkips,
   listAwaitingCommand,
   listUnreachableGuards,
 } from "./preconditions/skips-precondition.ts";
@@ -28,7 +28,7 @@ import { findFirstPhase } from "./skippable.ts";
 import { LEFT_BEHIND } from "./tasks/follow-tool.ts";
 import { NOT_HELD } from "./tasks/shared-holds.ts";
 
-export type Paused = Extract<Run["life"], { is: "paused" }>;
+export type Paused = Extract<Run["status"], { is: "paused" }>;
 
 const OLDER_COPY_LEADS = ["stale-copy-leads", "writes-lost"];
 
@@ -43,14 +43,14 @@ export function listSkipCosts(paused: Run, input: DecisionInput, node: string): 
   // With the token 0, every recent observation counts.
   const run = evolve(paused, { type: "skipped", who: "", node, reason: "", token: 0, atMs: paused.lastAtMs });
   const ahead = run.phases.filter((phase) => listAwaitingCommand(phase).length > 0);
-  const refusals = ahead.flatMap((phase) => judgeSkips(run, input, phase));
+  const refusals = ahead.flatMap((phase) => evaluateSkips(run, input, phase));
   const guards = [...new Set(ahead.flatMap((phase) => listUnreachableGuards(run, definition, phase)))];
   const isDeadEnd =
     findUnreachableGate(run, definition) !== undefined ||
     refusals.some(({ override }) => override === null) ||
     guards.some((name) => !definition.requirements[name]?.overridable);
   if (isDeadEnd) return null;
-  const ofOrder = listVerdictsBy(run, input, node).flatMap((one) => (holdsRun(run, input, one) ? one.risk.name : []));
+  const ofOrder = listVerdictsBy(run, input, node).flatMap((one) => (blocksRun(run, input, one) ? one.risk.name : []));
   const asked = [...new Set([...refusals.map(({ rule }) => rule), ...guards, ...ofOrder])];
   const isCertain = guards.length > 0 || refusals.some(({ rule }) => !Object.hasOwn(definition.rules, rule));
   const asks = `the run ${isCertain ? "pauses" : "may pause"} again first, for you to accept ${listed(asked)}`;

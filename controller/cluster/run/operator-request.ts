@@ -26,19 +26,19 @@ export type OperatorRequest =
 
 /** Null if there is nothing to change. Throws MusterError("wrong-run-state") that says what would make it possible. */
 export function validateRequest(run: Run, request: OperatorRequest, definition: Definition): UnstampedEvent | null {
-  if (run.life.is === "ended") throw refused(run, `it ended ${run.life.how}`);
+  if (run.status.is === "ended") throw refused(run, `it ended ${run.status.how}`);
   switch (request.do) {
     case "pause":
-      if (run.life.is !== "running") return null;
+      if (run.status.is !== "running") return null;
       return pausedBy(request.who, request.reason ?? "");
     case "overrule":
       return overrule(run, request);
     case "resume":
       return validateResume(run, request, definition);
     case "abort":
-      return run.life.is === "aborting" ? null : { type: "abort-asked", who: request.who, reason: request.reason };
+      return run.status.is === "aborting" ? null : { type: "abort-asked", who: request.who, reason: request.reason };
     case "leave-commands":
-      if (run.life.is !== "aborting" || run.life.leavesCommands) return null;
+      if (run.status.is !== "aborting" || run.status.leavesCommands) return null;
       return { type: "abort-asked", who: request.who, reason: request.reason, leavesCommands: true };
     case "host-dead":
       return ofDeadHost(run, request);
@@ -55,18 +55,18 @@ function validateResume(
 ): UnstampedEvent | null {
   if (accept.some(isConfirmation)) return confirmCommand(run, who, accept);
   if (accept.includes(SOAK) && !findSoak(run)) throw refused(run, "it is not in a soak now");
-  if (run.life.is === "aborting") throw refused(run, "it is being aborted");
-  if (run.life.is === "paused" && run.life.rule === "roles-changed" && !accept.includes("roles-changed"))
+  if (run.status.is === "aborting") throw refused(run, "it is being aborted");
+  if (run.status.is === "paused" && run.status.rule === "roles-changed" && !accept.includes("roles-changed"))
     throw refused(run, "the roles changed: give --override roles-changed to continue with the current ones, or abort");
   const ineffective = explainIneffective(run, definition, accept);
   if (ineffective !== null) throw refused(run, ineffective);
-  if (run.life.is === "running" && !accept.includes(SOAK)) return null;
+  if (run.status.is === "running" && !accept.includes(SOAK)) return null;
   return { type: "resumed", who, accept, ...(reason && { reason }) };
 }
 
 /** Null if the gate has opened while the probes' answers were collected. */
 function overrule(run: Run, { do: _, ...gate }: Extract<OperatorRequest, { do: "overrule" }>): UnstampedEvent | null {
-  if (run.life.is === "aborting") throw refused(run, "it is being aborted");
+  if (run.status.is === "aborting") throw refused(run, "it is being aborted");
   const { state, steps } = run.phases[gate.phase] ?? {};
   const step = steps?.get(gate.node);
   return state === "begun" && step && !isOver(step) ? { type: "gate-overruled", ...gate } : null;
@@ -97,7 +97,7 @@ function onStep(
   request: Extract<OperatorRequest, { do: "retry" | "skip" }>,
   definition: Definition,
 ): UnstampedEvent {
-  if (run.life.is !== "paused") throw refused(run, "it is not paused; pause it first");
+  if (run.status.is !== "paused") throw refused(run, "it is not paused; pause it first");
   if (request.do === "retry" && (mayRepeatTurn(run, request.node) || listStartToRepeat(run, request.node).length > 0))
     return { type: "retry-asked", who: request.who, node: request.node };
   const step = run.phases.find((phase) => phase.state === "begun")?.steps.get(request.node);

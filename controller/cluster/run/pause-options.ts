@@ -10,7 +10,7 @@ import { rankChoices } from "../plan/chooser.ts";
 import { isSeenFalse } from "../plan/node-states.ts";
 import { issuesCommands } from "../plan/phase-kinds.ts";
 import { isRolling, isStartAction } from "../plan/phases/turns.ts";
-import type { Facts } from "../plan/plan-types.ts";
+import type { ClusterRecord } from "../plan/plan-types.ts";
 import { offerOverruling } from "./attended/person-word.ts";
 import type { Choice } from "./base/choice.ts";
 import { askFor } from "./base/choice.ts";
@@ -18,9 +18,9 @@ import type { DecisionInput } from "./base/decision.ts";
 import { freshTimers } from "./base/timers.ts";
 import { joinCosts, listAcceptCosts, listOngoingCosts, listSkipCosts, type Paused } from "./choice-costs.ts";
 import { hasRebooted } from "./decide/phase/rebooted-hosts.ts";
-import { listRemediesLeft } from "./decide/step/holders.ts";
+import { listRemediesLeft } from "./decide/step/blocking-work.ts";
 import { hostHasClosed } from "./decide/step/issue-command.ts";
-import { hasFailed, judgeChoices } from "./judge-choices.ts";
+import { evaluateChoices, hasFailed } from "./evaluate-choices.ts";
 import { differs } from "./model/bound-node.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
@@ -42,25 +42,25 @@ import { readNodeState } from "./turns/replan-turns.ts";
 import { offerStartAgain } from "./turns/start-again.ts";
 
 /** The current observations, and the monotonic time of the fleet's clock. */
-type Sight = Pick<DecisionInput, "observations" | "now"> & Pick<Facts, "versionChanges">;
+type Sight = Pick<DecisionInput, "observations" | "now"> & Pick<ClusterRecord, "versionChanges">;
 const NOTHING_SEEN: Sight = { observations: emptyObservations(), now: 0 };
 
 /** Empty unless the run is paused. If waiting cannot help, the contact that the definition names comes first. */
 export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHING_SEEN): Choice[] {
-  if (run.life.is !== "paused") return [];
+  if (run.status.is !== "paused") return [];
   // The other choices would read what has just failed.
-  if (run.life.rule === "internal-error") return [{ ...abort(run, run.life), recommended: true }];
+  if (run.status.rule === "internal-error") return [{ ...abort(run, run.status), recommended: true }];
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
   const closed = findClosedHost(run, input);
   if (closed) {
     const does = `end the run: ${closed} has it on record as ended, and runs none of its commands`;
-    return [{ ...abort(run, run.life), does, recommended: true }];
+    return [{ ...abort(run, run.status), does, recommended: true }];
   }
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
-  const isAsked = isCausedBy(run.life, "step", "controller", "roles");
-  const usual = ownChoices(run, run.life, input);
-  const again = offerStopAgain(run, run.life.node);
-  const first = [...again, ...offerStartAgain(run, input, run.life.node)];
+  const isAsked = isCausedBy(run.status, "step", "controller", "roles");
+  const usual = ownChoices(run, run.status, input);
+  const again = offerStopAgain(run, run.status.node);
+  const first = [...again, ...offerStartAgain(run, input, run.status.node)];
   const own = first.length > 0 ? [...first, ...usual.filter(({ asks }) => asks !== "retry")] : usual;
   const choices = [
     ...offerClosing(run),
@@ -68,8 +68,8 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
     ...offerUndo(run, input, sight.versionChanges),
     ...(isAsked ? [] : offerRestartOfAll(run)),
   ];
-  const end = abort(run, run.life);
-  const { candidates, isAssured } = judgeChoices(run, input, choices, again.length > 0);
+  const end = abort(run, run.status);
+  const { candidates, isAssured } = evaluateChoices(run, input, choices, again.length > 0);
   return rankChoices(choices, candidates, (does) => (does ? { ...end, does } : end), isAssured).map((choice) => {
     if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
     const own = { says: choice.follows, codes: choice.risks ?? [] };
@@ -105,10 +105,10 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
 
 /** No probe can show that it has succeeded since. */
 const hasFailedTask = (run: Run): boolean =>
-  hasUnansweredTask(run) && run.life.is === "paused" && run.life.rule === "command-failed";
+  hasUnansweredTask(run) && run.status.is === "paused" && run.status.rule === "command-failed";
 
 const OFFERS: Readonly<Record<ChoiceName, (run: Run, pause: Paused, input: DecisionInput) => Choice[]>> = {
-  "ways-on": offerWaysOn,
+  "ways-on": offerContinuations,
   "check-again": (run, pause, input) =>
     run.trials[pause.node ?? ""]?.is === "failed" && mayRepeatTurn(run, pause.node ?? "")
       ? offerNewTrial(run, pause, input)
@@ -124,7 +124,7 @@ const OFFERS: Readonly<Record<ChoiceName, (run: Run, pause: Paused, input: Decis
   support: (run, _pause, { definition: { support } }) => (support === undefined ? [] : [call(run, support)]),
 };
 
-function offerWaysOn(run: Run, pause: Paused, input: DecisionInput): Choice[] {
+function offerContinuations(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   const { rule, node } = pause;
   const { definition } = input;
   const may = run.phases.some((phase) => phase.state === "begun" && phase.plan.waivable?.includes(rule));
@@ -307,7 +307,7 @@ function acceptRoles(run: Run): Choice {
     type: "resumed",
     who: "",
     accept: ["roles-changed"],
-    token: run.floor,
+    token: run.watermark,
     atMs: run.lastAtMs,
   });
   const ahead = accepted.phases

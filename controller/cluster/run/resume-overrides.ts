@@ -11,7 +11,7 @@ import type { Run } from "./model/run.ts";
 /** Why the first of these overrides that would have no effect has none. Null if each takes effect, or is in effect already. */
 export function explainIneffective(run: Run, definition: Definition, overrides: readonly string[]): string | null {
   for (const text of overrides.filter((one) => one !== SOAK && !isInEffect(run, one))) {
-    if (run.life.is !== "paused") return `it is not paused, so --override ${text} cannot be applied; pause it first`;
+    if (run.status.is !== "paused") return `it is not paused, so --override ${text} cannot be applied; pause it first`;
     const [option = "", choice] = text.split("=", 2);
     const choices = listChoices(run, definition, option);
     if (choice !== undefined && choices.length > 0) {
@@ -31,7 +31,7 @@ function isInEffect(run: Run, text: string): boolean {
 
 const takesEffect = (run: Run, text: string): boolean =>
   listWaivable(run).has(text) ||
-  (text === "roles-changed" && run.life.is === "paused" && run.life.rule === text) ||
+  (text === "roles-changed" && run.status.is === "paused" && run.status.rule === text) ||
   Object.keys(run.trials).some((node) => isWaivedBy([text], node));
 
 /** Of an option that says what to do about whatever holds up a node's stop. */

@@ -12,12 +12,12 @@ const ALWAYS: Span = { opensMs: Number.NEGATIVE_INFINITY, closesMs: Number.POSIT
 /** Openings that overlap for this long, through both clock changes, never close. */
 const ENDLESS_MS = 370 * DAY_MS;
 /** Windows that a search passes: a year of daily ones. */
-const MOST_SEARCHED = 400;
+const MAX_SEARCHED = 400;
 
 /** The spans in which all are open, beginning with the one that contains `fromMs` or follows it. */
 export function* listWindows(all: readonly Windows[], fromMs: number): Generator<Span> {
   let atMs = fromMs;
-  for (let searched = 0; searched < MOST_SEARCHED && Number.isFinite(atMs); searched += 1) {
+  for (let searched = 0; searched < MAX_SEARCHED && Number.isFinite(atMs); searched += 1) {
     const spans = all.map((windows) => findWindow(windows, atMs));
     const opensMs = Math.max(...spans.map((span) => span.opensMs));
     const closesMs = Math.min(...spans.map((span) => span.closesMs));
@@ -100,7 +100,7 @@ const listFreezes = ({ zone, closed }: Windows): { fromMs: number; untilMs: numb
 
 /** A waiting order asks for the same times every few seconds, and the zone's rules are slow to read. */
 const resolved = new Map<string, number>();
-const MOST_RESOLVED = 50_000;
+const MAX_RESOLVED = 50_000;
 
 /** `compatible`, as in iCalendar: a missing time moves forward by the gap, and a doubled time is the first of the two. */
 function resolveLocal(zone: string, localMs: number, disambiguation: "compatible" | "later" = "compatible"): number {
@@ -109,7 +109,7 @@ function resolveLocal(zone: string, localMs: number, disambiguation: "compatible
   if (known !== undefined) return known;
   const local = Temporal.PlainDateTime.from(new Date(localMs).toISOString().slice(0, -1));
   const { epochMilliseconds } = local.toZonedDateTime(zone, { disambiguation });
-  if (resolved.size >= MOST_RESOLVED) resolved.clear();
+  if (resolved.size >= MAX_RESOLVED) resolved.clear();
   resolved.set(key, epochMilliseconds);
   return epochMilliseconds;
 }

@@ -4,12 +4,12 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { DAY_MS } from "../../../shared/cluster/windows.ts";
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { isDisruptive } from "../../../shared/order-need.ts";
+import { isDisruptive } from "../../../shared/job-need.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import { issuesCommands } from "../plan/phase-kinds.ts";
 import type { Plan, PlanOptions, Refusal } from "../plan/plan-types.ts";
-import { isStartWithTasks } from "../plan/tasks/wanted-tasks.ts";
+import { isStartWithTasks } from "../plan/tasks/requested-tasks.ts";
 import type { Span } from "./calendar.ts";
 import { findFreezeEnd, formatInstant, listWindows } from "./calendar.ts";
 
@@ -27,9 +27,9 @@ export function applyWindowRule(
   const acts = plan.phases.some((phase) => issuesCommands(phase) && phase.nodes.length > 0);
   const isBound = isStartWithTasks(plan.verb, options) || (acts && isDisruptive(plan.verb));
   if (!cluster.windows || inWindow || !isBound) return plan;
-  const now = judgeWindow([cluster], 0, wallMs);
+  const now = evaluateWindow([cluster], 0, wallMs);
   if (now.is === "open") {
-    const whole = judgeWindow([cluster], usualMs ?? 0, wallMs);
+    const whole = evaluateWindow([cluster], usualMs ?? 0, wallMs);
     if (whole.is === "open") return plan;
     return { ...plan, warnings: [...plan.warnings, `This ${plan.verb} may outlast the window: ${whole.why}.`] };
   }
@@ -92,7 +92,7 @@ export function assumeDuration(clusters: readonly WindowedCluster[], wallMs: num
 }
 
 /** `usualMs` must fit before the window closes: 0 if being open is enough, null if it was never measured. */
-export function judgeWindow(
+export function evaluateWindow(
   clusters: readonly WindowedCluster[],
   usualMs: number | null,
   wallMs: number,

@@ -12,15 +12,15 @@ import { ClusterPage } from "../pages/cluster.tsx";
 import { ClusterFilePage } from "../pages/cluster-file.tsx";
 import { HistoryPage } from "../pages/history.tsx";
 import { HostsPage } from "../pages/hosts.tsx";
+import { JobPage } from "../pages/job.tsx";
 import { NodePage } from "../pages/node.tsx";
-import { OrderPage } from "../pages/order.tsx";
 import { Overview } from "../pages/overview.tsx";
 import { PhasePage } from "../pages/phase.tsx";
 import { PlanPage } from "../pages/plan.tsx";
 import { PowerPage } from "../pages/power.tsx";
 import { RunPage } from "../pages/run.tsx";
 import { Command, ProblemNote } from "../parts/page-parts.tsx";
-import { isOrderId } from "../run/ask-button.tsx";
+import { isJobId } from "../run/ask-button.tsx";
 import { announce, announced } from "./announce.ts";
 import { Help, helpOpen } from "./help.tsx";
 import { RehearsalBanner } from "./rehearsal.tsx";
@@ -171,7 +171,7 @@ function Page() {
   if (first === "clusters" && two === "plan" && parts.length === 4)
     return <PlanPage key={`${one} ${three}`} cluster={one} verb={three} />;
   if (first === "plan" && parts.length === 2) return <PlanPage key={one} verb={one} />;
-  if (first === "runs" && isOrderId(one)) return <OrderPage key={one} id={one} />;
+  if (first === "runs" && isJobId(one)) return <JobPage key={one} id={one} />;
   if (first === "runs" && parts.length === 2) return <RunPage key={one} id={one} />;
   if (first === "runs" && parts.length === 3) return <PhasePage key={`${one} ${two}`} run={one} index={Number(two)} />;
   if (first === "runs" && parts.length === 4) return <NodePage key={`${one} ${three}`} run={one} node={three} />;

@@ -8,8 +8,8 @@ import { type Column, Table } from "../parts/table.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 
 /** Anybody may return what a patch has left, without being that job. */
-const linkReturn = ({ host, job }: DrainedHost): string =>
-  linkPlan("return", [], { hosts: [host], job: job === "patch" ? "" : job });
+const linkReturn = ({ host, job: jobId }: DrainedHost): string =>
+  linkPlan("return", [], { hosts: [host], job: jobId === "patch" ? "" : jobId });
 
 export function ReturnLink({ drain }: { readonly drain: DrainedHost }) {
   return (
@@ -38,7 +38,7 @@ export function DrainedHosts({ drained }: Pick<Status, "drained">) {
         columns={COLUMNS}
         rows={drained}
         keyOf={({ host }) => host}
-        detail={({ who, reason, job }) => <Labelled facts={{ User: who, Reason: reason, Job: job }} />}
+        detail={({ who, reason, job: jobId }) => <Labelled facts={{ User: who, Reason: reason, Job: jobId }} />}
       />
     </section>
   );

@@ -54,16 +54,16 @@ export async function request(path: string, init: RequestInit): Promise<Response
     response = await fetch(path, init);
   } catch (error) {
     if (init.signal?.aborted) throw error;
-    throw new ApiError(away("The controller does not answer."));
+    throw new ApiError(unavailable("The controller does not answer."));
   }
   if (response.ok) return response;
   const type = response.headers.get("content-type") ?? "";
   if (!type.includes("json"))
-    throw new ApiError({ ...away("The response did not come from Muster."), status: response.status });
+    throw new ApiError({ ...unavailable("The response did not come from Muster."), status: response.status });
   throw new ApiError(JSON.parse(await response.text(), escapeValue) as Problem);
 }
 
-const away = (detail: string): Problem => ({
+const unavailable = (detail: string): Problem => ({
   status: 0,
   title: "Not available now",
   detail,

@@ -16,7 +16,7 @@ export interface Source {
 /** The controller sends something each second: after this long the connection is dead, whatever the browser thinks. */
 const STALE_MS = 10_000;
 const FIRST_RETRY_MS = 1_000;
-const MOST_RETRY_MS = 5_000;
+const MAX_RETRY_MS = 5_000;
 
 /** When the newest word came; null before the first. */
 const heardMs = signal<number | null>(null);
@@ -66,7 +66,7 @@ async function keepOpen(path: string, signal: AbortSignal): Promise<void> {
       streamProblem.value = error instanceof ApiError ? error.problem : null;
       if (streamProblem.value?.status === 401 || streamProblem.value?.status === 404) return;
     }
-    await new Promise((wake) => setTimeout(wake, Math.min(MOST_RETRY_MS, FIRST_RETRY_MS * (failures + 1))));
+    await new Promise((wake) => setTimeout(wake, Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * (failures + 1))));
   }
 }
 

@@ -18,7 +18,7 @@ import { Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { dateAndTime } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
 import { ClusterPicture } from "../picture/cluster-picture.tsx";
-import { OpenOrders, RunList } from "../run/run-list.tsx";
+import { OpenJobs, RunList } from "../run/run-list.tsx";
 
 const EARLIER = 8;
 const AGAIN_MS = 10_000;
@@ -55,7 +55,7 @@ export function ClusterPage({ name }: { readonly name: string }) {
       )}
       <Debts cluster={cluster} />
       <NextWindows cluster={name} />
-      <OpenOrders cluster={name} />
+      <OpenJobs cluster={name} />
       <DrainedHosts drained={status.drained.filter(({ clusters }) => clusters.includes(name))} />
       <h2>Nodes</h2>
       <NodeTable cluster={cluster} />

@@ -13,7 +13,7 @@ import { Ago, Command, Loading, PageFoot, Title } from "../parts/page-parts.tsx"
 import { toneOf } from "../parts/state.tsx";
 import { type Column, Table } from "../parts/table.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
-import { OpenOrders } from "../run/run-list.tsx";
+import { OpenJobs } from "../run/run-list.tsx";
 
 export function Overview() {
   const status = useStatus();
@@ -33,7 +33,7 @@ export function Overview() {
           <a href="/power">UPS</a>: {ups.sentence} {ups.fitSentence}
         </p>
       )}
-      <OpenOrders />
+      <OpenJobs />
       <DrainedHosts drained={status.drained} />
       <h2>Clusters</h2>
       {clusters.length === 0 && !attention.some(({ reason }) => reason === "journal-gap") && (
@@ -123,11 +123,11 @@ function describeWork(cluster: ClusterStatus) {
 }
 
 /** More would not fit beside the count. */
-const MOST_DRAWN = 24;
+const MAX_DRAWN = 24;
 
 function Nodes({ cluster }: { readonly cluster: ClusterStatus }) {
   const { nodes } = cluster;
-  if (nodes.length > MOST_DRAWN) return null;
+  if (nodes.length > MAX_DRAWN) return null;
   return (
     <span class="dots" aria-hidden="true">
       {nodes.map(({ node, state }) => (

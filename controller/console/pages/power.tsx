@@ -9,10 +9,10 @@ import { Command, Labelled, Loading, PageFoot, Title } from "../parts/page-parts
 import { dateAndTime, sentence } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
-import { OpenOrders } from "../run/run-list.tsx";
+import { OpenJobs } from "../run/run-list.tsx";
 
 /** Mains power is good news only if Muster would act without it. */
-const judgePower = ({ power, armed }: Ups): string =>
+const evaluatePower = ({ power, armed }: Ups): string =>
   power === "battery" || power === "forced" ? "bad" : power === "mains" && armed ? "good" : "warn";
 
 /** The words of NUT's ups.status. */
@@ -48,7 +48,7 @@ export function PowerPage() {
           No UPS is configured. To set one up: <Command text="muster docs power" />
         </p>
       )}
-      <OpenOrders />
+      <OpenJobs />
       {names.length > 0 && (
         <>
           <h2>The whole site</h2>
@@ -73,7 +73,7 @@ function UpsState({ ups }: { readonly ups: Ups }) {
   const said = `${ups.sentence} ${fitSentence}`;
   return (
     <section aria-label="UPS">
-      <p class={`sentence-box ${judgePower(ups)}`}>{ups.sentence}</p>
+      <p class={`sentence-box ${evaluatePower(ups)}`}>{ups.sentence}</p>
       {name !== "" && <BatteryGauge ups={ups} />}
       {fitSentence && <p class={`note ${FIT_TONES[fits] ?? "warn"}`}>{fitSentence}</p>}
       {ups.alarms

@@ -2,15 +2,15 @@
 import { shortenText, splitItems } from "../../../shared/shorten-text.ts";
 
 /** About three lines on a phone. */
-const MOST_CHARACTERS = 120;
+const MAX_CHARACTERS = 120;
 /** More items of one kind are counted. */
-const MOST_ALIKE = 3;
+const MAX_ALIKE = 3;
 
 export function Evidence({ text }: { readonly text: string }) {
-  if (text.length <= MOST_CHARACTERS) return <>{text}</>;
+  if (text.length <= MAX_CHARACTERS) return <>{text}</>;
   const groups = groupAlike(splitItems(text));
   const lines = groups.map((group) => group.join(", "));
-  const summary = shortenText(groups.map(summarizeGroup).join(", "), MOST_CHARACTERS);
+  const summary = shortenText(groups.map(summarizeGroup).join(", "), MAX_CHARACTERS);
   if (summary === text) return <>{text}</>;
   return (
     <details class="evidence">
@@ -31,7 +31,7 @@ const findServiceState = (item: string): string | undefined => /^\S+ ([A-Z]{2,})
 const findKind = (item: string): string | undefined => findServiceState(item) ?? item.split(" ", 1)[0];
 
 function summarizeGroup(items: readonly string[]): string {
-  if (items.length <= MOST_ALIKE) return items.join(", ");
+  if (items.length <= MAX_ALIKE) return items.join(", ");
   const state = findServiceState(items[0] ?? "");
   return state ? `${items.length} ${state}` : `${items[0]} and ${items.length - 1} more`;
 }

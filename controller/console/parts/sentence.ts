@@ -14,11 +14,11 @@ export const sentence = (text: string): string => `${upper(text)}${/[.!?]$/.test
 export const nameStep = ({ verb, cluster, host }: Readonly<Record<"verb" | "cluster" | "host", string>>): string =>
   `${verb} ${[cluster, host].filter(Boolean).join(" on ")}`;
 
-const MOST_NAMED = 4;
+const MAX_NAMED = 4;
 
 /** "a, b", or "12 hosts". */
 export const nameSome = (names: readonly string[], plural: string): string =>
-  names.length > MOST_NAMED ? `${names.length} ${plural}` : names.join(", ");
+  names.length > MAX_NAMED ? `${names.length} ${plural}` : names.join(", ");
 
 /** "restart bi-prod", "drain db-1 (etcd, pg)". */
 export const nameApproval = ({ verb, clusters, options }: Pick<Approval, "verb" | "clusters" | "options">): string =>

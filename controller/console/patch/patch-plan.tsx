@@ -10,7 +10,7 @@ import { findStage, groupByHost, listStages, type PatchRow, type Stage } from ".
 type Step = OrderPlan["steps"][number];
 
 /** As many as hosts have that are all configured alike. */
-const MOST_COMMANDS = 4;
+const MAX_COMMANDS = 4;
 
 export function PatchPlan({ steps }: { readonly steps: readonly Step[] }) {
   const [search, setSearch] = useState("");
@@ -48,7 +48,7 @@ export function PatchPlan({ steps }: { readonly steps: readonly Step[] }) {
       )}
       <Table of="hosts" class="stages" columns={columns} rows={found} keyOf={({ host }) => host} />
       {found.length === 0 && <p>No host matches.</p>}
-      <details class="options" open={commands.size <= MOST_COMMANDS}>
+      <details class="options" open={commands.size <= MAX_COMMANDS}>
         <summary>Commands on the hosts</summary>
         <dl class="facts commands">
           {[...commands].map(([key, where]) => (

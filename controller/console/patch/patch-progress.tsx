@@ -1,7 +1,7 @@
 /** A patch under way: how far it is, and each host by stage. */
 import { useState } from "preact/hooks";
 import { took } from "../../../shared/duration-text.ts";
-import { isStepFinished } from "../../../shared/order-progress.ts";
+import { isStepFinished } from "../../../shared/job-progress.ts";
 import { to } from "../app/router.ts";
 import type { Order, OrderStep } from "../messages.ts";
 import { SearchField, StepProgress } from "../parts/page-parts.tsx";
@@ -9,10 +9,10 @@ import { nameStep } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
 import { type Column, FIRST_ROWS, Table } from "../parts/table.tsx";
 import {
+  evaluateHost,
+  evaluateStage,
   findCurrentStep,
   groupByHost,
-  judgeHost,
-  judgeStage,
   listStages,
   type PatchRow,
   RESULTS,
@@ -22,10 +22,10 @@ import {
 
 type HostRow = PatchRow<OrderStep> & { readonly result: Result };
 
-export function PatchProgress({ order: { steps, state, endedMs, pause } }: { readonly order: Order }) {
+export function PatchProgress({ job: { steps, state, endedMs, pause } }: { readonly job: Order }) {
   const [search, setSearch] = useState("");
   const held = pause?.choices.find(({ asks }) => asks === "skip")?.node;
-  const rows = groupByHost(steps).map((row) => ({ ...row, result: judgeHost(row, endedMs > 0, row.host === held) }));
+  const rows = groupByHost(steps).map((row) => ({ ...row, result: evaluateHost(row, endedMs > 0, row.host === held) }));
   const isLarge = rows.length > FIRST_ROWS;
   const found = rows.filter(({ host, result, steps: own }) =>
     [host, result, ...own.map(({ cluster }) => cluster)].join(" ").toLowerCase().includes(search.toLowerCase()),
@@ -83,9 +83,9 @@ function HostName({ row: { host, result } }: { readonly row: HostRow }) {
 
 /** A drain, return, stop or start leads to its run. */
 function StageCell({ row, stage }: { readonly row: HostRow; readonly stage: Stage }) {
-  const judged = judgeStage(row, stage);
-  if (!judged) return null;
-  const { state, step } = judged;
+  const evaluated = evaluateStage(row, stage);
+  if (!evaluated) return null;
+  const { state, step } = evaluated;
   const content = (
     <>
       <State is={state} /> {step.elapsedMs >= 0 && <span class="dim">{took(step.elapsedMs)}</span>}

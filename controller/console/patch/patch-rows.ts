@@ -1,5 +1,5 @@
 /** The steps of a patch as a grid: a row for each host, a column for each stage. It reads verbs and states, never sentences. */
-import { isStepFinished } from "../../../shared/order-progress.ts";
+import { isStepFinished } from "../../../shared/job-progress.ts";
 
 export type Stage = "check" | "down" | "patch" | "reboot" | "up";
 
@@ -80,7 +80,7 @@ const findActive = (steps: readonly LiveStep[]): LiveStep | undefined =>
   ACTIVE.flatMap((state) => steps.find((step) => step.state === state) ?? [])[0];
 
 /** The state of one cell, and the step that stands for it. Null if the host has no such stage. */
-export function judgeStage<Step extends LiveStep>(
+export function evaluateStage<Step extends LiveStep>(
   { steps }: PatchRow<Step>,
   stage: Stage,
 ): { state: string; step: Step } | null {
@@ -111,7 +111,7 @@ export const RESULTS = [
 export type Result = (typeof RESULTS)[number];
 
 /** `isHeld`: the order has paused because of this host. */
-export function judgeHost({ steps }: PatchRow<LiveStep>, hasEnded: boolean, isHeld: boolean): Result {
+export function evaluateHost({ steps }: PatchRow<LiveStep>, hasEnded: boolean, isHeld: boolean): Result {
   const has = (...states: readonly string[]) => steps.some(({ state }) => states.includes(state));
   if (isHeld || has("paused") || (!hasEnded && has("failed", "aborted"))) return "needs a person";
   if (has("running", "beginning", "aborting")) return "in progress";

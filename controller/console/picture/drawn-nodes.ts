@@ -69,14 +69,14 @@ export function findLeadingState({ state, mark }: DrawnNode): string {
 }
 
 /** A tier with more nodes is folded, and shows at most so many. */
-export const MOST_DRAWN = 8;
+export const MAX_DRAWN = 8;
 
 /** The nodes to keep in sight, most urgent first. Up and stopped stand out only where they are the exception. */
 export function listNotable(nodes: readonly DrawnNode[], hasRun: boolean): DrawnNode[] {
   const count = (wanted: string): number => nodes.filter(({ state }) => state === wanted).length;
   const exception = count("stopped") <= count("up") ? "stopped" : "up";
   // A run leaves many of both behind.
-  const isRare = !hasRun || count(exception) <= MOST_DRAWN;
+  const isRare = !hasRun || count(exception) <= MAX_DRAWN;
   const concerns: readonly ((node: DrawnNode) => boolean)[] = [
     ({ mark }) => URGENT.includes(mark),
     ({ state, step }) => !step && (state === "unknown" || state === "partial"),

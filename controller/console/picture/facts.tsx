@@ -23,21 +23,21 @@ interface FactsProps {
 export function Facts({ cluster, picture: { bindings, quorums, notes }, nodes }: FactsProps) {
   const states = Map.groupBy(nodes, ({ state }) => state);
   const others = [...states].flatMap(([state, { length }]) => (state === "up" ? [] : `${length} ${state}`));
-  const isTakenDown = ["stopping", "stopped", "starting"].includes(cluster.state);
+  const isStoppedOnPurpose = ["stopping", "stopped", "starting"].includes(cluster.state);
   return (
     <dl class="picture-facts">
       <Fact label="Nodes" value={`${states.get("up")?.length ?? 0} of ${nodes.length} seen up`}>
         {others.sort().join(", ")}
       </Fact>
       {bindings.map((binding) => (
-        <BindingFact key={binding.name} binding={binding} />
+        <RecordedBinding key={binding.name} binding={binding} />
       ))}
       {notes.length > 0 && <Fact label={`${cluster.title} status`} value={notes.join(" · ")} />}
       {quorums.map((quorum) => (
         <QuorumFact
           key={`${quorum.title} ${quorum.roles} ${quorum.option}`}
           quorum={quorum}
-          isTakenDown={isTakenDown}
+          isStoppedOnPurpose={isStoppedOnPurpose}
         />
       ))}
       {quorums.length === 0 && (
@@ -49,7 +49,7 @@ export function Facts({ cluster, picture: { bindings, quorums, notes }, nodes }:
   );
 }
 
-function BindingFact({ binding }: { readonly binding: BindingStatus }) {
+function RecordedBinding({ binding }: { readonly binding: BindingStatus }) {
   const { node, standing, detail, ageMs } = binding;
   const missing = standing === "disagreed" ? "The nodes disagree" : "Unknown";
   const tone = standing === "seen" ? "" : node === "" ? "unknown" : "calm";
@@ -66,16 +66,16 @@ function BindingFact({ binding }: { readonly binding: BindingStatus }) {
 }
 
 /** More would not be counted at a glance. */
-const MOST_PIPS = 15;
+const MAX_PIPS = 15;
 
 /** `isTakenDown`: a cluster that is stopped has no quorum, and that is no alarm. */
-function QuorumFact({ quorum, isTakenDown }: { readonly quorum: Quorum; readonly isTakenDown: boolean }) {
+function QuorumFact({ quorum, isStoppedOnPurpose }: { readonly quorum: Quorum; readonly isStoppedOnPurpose: boolean }) {
   const { members, healthy, unknown, needed, title, note, whyUnknown } = quorum;
   const { text, tone } = describeSpare(quorum);
   const fill = (at: number): string => (at < healthy ? "full" : at < healthy + unknown ? "dashed" : "");
   return (
-    <Fact label={nameQuorum(quorum)} value={text} tone={tone === "bad" && isTakenDown ? "calm" : tone}>
-      {members <= MOST_PIPS && (
+    <Fact label={nameQuorum(quorum)} value={text} tone={tone === "bad" && isStoppedOnPurpose ? "calm" : tone}>
+      {members <= MAX_PIPS && (
         <span class="pips" aria-hidden="true">
           {[...Array(members).keys()].map((at) => (
             <i key={at} class={`${fill(at)} ${at === needed && !title ? "spare" : ""}`} />

@@ -7,7 +7,7 @@ import type { Tier } from "../messages.ts";
 import { Evidence } from "../parts/evidence.tsx";
 import { Ago } from "../parts/page-parts.tsx";
 import { State, signOf, toneOf } from "../parts/state.tsx";
-import { type DrawnNode, findLeadingState, listNotable, MOST_DRAWN } from "./drawn-nodes.ts";
+import { type DrawnNode, findLeadingState, listNotable, MAX_DRAWN } from "./drawn-nodes.ts";
 import { nameStanding } from "./facts.tsx";
 
 const MODES: Readonly<Record<string, string>> = {
@@ -32,11 +32,11 @@ interface TierProps {
 export function TierColumn({ tier: { name, mode }, position, nodes, run }: TierProps) {
   const [showsAll, setShowsAll] = useState(false);
   const [opened, setOpened] = useState("");
-  const isLarge = nodes.length > MOST_DRAWN;
+  const isLarge = nodes.length > MAX_DRAWN;
   const isFolded = isLarge && !showsAll;
   const notable = isFolded ? listNotable(nodes, run !== null) : [];
   // A node that somebody is reading stays, even when it no longer stands out.
-  const kept = new Set([...notable.slice(0, MOST_DRAWN), ...nodes.filter(({ node }) => node === opened)]);
+  const kept = new Set([...notable.slice(0, MAX_DRAWN), ...nodes.filter(({ node }) => node === opened)]);
   const hidden = notable.filter((node) => !kept.has(node)).length;
   // During a roll, "stop in parallel" would read as what is happening.
   const showsMode = nodes.length > 1 && (run === null || run.part === "stop");

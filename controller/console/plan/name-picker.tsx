@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 
 /** More are searched. */
-const MOST_OFFERED = 12;
+const MAX_OFFERED = 12;
 
 interface NamePickerProps {
   /** In the form. */
@@ -18,12 +18,12 @@ export function NamePicker({ field, label, names, given }: NamePickerProps) {
   const [search, setSearch] = useState("");
   const all = [...new Set([...names, ...given])];
   const found = all.filter((name) => name.toLowerCase().includes(search.toLowerCase()));
-  const offered = new Set([...found.slice(0, MOST_OFFERED), ...chosen]);
+  const offered = new Set([...found.slice(0, MAX_OFFERED), ...chosen]);
   const toggle = (name: string) => setChosen(all.filter((one) => chosen.includes(one) !== (one === name)));
   return (
     <fieldset class="field picker">
       <legend>{label}</legend>
-      {all.length > MOST_OFFERED && (
+      {all.length > MAX_OFFERED && (
         <input
           type="search"
           aria-label={`${label}: find one`}
@@ -51,7 +51,7 @@ export function NamePicker({ field, label, names, given }: NamePickerProps) {
               {name}
             </label>
           ))}
-        {found.length > MOST_OFFERED && <span class="dim">and {found.length - MOST_OFFERED} more</span>}
+        {found.length > MAX_OFFERED && <span class="dim">and {found.length - MAX_OFFERED} more</span>}
         {found.length === 0 && <span class="dim">None found.</span>}
       </div>
     </fieldset>

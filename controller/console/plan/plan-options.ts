@@ -2,7 +2,7 @@
 
 import { isHostVerb } from "../../../shared/advice/format-request.ts";
 import { readDuration } from "../../../shared/duration-text.ts";
-import { findOrderNeed } from "../../../shared/order-need.ts";
+import { findJobNeed } from "../../../shared/job-need.ts";
 import {
   collectOptions,
   dropUnset,
@@ -23,8 +23,8 @@ export interface PlanRequest {
   readonly options: OptionValues;
 }
 
-export const isOrder = ({ verb, clusters, options }: PlanRequest): boolean =>
-  findOrderNeed({ ...options, verb, clusters, hasDeadline: options.withinSeconds !== 0 }) !== null;
+export const isJob = ({ verb, clusters, options }: PlanRequest): boolean =>
+  findJobNeed({ ...options, verb, clusters, hasDeadline: options.withinSeconds !== 0 }) !== null;
 
 /** Empty if no power is switched. */
 export const namePower = ({ powerOff, powerOn }: Pick<OptionValues, "powerOff" | "powerOn">): string =>
@@ -36,7 +36,7 @@ export const nameSubjects = ({ verb, clusters, options }: PlanRequest): readonly
 export function addressRequest(request: PlanRequest, what: "plans" | "runs"): [path: string, body: object] {
   const { verb, clusters } = request;
   const options = dropUnset(request.options);
-  if (isOrder(request)) return [what === "plans" ? "/v1/orders/plans" : "/v1/orders", { verb, clusters, options }];
+  if (isJob(request)) return [what === "plans" ? "/v1/orders/plans" : "/v1/orders", { verb, clusters, options }];
   return [`/v1/clusters/${encoded(clusters[0] ?? "")}/${what}`, { verb, options }];
 }
 

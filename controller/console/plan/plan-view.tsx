@@ -24,9 +24,9 @@ export const listPlans = (made: Plan | OrderPlan): readonly Plan[] => ("plans" i
 export const isRefused = (made: Plan | OrderPlan): boolean => listPlans(made).some(({ refused }) => refused.length > 0);
 
 /** A longer list begins folded. */
-const MOST_STEPS = 40;
-const MOST_CLUSTERS = 5;
-const MOST_WARNINGS = 4;
+const MAX_STEPS = 40;
+const MAX_CLUSTERS = 5;
+const MAX_WARNINGS = 4;
 
 const FORECAST_TONES: Readonly<Record<string, string>> = { fits: "good", "does-not-fit": "bad" };
 
@@ -45,7 +45,7 @@ export function PlanView({ made, refusals }: PlanViewProps) {
       </>
     );
   const accepted = made.plans.filter((plan) => !isRefused(plan));
-  const isFolded = accepted.length > MOST_CLUSTERS;
+  const isFolded = accepted.length > MAX_CLUSTERS;
   const showPlan = (plan: Plan) => (
     <section key={plan.cluster} aria-label={`Plan of ${plan.cluster}`}>
       <h2>{plan.cluster}</h2>
@@ -101,11 +101,11 @@ function SharedWarnings({ plans }: { readonly plans: readonly Plan[] }) {
     ));
   return (
     <>
-      {notes.slice(0, MOST_WARNINGS)}
-      {notes.length > MOST_WARNINGS && (
+      {notes.slice(0, MAX_WARNINGS)}
+      {notes.length > MAX_WARNINGS && (
         <details class="note warn">
-          <summary>More warnings ({notes.length - MOST_WARNINGS})</summary>
-          {notes.slice(MOST_WARNINGS)}
+          <summary>More warnings ({notes.length - MAX_WARNINGS})</summary>
+          {notes.slice(MAX_WARNINGS)}
         </details>
       )}
     </>
@@ -114,7 +114,7 @@ function SharedWarnings({ plans }: { readonly plans: readonly Plan[] }) {
 
 function PlannedSteps({ steps }: Pick<OrderPlan, "steps">) {
   return (
-    <details class="options" open={steps.length <= MOST_STEPS}>
+    <details class="options" open={steps.length <= MAX_STEPS}>
       <summary>Steps ({steps.length})</summary>
       <ol class="plan brief">
         {[...steps.entries()].map(([index, step]) => (
@@ -176,7 +176,7 @@ function PlanSummary({ plan }: { readonly plan: Plan }) {
 }
 
 /** More names than this are counted. */
-const MOST_NAMED = 12;
+const MAX_NAMED = 12;
 
 /** The phases in order: which nodes, what is run there, and what must be seen before the next. */
 function PlanTable({ plan }: { readonly plan: Plan }) {
@@ -214,7 +214,7 @@ interface NumberedPhase {
 }
 
 const nameNodes = (names: readonly string[]): string =>
-  names.length > MOST_NAMED ? `${names.length} nodes` : names.join(", ");
+  names.length > MAX_NAMED ? `${names.length} nodes` : names.join(", ");
 
 /** A node of a roll whose steps were explained for an earlier one. */
 function RepeatedTurn({ turn, first }: { readonly turn: Turn<NumberedPhase>; readonly first: Turn<NumberedPhase> }) {
@@ -251,11 +251,11 @@ function Commands({ does }: Pick<PlannedPhase, "does">) {
   });
   return (
     <>
-      {lines.slice(0, MOST_NAMED)}
-      {lines.length > MOST_NAMED && (
+      {lines.slice(0, MAX_NAMED)}
+      {lines.length > MAX_NAMED && (
         <details>
-          <summary>More commands ({lines.length - MOST_NAMED})</summary>
-          {lines.slice(MOST_NAMED)}
+          <summary>More commands ({lines.length - MAX_NAMED})</summary>
+          {lines.slice(MAX_NAMED)}
         </details>
       )}
     </>

@@ -10,8 +10,8 @@ import { ApiError, encoded, type Problem, read, send } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
 import type { Approval, FollowUp, Order, OrderPlan, Plan, Run } from "../messages.ts";
 import { Command, ProblemNote } from "../parts/page-parts.tsx";
-import { isOrderId } from "../run/ask-button.tsx";
-import { addressRequest, isOrder, namePower, nameSubjects, type PlanRequest } from "./plan-options.ts";
+import { isJobId } from "../run/ask-button.tsx";
+import { addressRequest, isJob, namePower, nameSubjects, type PlanRequest } from "./plan-options.ts";
 import { listPlans } from "./plan-view.tsx";
 
 interface StartFormProps {
@@ -60,7 +60,7 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
       if (needsApproval) {
         const approval = await send<Approval>(
           "/v1/approvals",
-          isOrder(request) ? body : { cluster: clusters[0], ...body },
+          isJob(request) ? body : { cluster: clusters[0], ...body },
         );
         return go(to("approvals", approval.id));
       }
@@ -128,10 +128,10 @@ const ABORT_CHECKS = 10;
 const ABORT_CHECK_MS = 500;
 
 /** If a command keeps its run open, the start that follows is refused, and says so. */
-async function abortJob(job: string, reason: string): Promise<void> {
-  const listOpen = async (): Promise<string[]> => (await read<FollowUp>(`/v1/runs/${encoded(job)}/undo`)).open;
+async function abortJob(jobId: string, reason: string): Promise<void> {
+  const listOpen = async (): Promise<string[]> => (await read<FollowUp>(`/v1/runs/${encoded(jobId)}/undo`)).open;
   for (const id of await listOpen())
-    await send(`/v1/${isOrderId(id) ? "orders" : "runs"}/${encoded(id)}/abort`, { reason });
+    await send(`/v1/${isJobId(id) ? "orders" : "runs"}/${encoded(id)}/abort`, { reason });
   for (let checks = 0; checks < ABORT_CHECKS && (await listOpen()).length > 0; checks += 1)
     await new Promise((resolve) => setTimeout(resolve, ABORT_CHECK_MS));
 }

@@ -15,7 +15,7 @@ export interface AskTarget {
 }
 
 /** Asks something of an open run, as the command line does. */
-export const isOrderId = (id: string): boolean => /^order\.\d+$/.test(id);
+export const isJobId = (id: string): boolean => /^order\.\d+$/.test(id);
 
 interface Ask extends AskTarget {
   readonly does: "pause" | "resume" | "abort" | "undo" | "retry" | "skip" | "host-dead" | "hard-off";
@@ -27,7 +27,7 @@ interface Ask extends AskTarget {
 function askRun({ does, run, accept, node, host }: Ask, reason: string): Promise<unknown> {
   if (does === "host-dead") return send(`/v1/hosts/${encoded(host ?? "")}/dead`, { reason });
   if (does === "undo") return planUndo(run);
-  if (isOrderId(run)) return send(`/v1/orders/${run}/${does}`, { reason, cluster: node });
+  if (isJobId(run)) return send(`/v1/orders/${run}/${does}`, { reason, cluster: node });
   const path = `/v1/runs/${encoded(run)}/${does}`;
   if (does === "resume") return send(path, { accept: accept ?? [] });
   if (does === "retry") return send(path, { node });
@@ -70,7 +70,7 @@ const DOES: Readonly<Record<Ask["does"], string>> = {
 };
 
 export function Controls({ target }: { readonly target: AskTarget }) {
-  const follows = isOrderId(target.run) ? FOR_ORDER : FOR_RUN;
+  const follows = isJobId(target.run) ? FOR_JOB : FOR_RUN;
   return (
     <div class="actions">
       <AskButton
@@ -96,7 +96,7 @@ const FOR_RUN = {
   pause: "Running commands finish, and Muster starts nothing new until somebody resumes the run.",
   abort: "Running commands finish, the lock is released, and nothing is undone.",
 };
-const FOR_ORDER = {
+const FOR_JOB = {
   pause: "Open steps continue, and no further step begins until somebody resumes the job.",
   abort: "Open steps continue, and no further step begins. What is stopped or drained stays so.",
 };

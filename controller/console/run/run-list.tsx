@@ -11,7 +11,7 @@ import { StepProgress } from "../parts/page-parts.tsx";
 import { dateAndTime } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
 import { type Column, Table } from "../parts/table.tsx";
-import { isOrderId } from "./ask-button.tsx";
+import { isJobId } from "./ask-button.tsx";
 
 export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
   if (runs.length === 0) return <p class="dim">Nothing was run yet.</p>;
@@ -44,7 +44,7 @@ export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
 /** A single run that is done and verified needs no sentence. That of a larger job names its hosts or clusters. */
 function describeJob(job: RunInfo, runs: readonly RunInfo[]) {
   const { steps, stepsFinished, state, sentence } = job;
-  const isPlain = nameResult(job) === "done" && job.powerObstacles.length === 0 && !isOrderId(job.id);
+  const isPlain = nameResult(job) === "done" && job.powerObstacles.length === 0 && !isJobId(job.id);
   const said = isPlain ? "" : omitState(state, sentence);
   if (steps === 0 && runs.length === 0) return said;
   return (
@@ -77,7 +77,7 @@ function NestedRuns({ runs }: { readonly runs: readonly RunInfo[] }) {
 const AGAIN_MS = 3_000;
 
 /** Also those that wait for a window, and so have no run. */
-export function OpenOrders({ cluster = "" }: { readonly cluster?: string }) {
+export function OpenJobs({ cluster = "" }: { readonly cluster?: string }) {
   const { value } = useRead<Runs>(`/v1/orders?open=true&cluster=${encoded(cluster)}`, AGAIN_MS);
   if (!value?.runs.length) return null;
   return (
@@ -90,7 +90,7 @@ export function OpenOrders({ cluster = "" }: { readonly cluster?: string }) {
 
 const clusterOf = ({ id }: RunInfo) => id.slice(0, id.lastIndexOf("."));
 const sameKind = (one: RunInfo, other: RunInfo) =>
-  !isOrderId(one.id) && one.verb === other.verb && clusterOf(one) === clusterOf(other) && other.state === "done";
+  !isJobId(one.id) && one.verb === other.verb && clusterOf(one) === clusterOf(other) && other.state === "done";
 const durationOf = ({ startedMs, endedMs }: RunInfo) => (endedMs > 0 ? endedMs - startedMs : Date.now() - startedMs);
 
 /** Only a run that has ended is compared: beside an open one, a bar would read as its progress. */
@@ -102,7 +102,7 @@ function Duration({ run, alike }: { readonly run: RunInfo; readonly alike: reado
   return (
     <span class="took">
       {alike.some((other) => other !== run) && (
-        <DurationBar ms={ms} usualMs={usual} mostMs={Math.max(ms, ...durations)} />
+        <DurationBar ms={ms} usualMs={usual} maxMs={Math.max(ms, ...durations)} />
       )}
       {took(ms)}
     </span>
@@ -112,8 +112,8 @@ function Duration({ run, alike }: { readonly run: RunInfo; readonly alike: reado
 const WIDTH = 80;
 
 /** The line across the bar is the usual duration. */
-function DurationBar({ ms, usualMs, mostMs }: Readonly<Record<"ms" | "usualMs" | "mostMs", number>>) {
-  const x = (value: number) => (mostMs <= 0 ? 0 : Math.round((value / mostMs) * WIDTH));
+function DurationBar({ ms, usualMs, maxMs }: Readonly<Record<"ms" | "usualMs" | "maxMs", number>>) {
+  const x = (value: number) => (maxMs <= 0 ? 0 : Math.round((value / maxMs) * WIDTH));
   return (
     <svg class="bar" viewBox={`0 0 ${WIDTH} 10`} width={WIDTH} height="10" aria-hidden="true">
       <rect width={WIDTH} height="10" rx="2" class="ground" />

@@ -25,7 +25,7 @@ import { ProblemNote, SearchField } from "../parts/page-parts.tsx";
 
 const FIRST_ROWS = 12;
 const MORE_ROWS = 100;
-const MOST_PHASES = 20;
+const MAX_PHASES = 20;
 /** Each answer reads the run's whole log, so a longer one is asked for less often. */
 const AGAIN_MS = 2_000;
 const EVENTS_PER_INTERVAL = 1_000;
@@ -119,7 +119,7 @@ function TimeRow({ row, children }: { readonly row: Timed & { name: string }; re
 
 function PhaseTimes({ phases }: Pick<Timeline, "phases">) {
   const begun = phases.filter((phase) => readTime(phase, "total") > 0);
-  const shown = keepLongest(begun, MOST_PHASES, (phase) => readTime(phase, "total"));
+  const shown = keepLongest(begun, MAX_PHASES, (phase) => readTime(phase, "total"));
   if (shown.length === 0) return null;
   return (
     <details class="by-phase">
@@ -134,7 +134,7 @@ function PhaseTimes({ phases }: Pick<Timeline, "phases">) {
 }
 
 /** More would be narrower than their patterns. */
-const MOST_SPANS = 300;
+const MAX_SPANS = 300;
 const COARSE_CELLS = 60;
 
 interface TimeBarProps {
@@ -146,7 +146,7 @@ interface TimeBarProps {
 
 /** A bar of a timeline, and its figures. Each kind of time has its own pattern as well as its own colour. */
 function TimeBar({ spans, scaleMs, phases = [] }: TimeBarProps) {
-  const isExact = spans.length <= MOST_SPANS;
+  const isExact = spans.length <= MAX_SPANS;
   const percent = (ms: number) => `${(100 * ms) / scaleMs}%`;
   return (
     <span class="time-bar" aria-hidden="true">

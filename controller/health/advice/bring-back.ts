@@ -4,18 +4,18 @@ import { listManagers } from "../../../shared/definition/coordinator.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
 import { changesHosts, takesClusters } from "../../../shared/verbs.ts";
 import { candidates, resolveBinding } from "../../cluster/observations/bindings.ts";
-import type { BindingFact, PlannedNode, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import type { PlannedNode, PlanOptions, RecordedBinding } from "../../cluster/plan/plan-types.ts";
 import { LEADERLESS } from "../../cluster/plan/run-options.ts";
-import { isTaskNode } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { isTaskNode } from "../../cluster/plan/tasks/requested-tasks.ts";
 import {
   findHostDrain,
   findRivalry,
   listUnfinished,
   type Unfinished,
 } from "../../cluster/plan/unfinished/unfinished.ts";
-import { judgeStartWithout } from "../../cluster/plan/walk/start-without.ts";
-import { readIntent } from "../../store/desired-state/wanted-record.ts";
-import type { OrderScope } from "../../store/jobs/scope.ts";
+import { evaluateStartWithout } from "../../cluster/plan/walk/start-without.ts";
+import { readIntent } from "../../store/desired-state/desired-state.ts";
+import type { JobScope } from "../../store/jobs/scope.ts";
 import { type ClusterNow, type FleetState, NO_OPTIONS, readState } from "./fleet-state.ts";
 import { explainNeed, isNeededForDebts, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
 
@@ -30,21 +30,21 @@ export const keepRestrictions = ({ without, manual, step }: PlanOptions): PlanOp
 export const isBack = (now: ClusterNow, node: string): boolean =>
   readState(now, node) === "up" && listUnfinished(now, { kind: "debt", node }).length === 0;
 
-export const isWantedDown = ({ wanted }: ClusterNow, node: string): boolean =>
-  readIntent(wanted, node).wanted === "down";
+export const isDesiredDown = ({ desiredState }: ClusterNow, node: string): boolean =>
+  readIntent(desiredState, node).desired === "down";
 
 /** Whether this start or restart leaves out a stopped node that the interlock asks for. A task on a stopped node goes first. */
-export function lacksNeededNode(now: ClusterNow, { verb, options: { without, whileDown } }: OrderScope): boolean {
+export function lacksNeededNode(now: ClusterNow, { verb, options: { without, whileDown } }: JobScope): boolean {
   if (verb !== "restart" && (verb !== "start" || whileDown)) return false;
   const stopped = without.filter((node) => readState(now, node) === "stopped");
-  return judgeStartWithout(now, stopped).some(({ risk }) => risk.losesData);
+  return evaluateStartWithout(now, stopped).some(({ risk }) => risk.losesData);
 }
 
 /**
  * First of every node, then without those that a drain or an unfinished change holds, and then also without those that no start brings
  * back. Empty if a start would do nothing.
  */
-export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): OrderScope[] {
+export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): JobScope[] {
   if (!now.definition.procedures.start) return [];
   const leftOut = options.without.filter((node) => readState(now, node) !== "up");
   // A start repeats the half done tasks of its own job, but never a patch.
@@ -52,7 +52,7 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
     kind === "drain" ||
     kind === "half-patched" ||
     (kind !== "mixed-outage" && kind !== "two-leaders" && job !== options.resumes);
-  const held = listUnfinished(now, { effect: "holdsStart" })
+  const held = listUnfinished(now, { effect: "blocksStart" })
     .filter(isHolding)
     .flatMap(({ nodes }) => nodes)
     .filter((node) => !leftOut.includes(node) && !isBack(now, node));
@@ -61,7 +61,7 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
   const maySpare =
     held.length > 0 &&
     !lacksManager &&
-    judgeStartWithout(now, held).length === 0 &&
+    evaluateStartWithout(now, held).length === 0 &&
     !isNeededForDebts(now, [...held, ...leftOut]);
   const spared = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
   const choices = [...spared, ...listWithoutUnstartable(now, spared)];
@@ -104,11 +104,11 @@ function listWithoutUnstartable(now: ClusterNow, choices: readonly (readonly str
  * Adds a way for nodes that have run on without a leader: they are stopped first, by a stop that the definition refuses while any node takes
  * writes. Started around them, an older copy could be elected.
  */
-export function addLeaderlessWays<Request extends OrderScope>(
+export function addLeaderlessSuggestions<Request extends JobScope>(
   fleet: FleetState,
   requests: readonly Request[],
 ): Request[] {
-  const ways = requests.flatMap((request) => {
+  const suggestions = requests.flatMap((request) => {
     const { verb, clusters } = request;
     // Only a start powers hosts on. While one is off, the restart is refused.
     const { powerOn: _, ...options } = request.options;
@@ -124,7 +124,7 @@ export function addLeaderlessWays<Request extends OrderScope>(
       options: { ...options, leader, set: { ...options.set, [LEADERLESS]: true } },
     }));
   });
-  return [...requests, ...ways];
+  return [...requests, ...suggestions];
 }
 
 /**
@@ -133,7 +133,7 @@ export function addLeaderlessWays<Request extends OrderScope>(
  */
 function listLeaderChoices(
   now: ClusterNow,
-  { binding, node }: Pick<BindingFact, "binding" | "node">,
+  { binding, node }: Pick<RecordedBinding, "binding" | "node">,
 ): (string | null)[] {
   const declared = now.definition.bindings[binding];
   const able = declared ? candidates(now.cluster, declared) : [];
@@ -141,8 +141,8 @@ function listLeaderChoices(
 }
 
 /** If none was ever seen, the only candidate that runs. The copies are compared again before it starts. */
-function findLastLeader(now: ClusterNow): Pick<BindingFact, "binding" | "node"> | undefined {
-  const [remembered] = Object.values(now.facts.bindings);
+function findLastLeader(now: ClusterNow): Pick<RecordedBinding, "binding" | "node"> | undefined {
+  const [remembered] = Object.values(now.clusterRecord.bindings);
   const [binding, declared] = Object.entries(now.definition.bindings)[0] ?? [];
   if (remembered || !binding || !declared?.furthest) return remembered;
   const [running, another] = candidates(now.cluster, declared).filter(({ name }) => readState(now, name) !== "stopped");

@@ -4,13 +4,13 @@ import { listNames } from "../../../shared/document/nearest.ts";
 import { capitalize } from "../../../shared/text.ts";
 import { TWO_LEADERS } from "../../cluster/plan/checks/two-leaders.ts";
 import { describeUnfinished } from "../../cluster/plan/unfinished/describe-unfinished.ts";
-import { adviseOnRivalry } from "../../cluster/plan/unfinished/judge-rivalry.ts";
+import { adviseOnRivalry } from "../../cluster/plan/unfinished/evaluate-rivalry.ts";
 import { findRivalry } from "../../cluster/plan/unfinished/unfinished.ts";
-import { OUT_OF_ORDER } from "../../cluster/plan/walk/judge-order.ts";
+import { OUT_OF_ORDER } from "../../cluster/plan/walk/evaluate-order.ts";
+import { explainRefusal } from "./evaluate-offers.ts";
 import type { ClusterNow } from "./fleet-state.ts";
-import { explainRefusal } from "./judge-offers.ts";
 import { explainNeed, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
-import { type Judge, type NextStep, type Offer, ONLY_WAITS } from "./next-step.ts";
+import { type NextStep, type Offer, ONLY_WAITS, type RequestCheck } from "./next-step.ts";
 
 const AGENT_SILENT = "agent-silent";
 
@@ -23,17 +23,17 @@ export function offerRebuild(now: ClusterNow): NextStep | undefined {
 }
 
 /** Undefined if the offer has no request that is refused. */
-export function offerRepair(now: ClusterNow, offer: Offer, judge: Judge): NextStep | undefined {
+export function offerRepair(now: ClusterNow, offer: Offer, check: RequestCheck): NextStep | undefined {
   const [first] = offer.requests;
   if (!first) return undefined;
   // A start without the silent hosts says more about what else is in the way.
   const request =
-    offer.requests.find((one) => one.verb === first.verb && judge(one).every(({ rule }) => rule !== AGENT_SILENT)) ??
+    offer.requests.find((one) => one.verb === first.verb && check(one).every(({ rule }) => rule !== AGENT_SILENT)) ??
     first;
-  const step = explainRefusal({ ...offer, requests: [request] }, judge);
+  const step = explainRefusal({ ...offer, requests: [request] }, check);
   if (!step) return undefined;
   const { name } = now.cluster;
-  const rules = judge(request).flatMap(({ rule, cluster = name }) => (cluster === name ? rule : []));
+  const rules = check(request).flatMap(({ rule, cluster = name }) => (cluster === name ? rule : []));
   const ofRivals = rules.includes(TWO_LEADERS) ? offerRebuild(now) : undefined;
   const ofSilent = rules.includes(AGENT_SILENT) ? offerSilentHosts(now) : undefined;
   const ofStart = request.verb === "start" ? (ofSilent ?? explainAiling(now, rules)) : undefined;

@@ -11,30 +11,37 @@ import {
   listTrials,
   listUnfinished,
 } from "../../cluster/plan/unfinished/unfinished.ts";
+import { listRuns } from "../../store/jobs/job.ts";
 import { isResting } from "../../store/jobs/occupancy.ts";
-import { listRuns } from "../../store/jobs/order.ts";
-import type { OrderScope } from "../../store/jobs/scope.ts";
+import type { JobScope } from "../../store/jobs/scope.ts";
 import { lacksNeededNode, listMissing } from "./bring-back.ts";
 import { offerRebuild, offerRepair, offerSilentHosts } from "./by-hand.ts";
+import { choosePassing, explainRefusal, offerPreview } from "./evaluate-offers.ts";
 import {
   type ClusterNow,
   type FleetState,
-  findJob,
-  findJobOf,
   findLastDecisiveRun,
+  findRootJobId,
+  findRootJobIdOf,
   findUnfinishedOutage,
-  isOrder,
+  isJob,
   listNeighboursOnDrains,
   listWork,
   type Work,
 } from "./fleet-state.ts";
-import { choosePassing, explainRefusal, offerPreview } from "./judge-offers.ts";
 import { listSilent } from "./leave-out.ts";
-import { offerNeeded } from "./needs-ways.ts";
-import type { Judge, NextStep, Offer } from "./next-step.ts";
-import { findLastWork, listResumeStages } from "./resume-job.ts";
-import { offerAcceptance, offerReversal, offerUndo } from "./ways-back.ts";
-import { mendsAlarm, offerNewTrial, offerResume, offerReturn, offerStart, offerStartBeforeReturn } from "./ways-on.ts";
+import { findLastWork, listResumeStages } from "./list-resumes.ts";
+import type { NextStep, Offer, RequestCheck } from "./next-step.ts";
+import {
+  mendsAlarm,
+  offerNewTrial,
+  offerResume,
+  offerReturn,
+  offerStart,
+  offerStartBeforeReturn,
+} from "./suggest-continuation.ts";
+import { offerNeeded } from "./suggest-needed.ts";
+import { offerAcceptance, offerReversal, offerUndo } from "./suggest-reversal.ts";
 
 /**
  * The way on first, then a start of fallen nodes and the undo, if those pass too. Empty if there is nothing to do. Without a judge, only a
@@ -43,7 +50,7 @@ import { mendsAlarm, offerNewTrial, offerResume, offerReturn, offerStart, offerS
 export function listNextSteps(
   fleet: FleetState,
   now: ClusterNow,
-  planner: Judge | null,
+  planner: RequestCheck | null,
   asked: readonly string[] = [now.cluster.name],
 ): NextStep[] {
   const waiting = findWait(fleet, now);
@@ -52,50 +59,50 @@ export function listNextSteps(
   const start = offerStart(fleet, now, listWork(fleet, now)[0]);
   const offers = listOffers(fleet, now, jobs, start);
   if (!planner) return offerUnjudged(now, offers);
-  const judge: Judge = (request) => planner({ ...request, isAdvice: true });
+  const check: RequestCheck = (request) => planner({ ...request, isAdvice: true });
   const first =
-    choosePassing([...offers, ...offerNeeded(fleet, now, offers, judge)], judge) ??
-    offerWayOut(fleet, now, offers, judge, asked);
+    choosePassing([...offers, ...offerNeeded(fleet, now, offers, check)], check) ??
+    offerFallback(fleet, now, offers, check, asked);
   if (!first) return [];
   if (!first.request?.options.powerOn && now.hostsOff.length > 0)
     return [{ command: "muster hosts", says: `First switch on ${listNames(now.hostsOff)}`, needs: "repair" }];
   const ofNeighbour = findWaitOfNeighbour(fleet, now, first);
   if (ofNeighbour) return [ofNeighbour];
-  const others = [start, ...jobs.slice(0, 1).map((job) => offerUndo(fleet, now, job, judge))];
-  const passing = others.flatMap((offer) => choosePassing([offer], judge) ?? []);
+  const others = [start, ...jobs.slice(0, 1).map((jobId) => offerUndo(fleet, now, jobId, check))];
+  const passing = others.flatMap((offer) => choosePassing([offer], check) ?? []);
   return [first, ...passing.filter(({ command, needs }) => command !== first.command && !needs)];
 }
 
 /** What a person who looks at the latest job may want instead, although no alarm asks for it. */
-export function listOtherWays(fleet: FleetState, now: ClusterNow, judge: Judge | null): NextStep[] {
+export function listOtherSuggestions(fleet: FleetState, now: ClusterNow, check: RequestCheck | null): NextStep[] {
   const [latest] = listWork(fleet, now);
   if (!latest) return [];
-  const resume = offerResume(fleet, now, findJob(latest));
-  if (!judge) return offerPreview(resume);
-  const ways = [
-    choosePassing([resume], judge) ?? explainRefusal(resume, judge),
-    choosePassing([offerReversal(now, latest)], judge),
+  const resume = offerResume(fleet, now, findRootJobId(latest));
+  if (!check) return offerPreview(resume);
+  const suggestions = [
+    choosePassing([resume], check) ?? explainRefusal(resume, check),
+    choosePassing([offerReversal(now, latest)], check),
   ];
-  return ways.flatMap((way) => way ?? []);
+  return suggestions.flatMap((suggestion) => suggestion ?? []);
 }
 
 /** The latest first. That may have been on a shared host, and have changed nothing here. */
 function listJobs(fleet: FleetState, now: ClusterNow): string[] {
   const lastRun = findLastDecisiveRun(now.runs);
   const ids = [
-    ...listWork(fleet, now).slice(0, 1).map(findJob),
+    ...listWork(fleet, now).slice(0, 1).map(findRootJobId),
     ...listUnfinished(now)
       .flatMap((one) => (isUnfinishedChange(one) || one.kind === "failed-check" ? one.job : []))
       .reverse(),
-    ...(lastRun && !lastRun.isUnattended ? [findJob(lastRun)] : []),
+    ...(lastRun && !lastRun.isUnattended ? [findRootJobId(lastRun)] : []),
   ];
-  return [...new Set(ids.map((id) => findJobOf(fleet, id)))];
+  return [...new Set(ids.map((id) => findRootJobIdOf(fleet, id)))];
 }
 
 function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[], start: Offer): Offer[] {
-  const resumes = jobs.flatMap((job) => {
-    const offer = offerResume(fleet, now, job);
-    return mendsAlarm(fleet, now, job, offer.requests) ? offer : [];
+  const resumes = jobs.flatMap((jobId) => {
+    const offer = offerResume(fleet, now, jobId);
+    return mendsAlarm(fleet, now, jobId, offer.requests) ? offer : [];
   });
   const requests = resumes.flatMap((one) => one.requests);
   const neighbours = listNeighboursOnDrains(fleet, now);
@@ -113,7 +120,7 @@ function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[],
       .flatMap((name) => fleet.readCluster(name) ?? [])
       .map(offerNewTrial),
   ];
-  const outage = findUnfinishedOutage(now.cluster.name, now.runs, (id) => fleet.orders.find((one) => one.id === id));
+  const outage = findUnfinishedOutage(now.cluster.name, now.runs, (id) => fleet.jobs.find((one) => one.id === id));
   const isEmpty = offers.every((one) => one.requests.length === 0);
   return outage && isEmpty ? [offerStart(fleet, now, listWork(fleet, now)[0], true)] : offers;
 }
@@ -121,7 +128,7 @@ function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[],
 /** Of the requests for a large cluster, the first that the nodes' states alone do not rule out. */
 function offerUnjudged(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
   const unstartable = [...listSilent(now).map(({ node }) => node), ...(findRivalry(now)?.nodes ?? [])];
-  const isPossible = ({ verb, options }: OrderScope): boolean =>
+  const isPossible = ({ verb, options }: JobScope): boolean =>
     verb !== "start" || Boolean(options.powerOn) || unstartable.every((node) => options.without.includes(node));
   const [preview] = offers.flatMap((offer) => offerPreview({ ...offer, requests: offer.requests.filter(isPossible) }));
   const step = preview ?? offerRebuild(now) ?? (listMissing(now).length > 0 ? offerSilentHosts(now) : undefined);
@@ -129,17 +136,17 @@ function offerUnjudged(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
 }
 
 /** No offer passes. Another cluster may have to move first; otherwise a person removes the obstacle, or closes the change by hand. */
-function offerWayOut(
+function offerFallback(
   fleet: FleetState,
   now: ClusterNow,
   offers: readonly Offer[],
-  judge: Judge,
+  check: RequestCheck,
   asked: readonly string[],
 ): NextStep | undefined {
-  const [refused] = offers.flatMap((offer) => offerRepair(now, offer, judge) ?? []);
+  const [refused] = offers.flatMap((offer) => offerRepair(now, offer, check) ?? []);
   const request = refused?.request ?? offers.flatMap(({ requests }) => requests)[0];
-  const ofOther = request && findStepOfBlocker(fleet, request, judge, asked);
-  return ofOther ?? offerAcceptance(now, request ? judge(request) : []) ?? refused ?? offerRebuild(now);
+  const ofOther = request && findStepOfBlocker(fleet, request, check, asked);
+  return ofOther ?? offerAcceptance(now, request ? check(request) : []) ?? refused ?? offerRebuild(now);
 }
 
 /** Work that is open in another cluster of the request, or in one that it needs, comes first. */
@@ -153,11 +160,11 @@ function findWaitOfNeighbour(fleet: FleetState, now: ClusterNow, { request, need
 /** Another cluster that refuses the request, or is tied to it by `needs`, has its own way on, such as the resume of its job. */
 function findStepOfBlocker(
   fleet: FleetState,
-  request: OrderScope,
-  judge: Judge,
+  request: JobScope,
+  check: RequestCheck,
   asked: readonly string[],
 ): NextStep | undefined {
-  const names = judge(request).flatMap(({ rule, cluster: name = "" }) => {
+  const names = check(request).flatMap(({ rule, cluster: name = "" }) => {
     if (rule === "needs-down") return fleet.readCluster(name)?.cluster.needs ?? [];
     if (rule !== "needed-by" || request.verb === "stop") return name;
     return fleet.clusters.flatMap(({ cluster }) => (cluster.needs?.includes(name) ? cluster.name : []));
@@ -165,7 +172,7 @@ function findStepOfBlocker(
   const blockers = [...new Set(names)].filter((name) => !asked.includes(name));
   return blockers
     .flatMap((name) => fleet.readCluster(name) ?? [])
-    .map((other) => listNextSteps(fleet, other, judge, [...asked, ...blockers])[0])
+    .map((other) => listNextSteps(fleet, other, check, [...asked, ...blockers])[0])
     .find((step) => step && step.needs !== "repair");
 }
 
@@ -174,24 +181,24 @@ export function warnOfRepeat(fleet: FleetState, cluster: string, verb: Verb): st
   const now = describeVerb(verb).isChange ? fleet.readCluster(cluster) : undefined;
   const [latest] = now ? listWork(fleet, now) : [];
   if (!now || !latest) return [];
-  const job = findJob(latest);
-  if (findLastWork(fleet, now, job)?.verb !== verb || listResumeStages(fleet, now, job).length === 0) return [];
-  const resume = formatSteering({ do: "resume", target: job });
-  return [`${job} is unfinished, and this ${verb} begins again. To do only what is left: ${resume}`];
+  const jobId = findRootJobId(latest);
+  if (findLastWork(fleet, now, jobId)?.verb !== verb || listResumeStages(fleet, now, jobId).length === 0) return [];
+  const resume = formatSteering({ do: "resume", target: jobId });
+  return [`${jobId} is unfinished, and this ${verb} begins again. To do only what is left: ${resume}`];
 }
 
 function findWait(fleet: FleetState, now: ClusterNow): NextStep | undefined {
   const { name } = now.cluster;
   const [latest] = listWork(fleet, now);
   // The runs of an aborted order go on, and a resume needs all its clusters.
-  const ofLatest = latest && isOrder(latest) ? listRuns(latest) : [];
-  const isOpen = ({ life }: Work): boolean => life.is !== "ended";
+  const ofLatest = latest && isJob(latest) ? listRuns(latest) : [];
+  const isOpen = ({ status }: Work): boolean => status.is !== "ended";
   const open =
     now.runs.find(isOpen) ??
-    fleet.orders.find((one) => isOpen(one) && one.clusters.includes(name) && !isResting(one, name)) ??
+    fleet.jobs.find((one) => isOpen(one) && one.clusters.includes(name) && !isResting(one, name)) ??
     ofLatest.find(isOpen);
   // An order waits for its paused run, which may be that of another cluster.
-  const paused = [open, ...(open && isOrder(open) ? listRuns(open) : [])].find((one) => one?.life.is === "paused");
+  const paused = [open, ...(open && isJob(open) ? listRuns(open) : [])].find((one) => one?.status.is === "paused");
   if (paused) return { command: `muster why ${paused.id}`, says: `${paused.id} is paused`, needs: "" };
   if (open) return { command: `muster watch ${open.id}`, says: `Wait for the end of ${open.id}`, needs: "wait" };
   // The result of a command on a silent host may never come.

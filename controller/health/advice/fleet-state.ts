@@ -6,26 +6,26 @@ import { changesHosts, restartsClusters } from "../../../shared/verbs.ts";
 import { isStanding } from "../../cluster/approvals/approval.ts";
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
 import type { PlannedNode, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
-import { type ClusterFacts, listHostDrains } from "../../cluster/plan/unfinished/unfinished.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import { listHostDrains, type RecordedCluster } from "../../cluster/plan/unfinished/unfinished.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
-import type { WantedRecord } from "../../store/desired-state/wanted-record.ts";
-import { beganAfter, type Order } from "../../store/jobs/order.ts";
-import type { OrderScope, RequestedWork, ScopedKind } from "../../store/jobs/scope.ts";
+import type { DesiredState } from "../../store/desired-state/desired-state.ts";
+import { beganAfter, type Job } from "../../store/jobs/job.ts";
+import type { JobScope, RequestedWork, ScopedKind } from "../../store/jobs/scope.ts";
 import type { Stage } from "./next-step.ts";
 
 export const NO_OPTIONS: PlanOptions = { overrides: [], without: [], leader: null };
 
-export interface ClusterNow extends ClusterFacts {
+export interface ClusterNow extends RecordedCluster {
   readonly definition: Definition;
   readonly nodes: readonly PlannedNode[];
   readonly readObservation: ObservationReader;
-  readonly wanted: WantedRecord;
+  readonly desiredState: DesiredState;
   /** Those that an order has switched off, and whose agents have not reported since. */
   readonly hostsOff: readonly string[];
   readonly isHeard: (host: string) => boolean;
   /** Those that are remembered, newest first. */
-  readonly runs: readonly RunOutline[];
+  readonly runs: readonly RunSummary[];
 }
 
 export interface FleetState {
@@ -34,24 +34,24 @@ export interface FleetState {
   /** Undefined for a cluster that was removed, or whose file cannot be used. */
   readonly readCluster: (name: string) => ClusterNow | undefined;
   /** Those that are remembered, newest first. */
-  readonly orders: readonly Order[];
-  readonly refuseUnfitWindows?: (order: Order) => Refusal | undefined;
+  readonly jobs: readonly Job[];
+  readonly refuseUnfitWindows?: (job: Job) => Refusal | undefined;
 }
 
 /** What the advice asks a kind of job. */
 export interface AdvisedKind extends ScopedKind {
   /** Default: a run with the request's own verb and options. `scope` is resolved. */
-  readonly previewRun?: (fleet: FleetState, now: ClusterNow, scope: OrderScope) => RunPreview;
+  readonly previewRun?: (fleet: FleetState, now: ClusterNow, scope: JobScope) => RunPreview;
   /** The requests that could continue an ended order, best first. Empty if nothing is left. `now`: any of its clusters. */
-  readonly listResumes: (fleet: FleetState, now: ClusterNow, order: Order) => Stage[];
+  readonly listResumes: (fleet: FleetState, now: ClusterNow, job: Job) => Stage[];
   /** The same for a job whose clusters each continue alone; undefined for any other. `first`: the order that began it. */
-  readonly listResumesByCluster?: (fleet: FleetState, first: Order) => Stage[] | undefined;
+  readonly listResumesByCluster?: (fleet: FleetState, first: Job) => Stage[] | undefined;
   /** Why a paused order has nothing left to do. */
-  readonly explainSuperseded?: (order: Order, clusters: readonly ClusterNow[]) => string | undefined;
+  readonly explainSuperseded?: (job: Job, clusters: readonly ClusterNow[]) => string | undefined;
   /** Why a paused order cannot go on as it was planned. */
-  readonly explainOutdated?: (fleet: FleetState, order: Order) => string | undefined;
+  readonly explainOutdated?: (fleet: FleetState, job: Job) => string | undefined;
   /** Whether a paused order may have done its work, although the journal has lost its end. */
-  readonly mayHaveFinished?: (order: Order, clusters: readonly ClusterNow[]) => boolean;
+  readonly mayHaveFinished?: (job: Job, clusters: readonly ClusterNow[]) => boolean;
 }
 
 /** The run that stands for a request in one cluster, as in the plan of an order. */
@@ -63,47 +63,49 @@ export interface RunPreview extends RequestedWork {
   readonly refusedLater?: readonly Refusal[];
 }
 
-export type Work = RunOutline | Order;
+export type Work = RunSummary | Job;
 
-export const isOrder = (work: Work): work is Order => "steps" in work;
+export const isJob = (work: Work): work is Job => "steps" in work;
 
 /** A resume and an undo belong to the job that they continue. */
-export const findJob = (work: Work): string =>
-  isOrder(work) ? nameJob({ ...work, order: null }) : (work.job ?? work.order?.id ?? work.id);
+export const findRootJobId = (work: Work): string =>
+  isJob(work) ? nameJob({ ...work, parentJob: null }) : (work.job ?? work.parentJob?.id ?? work.id);
 
 export const readOptions = (work: Work | undefined): PlanOptions =>
-  (work && (isOrder(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;
+  (work && (isJob(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;
 
-export const isDone = ({ life }: Work): boolean => life.is === "ended" && life.how === "done";
+export const isDone = ({ status }: Work): boolean => status.is === "ended" && status.how === "done";
 
 /** The last run that says whether the cluster is to be up. `runs`: newest first. */
-export const findLastDecisiveRun = (runs: readonly RunOutline[]): RunOutline | undefined => runs.find(isDecisive);
+export const findLastDecisiveRun = (runs: readonly RunSummary[]): RunSummary | undefined => runs.find(isDecisive);
 
 /** A quiesce concerns single nodes. On a stopped cluster, work on a host changes nothing, and neither does a stop of the UPS. */
-function isDecisive({ verb, foundStopped, byUps }: RunOutline): boolean {
+function isDecisive({ verb, foundStopped, byUps }: RunSummary): boolean {
   if (verb === "quiesce") return false;
   return !foundStopped || !(verb === "drain" || verb === "return" || (byUps && verb === "stop"));
 }
 
 /** What people have asked of a cluster, newest first. An order stands for its runs. */
-export function listWork({ orders }: FleetState, { cluster, runs }: ClusterNow): Work[] {
-  const own = orders.filter(({ clusters, approval }) => clusters.includes(cluster.name) && !isStanding(approval));
+export function listWork({ jobs }: FleetState, { cluster, runs }: ClusterNow): Work[] {
+  const own = jobs.filter(({ clusters, approval }) => clusters.includes(cluster.name) && !isStanding(approval));
   const work: Work[] = [];
   // Run numbers decide, because the clock may have been set.
   for (const [place, run] of runs.entries()) {
-    const index = run.order
-      ? own.findIndex(({ id }) => id === run.order?.id)
-      : omitEarlierOrders(own, runs.slice(place)).findLastIndex((order) => !beganAfter(run, order));
+    const index = run.parentJob
+      ? own.findIndex(({ id }) => id === run.parentJob?.id)
+      : omitEarlierJobs(own, runs.slice(place)).findLastIndex((job) => !beganAfter(run, job));
     work.push(...own.splice(0, index + 1));
-    if (!run.order && !run.isUnattended) work.push(run);
+    if (!run.parentJob && !run.isUnattended) work.push(run);
   }
   return [...work, ...own];
 }
 
 /** An order precedes the runs that belong to it or continue it, and so does every older order. `orders`: newest first. */
-function omitEarlierOrders(orders: readonly Order[], runs: readonly RunOutline[]): readonly Order[] {
-  const index = orders.findIndex(({ id }) => runs.some(({ order, job }) => order?.id === id || job === id));
-  return index < 0 ? orders : orders.slice(0, index);
+function omitEarlierJobs(jobs: readonly Job[], runs: readonly RunSummary[]): readonly Job[] {
+  const index = jobs.findIndex(({ id }) =>
+    runs.some(({ parentJob, job: jobId }) => parentJob?.id === id || jobId === id),
+  );
+  return index < 0 ? jobs : jobs.slice(0, index);
 }
 
 export const readState = ({ nodes }: ClusterNow, name: string): PlannedNode["isNow"] =>
@@ -120,20 +122,20 @@ export function listNeighboursOnDrains(fleet: FleetState, now: ClusterNow): Clus
 }
 
 /** A host's patch is on record under its order, which may have resumed another. */
-export function findJobOf({ orders }: FleetState, id: string): string {
-  const order = orders.find((one) => one.id === id);
-  return order ? findJob(order) : id;
+export function findRootJobIdOf({ jobs }: FleetState, id: string): string {
+  const job = jobs.find((one) => one.id === id);
+  return job ? findRootJobId(job) : id;
 }
 
 /** The cluster's last run or order, if that was to bring it back. */
 export function findUnfinishedOutage(
   cluster: string,
-  runs: readonly RunOutline[],
-  findOrder: (id: string) => Order | null | undefined,
+  runs: readonly RunSummary[],
+  findJob: (id: string) => Job | null | undefined,
 ): string | undefined {
   const run = findLastDecisiveRun(runs);
-  const work = run?.order ? findOrder(run.order.id) : run;
-  const isUnfinished = work?.life.is === "ended" && work.life.how !== "done";
+  const work = run?.parentJob ? findJob(run.parentJob.id) : run;
+  const isUnfinished = work?.status.is === "ended" && work.status.how !== "done";
   // A patch has no start for a cluster that it leaves stopped.
   const hasStart =
     work && "steps" in work && work.steps.some((step) => step.verb === "start" && step.cluster === cluster);

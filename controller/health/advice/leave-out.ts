@@ -7,15 +7,15 @@ import { isDebtOf } from "../../cluster/plan/debt.ts";
 import { startsLeaderFirst } from "../../cluster/plan/drain/drained-nodes.ts";
 import type { PlannedNode } from "../../cluster/plan/plan-types.ts";
 import { findRivalry, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
-import { judgeStartWithout } from "../../cluster/plan/walk/start-without.ts";
+import { evaluateStartWithout } from "../../cluster/plan/walk/start-without.ts";
 import { type ClusterNow, readState } from "./fleet-state.ts";
 
 export const listSilent = (now: ClusterNow): PlannedNode[] =>
   now.nodes.filter(({ isNow, host }) => isNow === "unknown" && !now.isHeard(host));
 
 /** Whether the cluster runs, and Muster has not begun to take it down. What is wrong then is the fault of single nodes. */
-export const isRunningOn = ({ facts, nodes }: ClusterNow): boolean =>
-  !facts.takenDown && nodes.some(({ isNow }) => isNow === "up");
+export const isRunningOn = ({ clusterRecord, nodes }: ClusterNow): boolean =>
+  !clusterRecord.isStoppedOnPurpose && nodes.some(({ isNow }) => isNow === "up");
 
 /** Those that run, and are neither up nor on their way. */
 export const listAiling = (now: ClusterNow): PlannedNode[] => now.nodes.filter(({ isNow }) => isNow === "partial");
@@ -34,7 +34,7 @@ export function isNeededForDebts(now: ClusterNow, without: readonly string[]): b
 export function explainNeed(now: ClusterNow, without: readonly string[]): string | undefined {
   const manager = listManagers(now).find(({ name }) => without.includes(name) && readState(now, name) !== "up");
   if (manager) return `no other node comes online without ${manager.name}`;
-  const loss = judgeStartWithout(now, without).find(
+  const loss = evaluateStartWithout(now, without).find(
     ({ node, risk }) => risk.losesData && readState(now, node) !== "partial",
   );
   if (loss) return loss.risk.says;
@@ -45,17 +45,17 @@ export function explainNeed(now: ClusterNow, without: readonly string[]): string
 
 /** While a leader is seen, the others join it. Otherwise the first node to start decides which data survive. */
 function listPossiblyNewest(now: ClusterNow, without: readonly string[]): string[] {
-  const { cluster, definition, readObservation, facts } = now;
+  const { cluster, definition, readObservation, clusterRecord } = now;
   if (!startsLeaderFirst(definition)) return [];
   const rivalry = findRivalry(now);
   const givenUp = rivalry?.kept.length ? rivalry.nodes : [];
   return Object.entries(definition.bindings).flatMap(([name, { among }]) => {
     if (resolveBinding(cluster, definition, name, readObservation).is === "seen") return [];
-    const fact = facts.bindings[name];
+    const fact = clusterRecord.bindings[name];
     const leader = fact?.standing === "confirmed-at-stop" ? fact.node : undefined;
-    const holders = now.nodes.filter(({ node, roles }) =>
+    const blockingWork = now.nodes.filter(({ node, roles }) =>
       leader ? node === leader : roles.some((role) => among.includes(role)),
     );
-    return holders.flatMap(({ node }) => (without.includes(node) && !givenUp.includes(node) ? node : []));
+    return blockingWork.flatMap(({ node }) => (without.includes(node) && !givenUp.includes(node) ? node : []));
   });
 }

@@ -2,9 +2,9 @@
 
 import type { SteeringRequest } from "../../../shared/advice/format-request.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
-import type { OrderScope } from "../../store/jobs/scope.ts";
+import type { JobScope } from "../../store/jobs/scope.ts";
 
-export interface Stage extends OrderScope {
+export interface Stage extends JobScope {
   /** What is still left after it, for display. Missing if it finishes the job. */
   readonly afterwards?: string;
   /** Nodes that the job had left out, and that this request includes. For display. */
@@ -19,10 +19,10 @@ export interface NextStep {
   readonly needs: "" | "override" | "repair" | "wait";
   readonly risk?: string;
   /** The request that the command plans, if it plans one. */
-  readonly request?: OrderScope;
+  readonly request?: JobScope;
 }
 
-export interface JudgedRequest extends OrderScope {
+export interface EvaluatedRequest extends JobScope {
   /** It is to be advised, so it must also do something. */
   readonly isAdvice?: true;
 }
@@ -31,7 +31,7 @@ export interface JudgedRequest extends OrderScope {
 export const ONLY_WAITS = "only-waits";
 
 /** The refusals that a request would meet now. `cluster`: the one whose plan has the refusal. */
-export type Judge = (request: JudgedRequest) => readonly (Refusal & { readonly cluster?: string })[];
+export type RequestCheck = (request: EvaluatedRequest) => readonly (Refusal & { readonly cluster?: string })[];
 
 export interface Offer {
   /** Best first. */

@@ -1,167 +1,104 @@
-/** What is left of a job, from its runs and orders and from the present state. Pure. */
+/** What the kinds of jobs share when they continue an ended order. Pure. */
 
 import { dropUnset } from "../../../shared/plan-options.ts";
-import { hasTasks } from "../../../shared/tasks.ts";
-import { changesHosts } from "../../../shared/verbs.ts";
-import { startsLeaderFirst } from "../../cluster/plan/drain/drained-nodes.ts";
+import type { Verb } from "../../../shared/verbs.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
-import { listUndoRequests } from "../../cluster/plan/tasks/choose-undo.ts";
-import { listUndoable } from "../../cluster/plan/unfinished/changes.ts";
-import { findStartHold, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
-import { readIntent } from "../../store/desired-state/wanted-record.ts";
-import { listRuns } from "../../store/jobs/order.ts";
-import { findKind } from "../../store/jobs/scope.ts";
-import { addLeaderlessWays, keepRestrictions, listStarts } from "./bring-back.ts";
-import {
-  type ClusterNow,
-  type FleetState,
-  findJob,
-  isDone,
-  isOrder,
-  listWork,
-  NO_OPTIONS,
-  readState,
-  type Work,
-} from "./fleet-state.ts";
+import { findHostDrain, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
+import { beganAfter, isRun, type Job, listRuns, type RunStep } from "../../store/jobs/job.ts";
+import { listLeftOutStartedSince } from "../../store/jobs/left-out-nodes.ts";
+import { isResolved } from "../../store/jobs/steps.ts";
+import { keepRestrictions, listStarts } from "./bring-back.ts";
+import { type ClusterNow, type FleetState, findRootJobId, isDone, isJob, type Work } from "./fleet-state.ts";
 import type { Stage } from "./next-step.ts";
-import { wasStartedSince } from "./resume-order.ts";
-import { addAfterwards, continueRun, listRepairStarts } from "./resume-run.ts";
+import { addAfterwards, inheritOptions, keepParallel, listHalfDoneTasks, listRepairStarts } from "./resume-run.ts";
 
-export const isUndo = (work: Work): boolean => Boolean(isOrder(work) ? work.options.undo : work.isUndo);
-
-/** The job's last run or order in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
-export function findLastWork(fleet: FleetState, now: ClusterNow, job: string): Work | undefined {
-  const own = listWork(fleet, now).filter((work) => findJob(work) === job);
-  const isOfRestart = own.some((work) => work.verb === "restart" && !isUndo(work));
-  const isTrial = (work: Work): boolean => isOfRestart && work.verb === "roll" && !isUndo(work);
-  return own.find((work) => work.verb !== "start" && !isTrial(work)) ?? own[0];
+interface ResumeBasis {
+  readonly job: string;
+  /** Those that its resume inherits. */
+  readonly options: PlanOptions;
+  readonly clusters: readonly ClusterNow[];
 }
 
-/** The requests that could continue the job now, best first. Empty if nothing is left. `now`: any of its clusters. */
-export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string): Stage[] {
-  const last = findLastWork(fleet, now, job);
-  if (last && isUndo(last)) return continueUndo(now, last);
-  const order = fleet.orders.findLast((one) => findJob(one) === job);
-  const stages =
-    (order && findKind(fleet.kinds, order)?.listResumesByCluster?.(fleet, order)) ??
-    addLeaderlessWays(fleet, continueWork(fleet, now, last));
-  if (stages.some((stage) => revivesUndoneTasks(fleet, stage, job))) return listUndos(now, job);
-  const current = stages.flatMap((stage) => fitToFiles(fleet, includeReturned(fleet, stage, last)));
-  if (current.length > 0) return [...current, ...current.flatMap((stage) => includeCopies(fleet, stage))];
-  // A node that was skipped at its task is all that a finished job has left.
-  return listRepairStarts(now, NO_OPTIONS, job);
+export function readResumeBasis(fleet: FleetState, job: Job): ResumeBasis {
+  const jobId = findRootJobId(job);
+  const without = job.options.without.filter((node) => !listLeftOutStartedSince(job).includes(node));
+  // A run knows whether its named leader still holds.
+  const start = job.options.leader ? listRuns(job).findLast((run) => run.verb === "start")?.left : undefined;
+  const options = { ...inheritOptions(job.options, jobId), without, ...(start && { leader: start.options.leader }) };
+  return { job: jobId, options, clusters: listOwnClusters(job).flatMap((name) => fleet.readCluster(name) ?? []) };
 }
 
-/** Without the nodes and hosts that have left the cluster files since. Empty if the request was only for those. */
-function fitToFiles(fleet: FleetState, stage: Stage): Stage[] {
-  const declared = fleet.clusters.flatMap(({ cluster }) =>
-    stage.clusters.includes(cluster.name) ? cluster.nodes : [],
-  );
-  if (declared.length === 0) return [stage];
-  const [names, knownHosts] = [new Set(declared.map(({ name }) => name)), new Set(declared.map(({ host }) => host))];
-  const { nodes = [], hosts = [], without } = stage.options;
-  const kept = { nodes: nodes.filter((node) => names.has(node)), hosts: hosts.filter((host) => knownHosts.has(host)) };
-  if (kept.nodes.length + kept.hosts.length === 0 && nodes.length + hosts.length > 0) return [];
-  return [
-    {
-      ...stage,
-      options: {
-        ...stage.options,
-        ...(dropUnset(kept) as Partial<PlanOptions>),
-        without: without.filter((node) => names.has(node)),
-      },
-    },
-  ];
+/** Without the neighbours that only share its hosts, and those that a person has skipped. */
+export function listOwnClusters({ steps }: Job): string[] {
+  const runs = steps.filter(isRun).filter(({ state }) => state !== "skipped");
+  return [...new Set(runs.map(({ cluster }) => cluster))];
 }
 
-/** Whether this request of several clusters would run the job's tasks in one where a person has undone them. */
-function revivesUndoneTasks(fleet: FleetState, { clusters, options }: Stage, job: string): boolean {
-  if (options.undo || !hasTasks(options)) return false;
-  return (options.taskClusters ?? clusters).some((name) => {
-    const other = clusters.includes(name) ? fleet.readCluster(name) : undefined;
-    const last = other && findLastWork(fleet, other, job);
-    return last !== undefined && isUndo(last);
+/** Whether a start of every node of this run or order has finished after it began. */
+export function wasStartedSince({ runs }: ClusterNow, work: Work): boolean {
+  const own = runs.findIndex(({ id, parentJob }) => id === work.id || parentJob?.id === work.id);
+  // Run numbers decide where they can, because the clock may have been set.
+  const index = own >= 0 ? own : runs.findIndex((run) => !beganAfter(run, work) && run.job !== findRootJobId(work));
+  const later = index < 0 ? runs : runs.slice(0, index);
+  const leftOut = (isJob(work) ? work.options : work.left?.options)?.without ?? [];
+  const isWhole = ({ unverified = [] }: RunSummary): boolean => unverified.every((node) => leftOut.includes(node));
+  return later.some((run) => (run.verb === "start" || run.verb === "restart") && isDone(run) && isWhole(run));
+}
+
+/** Nodes that are down elsewhere come back before the work on a host goes on. `hasFallen`: that work cannot go first. */
+export function addStarts(
+  stage: Stage,
+  clusters: readonly ClusterNow[],
+  jobId: string,
+  isUnexpectedlyDown = false,
+): Stage[] {
+  const options = { ...keepRestrictions(stage.options), resumes: jobId };
+  const starts = clusters.flatMap((now) => {
+    const without = options.without.filter((name) => now.nodes.some(({ node }) => node === name));
+    const own = listStarts(now, { ...options, without, ...listHalfDoneTasks(now, jobId) });
+    const isWorkedOn = (host: string): boolean =>
+      findHostDrain(now, host) !== undefined || listUnfinished(now, { kind: "half-patched", host }).length > 0;
+    const isOtherDown = now.nodes.some(({ isNow, host }) => isNow === "stopped" && !isWorkedOn(host));
+    return isOtherDown ? own : [];
+  });
+  const stages = addAfterwards(starts, `the ${stage.verb}`);
+  if (isUnexpectedlyDown && stages.length > 0) return stages;
+  return stage.verb === "restart" ? [stage, ...stages] : [...stages, stage];
+}
+
+export const listSteps = ({ steps }: Job, { cluster }: ClusterNow, verb: Verb): RunStep[] =>
+  steps.filter(isRun).filter((step) => step.cluster === cluster.name && step.verb === verb);
+
+const lacksTasks = (now: ClusterNow, job: Job): boolean =>
+  listUnfinished(now, { kind: "incomplete" }).some(({ job: jobId }) => jobId === findRootJobId(job));
+
+/** Those that the order was to start, and that are still down or lack a task. */
+export function listUnstarted(job: Job, clusters: readonly ClusterNow[]): ClusterNow[] {
+  const isAfterDue = (now: ClusterNow): boolean =>
+    Boolean(job.options.after) &&
+    (lacksTasks(now, job) ||
+      !now.clusterRecord.changes?.some(({ job: jobId, moment }) => jobId === findRootJobId(job) && moment === "after"));
+  return clusters.filter((now) => {
+    const hasStopped = listSteps(job, now, "stop").every(isResolved);
+    const isOpen = listSteps(job, now, "start").some((step) => !isResolved(step));
+    return isOpen && (!hasStopped || !wasStartedSince(now, job) || isAfterDue(now));
   });
 }
 
-/** The job then continues with its undo in the other clusters. */
-function listUndos(now: ClusterNow, job: string): Stage[] {
-  if (listUndoable(now.facts.changes, job).length === 0) return [];
-  return listUndoRequests(now, job).map((undo) => ({ ...undo, clusters: [now.cluster.name] }));
-}
+const startAgain = (clusters: readonly ClusterNow[], options: PlanOptions): Stage => ({
+  verb: "start",
+  clusters: clusters.map(({ cluster }) => cluster.name),
+  options: {
+    ...keepRestrictions(options),
+    ...(dropUnset({ after: options.after, resumes: options.resumes }) as Partial<PlanOptions>),
+    ...keepParallel(options, { after: options.after ?? "" }),
+  },
+});
 
-/** A left-out node that somebody, or a boot, has brought back since would run on while the others stop. */
-function includeReturned(fleet: FleetState, stage: Stage, last: Work | undefined): Stage {
-  if (!last) return stage;
-  // The stop of an outage deals with a booted node itself, and then leaves it down.
-  const runs = changesHosts(stage.verb) ? [] : isOrder(last) ? listRuns(last) : [last];
-  const unfinished = runs.flatMap(({ left }) => left ?? []);
-  const clusters = stage.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
-  const isReturned = (node: string): boolean =>
-    clusters.some((now) => {
-      const intent = readIntent(now.wanted, node);
-      const state = readState(now, node);
-      const isWanted = state === "up" && intent.wanted === "up" && intent.sinceMs > last.startedAtMs;
-      // Merely seeing a spared node again changes nothing.
-      if (unfinished.some(({ spared }) => spared?.includes(node))) return isWanted && intent.who !== "";
-      return unfinished.length > 0 ? state === "up" : isWanted;
-    });
-  if (stage.verb !== "stop" && stage.verb !== "restart" && !stage.options.outage?.length) return stage;
-  return {
-    ...stage,
-    options: { ...stage.options, without: stage.options.without.filter((node) => !isReturned(node)) },
-  };
-}
-
-/** The last resort where the newest copy starts first: that of a left-out node is not read, so the others may not settle which it is. */
-function includeCopies(fleet: FleetState, stage: Stage): Stage[] {
-  const { without } = stage.options;
-  const includes = stage.clusters.flatMap((name) => {
-    const now = fleet.readCluster(name);
-    const isDown = now && startsLeaderFirst(now.definition) && now.nodes.every(({ isNow }) => isNow === "stopped");
-    return isDown ? without.filter((node) => readState(now, node) === "stopped" && !findStartHold(now, node)) : [];
-  });
-  const options = { ...stage.options, without: without.filter((node) => !includes.includes(node)) };
-  return includes.length > 0 && stage.verb !== "stop" ? [{ ...stage, options, includes }] : [];
-}
-
-export function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined): Stage[] {
-  if (work?.life.is !== "ended" || isDone(work)) return [];
-  if (isOrder(work)) return findKind(fleet.kinds, work)?.listResumes(fleet, now, work) ?? [];
-  const { verb, left } = work;
-  return left ? continueRun(now, { job: findJob(work), verb, left, wasStartedSince: wasStartedSince(now, work) }) : [];
-}
-
-export function continueUndo(now: ClusterNow, work: Work): Stage[] {
-  const job = findJob(work);
-  // A node that the undo has left out cannot start before it is undone too.
-  const isHalfChanged = listUnfinished(now, { kind: "half-changed" }).some((one) => one.job === job);
-  const unfinished = isOrder(work) ? work.options : work.left?.options;
-  const given = isDone(work) ? isHalfChanged && NO_OPTIONS : unfinished;
-  if (!given) return [];
-  const { without: _, ...attendance } = keepRestrictions(given);
-  const options = { ...keepRestrictions(given), resumes: job };
-  const isStartDue = !wasStartedSince(now, work);
-  const starts = isStartDue ? listStarts(now, options) : [];
-  const undoable = listUndoable(now.facts.changes, job);
-  if (undoable.length === 0) {
-    // A node that nobody sees may still be down from the undo, and an outage ends only with the last checks of a start.
-    const isInDoubt = now.facts.takenDown || now.nodes.some(({ isNow }) => isNow === "unknown");
-    const isOpen = isStartDue && starts.length === 0 && isInDoubt;
-    return isOpen ? [{ verb: "start", clusters: [now.cluster.name], options }] : starts;
-  }
-  const requests = listUndoRequests(now, job);
-  // A cluster that can spare no node has begun its undo by a restart, and can only finish it so.
-  const isRestartMissing = work.verb === "restart" && requests.every(({ verb }) => verb !== "restart");
-  const ofRestart = isRestartMissing ? [{ verb: "restart", options: requests[0].options } as const] : [];
-  const undos = [...requests, ...ofRestart].map((undo) => ({
-    verb: undo.verb,
-    clusters: [now.cluster.name],
-    options: { ...undo.options, ...attendance, ...(given.noCanary && { noCanary: true }) },
-  }));
-  // The next turn needs what is owed, such as a rebalancing, and the nodes that the undo itself will not bring back.
-  const isLeftAlone = (node: string): boolean => work.verb === "roll" && !undoable.some((one) => one.node === node);
-  const beginsWithStart = now.nodes.every(({ node, isNow }) => isNow === "up" || isLeftAlone(node));
-  const firstStarts = beginsWithStart ? listStarts(now, options) : [];
-  return [...addAfterwards(firstStarts, "the undo"), ...undos, ...addAfterwards(starts, "the undo")];
+/** The start that ends an order. A node that was skipped at its failed task cannot start without that task. */
+export function listLastStarts(job: Job, left: readonly ClusterNow[], options: PlanOptions): Stage[] {
+  const repairs = left.flatMap((now) => listRepairStarts(now, options, findRootJobId(job)));
+  const isMoreLeft = Boolean(options.after) || left.length > 1;
+  return [startAgain(left, options), ...(isMoreLeft ? addAfterwards(repairs, `the rest of the ${job.verb}`) : repairs)];
 }

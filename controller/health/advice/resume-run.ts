@@ -2,7 +2,7 @@
 
 import { listNames } from "../../../shared/document/nearest.ts";
 import { dropUnset } from "../../../shared/plan-options.ts";
-import { hasTasks, type TaskMoment } from "../../../shared/tasks.ts";
+import { type HookPoint, hasTasks } from "../../../shared/tasks.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { goalOf } from "../../cluster/plan/node-states.ts";
 import { partsOf } from "../../cluster/plan/phases/phases.ts";
@@ -59,7 +59,8 @@ export function continueRun(now: ClusterNow, work: EndedWork): Stage[] {
 }
 
 /** A stop that has begun is over only when a start has finished, with its last checks. */
-const isWhole = (now: ClusterNow): boolean => !now.facts.takenDown && now.nodes.every(({ node }) => isBack(now, node));
+const isWhole = (now: ClusterNow): boolean =>
+  !now.clusterRecord.isStoppedOnPurpose && now.nodes.every(({ node }) => isBack(now, node));
 
 /** Without the nodes that something else holds. */
 function listPartialStarts(now: ClusterNow, options: PlanOptions): Stage[] {
@@ -69,9 +70,9 @@ function listPartialStarts(now: ClusterNow, options: PlanOptions): Stage[] {
   return addAfterwards(partial, "the start of the other nodes");
 }
 
-function lacksTask({ facts }: ClusterNow, { job, left }: EndedWork, moment: TaskMoment, node: string): boolean {
+function lacksTask({ clusterRecord }: ClusterNow, { job, left }: EndedWork, moment: HookPoint, node: string): boolean {
   const name = left.options[moment];
-  return Boolean(name) && !hasHadTask(facts.changes, job, { name: name ?? "", isUndo: false }, node);
+  return Boolean(name) && !hasHadTask(clusterRecord.changes, job, { name: name ?? "", isUndo: false }, node);
 }
 
 function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
@@ -87,7 +88,7 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   );
   // These need no second stop: a start, with the tasks that they lack, completes their turn.
   const halfway = unfinished.filter(
-    (node) => wasTakenDown(now, left, node) && (!lacksChange(node) || readState(now, node) === "stopped"),
+    (node) => wasStoppedOnPurpose(now, left, node) && (!lacksChange(node) || readState(now, node) === "stopped"),
   );
   const isComplete = (node: string): boolean =>
     !lacksChange(node) && !lacksAfter(node) && (isBack(now, node) || wasStartedSince);
@@ -123,7 +124,7 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   return wouldStopAgain || isOtherDown ? [...stages, roll] : [roll, ...stages];
 }
 
-function wasTakenDown({ definition }: ClusterNow, { progress, options }: WorkLeft, node: string): boolean {
+function wasStoppedOnPurpose({ definition }: ClusterNow, { progress, options }: WorkLeft, node: string): boolean {
   const { done = [], isBack: hasReturned = false } = Object.hasOwn(progress, node) ? (progress[node] ?? {}) : {};
   const stopped = goalOf(definition, "stop");
   const hasReached = done.some(({ action, until }) => {
@@ -136,7 +137,7 @@ function wasTakenDown({ definition }: ClusterNow, { progress, options }: WorkLef
 function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
   const { left, job, wasStartedSince } = work;
   const nodes = now.nodes.flatMap(({ node }) => (left.options.without.includes(node) ? [] : node));
-  const isOwed = (moment: TaskMoment): boolean => nodes.some((node) => lacksTask(now, work, moment, node));
+  const isOwed = (moment: HookPoint): boolean => nodes.some((node) => lacksTask(now, work, moment, node));
   const restrictions = { ...keepRestrictions(left.options), resumes: job };
   const isChangeable = nodes.every(
     (node) => !lacksTask(now, work, "whileDown", node) || readState(now, node) === "stopped",
@@ -205,8 +206,8 @@ export function listRepairStarts(now: ClusterNow, options: PlanOptions, job: str
 }
 
 /** The tasks that have failed or were interrupted, with their nodes. */
-export const listFailedTasks = ({ facts }: ClusterNow, job: string): string[] => {
-  const failed = listApplied(facts.changes, job).filter(
+export const listFailedTasks = ({ clusterRecord }: ClusterNow, job: string): string[] => {
+  const failed = listApplied(clusterRecord.changes, job).filter(
     ({ attempt }) => attempt.result !== "done" && !attempt.acceptedBy,
   );
   return [...Map.groupBy(failed, ({ change }) => change.task)].map(

@@ -1,10 +1,10 @@
 /** How an unfinished stop, start, restart or roll of several clusters continues. Pure. */
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
-import { addLeaderlessWays } from "../../health/advice/bring-back.ts";
-import { type ClusterNow, type FleetState, findJob, isOrder } from "../../health/advice/fleet-state.ts";
+import { addLeaderlessSuggestions } from "../../health/advice/bring-back.ts";
+import { type ClusterNow, type FleetState, findRootJobId, isJob } from "../../health/advice/fleet-state.ts";
+import { continueUndo, continueWork, findLastWork, isUndo } from "../../health/advice/list-resumes.ts";
 import type { Stage } from "../../health/advice/next-step.ts";
-import { continueUndo, continueWork, findLastWork, isUndo } from "../../health/advice/resume-job.ts";
 import {
   addStarts,
   listLastStarts,
@@ -13,27 +13,27 @@ import {
   listUnstarted,
   readResumeBasis,
   wasStartedSince,
-} from "../../health/advice/resume-order.ts";
+} from "../../health/advice/resume-job.ts";
 import { addAfterwards, continueRun, inheritOptions, listRepairStarts } from "../../health/advice/resume-run.ts";
-import { isRun, type Order } from "../../store/jobs/order.ts";
+import { isRun, type Job } from "../../store/jobs/job.ts";
 import { getKind } from "../../store/jobs/scope.ts";
-import { isSettled } from "../../store/jobs/steps.ts";
+import { isResolved } from "../../store/jobs/steps.ts";
 
-function continueOrder(fleet: FleetState, order: Order): Stage[] {
-  const { options, clusters } = readResumeBasis(fleet, order);
-  if (order.verb === "restart") return continueRestart(order, clusters, options);
-  const isFinished = order.verb === "start" && clusters.every((now) => wasStartedSince(now, order));
+function continueJob(fleet: FleetState, job: Job): Stage[] {
+  const { options, clusters } = readResumeBasis(fleet, job);
+  if (job.verb === "restart") return continueRestart(job, clusters, options);
+  const isFinished = job.verb === "start" && clusters.every((now) => wasStartedSince(now, job));
   if (clusters.length === 0 || isFinished) return [];
-  return [{ verb: order.verb, clusters: clusters.map(({ cluster }) => cluster.name), options }];
+  return [{ verb: job.verb, clusters: clusters.map(({ cluster }) => cluster.name), options }];
 }
 
-function continueRestart(order: Order, clusters: readonly ClusterNow[], options: PlanOptions): Stage[] {
-  const left = listUnstarted(order, clusters);
+function continueRestart(job: Job, clusters: readonly ClusterNow[], options: PlanOptions): Stage[] {
+  const left = listUnstarted(job, clusters);
   if (left.length === 0) return [];
-  if (left.every((now) => listSteps(order, now, "stop").every(isSettled))) return listLastStarts(order, left, options);
-  const repairs = left.flatMap((now) => listRepairStarts(now, options, findJob(order)));
-  const canaries = left.flatMap((now) => listSteps(order, now, "roll"));
-  const hasPassed = canaries.length > 0 && canaries.every(isSettled);
+  if (left.every((now) => listSteps(job, now, "stop").every(isResolved))) return listLastStarts(job, left, options);
+  const repairs = left.flatMap((now) => listRepairStarts(now, options, findRootJobId(job)));
+  const canaries = left.flatMap((now) => listSteps(job, now, "roll"));
+  const hasPassed = canaries.length > 0 && canaries.every(isResolved);
   const restart: Stage = {
     verb: "restart",
     clusters: left.map(({ cluster }) => cluster.name),
@@ -43,35 +43,35 @@ function continueRestart(order: Order, clusters: readonly ClusterNow[], options:
   const ofAll =
     left.length < clusters.length ? [{ ...restart, clusters: clusters.map(({ cluster }) => cluster.name) }] : [];
   // The host of a half changed node cannot return, and while it is drained no canary may be spared.
-  return [...addStarts(restart, left, findJob(order)), ...ofAll, ...addAfterwards(repairs, "the restart")];
+  return [...addStarts(restart, left, findRootJobId(job)), ...ofAll, ...addAfterwards(repairs, "the restart")];
 }
 
 /** The resume of a restart leaves out the clusters that are back, so only the others know what has become of it. */
-export function continueLatest(fleet: FleetState, now: ClusterNow, order: Order): Stage[] {
-  const stages = continueOrder(fleet, order);
+export function continueLatest(fleet: FleetState, now: ClusterNow, job: Job): Stage[] {
+  const stages = continueJob(fleet, job);
   const { clusters = [] } = stages[0] ?? {};
-  if (order.verb !== "restart" || clusters.includes(now.cluster.name)) return stages;
+  if (job.verb !== "restart" || clusters.includes(now.cluster.name)) return stages;
   const other = fleet.readCluster(clusters[0] ?? "");
-  const latest = other && findLastWork(fleet, other, findJob(order));
-  return other && latest && latest.id !== order.id && !isUndo(latest) ? continueWork(fleet, other, latest) : stages;
+  const latest = other && findLastWork(fleet, other, findRootJobId(job));
+  return other && latest && latest.id !== job.id && !isUndo(latest) ? continueWork(fleet, other, latest) : stages;
 }
 
 /** A roll, and a restart of clusters that do not need each other, have a run of their own verb for each cluster. */
-const isClusterByCluster = ({ verb, steps }: Order): boolean =>
+const isClusterByCluster = ({ verb, steps }: Job): boolean =>
   verb === "roll" || (verb === "restart" && steps.some((step) => step.verb === verb));
 
 /** `first`: the order that began the job. Each of its clusters continues alone, in the same sequence. */
-export function continueEachCluster(fleet: FleetState, first: Order): Stage[] | undefined {
+export function continueEachCluster(fleet: FleetState, first: Job): Stage[] | undefined {
   if (!isClusterByCluster(first)) return undefined;
-  const continueSteps = (now: ClusterNow, order: Order): Stage[] =>
-    first.verb === "roll" ? continueRollSteps(now, order) : continueRestartStep(fleet, now, order);
+  const continueSteps = (now: ClusterNow, job: Job): Stage[] =>
+    first.verb === "roll" ? continueRollSteps(now, job) : continueRestartStep(fleet, now, job);
   const [next, ...later] = listOwnClusters(first).flatMap((name) => {
     const now = fleet.readCluster(name);
     const last = now && findLastWork(fleet, now, first.id);
     if (!now || !last) return [];
     const stages = isUndo(last)
       ? continueUndo(now, last)
-      : addLeaderlessWays(fleet, isOrder(last) ? continueSteps(now, last) : continueWork(fleet, now, last));
+      : addLeaderlessSuggestions(fleet, isJob(last) ? continueSteps(now, last) : continueWork(fleet, now, last));
     return stages.length > 0 ? { name, stages } : [];
   });
   if (!next || later.length === 0) return next?.stages ?? [];
@@ -79,32 +79,37 @@ export function continueEachCluster(fleet: FleetState, first: Order): Stage[] | 
 }
 
 /** Clusters that need each other have a stop and a start instead, and continue together. */
-function continueRestartStep(fleet: FleetState, now: ClusterNow, order: Order): Stage[] {
-  const job = findJob(order);
-  const step = order.steps.filter(isRun).find(({ cluster }) => cluster === now.cluster.name);
-  if (step?.verb !== "restart") return continueWork(fleet, now, order);
-  if (order.life.is !== "ended" || isSettled(step)) return [];
+function continueRestartStep(fleet: FleetState, now: ClusterNow, job: Job): Stage[] {
+  const jobId = findRootJobId(job);
+  const step = job.steps.filter(isRun).find(({ cluster }) => cluster === now.cluster.name);
+  if (step?.verb !== "restart") return continueWork(fleet, now, job);
+  if (job.status.is !== "ended" || isResolved(step)) return [];
   const run = step.runs.at(-1);
   if (run?.left)
-    return continueRun(now, { job, verb: "restart", left: run.left, wasStartedSince: wasStartedSince(now, run) });
+    return continueRun(now, {
+      job: jobId,
+      verb: "restart",
+      left: run.left,
+      wasStartedSince: wasStartedSince(now, run),
+    });
   return [
     {
       verb: "restart",
       clusters: [now.cluster.name],
-      options: inheritOptions(getKind(fleet.kinds, order).selectRunOptions(order, now.cluster), job),
+      options: inheritOptions(getKind(fleet.kinds, job).selectRunOptions(job, now.cluster), jobId),
     },
   ];
 }
 
 /** An order that waits for windows has a run for each turn; any other has one for the cluster. */
-function continueRollSteps(now: ClusterNow, order: Order): Stage[] {
-  const job = findJob(order);
-  const steps = order.steps.filter(isRun).filter(({ cluster }) => cluster === now.cluster.name);
-  const unfinished = steps.filter((step) => !isSettled(step));
-  if (order.life.is !== "ended" || unfinished.length === 0) return [];
+function continueRollSteps(now: ClusterNow, job: Job): Stage[] {
+  const jobId = findRootJobId(job);
+  const steps = job.steps.filter(isRun).filter(({ cluster }) => cluster === now.cluster.name);
+  const unfinished = steps.filter((step) => !isResolved(step));
+  if (job.status.is !== "ended" || unfinished.length === 0) return [];
   const begun = unfinished.flatMap(({ runs }) => runs.at(-1)?.left ?? []);
   const turns = unfinished.flatMap(({ runs, nodes }) => runs.at(-1)?.left?.turns ?? nodes ?? []);
-  const options = inheritOptions(order.options, job);
+  const options = inheritOptions(job.options, jobId);
   if (begun.length === 0 && turns.length === 0) return [{ verb: "roll", clusters: [now.cluster.name], options }];
   const left = {
     options,
@@ -115,5 +120,5 @@ function continueRollSteps(now: ClusterNow, order: Order): Stage[] {
     hasStopped: false,
     hasPassedCanary: false,
   };
-  return continueRun(now, { job, verb: "roll", left, wasStartedSince: wasStartedSince(now, order) });
+  return continueRun(now, { job: jobId, verb: "roll", left, wasStartedSince: wasStartedSince(now, job) });
 }

@@ -2,9 +2,9 @@
 import { formatPreview } from "../../../shared/advice/format-request.ts";
 import { selectRunFlags } from "../../cluster/plan/repeat-request.ts";
 import { askFor, type Choice } from "../../cluster/run/base/choice.ts";
-import { isRun, type Order, type OrderPause } from "../../store/jobs/order.ts";
+import { isRun, type Job, type JobPause } from "../../store/jobs/job.ts";
 
-export function listClusterChoices({ id, options, steps }: Order, pause: OrderPause): Choice[] {
+export function listClusterChoices({ id, options, steps }: Job, pause: JobPause): Choice[] {
   const step = steps.filter(isRun).find(({ index }) => index === pause.step);
   const about = step
     ? [

@@ -5,18 +5,18 @@ import { shortenText } from "../../../shared/shorten-text.ts";
 import { capitalize } from "../../../shared/text.ts";
 import { isUnattendedRequest, readStepOrigin } from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
-import type { RunOutline, StopOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary, StopSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
-import { isPower, isRun, type Order, type OrderStep, pickSteps, type RunStep } from "../../store/jobs/order.ts";
+import { isPower, isRun, type Job, type JobStep, pickSteps, type RunStep } from "../../store/jobs/job.ts";
 import {
   type ClusterTiming,
   type Deadline,
+  type JobEventBody,
   nameStep,
-  type OrderEventBody,
   type Shortcut,
-} from "../../store/jobs/order-events.ts";
-import { endOrder, isSettled, listInState, listReached } from "../../store/jobs/steps.ts";
-import { append, type OrderEffect, type Policy, type Situation } from "../engine/policy.ts";
+} from "../../store/jobs/job-events.ts";
+import { endJob, isResolved, listInState, listReached } from "../../store/jobs/steps.ts";
+import { append, type JobEffect, type Policy, type Situation } from "../engine/policy.ts";
 import { listOverriddenRules, mergeFlags, needsShortcuts } from "./estimate-stop.ts";
 import { cutWaitsShort, makeWay } from "./make-way.ts";
 
@@ -33,9 +33,9 @@ export const DEADLINE_POLICY: Partial<Policy> = {
   persists: true,
   block: (_, step, { why }) => giveUp(step, why),
   // A late start is still wanted.
-  answerGap: (order, reason) =>
-    order.verb === "stop" ? [endOrder(order, "failed", `Given up, because ${reason}. ${writeAccount(order)[1]}`)] : [],
-  describeAbort: (order) => `. ${writeAccount(order)[1]}`,
+  answerGap: (job, reason) =>
+    job.verb === "stop" ? [endJob(job, "failed", `Given up, because ${reason}. ${writeAccount(job)[1]}`)] : [],
+  describeAbort: (job) => `. ${writeAccount(job)[1]}`,
   conclude: writeAccount,
 };
 
@@ -59,58 +59,58 @@ export function applyShortcuts(
 }
 
 /** Whether time is short for a run that begins now. */
-export function isTimeShort({ options }: Order, { atMs, clusters }: Deadline, step: RunStep, wallMs: number): boolean {
+export function isTimeShort({ options }: Job, { atMs, clusters }: Deadline, step: RunStep, wallMs: number): boolean {
   const timing = clusters[step.cluster];
   const neededMs = (timing?.fullMs ?? 0) + (timing?.afterMs ?? 0);
   return needsShortcuts(timing, options.withinMs ?? 0) || neededMs > atMs - wallMs || step.runs.length > 0;
 }
 
 /** One step at a time, because giving it up may give up those that follow. */
-export function decideDeadline(order: Order, situation: Situation): OrderEffect[] {
-  const { deadline, life, steps } = order;
-  if (!deadline || life.is !== "running") return [];
+export function decideDeadline(job: Job, situation: Situation): JobEffect[] {
+  const { deadline, status, steps } = job;
+  if (!deadline || status.is !== "running") return [];
   for (const step of steps) {
-    const event = judgeStep(order, deadline, step, situation);
+    const event = evaluateStep(job, deadline, step, situation);
     if (event) return [append(event), { do: "decide-again" }];
   }
   return [];
 }
 
-function judgeStep(order: Order, deadline: Deadline, step: OrderStep, situation: Situation): OrderEventBody | null {
+function evaluateStep(job: Job, deadline: Deadline, step: JobStep, situation: Situation): JobEventBody | null {
   const { state, work } = step;
   const { wallMs } = situation;
-  if (state === "broken" && work?.life.is === "ended") return giveUp(step, work.life.verdict);
+  if (state === "broken" && work?.status.is === "ended") return giveUp(step, work.status.verdict);
   // A power-off checks its own nodes, and a start its own hosts.
-  if (step.kind !== "run" || isSettled(step)) return null;
-  const lost = pickSteps(order, step.after)
+  if (step.kind !== "run" || isResolved(step)) return null;
+  const lost = pickSteps(job, step.after)
     .filter(isRun)
-    .find((one) => one.state === "given-up" && !mayOvertake(order, one));
-  if (state === "ahead" && lost) return giveUp(step, `${lost.cluster} is not ${nameGoal(order)}`);
+    .find((one) => one.state === "given-up" && !mayOvertake(job, one));
+  if (state === "ahead" && lost) return giveUp(step, `${lost.cluster} is not ${nameGoal(job)}`);
   const stuck = findStuck(step, wallMs);
   if (stuck && wallMs >= deadline.atMs && !awaitsOtherRun(step, situation)) return giveUp(step, stuck);
   const reason = stuck ?? findOverrun(step.work, deadline.clusters[step.cluster], wallMs);
-  return reason && mustOvertake(order, deadline, step, wallMs)
+  return reason && mustOvertake(job, deadline, step, wallMs)
     ? { type: "order-overtook", step: step.index, reason }
     : null;
 }
 
-const giveUp = ({ index }: OrderStep, reason: string): OrderEventBody => ({
+const giveUp = ({ index }: JobStep, reason: string): JobEventBody => ({
   type: "order-gave-up",
   step: index,
   reason,
 });
-const nameGoal = ({ verb }: Order): string => (verb === "stop" ? "stopped" : "up");
+const nameGoal = ({ verb }: Job): string => (verb === "stop" ? "stopped" : "up");
 
 /** At the last moment at which the rest still fits; at half-time if that is unknown. */
-function mustOvertake(order: Order, { clusters, atMs }: Deadline, step: RunStep, wallMs: number): boolean {
+function mustOvertake(job: Job, { clusters, atMs }: Deadline, step: RunStep, wallMs: number): boolean {
   const afterMs = clusters[step.cluster]?.afterMs ?? null;
-  const neededMs = afterMs === null ? (order.options.withinMs ?? 0) / 2 : afterMs + PATIENCE_MS;
-  const isAwaited = !step.isOvertaken && order.steps.some((one) => isRun(one) && one.after.includes(step.index));
-  return isAwaited && mayOvertake(order, step) && wallMs >= atMs - neededMs;
+  const neededMs = afterMs === null ? (job.options.withinMs ?? 0) / 2 : afterMs + PATIENCE_MS;
+  const isAwaited = !step.isOvertaken && job.steps.some((one) => isRun(one) && one.after.includes(step.index));
+  return isAwaited && mayOvertake(job, step) && wallMs >= atMs - neededMs;
 }
 
 /** Whether the clusters that this one needs may stop under it, rather than lose their power while they run. */
-const mayOvertake = ({ options }: Order, { verb, cluster }: RunStep): boolean =>
+const mayOvertake = ({ options }: Job, { verb, cluster }: RunStep): boolean =>
   verb === "stop" &&
   (isUnattendedRequest(options) ||
     options.overrides.includes("needed-by") ||
@@ -119,10 +119,10 @@ const mayOvertake = ({ options }: Order, { verb, cluster }: RunStep): boolean =>
 function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
   const isLong = (sinceMs: number) => Math.abs(wallMs - sinceMs) >= PATIENCE_MS;
   if (!work) return waiting && isLong(waiting.sinceMs) ? waiting.reason : null;
-  const { id, life, pauses } = work;
-  if (life.is === "paused" && (pauses > 1 || isLong(life.atMs))) return `${id} is paused: ${life.reason}`;
-  return life.is === "aborting" && isLong(life.atMs)
-    ? `${id} was aborted by ${life.who}, and a command still runs`
+  const { id, status, pauses } = work;
+  if (status.is === "paused" && (pauses > 1 || isLong(status.atMs))) return `${id} is paused: ${status.reason}`;
+  return status.is === "aborting" && isLong(status.atMs)
+    ? `${id} was aborted by ${status.who}, and a command still runs`
     : null;
 }
 
@@ -131,10 +131,10 @@ function awaitsOtherRun({ verb, cluster, work }: RunStep, { findLastRun, wallMs 
   const run = verb === "stop" && !work ? findLastRun(cluster) : null;
   if (!run) return false;
   // The step needs a moment to abort any run but a running stop, and to plan its own.
-  return run.life.is === "running" || run.life.is === "paused" || Math.abs(wallMs - run.life.atMs) < PATIENCE_MS;
+  return run.status.is === "running" || run.status.is === "paused" || Math.abs(wallMs - run.status.atMs) < PATIENCE_MS;
 }
 
-function findOverrun(run: RunOutline | null, timing: ClusterTiming | undefined, wallMs: number): string | null {
+function findOverrun(run: RunSummary | null, timing: ClusterTiming | undefined, wallMs: number): string | null {
   const usualMs = timing?.fullMs ?? timing?.shortestMs ?? null;
   const limitMs = usualMs === null ? UNMEASURED_STOP_MS : 1.5 * usualMs + PATIENCE_MS;
   if (!run || wallMs - run.startedAtMs < limitMs) return null;
@@ -142,9 +142,9 @@ function findOverrun(run: RunOutline | null, timing: ClusterTiming | undefined, 
 }
 
 /** What reached its goal, what did not and why, and at what cost. */
-function writeAccount(order: Order): ReturnType<Policy["conclude"]> {
-  const { deadline, verb, options, steps } = order;
-  const goal = nameGoal(order);
+function writeAccount(job: Job): ReturnType<Policy["conclude"]> {
+  const { deadline, verb, options, steps } = job;
+  const goal = nameGoal(job);
   const missed = deadline?.unread.map((name) => `${name} (its file or definition cannot be read)`) ?? [];
   const partly: string[] = [];
   const shortcuts: string[] = [];
@@ -159,12 +159,12 @@ function writeAccount(order: Order): ReturnType<Policy["conclude"]> {
     } else missed.push(`${cluster} (${shorten(explainMiss(step))})`);
   }
   const isComplete = missed.length + partly.length + undone.length === 0;
-  const ends = listInState(order, "done").map(({ work }) => (work?.life.is === "ended" ? work.life.atMs : 0));
-  const spareMs = (deadline?.atMs ?? 0) - Math.max(order.startedAtMs, ...ends);
+  const ends = listInState(job, "done").map(({ work }) => (work?.status.is === "ended" ? work.status.atMs : 0));
+  const spareMs = (deadline?.atMs ?? 0) - Math.max(job.startedAtMs, ...ends);
   const margin = `${inTwoUnits(Math.abs(spareMs))} ${spareMs < 0 ? "AFTER" : "before"} the deadline of ${inTwoUnits(options.withinMs ?? 0)}`;
   const list = (title: string, items: readonly string[]) => (items.length > 0 ? [`${title}: ${items.join(", ")}`] : []);
   const parts = [
-    ...list(capitalize(goal), listReached(order)),
+    ...list(capitalize(goal), listReached(job)),
     ...list("Left out", verb === "start" ? options.without : []),
     ...list("Stopped except for nodes that are NOT VERIFIED", partly),
     ...list(`NOT ${goal.toUpperCase()}`, missed),
@@ -175,7 +175,7 @@ function writeAccount(order: Order): ReturnType<Policy["conclude"]> {
   return [isComplete ? "done" : "failed", parts.join(". ")];
 }
 
-function wasTaken(shortcut: Shortcut, stop: StopOutline | undefined): boolean {
+function wasTaken(shortcut: Shortcut, stop: StopSummary | undefined): boolean {
   const rules = listOverriddenRules(shortcut);
   if (rules.length > 0) return rules.some((rule) => stop?.overridden.includes(rule));
   return Object.entries(shortcut.set).every(([flag, value]) => stop?.flags[flag] === value);
@@ -185,7 +185,7 @@ function explainMiss({ state, skipped, givenUp = "", work }: RunStep): string {
   if (state === "given-up") return givenUp;
   if (state === "skipped") return `skipped: ${skipped}`;
   if (!work) return "its step has not begun";
-  return work.life.is === "ended" ? work.life.verdict : `${work.id} is still ${work.life.is}`;
+  return work.status.is === "ended" ? work.status.verdict : `${work.id} is still ${work.status.is}`;
 }
 
 const shorten = (text: string): string => shortenText(text, REASON_CHARACTERS);

@@ -4,11 +4,11 @@ import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { allNeedsOf, type Needs, needsOf } from "../../cluster/related/needs.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { RUNS_COUNTED } from "../../cluster/run/earlier/typical-duration.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import type { ClusterTiming, Shortcut } from "../../store/jobs/order-events.ts";
-import type { Forecast } from "../engine/planned-order.ts";
+import type { ClusterTiming, Shortcut } from "../../store/jobs/job-events.ts";
+import type { Forecast } from "../engine/planned-job.ts";
 
 /** A run is planned before it begins, and the journal does not show how long that took. */
 const PLANNING_MS = 2_000;
@@ -42,7 +42,7 @@ interface StopScope {
 
 export function estimateStop(
   known: readonly DefinedCluster[],
-  runsOf: (cluster: string) => readonly RunOutline[],
+  runsOf: (cluster: string) => readonly RunSummary[],
   powersOff = false,
   { needs = needsOf(known.map(({ cluster }) => cluster)), fixed = [], stopped = [] }: StopScope = {},
 ): StopEstimate {
@@ -113,7 +113,7 @@ function listShortcuts({ cluster, definition }: DefinedCluster, fixed: readonly 
 function measureStop(
   { cluster, definition }: DefinedCluster,
   set: Readonly<Record<string, boolean>>,
-  runs: readonly RunOutline[],
+  runs: readonly RunSummary[],
 ): number | null {
   const procedure = definition.procedures.stop;
   const phases = procedure && "phases" in procedure ? procedure.phases : [];

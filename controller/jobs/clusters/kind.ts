@@ -3,11 +3,11 @@
 import { isVerbAmong } from "../../../shared/verbs.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
-import type { Order, RunStep } from "../../store/jobs/order.ts";
-import { CLUSTER_VERBS } from "../../store/jobs/order-events.ts";
-import { hasDeadline, type OrderScope, omitPower, switchesPower } from "../../store/jobs/scope.ts";
-import type { JobKind, OrderContext } from "../engine/kind.ts";
-import type { PlannedOrder } from "../engine/planned-order.ts";
+import type { Job, RunStep } from "../../store/jobs/job.ts";
+import { CLUSTER_VERBS } from "../../store/jobs/job-events.ts";
+import { hasDeadline, type JobScope, omitPower, switchesPower } from "../../store/jobs/scope.ts";
+import type { JobContext, JobKind } from "../engine/kind.ts";
+import type { PlannedJob } from "../engine/planned-job.ts";
 import { BASE_POLICY } from "../engine/policy.ts";
 import { WINDOW_POLICY } from "../engine/windows.ts";
 import { continueEachCluster, continueLatest } from "./advice.ts";
@@ -17,19 +17,19 @@ import { type PlanSteps, planClusterSteps } from "./plan-clusters.ts";
 import { planWithin } from "./plan-deadline.ts";
 
 export const planClusters = (
-  context: OrderContext,
-  scope: OrderScope,
+  context: JobContext,
+  scope: JobScope,
   planSteps: PlanSteps = planClusterSteps,
-): Promise<PlannedOrder> =>
+): Promise<PlannedJob> =>
   hasDeadline(scope.options)
     ? planWithin(context, scope, planSteps)
     : planSteps(context, scope, (...asked) => context.planner.plan(...asked));
 
-export function takeShortcuts({ clock }: OrderContext, order: Order, step: RunStep, options: PlanOptions): PlanOptions {
-  const { deadline } = order;
+export function takeShortcuts({ clock }: JobContext, job: Job, step: RunStep, options: PlanOptions): PlanOptions {
+  const { deadline } = job;
   if (!deadline) return options;
-  const isShort = isTimeShort(order, deadline, step, clock.wall());
-  return applyShortcuts(options, deadline.clusters[step.cluster], isShort, isUnattendedRequest(order.options));
+  const isShort = isTimeShort(job, deadline, step, clock.wall());
+  return applyShortcuts(options, deadline.clusters[step.cluster], isShort, isUnattendedRequest(job.options));
 }
 
 export const CLUSTERS: JobKind = {

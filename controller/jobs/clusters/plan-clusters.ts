@@ -1,13 +1,14 @@
 /** Plans a stop, start, restart or roll of several clusters, in the order of their needs. Changes nothing. */
 import { MusterError } from "../../../shared/errors.ts";
 import type { Verb } from "../../../shared/verbs.ts";
+import { encodeSteps } from "../../cluster/codec/stored-events.ts";
 import type { Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { unknownNeeds } from "../../cluster/related/needs.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
-import type { ClusterVerb } from "../../store/jobs/order-events.ts";
-import type { OrderScope } from "../../store/jobs/scope.ts";
-import type { OrderContext } from "../engine/kind.ts";
-import { digestPlan, type PlannedOrder } from "../engine/planned-order.ts";
+import type { ClusterVerb } from "../../store/jobs/job-events.ts";
+import type { JobScope } from "../../store/jobs/scope.ts";
+import type { JobContext } from "../engine/kind.ts";
+import { digestPlan, type PlannedJob } from "../engine/planned-job.ts";
 import { addCanarySteps, sequenceClusters, sequenceRolls } from "./sequence-clusters.ts";
 
 /** `handled`: the clusters whose present state refuses nothing, because the order stops or starts them first. */
@@ -18,14 +19,14 @@ export type PlanCluster = (
   handled: ReadonlySet<string>,
 ) => Promise<Plan>;
 
-export type PlanSteps = (context: OrderContext, scope: OrderScope, planCluster: PlanCluster) => Promise<PlannedOrder>;
+export type PlanSteps = (context: JobContext, scope: JobScope, planCluster: PlanCluster) => Promise<PlannedJob>;
 
 /** Throws needs-cycle, bad-input, and planning errors. */
 export async function planClusterSteps(
-  context: OrderContext,
-  scope: OrderScope,
+  context: JobContext,
+  scope: JobScope,
   planCluster: PlanCluster,
-): Promise<PlannedOrder> {
+): Promise<PlannedJob> {
   const { clusters: names, options } = scope;
   const verb = scope.verb as ClusterVerb;
   if (names.length === 0) throw new MusterError("bad-input", "no cluster to act on: name one, or apply its file first");
@@ -42,7 +43,7 @@ export async function planClusterSteps(
   const steps = isByNode ? sequenceRolls(plans) : addCanarySteps(sequenced, plans);
   if (isByNode && plans.length === 1) return { id: plans[0]?.id ?? "", verb, steps, plans, warnings: [] };
   const id = digestPlan(
-    steps,
+    encodeSteps(steps),
     plans.map((plan) => plan.id),
   );
   return { id, verb, steps, plans, warnings: unknownNeeds(needs, clusters) };

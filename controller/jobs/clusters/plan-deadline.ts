@@ -15,22 +15,18 @@ import { awaitWithin } from "../../runtime/await-within.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
 import { listReadable } from "../../store/cluster-registry.ts";
 import { findRefusal } from "../../store/jobs/occupancy.ts";
-import { type OrderScope, omitPower } from "../../store/jobs/scope.ts";
+import { type JobScope, omitPower } from "../../store/jobs/scope.ts";
 import { describeRefusals, PLANNED_WITHIN_MS } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
-import { digestPlan, type PlannedOrder } from "../engine/planned-order.ts";
+import type { JobContext } from "../engine/kind.ts";
+import { digestPlan, type PlannedJob } from "../engine/planned-job.ts";
 import type { Situation } from "../engine/policy.ts";
 import { applyShortcuts } from "./deadline.ts";
 import { describeForecast, estimateStop, forecastStop, needsShortcuts } from "./estimate-stop.ts";
 import type { PlanSteps } from "./plan-clusters.ts";
 
 /** A cluster that is refused, occupied or slow to answer is reported, and refuses no other. */
-export async function planWithin(
-  context: OrderContext,
-  scope: OrderScope,
-  planSteps: PlanSteps,
-): Promise<PlannedOrder> {
-  const { clusters, runs, planner, orderRegistry, technical, facts } = context;
+export async function planWithin(context: JobContext, scope: JobScope, planSteps: PlanSteps): Promise<PlannedJob> {
+  const { clusters, runs, planner, jobRegistry, realTime, readClusterRecord } = context;
   const { verb, options } = scope;
   const { withinMs = 0, set = {} } = options;
   const unattended = isUnattendedRequest(options);
@@ -50,15 +46,14 @@ export async function planWithin(
 
   const planned = await planSteps(context, { ...scope, clusters: names }, async (name, _verb, given, handled) => {
     const own = applyShortcuts(given, assumed[name], needsShortcuts(assumed[name], withinMs), unattended);
-    const busy = findRefusal(orderRegistry, name, { order: null });
+    const busy = findRefusal(jobRegistry, name, { job: null });
     // Nobody reads the plan of an unattended order, and each run is planned again in its turn.
     const planning = unattended || busy ? null : planner.plan(name, verb, own, handled);
-    const live =
-      planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, technical) : planning));
+    const live = planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, realTime) : planning));
     if (live?.refused.length === 0) return live;
     if (live) refusals.set(name, live.refused);
     const silent =
-      (busy || live) && !unattended ? listSilentNodes(orderRegistry.readSituation(), name, Boolean(live)) : [];
+      (busy || live) && !unattended ? listSilentNodes(jobRegistry.readSituation(), name, Boolean(live)) : [];
     const awaited = silent.filter((node) => !own.without.includes(node));
     if (awaited.length > 0) silences.push(warnOfSilence(name, awaited, scope.clusters.length === 1));
     if (!unattended)
@@ -66,7 +61,13 @@ export async function planWithin(
     const { cluster, definition } = clusters.get(name);
     const fromFile = { cluster: withRunOptions(cluster, definition, own.set), definition, verb, options: own };
     const shown =
-      live ?? createPlan({ ...fromFile, facts: facts(name), readObservation: noObservations, probing: "none" });
+      live ??
+      createPlan({
+        ...fromFile,
+        clusterRecord: readClusterRecord(name),
+        readObservation: noObservations,
+        probing: "none",
+      });
     // Its state may keep changing, which must not outdate the order.
     return { ...shown, id: cluster.fileDigest.slice(0, 8), refused: [] };
   });
@@ -77,7 +78,7 @@ export async function planWithin(
   const forecast = forecastStop(
     { ...estimate(stopped), clusters: Object.fromEntries(shown) },
     withinMs,
-    [...held].map(([cluster, reason]) => ({ cluster, reason: describeHold(runs.openOf(cluster), reason) })),
+    [...held].map(([cluster, reason]) => ({ cluster, reason: describeDelay(runs.openOf(cluster), reason) })),
     (name, rule) => overridesOf({ overridden: plans.get(name)?.overridden ?? [] }).some((one) => one.rule === rule),
   );
   const isRefused = refusals.size === names.length;
@@ -99,7 +100,7 @@ function warnOfSilence(cluster: string, nodes: readonly string[], isAlone: boole
   return `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, ${how} --without ${nodes.join(",")}.`;
 }
 
-function describeHold(open: Run | null | undefined, reason: string): string {
+function describeDelay(open: Run | null | undefined, reason: string): string {
   if (!open) return reason;
   const interruption = open.plan.verb === "stop" ? "" : " It is aborted at the last moment, and its commands go on.";
   return `${reason}.${interruption} To stop at once: ${formatSteering({ do: "abort", target: open.id })}`;

@@ -5,7 +5,7 @@
 import { runsAction } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan } from "../../cluster/plan/plan-types.ts";
 import { allNeedsOf, type Needs, sortDependentsFirst } from "../../cluster/related/needs.ts";
-import type { ClusterVerb, PlannedStep } from "../../store/jobs/order-events.ts";
+import type { ClusterVerb, PlannedStep } from "../../store/jobs/job-events.ts";
 
 /** The steps, sorted so that they could run one by one. Throws needs-cycle. */
 export function sequenceClusters(verb: ClusterVerb, names: readonly string[], needs: Needs): PlannedStep[] {
@@ -64,7 +64,7 @@ const areRelated = (needs: Needs, a: string, b: string) => allNeedsOf(needs, a).
 export function sequenceRolls(plans: readonly Plan[]): PlannedStep[] {
   return plans.flatMap(sequenceRoll).map((step, i) => ({
     ...step,
-    ...(plans.length > 1 && { unit: `${step.cluster}: ${step.unit}` }),
+    ...(plans.length > 1 && { batch: `${step.cluster}: ${step.batch}` }),
     after: i === 0 ? [] : [i - 1],
   }));
 }
@@ -82,7 +82,7 @@ function sequenceRoll({ cluster, phases, nodes: planned, neighbours }: Plan): Pl
     const after = steps.length === 0 ? [] : [steps.length - 1];
     const host = [...new Set(nodes.map((node) => hosts.get(node)))].join(", ");
     const shared = neighbours && { clusters: [cluster, ...neighbours] };
-    steps.push({ cluster, verb: "roll", host, nodes, ...shared, unit: nodes.join(", "), opens: true, after });
+    steps.push({ cluster, verb: "roll", host, nodes, ...shared, batch: nodes.join(", "), opens: true, after });
     nodes = [];
   }
   return steps;

@@ -5,8 +5,8 @@ import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { findHostDrain } from "../../cluster/plan/unfinished/unfinished.ts";
 import type { ClusterNow, FleetState } from "../../health/advice/fleet-state.ts";
 import type { Stage } from "../../health/advice/next-step.ts";
-import { addStarts, readResumeBasis } from "../../health/advice/resume-order.ts";
-import { listRuns, type Order } from "../../store/jobs/order.ts";
+import { addStarts, readResumeBasis } from "../../health/advice/resume-job.ts";
+import { type Job, listRuns } from "../../store/jobs/job.ts";
 import { listNodesOn } from "../../store/jobs/scope.ts";
 import type { JobKind } from "../engine/kind.ts";
 import { BASE_POLICY, type Policy } from "../engine/policy.ts";
@@ -34,31 +34,32 @@ export const DRAIN: JobKind = {
   selectRunOptions: selectDrainRunOptions,
   plan: planDrain,
   selectPolicy: ({ verb }) => (verb === "drain" ? DRAIN_POLICY : RETURN_POLICY),
-  listChoices: (order, pause) => listHostChoices(order, order.steps[pause.step ?? -1]),
+  listChoices: (job, pause) => listHostChoices(job, job.steps[pause.step ?? -1]),
   previewRun: (_, { cluster }, scope) => ({
     verb: scope.verb,
     options: selectDrainRunOptions(scope, cluster, listNodesOn(cluster, scope.options.hosts ?? [])),
   }),
-  listResumes: (fleet, _, order) => continueDrain(fleet, order),
+  listResumes: (fleet, _, job) => continueDrain(fleet, job),
   explainSuperseded,
   explainOutdated: explainUnplannedNode,
   // Its hosts may be under maintenance already.
-  mayHaveFinished: ({ verb }, clusters) => verb === "drain" && clusters.some(({ facts }) => facts.lastLostRun),
+  mayHaveFinished: ({ verb }, clusters) =>
+    verb === "drain" && clusters.some(({ clusterRecord }) => clusterRecord.lastLostRun),
 };
 
-function continueDrain(fleet: FleetState, order: Order): Stage[] {
-  const { job, options, clusters } = readResumeBasis(fleet, order);
+function continueDrain(fleet: FleetState, job: Job): Stage[] {
+  const { job: jobId, options, clusters } = readResumeBasis(fleet, job);
   if (clusters.length === 0) return [];
-  if (order.verb === "drain") return addStarts({ verb: "drain", clusters: [], options }, clusters, job);
+  if (job.verb === "drain") return addStarts({ verb: "drain", clusters: [], options }, clusters, jobId);
   const hosts = listDrained(options, clusters);
   return hosts.length > 0
-    ? addStarts({ verb: "return", clusters: [], options: { ...options, hosts } }, clusters, job)
+    ? addStarts({ verb: "return", clusters: [], options: { ...options, hosts } }, clusters, jobId)
     : [];
 }
 
-function explainSuperseded(order: Order, clusters: readonly ClusterNow[]): string | undefined {
-  const hasBegun = order.verb === "drain" && listRuns(order).length > 0;
-  return hasBegun && listDrained(order.options, clusters).length === 0 ? "its hosts have returned since" : undefined;
+function explainSuperseded(job: Job, clusters: readonly ClusterNow[]): string | undefined {
+  const hasBegun = job.verb === "drain" && listRuns(job).length > 0;
+  return hasBegun && listDrained(job.options, clusters).length === 0 ? "its hosts have returned since" : undefined;
 }
 
 const listDrained = ({ hosts = [] }: PlanOptions, clusters: readonly ClusterNow[]): string[] =>

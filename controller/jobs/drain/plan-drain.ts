@@ -3,10 +3,10 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { Needs } from "../../cluster/related/needs.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
-import type { PlannedRun } from "../../store/jobs/order-events.ts";
-import { listNodesOn, type OrderScope, type RequestedWork } from "../../store/jobs/scope.ts";
-import type { OrderContext } from "../engine/kind.ts";
-import type { PlannedOrder } from "../engine/planned-order.ts";
+import type { PlannedRun } from "../../store/jobs/job-events.ts";
+import { type JobScope, listNodesOn, type RequestedWork } from "../../store/jobs/scope.ts";
+import type { JobContext } from "../engine/kind.ts";
+import type { PlannedJob } from "../engine/planned-job.ts";
 import { selectHostRunOptions, sortClusters } from "../hosts/host-scope.ts";
 import { finishHostsPlan, refuseHostsDown, refuseOwnMajority } from "../hosts/plan-hosts.ts";
 
@@ -20,7 +20,7 @@ export function sequenceDrain(
   const host = hosts.join(", ");
   const sorted = sortClusters(clusters, needs);
   return (verb === "drain" ? sorted : sorted.toReversed()).map((cluster, i) => ({
-    ...{ cluster: cluster.name, verb, host, unit: host, nodes: listNodesOn(cluster, hosts) },
+    ...{ cluster: cluster.name, verb, host, batch: host, nodes: listNodesOn(cluster, hosts) },
     ...(i === 0 ? { opens: true, after: [] } : { after: [i - 1] }),
   }));
 }
@@ -35,7 +35,7 @@ export const selectDrainRunOptions = (
   });
 
 /** `scope` is resolved. Throws needs-cycle, and planning errors. */
-export async function planDrain(context: OrderContext, scope: OrderScope): Promise<PlannedOrder> {
+export async function planDrain(context: JobContext, scope: JobScope): Promise<PlannedJob> {
   const { clusters, planner } = context;
   const { hosts = [] } = scope.options;
   const verb = scope.verb === "drain" ? "drain" : "return";

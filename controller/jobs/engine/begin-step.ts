@@ -6,9 +6,9 @@ import { describeError } from "../../../shared/text.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import { readPauseRule } from "../../cluster/run/model/pause-reasons.ts";
 import { awaitWithin } from "../../runtime/await-within.ts";
-import type { OrderStep } from "../../store/jobs/order.ts";
-import type { OrderEventBody } from "../../store/jobs/order-events.ts";
-import type { Obstacle } from "../../store/jobs/steps.ts";
+import type { JobStep } from "../../store/jobs/job.ts";
+import type { JobEventBody } from "../../store/jobs/job-events.ts";
+import type { Blocker } from "../../store/jobs/steps.ts";
 import type { Policy } from "./policy.ts";
 
 /** Between attempts: longer than a slow probe takes. */
@@ -16,7 +16,7 @@ const AGAIN_MS = 5_000;
 /** A probe may hang for minutes. The other clusters wait so long for it. Real time. */
 export const PLANNED_WITHIN_MS = 15_000;
 /** A silent host has a refusal for each rule and node. */
-const MOST_REFUSALS = 3;
+const MAX_REFUSALS = 3;
 /** Errors that say nothing about the step: the next leader will begin it. */
 const NOT_OURS: readonly string[] = ["not-leader", "lease-lost"];
 
@@ -24,13 +24,13 @@ const NOT_OURS: readonly string[] = ["not-leader", "lease-lost"];
 export interface Attempt {
   readonly refused: readonly Refusal[];
   /** What the order records next. */
-  readonly event?: OrderEventBody;
+  readonly event?: JobEventBody;
 }
 
 export interface AttemptClocks {
   readonly clock: Pick<Clock, "wall" | "sleep">;
   /** Real time, even in a rehearsal. */
-  readonly technical: Pick<Clock, "sleep">;
+  readonly realTime: Pick<Clock, "sleep">;
   readonly signal: AbortSignal;
 }
 
@@ -49,9 +49,9 @@ interface Beginning {
 export const beginStep = (
   clocks: AttemptClocks,
   policy: Policy,
-  step: OrderStep,
+  step: JobStep,
   beginning: Beginning,
-): Promise<Obstacle | null> =>
+): Promise<Blocker | null> =>
   policy.persists && step.kind === "run"
     ? attemptOnce(clocks, step, beginning)
     : attemptRepeatedly(clocks, policy, beginning);
@@ -60,7 +60,7 @@ async function attemptRepeatedly(
   { clock, signal }: AttemptClocks,
   { countTries }: Policy,
   { attempt, isWanted }: Beginning,
-): Promise<Obstacle | null> {
+): Promise<Blocker | null> {
   try {
     for (let tries = 1; !signal.aborted; tries += 1) {
       const { refused } = await attempt();
@@ -78,8 +78,8 @@ async function attemptRepeatedly(
 
 /** The order's next turn makes another attempt, until the step is given up. */
 async function attemptOnce(
-  { clock, technical, signal }: AttemptClocks,
-  { waiting }: OrderStep,
+  { clock, realTime, signal }: AttemptClocks,
+  { waiting }: JobStep,
   { attempt, recordWait, causes, step: key }: Beginning,
 ): Promise<null> {
   let recorded = waiting?.reason ?? "";
@@ -93,7 +93,7 @@ async function attemptOnce(
   };
   try {
     const attempting = attempt();
-    if (!waiting && !(await awaitWithin(attempting, PLANNED_WITHIN_MS, technical)))
+    if (!waiting && !(await awaitWithin(attempting, PLANNED_WITHIN_MS, realTime)))
       await report("its probes have not answered yet");
     const { refused } = await attempting;
     await report(describeRefusals(refused), refused.map(({ rule, override }) => override ?? rule).join());
@@ -106,7 +106,7 @@ async function attemptOnce(
 
 export function describeRefusals(refused: readonly Refusal[]): string {
   const shown = refused
-    .slice(0, MOST_REFUSALS)
+    .slice(0, MAX_REFUSALS)
     .map(({ rule, message, passesWhen }) => `${rule}: ${message.replace(/\.$/, "")}. Passes when ${passesWhen}`);
   const more = refused.length - shown.length;
   return [...shown, ...(more > 0 ? [`Its plan lists ${more} more`] : [])].join(". ");

@@ -5,7 +5,7 @@ import type { Logger } from "../../../shared/log.ts";
 import type { Redundancy } from "../../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { FleetIdentity } from "../../access/fleet-identity.ts";
 import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
-import type { Facts, Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import type { Choice } from "../../cluster/run/base/choice.ts";
 import type { AdvisedKind } from "../../health/advice/fleet-state.ts";
 import type { Agents } from "../../runtime/agents/agents.ts";
@@ -19,27 +19,27 @@ import type { Planner } from "../../runtime/planning/planner.ts";
 import type { RunRegistry } from "../../runtime/run-registry.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { EventStore } from "../../store/event-store.ts";
-import type { CommandStep, HostCommand, Order, OrderPause, PowerStep, RunStep } from "../../store/jobs/order.ts";
-import type { OrderEventBody } from "../../store/jobs/order-events.ts";
-import type { OrderScope } from "../../store/jobs/scope.ts";
+import type { CommandStep, HostCommand, Job, JobPause, PowerStep, RunStep } from "../../store/jobs/job.ts";
+import type { JobEventBody } from "../../store/jobs/job-events.ts";
+import type { JobScope } from "../../store/jobs/scope.ts";
 import type { Attempt } from "./begin-step.ts";
-import type { OrderApi } from "./order-api.ts";
-import type { OrderRegistry } from "./order-registry.ts";
-import type { PlannedOrder } from "./planned-order.ts";
+import type { JobApi } from "./job-api.ts";
+import type { JobRegistry } from "./job-registry.ts";
+import type { PlannedJob } from "./planned-job.ts";
 import type { PolicyKind } from "./policy.ts";
 import type { Services, UpsSetup } from "./services.ts";
 
 /** What the plans and steps of orders work with. */
-export interface OrderContext {
+export interface JobContext {
   /** Of this controller: by default its host's. */
   readonly name: string;
   readonly kinds: readonly JobKind[];
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
-  readonly orderRegistry: OrderRegistry;
+  readonly jobRegistry: JobRegistry;
   readonly planner: Planner;
   readonly holds: Pick<HoldKeeper, "place" | "isHeldAtBoot">;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   readonly agents: Agents;
   readonly power: PowerSetup;
   readonly observations: ObservationStore;
@@ -47,32 +47,32 @@ export interface OrderContext {
   readonly redundancy?: (() => Redundancy) | undefined;
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
   readonly signal: AbortSignal;
 }
 
 export interface JobKind extends AdvisedKind, PolicyKind {
   /** Probes the clusters and puts the steps in sequence. The engine adds tasks, windows and estimates. Changes nothing. */
-  readonly plan: (context: OrderContext, scope: OrderScope) => Promise<PlannedOrder>;
+  readonly plan: (context: JobContext, scope: JobScope) => Promise<PlannedJob>;
   /** How many units may be under way at once. `hasSolitary`: one of them must run alone. Default: any number. */
-  readonly countUnitsAtOnce?: (options: PlanOptions, hasSolitary: boolean) => number;
+  readonly countBatchesAtOnce?: (options: PlanOptions, hasSolitary: boolean) => number;
   readonly runSteps?: RunStepHooks;
   /** Missing if all its steps are runs. */
   readonly hostSteps?: HostStepHandler;
   /** What a person can do about a pause. The advice ranks them. */
-  readonly listChoices: (order: Order, pause: OrderPause) => Choice[];
+  readonly listChoices: (job: Job, pause: JobPause) => Choice[];
   /** Which ends are sent to the receivers of notifications. Default: those of its runs. */
-  readonly selectNotices?: (order: Order) => "runs" | "order" | "both";
+  readonly selectNotices?: (job: Job) => "runs" | "order" | "both";
   readonly createServices?: (context: ServiceContext) => Partial<Services>;
 }
 
 /** What a kind adds when a step's run begins. */
 export interface RunStepHooks {
   /** Further checks before the first run of a unit is planned. */
-  readonly checkUnit?: (context: OrderContext, order: Order, step: RunStep) => Promise<Refusal[]>;
-  readonly adaptOptions?: (context: OrderContext, order: Order, step: RunStep, options: PlanOptions) => PlanOptions;
+  readonly checkBatch?: (context: JobContext, job: Job, step: RunStep) => Promise<Refusal[]>;
+  readonly adaptOptions?: (context: JobContext, job: Job, step: RunStep, options: PlanOptions) => PlanOptions;
   /** Calls `startRun`, possibly with other options, and decides what follows from a refusal. */
-  readonly start?: (context: OrderContext, order: Order, step: RunStep, startRun: StartStepRun) => Promise<Attempt>;
+  readonly start?: (context: JobContext, job: Job, step: RunStep, startRun: StartStepRun) => Promise<Attempt>;
 }
 
 /** Plans the step's run, and starts it unless the plan is refused. */
@@ -80,25 +80,25 @@ export type StartStepRun = (change?: (options: PlanOptions) => PlanOptions) => P
 
 export interface HostStepHandler {
   /** Checks a step, and returns the event that begins it. Throws run-open, in-order, and planning errors. */
-  readonly attempt: (context: OrderContext, order: Order, step: CommandStep | PowerStep) => Promise<Attempt>;
+  readonly attempt: (context: JobContext, job: Job, step: CommandStep | PowerStep) => Promise<Attempt>;
   /** Follows an issued command to the event that ends it; null if the signal aborts. It is sent only while `maySend`. */
   readonly follow: (
-    context: OrderContext,
+    context: JobContext,
     delivery: CommandDelivery,
     command: HostCommand,
     maySend: () => boolean,
-  ) => Promise<OrderEventBody | null>;
+  ) => Promise<JobEventBody | null>;
 }
 
-export interface ServiceContext extends OrderContext, NodeAssignmentDependencies {
+export interface ServiceContext extends JobContext, NodeAssignmentDependencies {
   readonly ups?: UpsSetup | undefined;
   readonly store: EventStore;
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
   readonly leadership: Leadership;
-  readonly orders: OrderApi;
+  readonly jobs: JobApi;
   readonly executors: Pick<ExecutorRegistry, "of">;
-  readonly natsAwaySince: () => number | null;
+  readonly natsUnavailableSince: () => number | null;
   readonly log: Logger;
   readonly announce: () => void;
 }

@@ -2,32 +2,32 @@
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
-import { listTaskNodes } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { listTaskNodes } from "../../cluster/plan/tasks/requested-tasks.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import { type CommandStep, isRun, type Order, type RunStep } from "../../store/jobs/order.ts";
-import { listLeftOut } from "../../store/jobs/order-tasks.ts";
+import { type CommandStep, isRun, type Job, type RunStep } from "../../store/jobs/job.ts";
+import { listLeftOut } from "../../store/jobs/job-tasks.ts";
 import { refuse } from "./begin-step.ts";
-import type { OrderContext } from "./kind.ts";
+import type { JobContext } from "./kind.ts";
 
 /** No probe reaches such a node, and it may run again. */
-export function refuseUncheckedHost(context: OrderContext, order: Order, step: CommandStep): Refusal[] {
-  const runs = order.steps.filter(isRun).filter(({ unit }) => unit === step.unit);
-  const removed = new Set(runs.flatMap((run) => listRemovedNodes(context, order, run)));
+export function refuseUncheckedHost(context: JobContext, job: Job, step: CommandStep): Refusal[] {
+  const runs = job.steps.filter(isRun).filter(({ batch }) => batch === step.batch);
+  const removed = new Set(runs.flatMap((run) => listRemovedNodes(context, job, run)));
   // A resume may stop nothing, and then holds no node.
   if (removed.size === 0 && runs.length > 0 && context.clusters.listOn(step.host).length === 0) removed.add(step.host);
   return refuseRemoved([...removed], "Muster cannot check what runs there");
 }
 
 /** Nobody has agreed to a start without such a node, which may cause a failover. */
-export const refusePartialStart = (context: OrderContext, order: Order, step: RunStep): Refusal[] =>
-  refuseRemoved(listRemovedNodes(context, order, step), "the start would not bring back all that was stopped");
+export const refusePartialStart = (context: JobContext, job: Job, step: RunStep): Refusal[] =>
+  refuseRemoved(listRemovedNodes(context, job, step), "the start would not bring back all that was stopped");
 
 /** The others would be changed, and a later start would bring such a node back without the change. */
-export function refusePartialChange({ clusters }: OrderContext, order: Order, step: RunStep): Refusal[] {
+export function refusePartialChange({ clusters }: JobContext, job: Job, step: RunStep): Refusal[] {
   // What is down comes back.
   if (step.verb === "return") return [];
   const { cluster } = clusters.get(step.cluster);
-  const leftOut = listLeftOut(order, cluster.name).map(({ node }) => node);
+  const leftOut = listLeftOut(job, cluster.name).map(({ node }) => node);
   const planned = new Set(step.tasks?.flatMap(listTaskNodes));
   const removed = [...planned].filter((node) => !findNode(cluster, node) && !leftOut.includes(node));
   return refuseRemoved(
@@ -36,9 +36,9 @@ export function refusePartialChange({ clusters }: OrderContext, order: Order, st
   );
 }
 
-function listRemovedNodes({ clusters, orderRegistry }: OrderContext, order: Order, step: RunStep): string[] {
+function listRemovedNodes({ clusters, jobRegistry }: JobContext, job: Job, step: RunStep): string[] {
   const cluster = clusters.known.get(step.cluster)?.cluster;
-  const nodes = step.nodes ?? orderRegistry.listHeldNodes(order.id, step.cluster);
+  const nodes = step.nodes ?? jobRegistry.listStoppedNodes(job.id, step.cluster);
   return nodes.flatMap((node) => (cluster && !findNode(cluster, node) ? `${node} of ${cluster.name}` : []));
 }
 

@@ -4,94 +4,94 @@ import { bringsBack, leavesDown, restartsClusters } from "../../../shared/verbs.
 import { extendStepOrigin } from "../../cluster/plan/origin.ts";
 import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import type { RolloutMemory } from "../../cluster/plan/rollout/rollout-types.ts";
-import { compareNewestFirst } from "../../cluster/run/earlier/run-outline.ts";
+import { compareNewestFirst } from "../../cluster/run/earlier/summarize-run.ts";
 import type { RunStarter } from "../../runtime/execution/run-starter.ts";
+import { isRun, type Job, listRuns, pickSteps, type RunStep } from "../../store/jobs/job.ts";
+import { addTaskJob } from "../../store/jobs/job-tasks.ts";
 import { hasBegun, waitsForWindows } from "../../store/jobs/occupancy.ts";
-import { isRun, listRuns, type Order, pickSteps, type RunStep } from "../../store/jobs/order.ts";
-import { addTaskJob } from "../../store/jobs/order-tasks.ts";
 import { getKind } from "../../store/jobs/scope.ts";
 import type { Attempt } from "./begin-step.ts";
-import type { OrderContext, StartStepRun } from "./kind.ts";
+import type { JobContext, StartStepRun } from "./kind.ts";
 import { refusePartialChange, refusePartialStart } from "./removed-nodes.ts";
 import { listNewlyRunning } from "./windows.ts";
 
 /** Throws run-open, in-order, and planning errors. */
 export async function attemptRun(
-  context: OrderContext,
+  context: JobContext,
   starter: Pick<RunStarter, "start">,
-  order: Order,
+  job: Job,
   step: RunStep,
 ): Promise<Attempt> {
-  const { checkUnit, start } = getKind(context.kinds, order).runSteps ?? {};
+  const { checkBatch, start } = getKind(context.kinds, job).runSteps ?? {};
   const ofRemoved =
-    step.verb === "start" ? refusePartialStart(context, order, step) : refusePartialChange(context, order, step);
+    step.verb === "start" ? refusePartialStart(context, job, step) : refusePartialChange(context, job, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
-  const afterWait = await recheckUnit(context, order, step);
+  const afterWait = await recheckBatch(context, job, step);
   // A stop that is repeated in the middle of an outage finds hosts that the unit itself has drained.
-  const isMidway = order.steps.some(({ unit, state, asks }) => unit === step.unit && state === "done" && !asks);
-  const opensUnit = afterWait.length === 0 && step.opens && !isMidway;
-  const ofUnit = opensUnit && checkUnit ? await checkUnit(context, order, step) : afterWait;
-  if (ofUnit.length > 0) return { refused: ofUnit };
-  const { id, who, reason, ticket, onPause } = order;
+  const isMidway = job.steps.some(({ batch, state, asks }) => batch === step.batch && state === "done" && !asks);
+  const opensBatch = afterWait.length === 0 && step.opens && !isMidway;
+  const ofBatch = opensBatch && checkBatch ? await checkBatch(context, job, step) : afterWait;
+  if (ofBatch.length > 0) return { refused: ofBatch };
+  const { id, who, reason, ticket, onPause } = job;
   const { cluster, verb, index } = step;
-  const options = chooseOptions(context, order, step);
-  const request = { cluster, verb, options, who, reason, ticket, onPause, pin: "", order: { id, step: index } };
+  const options = chooseOptions(context, job, step);
+  const request = { cluster, verb, options, who, reason, ticket, onPause, pin: "", parentJob: { id, step: index } };
   const startRun: StartStepRun = async (change = (same) => same) =>
     (await starter.start({ ...request, options: change(options) })).plan;
-  return start ? await start(context, order, step, startRun) : { refused: (await startRun()).refused };
+  return start ? await start(context, job, step, startRun) : { refused: (await startRun()).refused };
 }
 
-export function selectStepOptions({ kinds, clusters }: OrderContext, order: Order, step: RunStep): PlanOptions {
+export function selectStepOptions({ kinds, clusters }: JobContext, job: Job, step: RunStep): PlanOptions {
   const { cluster } = clusters.get(step.cluster);
-  return addTaskJob(getKind(kinds, order).selectRunOptions(order, cluster, step.nodes), order, step, cluster);
+  return addTaskJob(getKind(kinds, job).selectRunOptions(job, cluster, step.nodes), job, step, cluster);
 }
 
 /** What the order's last run of the cluster has passed on. A run of somebody else may have restarted the servers since. */
-function recallTurns({ runs }: OrderContext, order: Order, cluster: string): RolloutMemory | undefined {
-  const [last] = listRuns(order)
+function recallTurns({ runs }: JobContext, job: Job, cluster: string): RolloutMemory | undefined {
+  const [last] = listRuns(job)
     .filter((run) => run.cluster === cluster && run.rollout)
     .sort(compareNewestFirst);
   if (!last?.rollout) return undefined;
   const [newest] = runs.all(cluster);
-  return newest?.order?.id === order.id ? last.rollout : { ...last.rollout, instances: {} };
+  return newest?.parentJob?.id === job.id ? last.rollout : { ...last.rollout, instances: {} };
 }
 
-function chooseOptions(context: OrderContext, order: Order, step: RunStep): PlanOptions {
-  const { kinds, clusters, orderRegistry } = context;
+function chooseOptions(context: JobContext, job: Job, step: RunStep): PlanOptions {
+  const { kinds, clusters, jobRegistry } = context;
   const { cluster, overrides = [] } = step;
-  let options = selectStepOptions(context, order, step);
-  const earlierTurns = recallTurns(context, order, cluster);
-  if (earlierTurns && !restartsClusters(order.verb)) options = extendStepOrigin(options, { earlierTurns });
-  if (step.verb === "stop" && bringsBack(order.verb)) {
+  let options = selectStepOptions(context, job, step);
+  const earlierTurns = recallTurns(context, job, cluster);
+  if (earlierTurns && !restartsClusters(job.verb)) options = extendStepOrigin(options, { earlierTurns });
+  if (step.verb === "stop" && bringsBack(job.verb)) {
     // A stop that is repeated comes in the middle of the outage.
-    const isRepeated = order.steps.some(({ unit, repeats }) => unit === step.unit && repeats > 0);
+    const isRepeated = job.steps.some(({ batch, repeats }) => batch === step.batch && repeats > 0);
     options = extendStepOrigin(options, { outage: isRepeated ? "continues" : "begins" });
   }
   if (step.verb === "stop" && options.without.length > 0) {
     // In the middle of an outage nobody is asked. The start leaves such a node out again.
-    const risen = listNewlyRunning(order, [clusters.get(cluster).cluster], orderRegistry.readSituation());
-    options = { ...options, without: options.without.filter((node) => !risen.includes(node)) };
+    const unexpectedlyUp = listNewlyRunning(job, [clusters.get(cluster).cluster], jobRegistry.readSituation());
+    options = { ...options, without: options.without.filter((node) => !unexpectedlyUp.includes(node)) };
   }
-  options = getKind(kinds, order).runSteps?.adaptOptions?.(context, order, step, options) ?? options;
+  options = getKind(kinds, job).runSteps?.adaptOptions?.(context, job, step, options) ?? options;
   return { ...options, overrides: [...options.overrides, ...overrides] };
 }
 
 /** After a wait for a window, no cluster of a unit goes down if another one would be refused. */
-async function recheckUnit(context: OrderContext, order: Order, { index }: RunStep): Promise<Refusal[]> {
-  const unit = waitsForWindows(order) && order.units.find(({ steps }) => steps.includes(index));
-  if (!unit || unit.steps.length === 1 || hasBegun(order, unit)) return [];
-  const plans = pickSteps(order, unit.steps)
+async function recheckBatch(context: JobContext, job: Job, { index }: RunStep): Promise<Refusal[]> {
+  const batch = waitsForWindows(job) && job.batches.find(({ steps }) => steps.includes(index));
+  if (!batch || batch.steps.length === 1 || hasBegun(job, batch)) return [];
+  const plans = pickSteps(job, batch.steps)
     .filter(isRun)
     // The drains of a patch are checked with its host.
-    .filter((step) => (step.verb === "stop" || leavesDown(order.verb)) && step.state !== "skipped")
+    .filter((step) => (step.verb === "stop" || leavesDown(job.verb)) && step.state !== "skipped")
     .map((step) => {
       const { cluster, verb } = step;
-      const options = selectStepOptions(context, order, step);
+      const options = selectStepOptions(context, job, step);
       return context.planner.plan(
         cluster,
-        restartsClusters(order.verb) ? order.verb : verb,
+        restartsClusters(job.verb) ? job.verb : verb,
         options,
-        new Set(unit.clusters),
+        new Set(batch.clusters),
       );
     });
   return (await Promise.all(plans)).flatMap(({ refused }) => refused);

@@ -1,6 +1,6 @@
 /** When each step of an order would begin, if each took a given time: by what it waits for, and by how many hosts may go at once. Pure. */
 
-import type { Order, OrderStep } from "../../store/jobs/order.ts";
+import type { Job, JobStep } from "../../store/jobs/job.ts";
 import type { JobKind } from "./kind.ts";
 
 interface Schedule {
@@ -9,36 +9,36 @@ interface Schedule {
 }
 
 export function scheduleSteps(
-  kind: Pick<JobKind, "countUnitsAtOnce">,
-  order: Pick<Order, "options" | "steps">,
+  kind: Pick<JobKind, "countBatchesAtOnce">,
+  job: Pick<Job, "options" | "steps">,
   durations: readonly number[],
 ): Schedule {
-  const { steps } = order;
+  const { steps } = job;
   const awaited = steps.map(({ after }) => after.length);
-  const followers = steps.map((): OrderStep[] => []);
+  const followers = steps.map((): JobStep[] => []);
   for (const step of steps) for (const index of step.after) followers[index]?.push(step);
-  const units = trackUnits(kind, order);
+  const batches = trackBatches(kind, job);
   const beginsMs = steps.map(() => 0);
-  const findEnd = ({ index }: OrderStep): number => (beginsMs[index] ?? 0) + (durations[index] ?? 0);
-  const running: OrderStep[] = [];
+  const findEnd = ({ index }: JobStep): number => (beginsMs[index] ?? 0) + (durations[index] ?? 0);
+  const running: JobStep[] = [];
   /** By unit: when its last staggered reboot began. */
-  const staggeredMs = new Map<OrderStep["unit"], number>();
+  const staggeredMs = new Map<JobStep["batch"], number>();
   let due = steps.filter(({ after }) => after.length === 0);
   let nowMs = 0;
   for (;;) {
-    const { begun = [], held = [] } = Object.groupBy(due, (step) => (units.admit(step) ? "begun" : "held"));
+    const { begun = [], held = [] } = Object.groupBy(due, (step) => (batches.admit(step) ? "begun" : "held"));
     for (const step of begun) {
-      const { index, unit } = step;
+      const { index, batch } = step;
       const staggerMs = step.kind === "command" && step.state === "ahead" ? step.staggerMs : 0;
-      const beginMs = staggerMs ? Math.max(nowMs, (staggeredMs.get(unit) ?? -staggerMs) + staggerMs) : nowMs;
+      const beginMs = staggerMs ? Math.max(nowMs, (staggeredMs.get(batch) ?? -staggerMs) + staggerMs) : nowMs;
       beginsMs[index] = beginMs;
-      if (staggerMs) staggeredMs.set(unit, beginMs);
+      if (staggerMs) staggeredMs.set(batch, beginMs);
     }
     running.push(...begun);
     const ended = running.sort((a, b) => findEnd(b) - findEnd(a)).pop();
     if (!ended) return { beginsMs, totalMs: nowMs };
     nowMs = findEnd(ended);
-    units.finish(ended);
+    batches.finish(ended);
     const freed = (followers[ended.index] ?? []).filter(({ index }) => {
       awaited[index] = (awaited[index] ?? 0) - 1;
       return awaited[index] === 0;
@@ -47,27 +47,27 @@ export function scheduleSteps(
   }
 }
 
-function trackUnits(
-  { countUnitsAtOnce }: Pick<JobKind, "countUnitsAtOnce">,
-  { options, steps }: Pick<Order, "options" | "steps">,
+function trackBatches(
+  { countBatchesAtOnce }: Pick<JobKind, "countBatchesAtOnce">,
+  { options, steps }: Pick<Job, "options" | "steps">,
 ): {
-  readonly admit: (step: OrderStep) => boolean;
-  readonly finish: (step: OrderStep) => void;
+  readonly admit: (step: JobStep) => boolean;
+  readonly finish: (step: JobStep) => void;
 } {
-  const left = new Map([...Map.groupBy(steps, ({ unit }) => unit)].map(([unit, own]) => [unit, own.length]));
-  const solitary = new Set(steps.flatMap(({ alone, unit }) => (alone ? [unit] : [])));
-  const active = new Set<OrderStep["unit"]>();
+  const left = new Map([...Map.groupBy(steps, ({ batch }) => batch)].map(([batch, own]) => [batch, own.length]));
+  const solitary = new Set(steps.flatMap(({ alone, batch }) => (alone ? [batch] : [])));
+  const active = new Set<JobStep["batch"]>();
   return {
-    admit: ({ unit }) => {
-      if (!countUnitsAtOnce || active.has(unit)) return true;
-      const hasSolitary = [unit, ...active].some((one) => solitary.has(one));
-      if (active.size >= countUnitsAtOnce(options, hasSolitary)) return false;
-      active.add(unit);
+    admit: ({ batch }) => {
+      if (!countBatchesAtOnce || active.has(batch)) return true;
+      const hasSolitary = [batch, ...active].some((one) => solitary.has(one));
+      if (active.size >= countBatchesAtOnce(options, hasSolitary)) return false;
+      active.add(batch);
       return true;
     },
-    finish: ({ unit }) => {
-      left.set(unit, (left.get(unit) ?? 0) - 1);
-      if (left.get(unit) === 0) active.delete(unit);
+    finish: ({ batch }) => {
+      left.set(batch, (left.get(batch) ?? 0) - 1);
+      if (left.get(batch) === 0) active.delete(batch);
     },
   };
 }

@@ -43,9 +43,9 @@ export interface Services {
     watch(): Promise<void>;
     /** Call it when this controller begins to lead. */
     takeOver(): Promise<void>;
-    attend(): Promise<void>;
+    runMainLoop(): Promise<void>;
   };
-  readonly autostart: AutostartApi & { attend(): Promise<void> };
+  readonly autostart: AutostartApi & { runMainLoop(): Promise<void> };
 }
 
 const doNothing = (): Promise<void> => Promise.resolve();
@@ -59,7 +59,7 @@ export const IDLE_SERVICES: Services = {
     disarm: refuseUps,
     watch: doNothing,
     takeOver: doNothing,
-    attend: doNothing,
+    runMainLoop: doNothing,
   },
-  autostart: { describe: () => null, attend: doNothing },
+  autostart: { describe: () => null, runMainLoop: doNothing },
 };

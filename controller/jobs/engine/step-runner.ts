@@ -4,12 +4,12 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { sendCommand } from "../../runtime/agents/command-delivery.ts";
 import type { RunStarter } from "../../runtime/execution/run-starter.ts";
-import { mayCloseOrder } from "../../store/jobs/occupancy.ts";
-import { findCommand, type HostCommand, listOpenCommands, type Order } from "../../store/jobs/order.ts";
-import type { OrderEventBody } from "../../store/jobs/order-events.ts";
+import { findCommand, type HostCommand, type Job, listOpenCommands } from "../../store/jobs/job.ts";
+import type { JobEventBody } from "../../store/jobs/job-events.ts";
+import { mayCloseJob } from "../../store/jobs/occupancy.ts";
 import { getKind, switchesPower } from "../../store/jobs/scope.ts";
 import type { Attempt } from "./begin-step.ts";
-import type { HostStepHandler, OrderContext } from "./kind.ts";
+import type { HostStepHandler, JobContext } from "./kind.ts";
 import { attemptRun } from "./run-step.ts";
 
 /** Lets those who watch an order receive its end before the controller's host goes down. */
@@ -17,10 +17,10 @@ const LAST_DELAY_MS = 1_000;
 /** From its intent: a last power-off that has not been sent by then never is. */
 const LAST_WITHIN_MS = 15_000;
 
-const mayReachAgent = ({ action, life, last }: HostCommand): boolean =>
-  life.is === "running" && !last && !["power-on", "hard-off", "await-agent"].includes(action);
+const mayReachAgent = ({ action, status, last }: HostCommand): boolean =>
+  status.is === "running" && !last && !["power-on", "hard-off", "await-agent"].includes(action);
 
-interface StepRunnerDependencies extends OrderContext {
+interface StepRunnerDependencies extends JobContext {
   readonly starter: RunStarter;
   readonly log: Logger;
   readonly onLost: (reason: unknown) => void;
@@ -35,35 +35,30 @@ export class StepRunner {
   }
 
   /** Checks a step, and begins its run or returns the event that begins it. Throws run-open, in-order, not-leader, and planning errors. */
-  attempt(order: Order, index: number): Promise<Attempt> {
+  attempt(job: Job, index: number): Promise<Attempt> {
     const context = this.#dependencies;
-    const step = order.steps[index];
-    if (!step) throw new TypeError(`${order.id} has no step ${index}`);
-    if (step.kind === "run") return attemptRun(context, context.starter, order, step);
-    return this.#findHandler(order).attempt(context, order, step);
+    const step = job.steps[index];
+    if (!step) throw new TypeError(`${job.id} has no step ${index}`);
+    if (step.kind === "run") return attemptRun(context, context.starter, job, step);
+    return this.#findHandler(job).attempt(context, job, step);
   }
 
-  #findHandler(order: Order): HostStepHandler {
-    const { hostSteps } = getKind(this.#dependencies.kinds, order);
-    if (!hostSteps) throw new TypeError(`the kind of ${order.id} has no steps on hosts`);
+  #findHandler(job: Job): HostStepHandler {
+    const { hostSteps } = getKind(this.#dependencies.kinds, job);
+    if (!hostSteps) throw new TypeError(`the kind of ${job.id} has no steps on hosts`);
     return hostSteps;
   }
 
   /** Does nothing if the command is followed already. After a failure, the next call begins again. */
-  follow(
-    order: Order,
-    command: HostCommand,
-    maySend: () => boolean,
-    record: (end: OrderEventBody) => Promise<void>,
-  ): void {
-    const { agents, technical: clock, log, onLost } = this.#dependencies;
+  follow(job: Job, command: HostCommand, maySend: () => boolean, record: (end: JobEventBody) => Promise<void>): void {
+    const { agents, realTime: clock, log, onLost } = this.#dependencies;
     const { id, host } = command;
     if (this.#following.has(id)) return;
     const over = new AbortController();
     this.#following.set(id, { over, sendByMs: clock.now() + (maySend() ? LAST_WITHIN_MS : 0) });
     const signal = AbortSignal.any([over.signal, this.#dependencies.signal]);
-    const delivery = { agents, host, id, signal, clock, onAway: () => undefined };
-    this.#findHandler(order)
+    const delivery = { agents, host, id, signal, clock, onUnavailable: () => undefined };
+    this.#findHandler(job)
       .follow(this.#dependencies, delivery, command, maySend)
       .then((end) => end && record(end))
       .catch((err: unknown) => {
@@ -77,32 +72,33 @@ export class StepRunner {
   }
 
   /** The order has ended: its agents start none of its commands any more, and may forget those that have ended. */
-  close(order: Order): void {
-    const { agents, orderRegistry, log } = this.#dependencies;
-    const { id, steps, life } = order;
-    const last = life.is === "ended" && life.how !== "aborted" ? listOpenCommands(order).filter((one) => one.last) : [];
+  close(job: Job): void {
+    const { agents, jobRegistry, log } = this.#dependencies;
+    const { id, steps, status } = job;
+    const last =
+      status.is === "ended" && status.how !== "aborted" ? listOpenCommands(job).filter((one) => one.last) : [];
     for (const command of last)
       this.#sendLast(command).catch((err: unknown) => log.error({ cmd: command.id, err }, "cannot power off"));
     for (const [command, { over }] of this.#following) if (command.startsWith(`${id}/`)) over.abort();
     const warn = (host: string) => (err: unknown) => log.warn({ host, order: id, err }, "cannot close a job");
     const issued = steps.flatMap((step) => findCommand(step) ?? []).sort((a, b) => a.startedAtMs - b.startedAtMs);
-    const others = orderRegistry.readSituation().openOrders.filter((one) => one.id !== id);
+    const others = jobRegistry.readSituation().openJobs.filter((one) => one.id !== id);
     for (const [host, own] of Map.groupBy(issued, (one) => one.host)) {
       // Settling also keeps a command that is still on its way from starting.
       const open = own.flatMap((one) => (mayReachAgent(one) ? one.id : []));
-      if (!switchesPower(order.options) && mayCloseOrder(others, id, host)) agents.closeRun(host, id).catch(warn(host));
-      else if (open.length > 0) agents.settle(host, open).catch(warn(host));
+      if (!switchesPower(job.options) && mayCloseJob(others, id, host)) agents.closeRun(host, id).catch(warn(host));
+      else if (open.length > 0) agents.resolveCommands(host, open).catch(warn(host));
     }
   }
 
   /** Only the process that issued it can send it, so it never fires after a restart. Its result goes to the log alone. */
   async #sendLast({ id, host, action, boot }: HostCommand): Promise<void> {
-    const { agents, technical: clock, log } = this.#dependencies;
+    const { agents, realTime: clock, log } = this.#dependencies;
     const sendByMs = this.#following.get(id)?.sendByMs ?? 0;
     const over = new AbortController();
     const signal = AbortSignal.any([over.signal, this.#dependencies.signal]);
     await clock.sleep(LAST_DELAY_MS, signal);
-    const delivery = { agents, host, id, signal, clock, onAway: () => undefined };
+    const delivery = { agents, host, id, signal, clock, onUnavailable: () => undefined };
     const sending = sendCommand(delivery, { node: {}, action, parameters: { boot } }, () => clock.now() < sendByMs);
     const outcome = await Promise.race([sending, clock.sleep(LAST_WITHIN_MS, signal).catch(() => null)]).finally(() =>
       over.abort(),

@@ -5,8 +5,8 @@
 
 import { hash } from "node:crypto";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { isDisruptive } from "../../../shared/job-need.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
-import { isDisruptive } from "../../../shared/order-need.ts";
 import {
   changesHosts,
   isVerbAmong,
@@ -18,62 +18,62 @@ import {
 import { findLostRights, RIGHTS_LOST } from "../../cluster/approvals/lost-rights.ts";
 import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { sumSoaks } from "../../cluster/plan/rollout/soak-phases.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { typicalDuration } from "../../cluster/run/earlier/typical-duration.ts";
 import {
   assumeDuration,
-  judgeWindow,
+  evaluateWindow,
   refuseByWindow,
   UNMEASURED_MS,
   WINDOW_RULE,
   type WindowVerdict,
 } from "../../cluster/windows/window-rule.ts";
-import { hasRisen, nameLeftOutKey, RUNNING } from "../../store/jobs/left-out-nodes.ts";
-import { findOrderRefusal, hasBegun, isUnderWay, waitsForWindows } from "../../store/jobs/occupancy.ts";
 import {
+  type Batch,
   beganAfterResume,
-  listUnits,
-  type Order,
-  type OrderStep,
+  type Job,
+  type JobStep,
+  listBatches,
   pickSteps,
   readSteps,
-  type Unit,
-} from "../../store/jobs/order.ts";
-import { isPlannedRun, type OrderPauseRule, type PlannedStep } from "../../store/jobs/order-events.ts";
-import { estimateUnit } from "../../store/jobs/past-orders.ts";
-import { isSettled, listDue } from "../../store/jobs/steps.ts";
-import type { PlannedOrder } from "./planned-order.ts";
-import { append, type OrderEffect, type Policy, pauseAt, type Situation } from "./policy.ts";
+} from "../../store/jobs/job.ts";
+import { isPlannedRun, type JobPauseRule, type PlannedStep } from "../../store/jobs/job-events.ts";
+import { hasStartedSince, nameLeftOutKey, RUNNING } from "../../store/jobs/left-out-nodes.ts";
+import { findJobRefusal, hasBegun, isUnderWay, waitsForWindows } from "../../store/jobs/occupancy.ts";
+import { estimateBatch } from "../../store/jobs/past-jobs.ts";
+import { isResolved, listDue } from "../../store/jobs/steps.ts";
+import type { PlannedJob } from "./planned-job.ts";
+import { append, type JobEffect, type Policy, pauseAt, type Situation } from "./policy.ts";
 
-interface Hold {
+interface WaitReason {
   readonly reason: string;
   /** Set if waiting does not help: the order pauses by this rule. */
-  readonly rule?: OrderPauseRule;
+  readonly rule?: JobPauseRule;
 }
 
-type Judged = Pick<Order, "id" | "verb" | "steps" | "options">;
+type Evaluated = Pick<Job, "id" | "verb" | "steps" | "options">;
 
 const CLUSTER_CHANGED = "cluster-changed";
 
 export const WINDOW_POLICY: Partial<Policy> = {
-  decisions: [decideHolds],
-  findHold: (order, step, situation) => findHolds(order, pickSteps(order, [step]), situation).get(step)?.reason ?? null,
+  decisions: [decideWaits],
+  findWaitReason: (job, step, situation) =>
+    findWaitReasons(job, pickSteps(job, [step]), situation).get(step)?.reason ?? null,
 };
 
 /** Records which steps wait. A pause is put off while a unit is under way: it would leave that host down. */
-function decideHolds(order: Order, situation: Situation): OrderEffect[] {
-  if (order.life.is !== "running") return [];
-  const due = listDue(order);
-  const holds = findHolds(order, due, situation);
-  const isIdle = () =>
-    !isUnderWay(order) && !due.some(({ index }) => situation.isBeginning({ id: order.id, step: index }));
-  const effects: OrderEffect[] = [];
+function decideWaits(job: Job, situation: Situation): JobEffect[] {
+  if (job.status.is !== "running") return [];
+  const due = listDue(job);
+  const waits = findWaitReasons(job, due, situation);
+  const isIdle = () => !isUnderWay(job) && !due.some(({ index }) => situation.isBeginning({ id: job.id, step: index }));
+  const effects: JobEffect[] = [];
   for (const step of due) {
-    const { rule, reason = "" } = holds.get(step.index) ?? {};
+    const { rule, reason = "" } = waits.get(step.index) ?? {};
     if (rule && isIdle()) {
-      const event = pauseAt(order, step, { rule, why: reason });
+      const event = pauseAt(job, step, { rule, why: reason });
       const isChanged = event.type === "order-paused" && rule === CLUSTER_CHANGED;
-      return [...effects, append(isChanged ? { ...event, digests: digestClusters(order, situation) } : event)];
+      return [...effects, append(isChanged ? { ...event, digests: digestClusters(job, situation) } : event)];
     }
     if (reason !== (step.waiting?.reason ?? ""))
       effects.push(append({ type: "order-waiting", step: step.index, reason }));
@@ -82,33 +82,35 @@ function decideHolds(order: Order, situation: Situation): OrderEffect[] {
 }
 
 /** By step, for those of `due` that must not begin now. */
-function findHolds(order: Order, due: readonly OrderStep[], situation: Situation): Map<number, Hold> {
-  const holds = new Map<number, Hold>();
+function findWaitReasons(job: Job, due: readonly JobStep[], situation: Situation): Map<number, WaitReason> {
+  const waits = new Map<number, WaitReason>();
   // The first steps of such an order begin together, right after its plans passed the rule.
-  const isFirst = order.lastAtMs === order.startedAtMs && due.every(({ after }) => after.length === 0);
-  const isAdmitted = !order.options.inWindow && !changesHosts(order.verb) && isFirst;
-  if (isAdmitted) return holds;
-  const lost = situation.rightsOf && findLostRights(order, order.clusters, situation.rightsOf);
-  if (!lost && order.options.overrides.includes(WINDOW_RULE)) return holds;
+  const isFirst = job.lastAtMs === job.startedAtMs && due.every(({ after }) => after.length === 0);
+  const isAdmitted = !job.options.inWindow && !changesHosts(job.verb) && isFirst;
+  if (isAdmitted) return waits;
+  const lost = situation.rightsOf && findLostRights(job, job.clusters, situation.rightsOf);
+  if (!lost && job.options.overrides.includes(WINDOW_RULE)) return waits;
   const asked = new Set(due.filter(({ verb }) => isDisruptive(verb)).map(({ index }) => index));
-  for (const unit of order.units) {
-    const steps = unit.steps.filter((i) => asked.has(i));
-    if (steps.length === 0 || hasBegun(order, unit)) continue;
-    const hold: Hold | null = lost ? { rule: RIGHTS_LOST, reason: lost } : findUnitHold(order, unit, situation);
-    if (hold) for (const step of steps) holds.set(step, hold);
+  for (const batch of job.batches) {
+    const steps = batch.steps.filter((i) => asked.has(i));
+    if (steps.length === 0 || hasBegun(job, batch)) continue;
+    const wait: WaitReason | null = lost
+      ? { rule: RIGHTS_LOST, reason: lost }
+      : findBatchWaitReason(job, batch, situation);
+    if (wait) for (const step of steps) waits.set(step, wait);
   }
-  return holds;
+  return waits;
 }
 
 /** What has happened to the cluster that no person has agreed to. Its file and its stop are agreed to separately. */
-function describeChange(order: Order, cluster: Cluster, situation: Situation): string | undefined {
+function describeChange(job: Job, cluster: Cluster, situation: Situation): string | undefined {
   const { name } = cluster;
-  const agreed = [order.digests, order.firstDigests].map((known) => known?.[name]?.split(" ") ?? []);
-  const [layout, state] = digestCluster(cluster, order.verb, situation).split(" ");
-  const last = restartsClusters(order.verb) ? situation.findLastRun(name) : null;
+  const agreed = [job.digests, job.firstDigests].map((known) => known?.[name]?.split(" ") ?? []);
+  const [layout, state] = digestCluster(cluster, job.verb, situation).split(" ");
+  const last = restartsClusters(job.verb) ? situation.findLastRun(name) : null;
   // A stop of a cluster that was stopped already changes no digest.
-  const wasStoppedSince = last?.verb === "stop" && !last.isUnattended && beganAfterResume(last, order);
-  const hasAgreedState = agreed.some((one) => one.length > 0 && one[1] === state) || !restartsClusters(order.verb);
+  const wasStoppedSince = last?.verb === "stop" && !last.isUnattended && beganAfterResume(last, job);
+  const hasAgreedState = agreed.some((one) => one.length > 0 && one[1] === state) || !restartsClusters(job.verb);
   const changes = [
     ...(wasStoppedSince || !hasAgreedState ? ["was stopped or started"] : []),
     ...(agreed.some(([one]) => one === layout) ? [] : ["has had its cluster file changed"]),
@@ -116,69 +118,69 @@ function describeChange(order: Order, cluster: Cluster, situation: Situation): s
   return changes.length > 0 ? `${name} ${changes.join(" and ")}` : undefined;
 }
 
-function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | null {
-  const clusters = order.options.inWindow ? findClusters(unit, situation) : [];
-  const [change] = clusters.flatMap((cluster) => describeChange(order, cluster, situation) ?? []);
+function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): WaitReason | null {
+  const clusters = job.options.inWindow ? findClusters(batch, situation) : [];
+  const [change] = clusters.flatMap((cluster) => describeChange(job, cluster, situation) ?? []);
   if (change) {
     const reason = `${change} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }
-  const [risen] = listNewlyRunning(order, clusters, situation);
-  if (risen) {
-    const reason = `${risen} was left out, has been down, and runs now. A resume goes on around it; to include it, abort and ask again`;
+  const [unexpectedlyUp] = listNewlyRunning(job, clusters, situation);
+  if (unexpectedlyUp) {
+    const reason = `${unexpectedlyUp} was left out, has been down, and runs now. A resume goes on around it; to include it, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }
-  const verdict = judgeUnit(order, unit, situation);
+  const verdict = evaluateBatch(job, batch, situation);
   if (verdict.is === "never") return { rule: WINDOW_RULE, reason: `${verdict.why}. Apply wider windows, then resume` };
   if (verdict.is === "closed")
-    return order.options.inWindow
+    return job.options.inWindow
       ? { reason: `Waiting for the window that opens ${verdict.opens}: ${verdict.why}` }
       : { rule: WINDOW_RULE, reason: `${verdict.why}. Resume when the next window opens, ${verdict.opens}` };
-  const [busy] = clusters.flatMap(({ name }) => findOrderRefusal(situation, name, order.verb, order.id) ?? []);
+  const [busy] = clusters.flatMap(({ name }) => findJobRefusal(situation, name, job.verb, job.id) ?? []);
   return busy ? { reason: `Waiting for other work: ${busy.message}` } : null;
 }
 
-function judgeUnit(order: Judged, unit: Unit, situation: Situation): WindowVerdict {
-  const { wallMs, past, openOrders } = situation;
-  const clusters = findClusters(unit, situation).filter(({ windows }) => windows);
-  if (!order.options.inWindow || clusters.length === 0) return judgeWindow(clusters, 0, wallMs);
-  const measured = estimateUnit(order, unit, past, openOrders);
-  const planned = order.steps[unit.steps[0] ?? 0]?.usualMs;
-  return judgeWindow(clusters, planned === undefined ? measured : Math.max(planned, measured ?? 0), wallMs);
+function evaluateBatch(job: Evaluated, batch: Batch, situation: Situation): WindowVerdict {
+  const { wallMs, past, openJobs } = situation;
+  const clusters = findClusters(batch, situation).filter(({ windows }) => windows);
+  if (!job.options.inWindow || clusters.length === 0) return evaluateWindow(clusters, 0, wallMs);
+  const measured = estimateBatch(job, batch, past, openJobs);
+  const planned = job.steps[batch.steps[0] ?? 0]?.usualMs;
+  return evaluateWindow(clusters, planned === undefined ? measured : Math.max(planned, measured ?? 0), wallMs);
 }
 
 /** For an order that waits for windows, or its resume: the parts that it has done show how long the others take. */
-export function refuseUnfitWindows(order: Order, situation: Situation): Refusal | undefined {
-  const left = order.units.filter(({ steps }) => !pickSteps(order, steps).every(isSettled));
-  const verdict = left.map((unit) => judgeUnit(order, unit, situation)).find(({ is }) => is === "never");
-  return verdict?.is === "never" ? { ...refuseByWindow(verdict, order.verb), override: null } : undefined;
+export function refuseUnfitWindows(job: Job, situation: Situation): Refusal | undefined {
+  const left = job.batches.filter(({ steps }) => !pickSteps(job, steps).every(isResolved));
+  const verdict = left.map((batch) => evaluateBatch(job, batch, situation)).find(({ is }) => is === "never");
+  return verdict?.is === "never" ? { ...refuseByWindow(verdict, job.verb), override: null } : undefined;
 }
 
 /** Adds to a plan when the order would wait, and refuses one that could never finish. */
 export function reviewWindows(
-  planned: PlannedOrder,
+  planned: PlannedJob,
   options: PlanOptions,
   situation: Situation,
-  runsOf: (cluster: string) => readonly RunOutline[],
-): PlannedOrder {
+  runsOf: (cluster: string) => readonly RunSummary[],
+): PlannedJob {
   const { verb } = planned;
   const waits = waitsForWindows({ verb, options });
   // The plans of the clusters have applied the rule, except for a stopped cluster whose hosts are patched.
   if (!waits && (!changesHosts(verb) || options.overrides.includes(WINDOW_RULE))) return planned;
-  const units = listUnits(readSteps(planned.steps));
-  const steps = waits ? addEstimates(planned, units, situation, runsOf) : planned.steps;
+  const batches = listBatches(readSteps(planned.steps));
+  const steps = waits ? addEstimates(planned, batches, situation, runsOf) : planned.steps;
   const draft = { id: "", verb, steps: readSteps(steps), options };
   const warnings = new Set(planned.warnings);
   let { plans } = planned;
   let waitsForWindow = false;
-  for (const unit of units) {
-    const verdict = judgeUnit(draft, unit, situation);
+  for (const batch of batches) {
+    const verdict = evaluateBatch(draft, batch, situation);
     if (verdict.is === "open") continue;
     if (waits && verdict.is === "closed") {
       waitsForWindow = true;
       warnings.add(`Waits until ${verdict.opens}, then checks again: ${verdict.why}.`);
     } else if (!plans.some(({ refused }) => refused.some(({ rule }) => rule === WINDOW_RULE))) {
-      const name = findClusters(unit, situation).find(({ windows }) => windows)?.name;
+      const name = findClusters(batch, situation).find(({ windows }) => windows)?.name;
       const refuse = (plan: Plan): Plan => ({ ...plan, refused: [...plan.refused, refuseByWindow(verdict, verb)] });
       plans = plans.map((plan) => (plan.cluster === name ? refuse(plan) : plan));
     }
@@ -188,10 +190,10 @@ export function reviewWindows(
 
 /** From earlier runs with the same plan, each shared out among the units of its cluster. */
 function addEstimates(
-  { verb, steps, plans }: PlannedOrder,
-  units: readonly Unit[],
+  { verb, steps, plans }: PlannedJob,
+  batches: readonly Batch[],
   situation: Situation,
-  runsOf: (cluster: string) => readonly RunOutline[],
+  runsOf: (cluster: string) => readonly RunSummary[],
 ): PlannedStep[] {
   const shares = new Map<string, number>();
   for (const plan of plans) {
@@ -200,27 +202,27 @@ function addEstimates(
       shares.set(
         plan.cluster,
         Math.max(0, usual.medianMs - sumSoaks(plan.phases)) /
-          units.filter(({ clusters }) => clusters.includes(plan.cluster)).length,
+          batches.filter(({ clusters }) => clusters.includes(plan.cluster)).length,
       );
   }
-  const byFirstStep = new Map(units.map((unit) => [unit.steps[0], unit]));
+  const byFirstStep = new Map(batches.map((batch) => [batch.steps[0], batch]));
   return steps.map((step, i) => {
-    const unit = byFirstStep.get(i);
-    if (!unit) return step;
-    const { clusters, steps: own } = unit;
+    const batch = byFirstStep.get(i);
+    if (!batch) return step;
+    const { clusters, steps: own } = batch;
     const soakMs = sumSoaks(own.flatMap((index) => listSoakedPhases(steps[index], plans)));
     const usualMs = Math.ceil(clusters.reduce((sum, name) => sum + (shares.get(name) ?? 0), 0));
     // A part of the work can only show that it takes longer than is assumed anyway.
     const isComplete = !changesHosts(verb) && clusters.every((name) => shares.has(name));
     if (soakMs === 0) return usualMs > (isComplete ? 0 : UNMEASURED_MS) ? { ...step, usualMs } : step;
-    return { ...step, usualMs: soakMs + Math.max(usualMs, isComplete ? 0 : estimateUnsoaked(verb, unit, situation)) };
+    return { ...step, usualMs: soakMs + Math.max(usualMs, isComplete ? 0 : estimateUnsoaked(verb, batch, situation)) };
   });
 }
 
 /** A measured unit may have had a soak of its own, so it can only lower what is assumed. */
-function estimateUnsoaked(verb: Order["verb"], unit: Unit, situation: Situation): number {
-  const assumedMs = assumeDuration(findClusters(unit, situation), situation.wallMs);
-  const measuredMs = estimateUnit({ id: "", verb }, unit, situation.past, situation.openOrders);
+function estimateUnsoaked(verb: Job["verb"], batch: Batch, situation: Situation): number {
+  const assumedMs = assumeDuration(findClusters(batch, situation), situation.wallMs);
+  const measuredMs = estimateBatch({ id: "", verb }, batch, situation.past, situation.openJobs);
   return Math.ceil(Math.min(assumedMs, measuredMs ?? assumedMs));
 }
 
@@ -233,25 +235,25 @@ function listSoakedPhases(step: PlannedStep | undefined, plans: readonly Plan[])
 
 /** By cluster: a digest of what a person agreed to, for an order that may begin days later. */
 export function digestClusters(
-  order: Pick<Order, "verb" | "units" | "options">,
+  job: Pick<Job, "verb" | "batches" | "options">,
   situation: Situation,
 ): Record<string, string> {
-  const clusters = order.units.flatMap((unit) => findClusters(unit, situation));
+  const clusters = job.batches.flatMap((batch) => findClusters(batch, situation));
   return Object.fromEntries([
-    ...clusters.map((cluster) => [cluster.name, digestCluster(cluster, order.verb, situation)]),
-    ...listLeftOutRunning(order, clusters, situation).map(({ key, digest }) => [key, digest]),
+    ...clusters.map((cluster) => [cluster.name, digestCluster(cluster, job.verb, situation)]),
+    ...listLeftOutRunning(job, clusters, situation).map(({ key, digest }) => [key, digest]),
   ]);
 }
 
 /** The left-out nodes that run, although they were down when a person last agreed to the order. */
-export const listNewlyRunning = (order: Order, clusters: readonly Cluster[], situation: Situation): string[] =>
-  listLeftOutRunning(order, clusters, situation).flatMap(({ node, key, digest }) =>
-    order.digests && hasRisen(order.digests[key], digest) ? node : [],
+export const listNewlyRunning = (job: Job, clusters: readonly Cluster[], situation: Situation): string[] =>
+  listLeftOutRunning(job, clusters, situation).flatMap(({ node, key, digest }) =>
+    job.digests && hasStartedSince(job.digests[key], digest) ? node : [],
   );
 
 /** A stop that goes around a running node breaks the vendor's order. `key`: its entry among the digests. */
 function listLeftOutRunning(
-  { verb, options }: Pick<Order, "verb" | "options">,
+  { verb, options }: Pick<Job, "verb" | "options">,
   clusters: readonly Cluster[],
   { observeNode, findBoot }: Situation,
 ): { node: string; key: string; digest: string }[] {
@@ -265,7 +267,7 @@ function listLeftOutRunning(
 }
 
 /** With every cluster that is on its hosts now. */
-function findClusters({ clusters, hosts }: Unit, situation: Situation): Cluster[] {
+function findClusters({ clusters, hosts }: Batch, situation: Situation): Cluster[] {
   return [...situation.clusters.values()]
     .map(({ cluster }) => cluster)
     .filter((cluster) => clusters.includes(cluster.name) || hosts.some((host) => listHosts(cluster).has(host)))
@@ -273,8 +275,8 @@ function findClusters({ clusters, hosts }: Unit, situation: Situation): Cluster[
 }
 
 /** A restart would start a cluster that somebody has stopped meanwhile. */
-const digestCluster = (cluster: Cluster, verb: Verb, { isTakenDown }: Situation): string =>
-  `${digestLayout(cluster)}${restartsClusters(verb) && isTakenDown(cluster.name) ? " stopped" : ""}`;
+const digestCluster = (cluster: Cluster, verb: Verb, { isStoppedOnPurpose }: Situation): string =>
+  `${digestLayout(cluster)}${restartsClusters(verb) && isStoppedOnPurpose(cluster.name) ? " stopped" : ""}`;
 
 const listHosts = memoizeLast(({ nodes }: Cluster) => new Set(nodes.map(({ host }) => host)));
 

@@ -8,20 +8,20 @@ import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { NOT_HELD } from "../../cluster/run/tasks/shared-holds.ts";
 import { nodeMessage } from "../../runtime/agents/node-message.ts";
-import { type CommandStep, isRun, type Order, type PowerStep } from "../../store/jobs/order.ts";
+import { type CommandStep, isRun, type Job, type PowerStep } from "../../store/jobs/job.ts";
 import { getKind } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
+import type { JobContext } from "../engine/kind.ts";
 
 /** By the units of an order, which stay the same object. Each request resolves to the reason of its failure. */
-const recallHolds = memoizeLast((_: Order["units"]) => ({
+const recallHolds = memoizeLast((_: Job["batches"]) => ({
   requests: new Map<string, Promise<string | null>>(),
   placed: new Set<string>(),
 }));
 
 /** By host: why a boot may start one of these nodes although Muster holds their units. Hosts that can hold them are missing. */
-export async function findHoldObstacles(
-  { agents }: OrderContext,
+export async function findHoldBlockers(
+  { agents }: JobContext,
   { name: cluster }: Cluster,
   nodes: readonly ClusterNode[],
 ): Promise<Map<string, string>> {
@@ -35,16 +35,12 @@ export async function findHoldObstacles(
 }
 
 /** Right before the step's command. Empty once the agents have confirmed all holds that were planned for it. */
-export async function placeBootHolds(
-  context: OrderContext,
-  order: Order,
-  step: CommandStep | PowerStep,
-): Promise<Refusal[]> {
+export async function placeBootHolds(context: JobContext, job: Job, step: CommandStep | PowerStep): Promise<Refusal[]> {
   const placing = (step.holds ?? []).flatMap((name) => {
     const { cluster } = context.clusters.get(name);
-    return listNodesToHold(context, order, step, cluster).map(async (node) => {
-      const why = await placeHold(context, order, step, cluster, node);
-      const isSkipped = order.steps.some(({ host, state }) => host === node.host && state === "skipped");
+    return listNodesToHold(context, job, step, cluster).map(async (node) => {
+      const why = await placeHold(context, job, step, cluster, node);
+      const isSkipped = job.steps.some(({ host, state }) => host === node.host && state === "skipped");
       return why === null || (isSkipped && node.host !== step.host) ? [] : [`${node.host}: ${why}`];
     });
   });
@@ -54,17 +50,17 @@ export async function placeBootHolds(
 
 /** A cluster that is down is held as a whole. Otherwise a power cut would start only the nodes that must come last. */
 function listNodesToHold(
-  { kinds, orderRegistry }: OrderContext,
-  order: Order,
+  { kinds, jobRegistry }: JobContext,
+  job: Job,
   step: CommandStep | PowerStep,
   cluster: Cluster,
 ): readonly ClusterNode[] {
-  const { observeNode, findPresence } = orderRegistry.readSituation();
-  const { without } = getKind(kinds, order).selectRunOptions(order, cluster);
+  const { observeNode, findPresence } = jobRegistry.readSituation();
+  const { without } = getKind(kinds, job).selectRunOptions(job, cluster);
   const members = cluster.nodes.filter(({ name }) => !without.includes(name));
-  const isDrained = order.steps
+  const isDrained = job.steps
     .filter(isRun)
-    .some((one) => one.unit === step.unit && one.verb === "drain" && one.cluster === cluster.name);
+    .some((one) => one.batch === step.batch && one.verb === "drain" && one.cluster === cluster.name);
   if (isDrained && members.some(({ name }) => observeNode(cluster.name, name) !== "stopped"))
     return listNodesOn(cluster, step.host);
   return members.filter(
@@ -75,13 +71,13 @@ function listNodesToHold(
 
 /** Resolves to the reason of a failure. The step's own host is always asked, and the others once for each stop. */
 function placeHold(
-  { holds, clusters, observations }: OrderContext,
-  order: Order,
+  { holds, clusters, observations }: JobContext,
+  job: Job,
   step: CommandStep | PowerStep,
   cluster: Cluster,
   node: ClusterNode,
 ): Promise<string | null> {
-  const stop = order.steps
+  const stop = job.steps
     .filter(isRun)
     .findLast((one) => one.cluster === cluster.name && one.index < step.index && one.work);
   const id = nameBootHold(
@@ -89,7 +85,7 @@ function placeHold(
     node.name,
     step.kind === "power" ? "power-off" : "reboot",
   );
-  const { requests, placed } = recallHolds(order.units);
+  const { requests, placed } = recallHolds(job.batches);
   const isPlaced = placed.has(id) || observations.agents.get(node.host)?.heartbeat.holds?.includes(id);
   if (isPlaced && node.host !== step.host) return Promise.resolve(null);
   const ask = async (): Promise<null> => {
@@ -107,7 +103,7 @@ function placeHold(
 }
 
 /** "a and b: its agent is silent; c: ...". `obstacles`: by host. */
-export const describeObstacles = (obstacles: ReadonlyMap<string, string>): string =>
-  [...Map.groupBy(obstacles, ([, why]) => why)]
+export const describeBlockers = (blockers: ReadonlyMap<string, string>): string =>
+  [...Map.groupBy(blockers, ([, why]) => why)]
     .map(([why, same]) => `${listed(same.map(([host]) => host))}: ${why}`)
     .join("; ");

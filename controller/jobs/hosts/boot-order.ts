@@ -1,35 +1,31 @@
 /** Finds out whether a host may boot now, although a unit that Muster does not hold may start a node there. Changes nothing. */
 
 import { findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
-import { judgeMove, type MemberState } from "../../cluster/interlock/interlock.ts";
+import { evaluateMove, type MemberState } from "../../cluster/interlock/interlock.ts";
 import { chooseResponse } from "../../cluster/interlock/responses.ts";
 import { findObservedBoot } from "../../cluster/observations/observation-store.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import { arrangeCluster, hasLeftCluster } from "../../cluster/plan/walk/members.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import { type CommandStep, isPower, isRun, type Order, type PowerStep, pickSteps } from "../../store/jobs/order.ts";
-import type { BootGate } from "../../store/jobs/order-events.ts";
+import { type CommandStep, isPower, isRun, type Job, type PowerStep, pickSteps } from "../../store/jobs/job.ts";
+import type { BootGate } from "../../store/jobs/job-events.ts";
 import { getKind } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
+import type { JobContext } from "../engine/kind.ts";
 import type { Policy } from "../engine/policy.ts";
 
 /** Right before every reboot of a patch, and before every power-on. */
-export async function checkBootOrder(
-  context: OrderContext,
-  order: Order,
-  step: CommandStep | PowerStep,
-): Promise<Refusal[]> {
+export async function checkBootOrder(context: JobContext, job: Job, step: CommandStep | PowerStep): Promise<Refusal[]> {
   const checks = listUnheldClusters(context, step).map((cluster) =>
     step.kind === "power"
-      ? refuseEarlyPowerOn(context, order, step, cluster)
-      : refuseEarlyReboot(context, order, step, cluster),
+      ? refuseEarlyPowerOn(context, job, step, cluster)
+      : refuseEarlyReboot(context, job, step, cluster),
   );
   return (await Promise.all(checks)).flat();
 }
 
 /** Those with a node on the host that its boot may start. A host that is off has reported its holds before. */
-function listUnheldClusters({ clusters, holds }: OrderContext, step: CommandStep | PowerStep): string[] {
+function listUnheldClusters({ clusters, holds }: JobContext, step: CommandStep | PowerStep): string[] {
   return clusters.all().flatMap(({ cluster }) => {
     const unheld = listNodesOn(cluster, step.host).filter(
       (node) => step.kind !== "power" || !holds.isHeldAtBoot(cluster.name, node),
@@ -39,26 +35,28 @@ function listUnheldClusters({ clusters, holds }: OrderContext, step: CommandStep
 }
 
 async function refuseEarlyReboot(
-  context: OrderContext,
-  order: Order,
+  context: JobContext,
+  job: Job,
   step: CommandStep,
   cluster: string,
 ): Promise<Refusal[]> {
   const gates = step.gates?.filter((gate) => gate.cluster === cluster) ?? [];
-  const waits = await Promise.all(gates.map((gate) => checkGate(context, order, gate)));
-  const refused = [...waits.flat(), ...(await refuseEnabledUnits(context, order, step, cluster))];
-  return refused.length > 0 ? refused : await askInterlock(context, order, step, cluster);
+  const waits = await Promise.all(gates.map((gate) => checkGate(context, job, gate)));
+  const refused = [...waits.flat(), ...(await refuseEnabledUnits(context, job, step, cluster))];
+  return refused.length > 0 ? refused : await askInterlock(context, job, step, cluster);
 }
 
 /** With an enabled unit, the reboot is a start of the host's nodes. */
-async function askInterlock(context: OrderContext, order: Order, step: CommandStep, name: string): Promise<Refusal[]> {
-  const { overrides, whileDown } = order.options;
+async function askInterlock(context: JobContext, job: Job, step: CommandStep, name: string): Promise<Refusal[]> {
+  const { overrides, whileDown } = job.options;
   // A task holds the unit until Muster starts the node.
   if (overrides.includes(REBOOT_ORDER) || whileDown) return [];
-  const isOutage = order.steps.some((one) => isRun(one) && one.verb === "stop" && one.cluster === name);
+  const isOutage = job.steps.some((one) => isRun(one) && one.verb === "stop" && one.cluster === name);
   if (!isOutage || !(await readUnitStates(context, name, step.host)).includes("enabled")) return [];
-  const known = { ...context.clusters.get(name), facts: context.facts(name) };
-  const boundNodes = Object.fromEntries(Object.entries(known.facts.bindings).map(([role, { node }]) => [role, node]));
+  const known = { ...context.clusters.get(name), clusterRecord: context.readClusterRecord(name) };
+  const boundNodes = Object.fromEntries(
+    Object.entries(known.clusterRecord.bindings).map(([role, { node }]) => [role, node]),
+  );
   const arranged = arrangeCluster(known, boundNodes);
   const states = new Map<string, MemberState>();
   const own = listNodesOn(known.cluster, step.host).map((node) => node.name);
@@ -73,9 +71,9 @@ async function askInterlock(context: OrderContext, order: Order, step: CommandSt
     hasLeft: (node: string): boolean => hasLeftCluster(known, arranged, node),
     hasHad: (): boolean => false,
   };
-  const { without } = getKind(context.kinds, order).selectRunOptions(order, known.cluster);
+  const { without } = getKind(context.kinds, job).selectRunOptions(job, known.cluster);
   const [verdict] = own
-    .flatMap((node) => judgeMove(arranged, members, node, "start"))
+    .flatMap((node) => evaluateMove(arranged, members, node, "start"))
     .filter(({ by }) => !own.includes(by))
     .filter((one) => chooseResponse(one, without.includes(one.by) ? "left-out" : "unplanned") === "override");
   if (!verdict) return [];
@@ -89,14 +87,14 @@ const MEMBER_STATES: Readonly<Record<string, MemberState>> = { up: "up", stopped
 
 /** Only orders of earlier releases reboot in no order without a hold. The patch may have enabled a unit. */
 async function refuseEnabledUnits(
-  context: OrderContext,
-  { steps }: Order,
-  { needsDisabledUnits, unit, host }: CommandStep,
+  context: JobContext,
+  { steps }: Job,
+  { needsDisabledUnits, batch, host }: CommandStep,
   cluster: string,
 ): Promise<Refusal[]> {
   const isStopped = steps
     .filter(isRun)
-    .some((one) => one.unit === unit && one.verb === "stop" && one.cluster === cluster);
+    .some((one) => one.batch === batch && one.verb === "stop" && one.cluster === cluster);
   if (!needsDisabledUnits || !isStopped) return [];
   const states = await readUnitStates(context, cluster, host);
   if (states.length > 0 && states.every((state) => state === "disabled")) return [];
@@ -105,21 +103,21 @@ async function refuseEnabledUnits(
 }
 
 /** The state of each unit that may start a node of the cluster there. Empty if they cannot be read. */
-async function readUnitStates({ agents }: OrderContext, cluster: string, host: string): Promise<string[]> {
+async function readUnitStates({ agents }: JobContext, cluster: string, host: string): Promise<string[]> {
   const facts = await agents.hostFacts(host).catch(() => null);
   return facts?.bootUnits.flatMap((unit) => (unit.cluster === cluster ? unit.state : [])) ?? [];
 }
 
 /** Nodes that start at boot must reach what the start waits for. An agent may be back before its host's unit has begun. */
-async function checkGate(context: OrderContext, order: Order, { cluster, hosts, until }: BootGate): Promise<Refusal[]> {
+async function checkGate(context: JobContext, job: Job, { cluster, hosts, until }: BootGate): Promise<Refusal[]> {
   const rebooted = new Set(
-    order.steps.flatMap(({ verb, state, host }) => (verb === "reboot" && state === "done" ? host : [])),
+    job.steps.flatMap(({ verb, state, host }) => (verb === "reboot" && state === "done" ? host : [])),
   );
   const nodes = await context.planner.observeNodes(cluster, hosts, until);
   const late = nodes.map(async ({ node, host, isNow }) => {
     if (isNow !== "stopped") return isNow === "up" ? [] : node;
     // A task holds the unit until Muster starts the node.
-    if (!rebooted.has(host) || order.options.whileDown) return [];
+    if (!rebooted.has(host) || job.options.whileDown) return [];
     return (await readUnitStates(context, cluster, host)).includes("enabled") ? node : [];
   });
   const names = (await Promise.all(late)).flat();
@@ -130,14 +128,14 @@ async function checkGate(context: OrderContext, order: Order, { cluster, hosts, 
 
 /** Waits for the unsettled nodes on earlier hosts, if the product must start in order even at boot. */
 async function refuseEarlyPowerOn(
-  { clusters, planner }: OrderContext,
-  order: Order,
+  { clusters, planner }: JobContext,
+  job: Job,
   { after }: PowerStep,
   cluster: string,
 ): Promise<Refusal[]> {
   const { start } = clusters.get(cluster).definition.procedures;
   if (start && "adopts" in start && start.adopts) return [];
-  const earlier = pickSteps(order, after)
+  const earlier = pickSteps(job, after)
     .filter(isPower)
     .flatMap((one) => (one.known?.power === "on" ? one.host : []));
   const starting = (await planner.observeNodes(cluster, earlier))
@@ -151,7 +149,7 @@ async function refuseEarlyPowerOn(
 }
 
 /** After a boot, the agent may answer before a unit starts its node. `probedMs`: when the probes of its nodes began. */
-export function refuseFreshBoot({ clusters, observations }: OrderContext, host: string, probedMs: number): Refusal[] {
+export function refuseFreshBoot({ clusters, observations }: JobContext, host: string, probedMs: number): Refusal[] {
   const boots = clusters
     .all()
     .flatMap(({ cluster }) =>
@@ -169,13 +167,13 @@ export const OWN_START_MS = 20_000;
 export const REBOOT_ORDER = "reboot-order";
 
 /** After a boot, agents reconnect and services start by themselves: that takes minutes rather than seconds. */
-const MOST_TRIES_AFTER_BOOT = 36;
+const MAX_TRIES_AFTER_BOOT = 36;
 
 /** The refusal that waits for a whole start: about 20 minutes. */
 export const STILL_STARTING = "still-starting";
 
-const MOST_TRIES_FOR_START = 240;
+const MAX_TRIES_FOR_START = 240;
 
 export const BOOT_POLICY: Partial<Policy> = {
-  countTries: (rule) => (rule === STILL_STARTING ? MOST_TRIES_FOR_START : MOST_TRIES_AFTER_BOOT),
+  countTries: (rule) => (rule === STILL_STARTING ? MAX_TRIES_FOR_START : MAX_TRIES_AFTER_BOOT),
 };

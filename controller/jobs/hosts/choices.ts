@@ -1,6 +1,6 @@
 /** The choices of a pause at a step on a host, which each kind of job words for itself. Pure. */
 import { askFor, type Choice } from "../../cluster/run/base/choice.ts";
-import { findCommand, type Order, type OrderStep } from "../../store/jobs/order.ts";
+import { findCommand, type Job, type JobStep } from "../../store/jobs/job.ts";
 
 interface HostChoiceTexts {
   /** What a resume does if no command is running. */
@@ -10,10 +10,10 @@ interface HostChoiceTexts {
   readonly afterAbort?: string;
 }
 
-export const hasOpenCommand = (step: OrderStep | undefined): boolean =>
-  step !== undefined && findCommand(step)?.life.is === "running";
+export const hasOpenCommand = (step: JobStep | undefined): boolean =>
+  step !== undefined && findCommand(step)?.status.is === "running";
 
-export function listHostChoices({ id }: Order, step: OrderStep | undefined, texts: HostChoiceTexts = {}): Choice[] {
+export function listHostChoices({ id }: Job, step: JobStep | undefined, texts: HostChoiceTexts = {}): Choice[] {
   const {
     resume = "continue; a failed step is repeated",
     afterAbort = "what is down stays down until you resume, or return its host",

@@ -10,10 +10,10 @@ import { changesHosts } from "../../../shared/verbs.ts";
 import type { Origin } from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { type Needs, sortDependentsFirst } from "../../cluster/related/needs.ts";
-import { listHosts, listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
+import { type JobScope, listHosts, listNodesOn } from "../../store/jobs/scope.ts";
 
 /** Fills in `options.hosts`, and replaces `clusters` by all that have a node there: roles, approvals and locks apply to each. Throws bad-input, not-found. */
-export function resolveHosts<T extends OrderScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]): T {
+export function resolveHosts<T extends JobScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]): T {
   const { verb, options } = request;
   const known = fleet.map(({ cluster }) => cluster);
   const named = request.clusters.map((name) => {
@@ -39,11 +39,8 @@ export function resolveHosts<T extends OrderScope>(request: T, fleet: readonly {
   const hosts = new Set(wanted.filter((host) => !leftOut.includes(host)));
   if (hosts.size === 0)
     throw new MusterError("bad-input", `no host to ${verb}: name a cluster, or apply its file first`);
-  if (hosts.size > LIMITS.hostsPerOrder)
-    throw new MusterError(
-      "bad-input",
-      `${hosts.size} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`,
-    );
+  if (hosts.size > LIMITS.hostsPerJob)
+    throw new MusterError("bad-input", `${hosts.size} hosts are more than ${LIMITS.hostsPerJob}: name fewer clusters`);
   const affected = known.filter(({ nodes }) => nodes.some(({ host }) => hosts.has(host)));
   const clusters = affected.map(({ name }) => name).sort();
   const stranger =

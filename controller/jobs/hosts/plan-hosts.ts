@@ -1,21 +1,22 @@
 /** What the plans of a drain and a patch have in common. Changes nothing. */
 import { warnOfIgnoredOptions } from "../../../shared/verbs.ts";
+import { encodeSteps } from "../../cluster/codec/stored-events.ts";
 import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listHostDrains } from "../../cluster/plan/unfinished/unfinished.ts";
 import { unknownNeeds } from "../../cluster/related/needs.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
-import { refuseMajorityLoss } from "../../runtime/replication/judge-redundancy.ts";
+import { refuseMajorityLoss } from "../../runtime/replication/evaluate-redundancy.ts";
 import { isSameHost } from "../../runtime/replication/local-nats.ts";
-import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
+import { type JobScope, listNodesOn } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
-import { digestPlan, type PlannedOrder } from "../engine/planned-order.ts";
+import type { JobContext } from "../engine/kind.ts";
+import { digestPlan, type PlannedJob } from "../engine/planned-job.ts";
 
 /** For a drain of these hosts, or their reboot. */
 export function refuseOwnMajority(
-  context: OrderContext,
+  context: JobContext,
   hosts: readonly string[],
   { overrides }: PlanOptions,
 ): Refusal[] {
@@ -24,13 +25,13 @@ export function refuseOwnMajority(
     return [];
   const drained = context.clusters
     .all()
-    .flatMap(({ cluster }) => listHostDrains({ cluster, facts: context.facts(cluster.name) }))
+    .flatMap(({ cluster }) => listHostDrains({ cluster, clusterRecord: context.readClusterRecord(cluster.name) }))
     .map(({ host }) => host);
   return refuseMajorityLoss(redundancy, hosts, drained, overrides);
 }
 
 /** A run keeps the cluster file that it began with, so it may still start a node that the present file lacks. */
-function refuseOpenRuns({ clusters, runs }: OrderContext, scope: OrderScope): Refusal[] {
+function refuseOpenRuns({ clusters, runs }: JobContext, scope: JobScope): Refusal[] {
   return clusters.all().flatMap(({ cluster: { name } }) => {
     const run = scope.clusters.includes(name) ? undefined : runs.openOf(name);
     const nodes = run ? listNodesOn(run.cluster, scope.options.hosts ?? []) : [];
@@ -39,12 +40,12 @@ function refuseOpenRuns({ clusters, runs }: OrderContext, scope: OrderScope): Re
   });
 }
 
-export type HostsDraft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;
+export type HostsDraft = Pick<PlannedJob, "steps" | "plans" | "warnings">;
 
 /** What forbids taking these hosts down, whatever their clusters say. `ofControlHosts`: the refusals for Muster's own majority. */
 export const refuseHostsDown = (
-  context: OrderContext,
-  scope: OrderScope,
+  context: JobContext,
+  scope: JobScope,
   ofControlHosts: readonly Refusal[],
 ): Refusal[] => [
   ...refuseUnreadClusters(context.clusters, scope.options.overrides),
@@ -54,15 +55,15 @@ export const refuseHostsDown = (
 
 /** Gives the draft its id and the common warnings. `ofHosts` refuse the plan of every cluster. */
 export function finishHostsPlan(
-  { clusters }: OrderContext,
-  scope: OrderScope,
+  { clusters }: JobContext,
+  scope: JobScope,
   { steps, plans, warnings }: HostsDraft,
   ofHosts: readonly Refusal[],
-): PlannedOrder {
+): PlannedJob {
   const { verb, options } = scope;
   return {
     id: digestPlan(
-      steps,
+      encodeSteps(steps),
       plans.map((plan) => plan.id),
       options.parallel,
     ),

@@ -1,28 +1,28 @@
 /** Finds what still speaks against a power-off after a stop or a drain. Changes nothing. */
 
 import { takesHosts } from "../../../shared/verbs.ts";
-import { describeComingStart, type PowerObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
+import { describeComingStart, type PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import { LEADERLESS } from "../../cluster/plan/run-options.ts";
 import { checkHostPower } from "../../runtime/planning/check-host-power.ts";
-import { isRun, listOpenCommands, type Order } from "../../store/jobs/order.ts";
-import { listOrderHosts } from "../../store/jobs/results.ts";
+import { isRun, type Job, listOpenCommands } from "../../store/jobs/job.ts";
+import { listJobHosts } from "../../store/jobs/results.ts";
 import { listHostPower } from "../../store/jobs/steps.ts";
-import type { OrderContext } from "../engine/kind.ts";
+import type { JobContext } from "../engine/kind.ts";
 
 /** The battery is running out, or the power-off of Muster's own host waits for the verdict. */
 const HURRIED_CHECK_MS = 4_000;
 
 /** After the last step of a stop or a drain. A host that was shut down was judged right before that. */
-export async function checkOrderHosts(context: OrderContext, order: Order): Promise<PowerObstacle[]> {
-  const { verb, options, deadline, clusters, steps } = order;
+export async function checkJobHosts(context: JobContext, job: Job): Promise<PowerBlocker[]> {
+  const { verb, options, deadline, clusters, steps } = job;
   const down = new Set(
-    listHostPower(order).flatMap(({ host, power, stopped }) => (stopped || power === "off" ? host : [])),
+    listHostPower(job).flatMap(({ host, power, stopped }) => (stopped || power === "off" ? host : [])),
   );
-  const hosts = listOrderHosts(order, context.clusters.all());
+  const hosts = listJobHosts(job, context.clusters.all());
   if (isUnattendedRequest(options) && options.set?.[LEADERLESS])
     return clusters.flatMap((cluster) => hosts.map((host) => describeComingStart(cluster, host)));
-  const isHurried = deadline || listOpenCommands(order).length > 0;
+  const isHurried = deadline || listOpenCommands(job).length > 0;
   const finished = steps.filter(isRun).filter(({ state, work }) => state === "done" && !work?.unverified?.length);
   // Unless time is short, the clusters of a stop are probed again: the first may have stopped hours ago.
   const stopped = new Set(isHurried || options.hosts ? finished.map(({ cluster }) => cluster) : []);

@@ -6,7 +6,7 @@ import { clusterState } from "../../cluster/plan/node-states.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { refuseTrialsInOutage } from "../../cluster/plan/rollout/trials.ts";
 import { findHostDrain, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
-import { type ClusterNow, type FleetState, findJob, type RunPreview } from "../../health/advice/fleet-state.ts";
+import { type ClusterNow, type FleetState, findRootJobId, type RunPreview } from "../../health/advice/fleet-state.ts";
 import type { Stage } from "../../health/advice/next-step.ts";
 import {
   addStarts,
@@ -14,15 +14,15 @@ import {
   listSteps,
   listUnstarted,
   readResumeBasis,
-} from "../../health/advice/resume-order.ts";
+} from "../../health/advice/resume-job.ts";
 import { addAfterwards, listHalfDoneTasks, listRepairStarts } from "../../health/advice/resume-run.ts";
-import type { Order } from "../../store/jobs/order.ts";
-import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
-import { isSettled } from "../../store/jobs/steps.ts";
+import type { Job } from "../../store/jobs/job.ts";
+import { type JobScope, listNodesOn } from "../../store/jobs/scope.ts";
+import { isResolved } from "../../store/jobs/steps.ts";
 import { listFinishedCommands } from "./patch-progress.ts";
 import { listHandledClusters, listOutageHosts, selectPatchRunOptions } from "./patch-scope.ts";
 
-export function previewPatchRun(fleet: FleetState, now: ClusterNow, scope: OrderScope): RunPreview {
+export function previewPatchRun(fleet: FleetState, now: ClusterNow, scope: JobScope): RunPreview {
   const { cluster, definition, nodes } = now;
   const handled = listHandledClusters(scope);
   const isAccepted = scope.options.outage?.includes(cluster.name) === true;
@@ -39,38 +39,38 @@ export function previewPatchRun(fleet: FleetState, now: ClusterNow, scope: Order
   return { verb: "restart", options: selectPatchRunOptions(scope, cluster, []), handled, refusedFirst };
 }
 
-export function continuePatch(fleet: FleetState, order: Order): Stage[] {
-  const { job, options, clusters: all } = readResumeBasis(fleet, order);
-  const orders = fleet.orders.filter((one) => findJob(one) === job);
-  const finished = listFinishedCommands(orders, all);
+export function continuePatch(fleet: FleetState, job: Job): Stage[] {
+  const { job: jobId, options, clusters: all } = readResumeBasis(fleet, job);
+  const jobs = fleet.jobs.filter((one) => findRootJobId(one) === jobId);
+  const finished = listFinishedCommands(jobs, all);
   const hasCommandsLeft = (host: string): boolean =>
-    order.steps.some(
+    job.steps.some(
       (step) =>
         step.kind === "command" &&
         step.host === host &&
         !step.asks &&
-        !isSettled(step) &&
+        !isResolved(step) &&
         !finished.get(host)?.has(step.verb),
     );
   const isHeld = (host: string): boolean =>
     all.some((now) => {
-      const isRolled = listSteps(order, now, "drain").length > 0;
+      const isRolled = listSteps(job, now, "drain").length > 0;
       const lacksTask = listUnfinished(now, { host, effect: "raisesAlarm" }).some(
-        (one) => one.job === job && (one.kind === "incomplete" || one.kind === "half-changed"),
+        (one) => one.job === jobId && (one.kind === "incomplete" || one.kind === "half-changed"),
       );
-      return isRolled && (lacksTask || orders.some(({ id }) => id === findHostDrain(now, host)?.by));
+      return isRolled && (lacksTask || jobs.some(({ id }) => id === findHostDrain(now, host)?.by));
     });
-  const hosts = (order.options.hosts ?? []).filter((host) => hasCommandsLeft(host) || isHeld(host));
+  const hosts = (job.options.hosts ?? []).filter((host) => hasCommandsLeft(host) || isHeld(host));
   const clusters = all.filter(({ cluster }) => listNodesOn(cluster, hosts).length > 0);
   const names = clusters.map(({ cluster }) => cluster.name);
-  const unstarted = listUnstarted(order, all).filter((now) => !clusters.includes(now));
+  const unstarted = listUnstarted(job, all).filter((now) => !clusters.includes(now));
   if (unstarted.length > 0) {
-    const starts = listLastStarts(order, unstarted, options);
+    const starts = listLastStarts(job, unstarted, options);
     return hosts.length > 0 ? addAfterwards(starts, "the patch") : starts;
   }
   if (clusters.length === 0) return [];
   const isKnown = (name: string): boolean => clusters.some(({ nodes }) => nodes.some(({ node }) => node === name));
-  const stopped = clusters.filter((now) => isLeftStopped(order, now));
+  const stopped = clusters.filter((now) => isLeftStopped(job, now));
   const isOutage = (name: string): boolean =>
     names.includes(name) && !stopped.some(({ cluster }) => cluster.name === name);
   const patch: Stage = {
@@ -86,33 +86,33 @@ export function continuePatch(fleet: FleetState, order: Order): Stage[] {
   };
   // A patch would leave such a cluster stopped.
   const rolling = clusters.filter(
-    (now) => !stopped.includes(now) && listSteps(order, now, "drain").some(({ work }) => !work?.foundStopped),
+    (now) => !stopped.includes(now) && listSteps(job, now, "drain").some(({ work }) => !work?.foundStopped),
   );
-  const hasFallen = rolling.some(
+  const isUnexpectedlyDown = rolling.some(
     (now) =>
       now.nodes.every(({ isNow }) => isNow !== "up") &&
-      !listSteps(order, now, "drain").some(({ work }) => work?.foundStopped),
+      !listSteps(job, now, "drain").some(({ work }) => work?.foundStopped),
   );
   return [
-    ...addStarts(patch, rolling, job, hasFallen),
-    ...rolling.flatMap((now) => listRepairs(now, options, job)),
+    ...addStarts(patch, rolling, jobId, isUnexpectedlyDown),
+    ...rolling.flatMap((now) => listRepairs(now, options, jobId)),
     // Their hosts may not reboot without a start or an override.
-    ...(stopped.length > 0 && options.reboot !== "never" ? addStarts(patch, stopped, job, true) : []),
+    ...(stopped.length > 0 && options.reboot !== "never" ? addStarts(patch, stopped, jobId, true) : []),
   ];
 }
 
 /** Somebody has stopped it, and the patch has never found it running. Tasks run only on a running cluster. */
-function isLeftStopped(order: Order, now: ClusterNow): boolean {
-  const drains = listSteps(order, now, "drain");
-  if (drains.length === 0 || !now.facts.takenDown || hasTasks(order.options)) return false;
+function isLeftStopped(job: Job, now: ClusterNow): boolean {
+  const drains = listSteps(job, now, "drain");
+  if (drains.length === 0 || !now.clusterRecord.isStoppedOnPurpose || hasTasks(job.options)) return false;
   const isDown = now.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
   return isDown && drains.every(({ work }) => !work || work.foundStopped);
 }
 
 /** The last resort where a node runs beside a half changed one on its host, without which it may be impossible to drain. */
-function listRepairs(now: ClusterNow, options: PlanOptions, job: string): Stage[] {
-  const tasks = listHalfDoneTasks(now, job);
+function listRepairs(now: ClusterNow, options: PlanOptions, jobId: string): Stage[] {
+  const tasks = listHalfDoneTasks(now, jobId);
   const hosts = now.nodes.flatMap(({ node, host }) => (tasks.taskNodes?.includes(node) ? host : []));
   if (!now.nodes.some(({ host, isNow }) => hosts.includes(host) && (isNow === "up" || isNow === "partial"))) return [];
-  return addAfterwards(listRepairStarts(now, options, job), "the patch");
+  return addAfterwards(listRepairStarts(now, options, jobId), "the patch");
 }

@@ -1,28 +1,28 @@
 /** What a person can do about a paused patch. Pure. */
 import type { Choice } from "../../cluster/run/base/choice.ts";
-import type { Order, OrderPause, OrderStep } from "../../store/jobs/order.ts";
+import type { Job, JobPause, JobStep } from "../../store/jobs/job.ts";
 import { hasOpenCommand, listHostChoices } from "../hosts/choices.ts";
 
-export function listPatchChoices(order: Order, pause: OrderPause): Choice[] {
-  const step = order.steps[pause.step ?? -1];
+export function listPatchChoices(job: Job, pause: JobPause): Choice[] {
+  const step = job.steps[pause.step ?? -1];
   if (step?.verb === "patch" && step.state === "broken")
-    return listHostChoices(order, step, {
+    return listHostChoices(job, step, {
       resume: `repair ${step.host}, then patch it again and continue`,
       skip: {
         risks: ["half-changed"],
         follows: "its nodes start on whatever the failed patch has left, so repair its packages by hand first",
       },
     });
-  return listHostChoices(order, step, step && maySkip(step) ? { skip: { follows: describeSkip(step) } } : {});
+  return listHostChoices(job, step, step && maySkip(step) ? { skip: { follows: describeSkip(step) } } : {});
 }
 
 /** A host whose command still runs can be left drained only if it forms a unit by itself. */
-function maySkip(step: OrderStep): boolean {
-  const blocksOtherHosts = hasOpenCommand(step) && !step.asks && step.unit !== step.host;
+function maySkip(step: JobStep): boolean {
+  const blocksOtherHosts = hasOpenCommand(step) && !step.asks && step.batch !== step.host;
   return Boolean(step.host) && !blocksOtherHosts;
 }
 
-function describeSkip(step: OrderStep): string {
+function describeSkip(step: JobStep): string {
   if (step.asks) return "it is not patched, and its nodes keep running";
   if (hasOpenCommand(step) || step.verb === "return") return "it stays drained, and counts as down";
   return "its nodes run again, without a further patch or reboot";

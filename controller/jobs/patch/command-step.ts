@@ -10,11 +10,11 @@ import { outcomeOf } from "../../cluster/run/log/command-entry.ts";
 import { awaitOutcome, awaitReboot } from "../../runtime/agents/await-reboot.ts";
 import { type CommandDelivery, sendCommand } from "../../runtime/agents/command-delivery.ts";
 import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
-import { type CommandStep, type HostCommand, nameAttempt, type Order } from "../../store/jobs/order.ts";
-import type { OrderEventBody } from "../../store/jobs/order-events.ts";
-import { listLeftOut } from "../../store/jobs/order-tasks.ts";
+import { type CommandStep, type HostCommand, type Job, nameAttempt } from "../../store/jobs/job.ts";
+import type { JobEventBody } from "../../store/jobs/job-events.ts";
+import { listLeftOut } from "../../store/jobs/job-tasks.ts";
 import { type Attempt, refuse } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
+import type { JobContext } from "../engine/kind.ts";
 import { refuseUncheckedHost } from "../engine/removed-nodes.ts";
 import { placeBootHolds } from "../hosts/boot-holds.ts";
 import { checkBootOrder, refuseFreshBoot, STILL_STARTING } from "../hosts/boot-order.ts";
@@ -29,13 +29,13 @@ const PROBE_AGAIN_AFTER_MS = 1_000;
 type RunningNode = Awaited<ReturnType<typeof findRunningNodes>>[number];
 
 /** Throws run-open, in-order, and planning errors. */
-export async function attemptCommand(context: OrderContext, order: Order, step: CommandStep): Promise<Attempt> {
+export async function attemptCommand(context: JobContext, job: Job, step: CommandStep): Promise<Attempt> {
   const { verb: action, host, index } = step;
-  await awaitStagger(context, order, step);
+  await awaitStagger(context, job, step);
   // Before the probes: the agent refuses the command if it has rebooted since.
   const { agent, refused } = await inspectHost(context.agents, host, [action]);
-  refused.push(...refuseUnreadClusters(context.clusters, order.options.overrides));
-  if (action === "reboot") refused.push(...refuseOwnMajority(context, [host], order.options));
+  refused.push(...refuseUnreadClusters(context.clusters, job.options.overrides));
+  if (action === "reboot") refused.push(...refuseOwnMajority(context, [host], job.options));
   const command = agent?.hostCommands.find((one) => one.action === action);
   if (!agent || !command?.argv.length || refused.length > 0)
     return {
@@ -50,12 +50,12 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
               ),
             ],
     };
-  const ofRemoved = isQuestion(action) ? [] : refuseUncheckedHost(context, order, step);
+  const ofRemoved = isQuestion(action) ? [] : refuseUncheckedHost(context, job, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
   // Before the probes, so that no unit can start after them.
-  const ofHolds = await placeBootHolds(context, order, step);
+  const ofHolds = await placeBootHolds(context, job, step);
   const probedMs = context.clock.now();
-  const running = isQuestion(action) ? [] : await findRunningNodes(context, order, step);
+  const running = isQuestion(action) ? [] : await findRunningNodes(context, job, step);
   if (running.length === 0 && context.clock.now() - probedMs > PROBE_AGAIN_AFTER_MS)
     running.push(...(await findStartedNodes(context, host)));
   if (running.length > 0 && running.every(({ isInOrder }) => isInOrder)) {
@@ -68,19 +68,15 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
       .join("; ");
     // An unknown node may be up, and need the one that is: its stop is repeated too, and comes first.
     const again = running.some(({ isUnseen }) => !isUnseen) ? running.map(({ cluster }) => cluster) : [];
-    const event = repeatStops(order, step, again, message);
+    const event = repeatStops(job, step, again, message);
     return event
       ? { refused: [], event }
       : { refused: [refuse("not-stopped", message, "it is seen stopped, and nothing starts it again")] };
   }
   const ofFreshBoot = isQuestion(action) ? [] : refuseFreshBoot(context, host, probedMs);
-  const ofBoot = [
-    ...ofHolds,
-    ...ofFreshBoot,
-    ...(action === "reboot" ? await checkBootOrder(context, order, step) : []),
-  ];
+  const ofBoot = [...ofHolds, ...ofFreshBoot, ...(action === "reboot" ? await checkBootOrder(context, job, step) : [])];
   if (ofBoot.length > 0) return { refused: ofBoot };
-  const { id, attempt } = nameAttempt(order, step, action);
+  const { id, attempt } = nameAttempt(job, step, action);
   const { argv, withinMs } = command;
   return {
     refused: [],
@@ -88,10 +84,10 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
   };
 }
 
-async function awaitStagger({ clock, signal }: OrderContext, { steps }: Order, step: CommandStep): Promise<void> {
-  const { staggerMs, unit } = step;
+async function awaitStagger({ clock, signal }: JobContext, { steps }: Job, step: CommandStep): Promise<void> {
+  const { staggerMs, batch } = step;
   if (!staggerMs) return;
-  const issued = steps.flatMap((one) => (one.unit === unit && one.verb === "reboot" && one.work?.startedAtMs) || []);
+  const issued = steps.flatMap((one) => (one.batch === batch && one.verb === "reboot" && one.work?.startedAtMs) || []);
   const leftMs = Math.max(...issued) + staggerMs - clock.wall();
   if (leftMs > 0) await clock.sleep(Math.min(leftMs, staggerMs), signal).catch(() => undefined);
 }
@@ -100,27 +96,24 @@ async function awaitStagger({ clock, signal }: OrderContext, { steps }: Order, s
  * Of every cluster that is on the host now, planned or not. Where the order of a start matters, the whole of a stopped
  * cluster counts: two nodes that have started at boot might elect the wrong leader.
  */
-async function findRunningNodes({ clusters, planner, orderRegistry }: OrderContext, order: Order, step: CommandStep) {
+async function findRunningNodes({ clusters, planner, jobRegistry }: JobContext, job: Job, step: CommandStep) {
   const { host } = step;
   const here = clusters.all().filter(({ cluster }) => cluster.nodes.some((node) => node.host === host));
   const found = here.map(async ({ cluster, definition }) => {
     const { name } = cluster;
     const { start } = definition.procedures;
-    const isDrained = order.steps.some((one) => one.unit === step.unit && one.verb === "drain" && one.cluster === name);
+    const isDrained = job.steps.some((one) => one.batch === step.batch && one.verb === "drain" && one.cluster === name);
     const isWhole = !isDrained && !(start && "adopts" in start && start.adopts);
-    const without = [
-      ...selectPatchRunOptions(order, cluster).without,
-      ...listLeftOut(order, name).map(({ node }) => node),
-    ];
+    const without = [...selectPatchRunOptions(job, cluster).without, ...listLeftOut(job, name).map(({ node }) => node)];
     const nodes = await planner.observeNodes(
       name,
-      isDrained && order.options.byGroup ? [host] : listObservedHosts(order, step, cluster, isWhole),
+      isDrained && job.options.byGroup ? [host] : listObservedHosts(job, step, cluster, isWhole),
     );
-    orderRegistry.mustBeFree(name, { order: order.id });
+    jobRegistry.mustBeFree(name, { job: job.id });
     const isInOrder =
       isWhole &&
       hasStartedInOrder(
-        order,
+        job,
         step,
         nodes.filter(({ node }) => !without.includes(node)),
       );
@@ -133,7 +126,7 @@ async function findRunningNodes({ clusters, planner, orderRegistry }: OrderConte
 }
 
 /** Probes only this host, so a state that needs other nodes is unknown, and says nothing new. */
-async function findStartedNodes({ clusters, planner }: OrderContext, host: string): Promise<RunningNode[]> {
+async function findStartedNodes({ clusters, planner }: JobContext, host: string): Promise<RunningNode[]> {
   const known = clusters.listOn(host).filter((name) => clusters.known.has(name));
   const found = known.map(async (cluster) =>
     (await planner.observeNodes(cluster, [host]))
@@ -144,24 +137,19 @@ async function findStartedNodes({ clusters, planner }: OrderContext, host: strin
 }
 
 /** Undefined for all. The other hosts of a wave may be rebooting, and each is checked before its own command. */
-function listObservedHosts(
-  order: Order,
-  step: CommandStep,
-  { nodes }: Cluster,
-  isWhole: boolean,
-): string[] | undefined {
+function listObservedHosts(job: Job, step: CommandStep, { nodes }: Cluster, isWhole: boolean): string[] | undefined {
   if (step.wave === undefined) return undefined;
   if (!isWhole) return [step.host];
-  const beside = order.steps.filter(
-    (one) => one.kind === "command" && one.unit === step.unit && one.wave === step.wave,
+  const beside = job.steps.filter(
+    (one) => one.kind === "command" && one.batch === step.batch && one.wave === step.wave,
   );
   const others = new Set(beside.map(({ host }) => host));
   return nodes.flatMap(({ host }) => (host === step.host || !others.has(host) ? host : []));
 }
 
 /** Whether exactly the hosts before this one run. An outage of one cluster takes them in the order of its start. */
-function hasStartedInOrder(order: Order, step: CommandStep, nodes: readonly PlannedNode[]): boolean {
-  const steps = order.steps.filter(({ unit }) => unit === step.unit);
+function hasStartedInOrder(job: Job, step: CommandStep, nodes: readonly PlannedNode[]): boolean {
+  const steps = job.steps.filter(({ batch }) => batch === step.batch);
   const lastOf = new Map(steps.flatMap((one) => (one.kind === "command" ? [[one.host, one.index] as const] : [])));
   if (steps.filter(({ verb }) => verb === "start").length !== 1) return false;
   // A resume that stops nothing follows the hosts that are done.
@@ -177,7 +165,7 @@ export async function followHostCommand(
   delivery: CommandDelivery,
   { id, step, action, boot }: HostCommand,
   maySend: () => boolean,
-): Promise<OrderEventBody | null> {
+): Promise<JobEventBody | null> {
   const first = await sendCommand(delivery, { node: {}, action, parameters: { boot } }, maySend);
   const outcome = await awaitOutcome(delivery, boot, first);
   if (!outcome) return null;

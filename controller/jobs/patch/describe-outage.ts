@@ -4,15 +4,10 @@ import { describeSaving } from "../../cluster/plan/describe-saving.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { resolveRollout } from "../../cluster/plan/rollout/rollout.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import { listUnits, readSteps } from "../../store/jobs/order.ts";
-import {
-  isPlannedCommand,
-  type PlannedCommand,
-  type PlannedStep,
-  type StepVerb,
-} from "../../store/jobs/order-events.ts";
-import { type PastOrders, readStepHistory } from "../../store/jobs/past-orders.ts";
-import { describeObstacles } from "../hosts/boot-holds.ts";
+import { listBatches, readSteps } from "../../store/jobs/job.ts";
+import { isPlannedCommand, type PlannedCommand, type PlannedStep, type StepVerb } from "../../store/jobs/job-events.ts";
+import { type PastJobs, readStepHistory } from "../../store/jobs/past-jobs.ts";
+import { describeBlockers } from "../hosts/boot-holds.ts";
 import { REBOOT_ORDER } from "../hosts/boot-order.ts";
 import { isHeld, type PatchedCluster, type PatchLayout, sequencePatch } from "./sequence-patch.ts";
 
@@ -26,16 +21,16 @@ export function describeOutages(
   layout: PatchLayout,
   steps: readonly PlannedStep[],
   options: PlanOptions,
-  past: PastOrders,
+  past: PastJobs,
 ): Map<string, OutageLines> {
   const outages = layout.clusters.filter(({ mode }) => mode === "outage");
   const widest = options.parallel || outages.length === 0 ? [] : sequencePatch({ ...layout, parallel: Infinity });
   const read = readSteps(steps);
-  const findUsualMs = readStepHistory(past, listUnits(read));
+  const findUsualMs = readStepHistory(past, listBatches(read));
   return new Map(
     outages.map((outage) => {
       const own = listCommands(outage, steps);
-      const patch = read.find(({ verb, unit }) => verb === "patch" && unit === own[0]?.unit);
+      const patch = read.find(({ verb, batch }) => verb === "patch" && batch === own[0]?.batch);
       const saving = describeSaving(
         "patch",
         groupByWave(listCommands(outage, widest), "patch"),
@@ -48,8 +43,8 @@ export function describeOutages(
 }
 
 function listCommands({ cluster }: PatchedCluster, steps: readonly PlannedStep[]): PlannedCommand[] {
-  const unit = steps.find((step) => step.cluster === cluster.name && step.verb === "start")?.unit;
-  return steps.filter(isPlannedCommand).filter((step) => step.unit === unit);
+  const batch = steps.find((step) => step.cluster === cluster.name && step.verb === "start")?.batch;
+  return steps.filter(isPlannedCommand).filter((step) => step.batch === batch);
 }
 
 function warnOfOutage(
@@ -74,7 +69,7 @@ export function describeHolds(one: PatchedCluster): string[] {
   if (isHeld(one))
     return [`A reboot starts no node of ${cluster.name}: any unit is held until Muster starts the node.`];
   const where = one.mode === "roll" ? " on some hosts" : "";
-  return [`Nodes of ${cluster.name} may start at boot${where}. ${describeObstacles(unheld)}.`];
+  return [`Nodes of ${cluster.name} may start at boot${where}. ${describeBlockers(unheld)}.`];
 }
 
 function describeReboots(

@@ -2,7 +2,7 @@
 
 import { isAuxiliary, issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan, PlannedPhase } from "../../cluster/plan/plan-types.ts";
-import type { BootGate, PlannedCommand, PlannedRun, PlannedStep } from "../../store/jobs/order-events.ts";
+import type { BootGate, PlannedCommand, PlannedRun, PlannedStep } from "../../store/jobs/job-events.ts";
 
 export type ChainedStep = Omit<PlannedRun, "after"> | Omit<PlannedCommand, "after">;
 /** The steps of one host, in sequence. */

@@ -5,10 +5,10 @@ import { explainUnplannedNode } from "../hosts/unplanned-nodes.ts";
 import { continuePatch, previewPatchRun } from "./advice.ts";
 import { listPatchChoices } from "./choices.ts";
 import { attemptCommand, followHostCommand } from "./command-step.ts";
-import { checkPatchUnit, reviewPatchRefusals } from "./patch-runs.ts";
+import { checkPatchBatch, reviewPatchRefusals } from "./patch-runs.ts";
 import { selectPatchRunOptions } from "./patch-scope.ts";
 import { planPatch } from "./plan-patch.ts";
-import { countUnitsAtOnce, PATCH_POLICY } from "./policy.ts";
+import { countBatchesAtOnce, PATCH_POLICY } from "./policy.ts";
 
 export const PATCH: JobKind = {
   takes: ({ verb }) => verb === "patch",
@@ -16,21 +16,21 @@ export const PATCH: JobKind = {
   selectRunOptions: selectPatchRunOptions,
   plan: planPatch,
   selectPolicy: () => PATCH_POLICY,
-  countUnitsAtOnce,
+  countBatchesAtOnce,
   runSteps: {
-    checkUnit: checkPatchUnit,
-    start: async (_, order, step, startRun) => reviewPatchRefusals(order, step, (await startRun()).refused),
+    checkBatch: checkPatchBatch,
+    start: async (_, job, step, startRun) => reviewPatchRefusals(job, step, (await startRun()).refused),
   },
   hostSteps: {
-    attempt: (context, order, step) => {
-      if (step.kind !== "command") throw new TypeError(`${order.id} is a patch, and switches no power`);
-      return attemptCommand(context, order, step);
+    attempt: (context, job, step) => {
+      if (step.kind !== "command") throw new TypeError(`${job.id} is a patch, and switches no power`);
+      return attemptCommand(context, job, step);
     },
     follow: (_, delivery, command, maySend) => followHostCommand(delivery, command, maySend),
   },
   listChoices: listPatchChoices,
   previewRun: previewPatchRun,
-  listResumes: (fleet, _, order) => continuePatch(fleet, order),
+  listResumes: (fleet, _, job) => continuePatch(fleet, job),
   explainOutdated: explainUnplannedNode,
   // Otherwise each host would be told twice.
   selectNotices: () => "order",

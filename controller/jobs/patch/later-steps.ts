@@ -6,15 +6,15 @@ import { hasTasks } from "../../../shared/tasks.ts";
 import { startsLeaderFirst } from "../../cluster/plan/drain/drained-nodes.ts";
 import { runsAction } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan, Refusal } from "../../cluster/plan/plan-types.ts";
-import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
+import { type JobScope, listNodesOn } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
+import type { JobContext } from "../engine/kind.ts";
 import { selectPatchRunOptions } from "./patch-scope.ts";
 
 /** A host whose nodes are down already goes first. Its drain changes nothing, so the rules of its return can be judged now. */
 export async function refuseFirstReturn(
-  { planner }: OrderContext,
-  scope: OrderScope,
+  { planner }: JobContext,
+  scope: JobScope,
   cluster: Cluster,
   { phases, nodes }: Plan,
 ): Promise<readonly Refusal[]> {

@@ -1,18 +1,18 @@
 /** Which commands of a patch have succeeded on each host, so that its resume repeats none. Pure. */
 
-import { type ClusterFacts, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
-import type { CommandStep, Order } from "../../store/jobs/order.ts";
+import { listUnfinished, type RecordedCluster } from "../../cluster/plan/unfinished/unfinished.ts";
+import type { CommandStep, Job } from "../../store/jobs/job.ts";
 
 /** By host. `orders`: those of one job. `clusters`: those on their hosts. */
 export function listFinishedCommands(
-  orders: readonly Order[],
-  clusters: readonly ClusterFacts[],
+  jobs: readonly Job[],
+  clusters: readonly RecordedCluster[],
 ): ReadonlyMap<string, ReadonlySet<CommandStep["verb"]>> {
   const running = new Set(
     clusters.flatMap((one) => listUnfinished(one, { kind: "command" })).map(({ command }) => command.id),
   );
   const finished = new Map<string, Set<CommandStep["verb"]>>();
-  for (const step of orders.flatMap(({ steps }) => steps)) {
+  for (const step of jobs.flatMap(({ steps }) => steps)) {
     if (step.kind !== "command" || step.asks || step.verb === "reboot-needed") continue;
     // The record keeps a reboot until its host has another boot id.
     const hasRebooted = step.verb === "reboot" && step.state === "open" && !running.has(step.work?.id ?? "");

@@ -2,24 +2,24 @@
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { PATCH_JOB } from "../../cluster/plan/drain/drained-nodes.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
-import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
+import { type JobScope, listNodesOn } from "../../store/jobs/scope.ts";
 import { selectHostRunOptions } from "../hosts/host-scope.ts";
 
 /**
  * The clusters whose present state refuses nothing that needs them, because the order stops or starts them first. A resumed patch also returns
  * the hosts that it has left drained.
  */
-export const listHandledClusters = ({ clusters, options }: OrderScope): readonly string[] =>
+export const listHandledClusters = ({ clusters, options }: JobScope): readonly string[] =>
   options.resumes ? clusters : (options.outage ?? []);
 
 /** The hosts that a patch takes in the outage of a cluster. */
-export function listOutageHosts({ options }: OrderScope, clusters: readonly { readonly cluster: Cluster }[]): string[] {
+export function listOutageHosts({ options }: JobScope, clusters: readonly { readonly cluster: Cluster }[]): string[] {
   const stopped = clusters.filter(({ cluster }) => options.outage?.includes(cluster.name));
   return options.hosts?.filter((host) => stopped.some(({ cluster }) => listNodesOn(cluster, [host]).length > 0)) ?? [];
 }
 
 export function selectPatchRunOptions(
-  { options }: Pick<OrderScope, "options">,
+  { options }: Pick<JobScope, "options">,
   cluster: Cluster,
   nodes?: readonly string[],
 ): PlanOptions {

@@ -13,20 +13,20 @@ import type { Plan, PlannedPhase, Refusal } from "../../cluster/plan/plan-types.
 import { resolveRollout } from "../../cluster/plan/rollout/rollout.ts";
 import { addSoaks } from "../../cluster/plan/rollout/soak-phases.ts";
 import { refuseTrialsInOutage } from "../../cluster/plan/rollout/trials.ts";
-import { findMoment, listPhaseNodes } from "../../cluster/plan/tasks/task-phases.ts";
-import { HOST_BUSY } from "../../cluster/plan/unfinished/judge-unfinished.ts";
+import { findHookPoint, listPhaseNodes } from "../../cluster/plan/tasks/task-phases.ts";
+import { HOST_BUSY } from "../../cluster/plan/unfinished/evaluate-unfinished.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { refuseUndeclaredMembers } from "../../runtime/planning/check-host-power.ts";
 import { refuseStopped } from "../../runtime/planning/reboot-check.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import type { PlannedStep, StepVerb } from "../../store/jobs/order-events.ts";
-import { listNodesOn, type OrderScope } from "../../store/jobs/scope.ts";
+import type { PlannedStep, StepVerb } from "../../store/jobs/job-events.ts";
+import { type JobScope, listNodesOn } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
-import type { PlannedOrder } from "../engine/planned-order.ts";
-import { findHoldObstacles } from "../hosts/boot-holds.ts";
+import type { JobContext } from "../engine/kind.ts";
+import type { PlannedJob } from "../engine/planned-job.ts";
+import { findHoldBlockers } from "../hosts/boot-holds.ts";
 import { REBOOT_ORDER } from "../hosts/boot-order.ts";
 import { finishHostsPlan, type HostsDraft, refuseHostsDown, refuseOwnMajority } from "../hosts/plan-hosts.ts";
 import { describeHolds, describeOutages } from "./describe-outage.ts";
@@ -38,7 +38,7 @@ import { listHandledClusters, listOutageHosts, selectPatchRunOptions } from "./p
 import { ACTIONS_FOR, type PatchedCluster, QUESTIONS_FOR, sequencePatch } from "./sequence-patch.ts";
 
 /** `scope` is resolved. Throws needs-cycle, and planning errors. */
-export async function planPatch(context: OrderContext, scope: OrderScope): Promise<PlannedOrder> {
+export async function planPatch(context: JobContext, scope: JobScope): Promise<PlannedJob> {
   const { options } = scope;
   const { hosts = [], reboot, overrides } = options;
   const draft = await draftPatch(context, scope);
@@ -54,7 +54,7 @@ export async function planPatch(context: OrderContext, scope: OrderScope): Promi
   return finishHostsPlan(context, scope, { ...draft, plans }, refuseHostsDown(context, scope, ofControlHosts));
 }
 
-async function draftPatch(context: OrderContext, scope: OrderScope): Promise<HostsDraft> {
+async function draftPatch(context: JobContext, scope: JobScope): Promise<HostsDraft> {
   const { clusters, agents, name } = context;
   const { reboot = "if-needed", parallel, undo } = scope.options;
   const previews = await Promise.all(scope.clusters.map((one) => previewCluster(context, clusters.get(one), scope)));
@@ -94,7 +94,7 @@ async function draftPatch(context: OrderContext, scope: OrderScope): Promise<Hos
     const argv = findArgv(step.host ?? "", step.verb);
     return argv ? { ...step, argv } : step;
   });
-  const outages = describeOutages(layout, steps, scope.options, context.orderRegistry.readSituation().past);
+  const outages = describeOutages(layout, steps, scope.options, context.jobRegistry.readSituation().past);
   const plans = previews.map((one) => ({
     ...one.plan,
     notes: [...describeHolds(one), ...(outages.get(one.cluster.name)?.notes ?? []), ...one.plan.notes],
@@ -113,15 +113,18 @@ async function draftPatch(context: OrderContext, scope: OrderScope): Promise<Hos
 
 /** What the earlier orders of a resumed patch have done. A host that they have begun must be finished, with or without updates. */
 function readProgress(
-  { orderRegistry, clusters, facts }: OrderContext,
-  scope: OrderScope,
+  { jobRegistry, clusters, readClusterRecord }: JobContext,
+  scope: JobScope,
 ): { finished: ReturnType<typeof listFinishedCommands>; begun: ReadonlySet<string> } {
   const { resumes } = scope.options;
-  const orders = resumes ? orderRegistry.all().filter((order) => nameJob({ ...order, order: null }) === resumes) : [];
-  const known = scope.clusters.map((name) => ({ cluster: clusters.get(name).cluster, facts: facts(name) }));
-  const steps = orders.flatMap((order) => order.steps).filter((step) => step.work && !step.asks);
+  const jobs = resumes ? jobRegistry.all().filter((job) => nameJob({ ...job, parentJob: null }) === resumes) : [];
+  const known = scope.clusters.map((name) => ({
+    cluster: clusters.get(name).cluster,
+    clusterRecord: readClusterRecord(name),
+  }));
+  const steps = jobs.flatMap((job) => job.steps).filter((step) => step.work && !step.asks);
   return {
-    finished: listFinishedCommands(orders, known),
+    finished: listFinishedCommands(jobs, known),
     begun: new Set(steps.flatMap(({ host }) => host?.split(", ") ?? [])),
   };
 }
@@ -183,9 +186,9 @@ const WARNINGS = {
 
 /** The plan that stands for all runs of a cluster: its roll or its restart. Each run is planned again in its turn. */
 async function previewCluster(
-  context: OrderContext,
+  context: JobContext,
   { cluster, definition }: KnownCluster,
-  scope: OrderScope,
+  scope: JobScope,
 ): Promise<PatchedCluster & { readonly plan: Plan }> {
   const { hosts = [], outage = [] } = scope.options;
   const { roll, restart } = definition.procedures;
@@ -202,7 +205,7 @@ async function previewCluster(
   );
   const about = {
     cluster,
-    unheld: scope.options.reboot === "never" ? undefined : await findHoldObstacles(context, cluster, rebooted),
+    unheld: scope.options.reboot === "never" ? undefined : await findHoldBlockers(context, cluster, rebooted),
     hosts: [...new Set(ordered.map(({ host }) => host))],
     leaderHost: plan.trials?.[leader] ? null : (findNode(cluster, leader)?.host ?? null),
     hostsOnTrial: Object.keys(plan.trials ?? {}).flatMap((node) => findNode(cluster, node)?.host ?? []),
@@ -216,9 +219,9 @@ async function previewCluster(
       cluster,
       verb: "drain",
       options: { ...options, nodes: listNodesOn(cluster, hosts) },
-      facts: context.facts(cluster.name),
+      clusterRecord: context.readClusterRecord(cluster.name),
     });
-    const judged = applyOverrides(
+    const evaluated = applyOverrides(
       [
         ...ofDrains,
         ...plan.refused.filter(({ rule }) => rule === HOST_BUSY),
@@ -238,7 +241,7 @@ async function previewCluster(
     return {
       ...about,
       mode: "stopped",
-      plan: { ...plan, phases: [], warnings: [], ...judged, refused: [...ofTasks, ...judged.refused] },
+      plan: { ...plan, phases: [], warnings: [], ...evaluated, refused: [...ofTasks, ...evaluated.refused] },
     };
   }
   const flag = `--outage ${cluster.name}`;
@@ -246,7 +249,7 @@ async function previewCluster(
     const offer = plan.refused.some(({ rule }) => !isBootCheck(rule))
       ? [`If ${cluster.name} cannot spare a host, ${flag} stops, patches and starts it.`]
       : [];
-    const request = { cluster, verb, options, facts: context.facts(cluster.name) } as const;
+    const request = { cluster, verb, options, clusterRecord: context.readClusterRecord(cluster.name) } as const;
     const late = refuseTrialsInOutage(request, listOutageHosts(scope, context.clusters.all()));
     const later = [...late, ...(await refuseFirstReturn(context, scope, cluster, plan))];
     const refused = [...plan.refused, ...later.filter((one) => plan.refused.every(({ rule }) => rule !== one.rule))];
@@ -279,7 +282,7 @@ function sortPhases({ cluster, phases }: Plan, steps: readonly PlannedStep[]): P
   const places = new Map(drained.map((node, i) => [node, i]));
   const place = (phase: PlannedPhase): number => {
     const task = findTask(phase);
-    if (task?.isOnce) return findMoment(task) === "after" ? places.size : 0;
+    if (task?.isOnce) return findHookPoint(task) === "after" ? places.size : 0;
     return Math.min(...[...phase.nodes, ...phase.already].map((node) => places.get(node) ?? -1));
   };
   return phases.toSorted((a, b) => place(a) - place(b));

@@ -3,7 +3,7 @@
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { RebootPolicy } from "../../../shared/plan-options.ts";
 import { allNeedsOf, type Needs } from "../../cluster/related/needs.ts";
-import { NO_CLUSTER, type PlannedCommand, type PlannedStep } from "../../store/jobs/order-events.ts";
+import { NO_CLUSTER, type PlannedCommand, type PlannedStep } from "../../store/jobs/job-events.ts";
 import { listNodesOn } from "../../store/jobs/scope.ts";
 import { sortClusters } from "../hosts/host-scope.ts";
 import {
@@ -82,7 +82,7 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
   const needed = new Map(layout.clusters.map(({ cluster: { name } }) => [name, allNeedsOf(layout.needs, name)]));
   const areRelated = (a: string, b: string) => a === b || needed.get(a)?.has(b) || needed.get(b)?.has(a);
   const onHost = groupByHost(layout);
-  for (const { unit, hosts, stopped } of listUnits(layout, onHost, areRelated)) {
+  for (const { batch, hosts, stopped } of listBatches(layout, onHost, areRelated)) {
     const clusters = [...new Set(hosts.flatMap((host) => onHost.get(host) ?? []))].map(({ cluster }) => cluster.name);
     const before = [...lastOf].flatMap(([name, last]) => (clusters.some((one) => areRelated(one, name)) ? [last] : []));
     const after = [...new Set(before)];
@@ -98,7 +98,7 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
       stopped.length === 1 && layout.clusters.some((one) => one.isHalfBooted && one.cluster.name === stopped[0]);
     const waves: Wave[] = [
       [(isHalfBooted ? [] : stopped).map((cluster) => ({ cluster, verb: "stop", ...dependOn(hosts) }))],
-      ...(layout.groups?.has(unit)
+      ...(layout.groups?.has(batch)
         ? arrangeGroup(layout, listSteps(hosts))
         : arrangeHosts(layout, stopped, new Map(hosts.map((host) => [host, listSteps([host])])))),
       [stopped.toReversed().map((cluster) => ({ cluster, verb: "start", ...dependOn(hosts) }))],
@@ -108,7 +108,7 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
     const offset = steps.length;
     for (const [i, { after: earlier, ...step }] of linkWaves(waves, layout.parallel ?? Infinity).entries()) {
       const awaited = earlier.length === 0 ? opening : earlier.map((one) => one + offset);
-      steps.push({ ...step, unit, ...(i === 0 && { opens: true, ...(alone && { alone }) }), after: awaited });
+      steps.push({ ...step, batch, ...(i === 0 && { opens: true, ...(alone && { alone }) }), after: awaited });
     }
     for (const name of clusters) lastOf.set(name, steps.length - 1);
   }
@@ -161,7 +161,7 @@ const isHeldOn = (one: PatchedCluster, host: string): boolean =>
 
 /** Returns their indexes. They are asked in the host's turn, which may be days after the plan, and need no room in a window. */
 function addQuestions(steps: PlannedStep[], layout: PatchLayout, host: string, after: readonly number[]): number[] {
-  const about = { ...NO_CLUSTER, host, unit: `checks of ${host}`, asks: true };
+  const about = { ...NO_CLUSTER, host, batch: `checks of ${host}`, asks: true };
   return (layout.askedHosts?.has(host) ? QUESTIONS_FOR[layout.reboot] : []).map(
     (verb, i) =>
       steps.push({ ...about, verb, ...(i === 0 ? { usualMs: 0, after } : { after: [steps.length - 1] }) }) - 1,
@@ -203,7 +203,7 @@ function listHostSteps(
 }
 
 /** One for each host. Clusters with an outage that share a host, or need each other, form one with all their hosts. */
-function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: string, b: string) => unknown) {
+function listBatches(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: string, b: string) => unknown) {
   let groups: PatchedCluster[][] = [];
   for (const one of layout.clusters.filter(({ mode }) => mode === "outage")) {
     const isLinked = (other: PatchedCluster) =>
@@ -212,10 +212,10 @@ function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: 
     groups = [...groups.filter((group) => !linked.includes(group)), [...linked.flat(), one]];
   }
   const sorted = sortHosts(layout, onHost);
-  return sorted.flatMap((host): { unit: string; hosts: readonly string[]; stopped: string[] }[] => {
+  return sorted.flatMap((host): { batch: string; hosts: readonly string[]; stopped: string[] }[] => {
     const group = groups.find((members) => members.some((one) => onHost.get(host)?.includes(one)));
-    const [unit, together] = layout.groups?.entries().find(([, some]) => some.includes(host)) ?? [host, [host]];
-    if (!group) return together[0] === host ? [{ unit, hosts: together, stopped: [] }] : [];
+    const [batch, together] = layout.groups?.entries().find(([, some]) => some.includes(host)) ?? [host, [host]];
+    if (!group) return together[0] === host ? [{ batch, hosts: together, stopped: [] }] : [];
     // In the order of their start: a service that starts at boot then never runs before those that it must follow.
     const all = new Set(group.flatMap(({ hosts }) => hosts));
     if (sorted.findLast((one) => all.has(one)) !== host) return [];
@@ -226,7 +226,7 @@ function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: 
     // Without reboots that order is free, and a neighbour may spare no host before its stopped node is back.
     const urgent = layout.reboot === "never" ? [...all].filter((one) => hasNodeDown(onHost, one)) : [];
     const hosts = [...new Set([...urgent, ...all])].filter((one) => sorted.includes(one));
-    return [{ unit: `outage of ${stopped.join(", ")}`, hosts, stopped }];
+    return [{ batch: `outage of ${stopped.join(", ")}`, hosts, stopped }];
   });
 }
 

@@ -6,7 +6,7 @@ import type { Agents } from "../../runtime/agents/agents.ts";
 import type { PowerReading } from "../../runtime/agents/power-devices.ts";
 import { checkHostPower } from "../../runtime/planning/check-host-power.ts";
 import { isSameHost } from "../../runtime/replication/local-nats.ts";
-import type { OrderContext } from "../engine/kind.ts";
+import type { JobContext } from "../engine/kind.ts";
 
 export interface InspectedHost {
   readonly host: string;
@@ -18,7 +18,7 @@ export interface InspectedHost {
 }
 
 export async function inspectPower(
-  { agents, clusters, power: { devices } }: OrderContext,
+  { agents, clusters, power: { devices } }: JobContext,
   host: string,
   asksDevice: boolean,
 ): Promise<InspectedHost> {
@@ -34,7 +34,7 @@ export const describeAgent = (agents: Agents, host: string): Promise<DescribeRes
 
 /** Whether a controller or NATS runs there. Names match with or without their domain. */
 export function isControlHost(
-  { name, power, fleet }: OrderContext,
+  { name, power, fleet }: JobContext,
   host: string,
   agent: DescribeResponse | null,
 ): boolean {
@@ -54,7 +54,7 @@ export const whyCannotPowerOff = ({ hostCommands, version }: DescribeResponse): 
 
 /** What forbids `--power-off` on this host. `toBeStopped`: the clusters that the plan stops first. */
 export async function refusePowerOff(
-  context: OrderContext,
+  context: JobContext,
   host: string,
   { overrides, withinMs }: PlanOptions,
   toBeStopped: readonly string[] = [],

@@ -3,19 +3,19 @@
 import { isVerbAmong } from "../../../shared/verbs.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { CommandDelivery } from "../../runtime/agents/command-delivery.ts";
-import type { CommandStep, HostCommand, Order, PowerStep } from "../../store/jobs/order.ts";
-import { CLUSTER_VERBS, type OrderEventBody } from "../../store/jobs/order-events.ts";
-import { type OrderScope, omitPower, switchesPower } from "../../store/jobs/scope.ts";
+import type { CommandStep, HostCommand, Job, PowerStep } from "../../store/jobs/job.ts";
+import { CLUSTER_VERBS, type JobEventBody } from "../../store/jobs/job-events.ts";
+import { type JobScope, omitPower, switchesPower } from "../../store/jobs/scope.ts";
 import { CLUSTERS, planClusters, takeShortcuts } from "../clusters/kind.ts";
 import { type PlanCluster, planClusterSteps } from "../clusters/plan-clusters.ts";
 import type { Attempt } from "../engine/begin-step.ts";
-import type { JobKind, OrderContext } from "../engine/kind.ts";
-import type { PlannedOrder } from "../engine/planned-order.ts";
+import type { JobContext, JobKind } from "../engine/kind.ts";
+import type { PlannedJob } from "../engine/planned-job.ts";
 import { BOOT_POLICY } from "../hosts/boot-order.ts";
 import { AutostartExecutor } from "./autostart/autostart-executor.ts";
 import { listPowerChoices } from "./choices.ts";
 import { addPowerSteps } from "./plan-power.ts";
-import { attemptPowerOff, attemptPowerOn, followPowerOff, followPowerOn, holdCommand } from "./power-step.ts";
+import { attemptPowerOff, attemptPowerOn, deferCommand, followPowerOff, followPowerOn } from "./power-step.ts";
 import { AUTOSTART_POLICY, UNATTENDED_POLICY } from "./unattended.ts";
 import { leaveOutSilentNodes, startUnattendedRun } from "./unattended-runs.ts";
 import { UpsExecutor } from "./ups/ups-executor.ts";
@@ -26,15 +26,15 @@ export const POWER: JobKind = {
     isVerbAmong(verb, CLUSTER_VERBS) && (switchesPower(options) || isUnattendedRequest(options)),
   plan: (context, scope) =>
     planClusters(context, scope, switchesPower(scope.options) ? planWithPower : planClusterSteps),
-  selectPolicy: (order) => ({
-    ...CLUSTERS.selectPolicy(order),
-    ...(order.deadline && isUnattendedRequest(order.options) && UNATTENDED_POLICY),
-    ...(order.approval?.is === "autostart" && AUTOSTART_POLICY),
-    ...(order.options.powerOn && BOOT_POLICY),
+  selectPolicy: (job) => ({
+    ...CLUSTERS.selectPolicy(job),
+    ...(job.deadline && isUnattendedRequest(job.options) && UNATTENDED_POLICY),
+    ...(job.approval?.is === "autostart" && AUTOSTART_POLICY),
+    ...(job.options.powerOn && BOOT_POLICY),
   }),
   runSteps: {
-    adaptOptions: (context, order, step, options) =>
-      leaveOutSilentNodes(context, order, step, takeShortcuts(context, order, step, options)),
+    adaptOptions: (context, job, step, options) =>
+      leaveOutSilentNodes(context, job, step, takeShortcuts(context, job, step, options)),
     start: startUnattendedRun,
   },
   hostSteps: { attempt: attemptSwitch, follow: followSwitch },
@@ -46,11 +46,7 @@ export const POWER: JobKind = {
   },
 };
 
-async function planWithPower(
-  context: OrderContext,
-  scope: OrderScope,
-  planCluster: PlanCluster,
-): Promise<PlannedOrder> {
+async function planWithPower(context: JobContext, scope: JobScope, planCluster: PlanCluster): Promise<PlannedJob> {
   const { options } = scope;
   const planRun: PlanCluster = (name, verb, _given, handled) =>
     planCluster(name, verb, omitPower(options, context.clusters.get(name).cluster), handled);
@@ -59,13 +55,13 @@ async function planWithPower(
 }
 
 /** By controller: resolves when the next host may be switched on. */
-const switching = new WeakMap<OrderContext, Promise<unknown>>();
+const switching = new WeakMap<JobContext, Promise<unknown>>();
 
-function attemptSwitch(context: OrderContext, order: Order, step: CommandStep | PowerStep): Promise<Attempt> {
-  if (step.kind !== "power") throw new TypeError(`${order.id} switches power, and runs no other command on a host`);
-  if (step.verb === "power-off") return attemptPowerOff(context, order, step);
+function attemptSwitch(context: JobContext, job: Job, step: CommandStep | PowerStep): Promise<Attempt> {
+  if (step.kind !== "power") throw new TypeError(`${job.id} switches power, and runs no other command on a host`);
+  if (step.verb === "power-off") return attemptPowerOff(context, job, step);
   // Hosts are checked together, and switched on in the order of their steps.
-  const checking = attemptPowerOn(context, order, step);
+  const checking = attemptPowerOn(context, job, step);
   const attempt = Promise.allSettled([checking, switching.get(context)]).then(() => checking);
   const staggering = attempt.then(({ event }) => {
     const isSwitchedOn = event?.type === "host-command-issued" && event.action === "power-on";
@@ -79,12 +75,12 @@ function attemptSwitch(context: OrderContext, order: Order, step: CommandStep | 
 }
 
 function followSwitch(
-  { power: { devices } }: OrderContext,
+  { power: { devices } }: JobContext,
   delivery: CommandDelivery,
   command: HostCommand,
   maySend: () => boolean,
-): Promise<OrderEventBody | null> {
-  if (command.last) return holdCommand(delivery, command, maySend);
+): Promise<JobEventBody | null> {
+  if (command.last) return deferCommand(delivery, command, maySend);
   const isOff = command.action === "power-off" || command.action === "hard-off";
   return (isOff ? followPowerOff : followPowerOn)(delivery, devices, command, maySend);
 }

@@ -5,6 +5,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import { needsApproval } from "../../cluster/approvals/second-person.ts";
+import { encodeSteps } from "../../cluster/codec/stored-events.ts";
 import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
@@ -15,9 +16,9 @@ import { needsAmong } from "../../runtime/planning/related-clusters.ts";
 import { listNodesOn } from "../../store/jobs/scope.ts";
 import { sequenceClusters } from "../clusters/sequence-clusters.ts";
 import { refuse } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
-import { digestPlan, type PlannedOrder } from "../engine/planned-order.ts";
-import { describeObstacles, findHoldObstacles } from "../hosts/boot-holds.ts";
+import type { JobContext } from "../engine/kind.ts";
+import { digestPlan, type PlannedJob } from "../engine/planned-job.ts";
+import { describeBlockers, findHoldBlockers } from "../hosts/boot-holds.ts";
 import {
   describeAgent,
   type InspectedHost,
@@ -41,10 +42,10 @@ interface Review {
 
 /** Throws bad-input, not-found. */
 export async function addPowerSteps(
-  context: OrderContext,
-  planned: PlannedOrder,
+  context: JobContext,
+  planned: PlannedJob,
   options: PlanOptions,
-): Promise<PlannedOrder> {
+): Promise<PlannedJob> {
   const names = await listHosts(context, planned, options);
   // With a deadline, a device that does not answer must not delay the stop.
   const asksDevice = options.withinMs === undefined;
@@ -72,15 +73,15 @@ export async function addPowerSteps(
   return {
     ...planned,
     id: digestPlan(
-      steps.map((step) => ({ ...step, boot: undefined })),
+      encodeSteps(steps).map((step) => ({ ...step, boot: undefined })),
       plans.map(({ id }) => id),
     ),
     steps,
     plans: plans.map((plan) => {
       const ofHosts = shownWith.get(plan)?.flatMap(({ refused }) => refused) ?? [];
-      const judged = applyOverrides(ofHosts.concat(unsafeBoots.get(plan.cluster) ?? []), options.overrides);
-      const overridden = [...plan.overridden, ...judged.overridden];
-      const refused = [...plan.refused, ...unread, ...judged.refused];
+      const evaluated = applyOverrides(ofHosts.concat(unsafeBoots.get(plan.cluster) ?? []), options.overrides);
+      const overridden = [...plan.overridden, ...evaluated.overridden];
+      const refused = [...plan.refused, ...unread, ...evaluated.refused];
       return describeHold({ ...plan, overridden, refused }, holds.get(plan.cluster), options);
     }),
     warnings: [...planned.warnings, ...warnings],
@@ -89,11 +90,11 @@ export async function addPowerSteps(
 
 /** By cluster that `--hold-autostart` asks for: why its units cannot be held, by host. */
 async function planHolds(
-  context: OrderContext,
-  { plans }: PlannedOrder,
+  context: JobContext,
+  { plans }: PlannedJob,
   options: PlanOptions,
 ): Promise<Map<string, ReadonlyMap<string, string>>> {
-  const { findPresence } = context.orderRegistry.readSituation();
+  const { findPresence } = context.jobRegistry.readSituation();
   const found = plans.map(async ({ cluster: name, without }) => {
     const cluster = context.clusters.known.get(name)?.cluster;
     if (!cluster || !options.powerOff || !holdsAutostart(options, cluster)) return [];
@@ -105,17 +106,17 @@ async function planHolds(
     const unheld = silent
       .filter((node) => !context.holds.isHeldAtBoot(name, node))
       .map(({ host }) => [host, "its agent is silent"] as const);
-    return [[name, new Map([...unheld, ...(await findHoldObstacles(context, cluster, present))])] as const];
+    return [[name, new Map([...unheld, ...(await findHoldBlockers(context, cluster, present))])] as const];
   });
   return new Map((await Promise.all(found)).flat());
 }
 
 /** Units are held on all hosts or on none. A stop with a deadline goes on without the hold. */
-function describeHold(plan: Plan, obstacles: ReadonlyMap<string, string> | undefined, options: PlanOptions): Plan {
-  if (!obstacles) return plan;
+function describeHold(plan: Plan, blockers: ReadonlyMap<string, string> | undefined, options: PlanOptions): Plan {
+  if (!blockers) return plan;
   const held = `A boot starts no node of ${plan.cluster}: any unit is held until Muster starts the node.`;
-  if (obstacles.size === 0) return { ...plan, notes: [...plan.notes, held] };
-  const message = `Muster cannot keep ${plan.cluster} from starting at boot. ${describeObstacles(obstacles)}`;
+  if (blockers.size === 0) return { ...plan, notes: [...plan.notes, held] };
+  const message = `Muster cannot keep ${plan.cluster} from starting at boot. ${describeBlockers(blockers)}`;
   if (options.withinMs !== undefined) return { ...plan, warnings: [...plan.warnings, `${message}.`] };
   return {
     ...plan,
@@ -123,7 +124,7 @@ function describeHold(plan: Plan, obstacles: ReadonlyMap<string, string> | undef
   };
 }
 
-async function listHosts(context: OrderContext, { plans }: PlannedOrder, options: PlanOptions) {
+async function listHosts(context: JobContext, { plans }: PlannedJob, options: PlanOptions) {
   const ofNodes = plans.flatMap(({ nodes, without }) =>
     nodes.flatMap(({ node, host }) =>
       options.powerOn && options.without.length > 0 && without.includes(node) ? [] : host,
@@ -133,22 +134,22 @@ async function listHosts(context: OrderContext, { plans }: PlannedOrder, options
   const unknown = options.keepOn?.find((host) => !hosts.includes(host));
   if (unknown !== undefined)
     throw new MusterError("not-found", `--keep-on ${unknown}: the hosts of this stop are ${listNames(hosts)}`);
-  if (hosts.length > LIMITS.hostsPerOrder && !isUnattendedRequest(options))
+  if (hosts.length > LIMITS.hostsPerJob && !isUnattendedRequest(options))
     throw new MusterError(
       "bad-input",
-      `${hosts.length} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`,
+      `${hosts.length} hosts are more than ${LIMITS.hostsPerJob}: name fewer clusters`,
     );
   return hosts;
 }
 
 /** Those without a node. A start takes the ones that Muster has powered off. */
-async function listControlHosts(context: OrderContext, { powerOff }: PlanOptions): Promise<string[]> {
-  const { orderRegistry, observations, clusters, agents, power } = context;
+async function listControlHosts(context: JobContext, { powerOff }: PlanOptions): Promise<string[]> {
+  const { jobRegistry, observations, clusters, agents, power } = context;
   const isBare = (host: string) => clusters.listOn(host).length === 0;
   if (!powerOff)
-    return orderRegistry
+    return jobRegistry
       .listTracedHosts()
-      .filter((host) => orderRegistry.traceHost(host)?.switched?.last && isBare(host) && power.devices.programOf(host))
+      .filter((host) => jobRegistry.traceHost(host)?.switched?.last && isBare(host) && power.devices.programOf(host))
       .sort();
   const found = [...observations.agents.keys()]
     .filter(isBare)
@@ -157,8 +158,8 @@ async function listControlHosts(context: OrderContext, { powerOff }: PlanOptions
 }
 
 async function reviewPowerOff(
-  context: OrderContext,
-  planned: PlannedOrder,
+  context: JobContext,
+  planned: PlannedJob,
   options: PlanOptions,
   { host, clusters, agent, device }: InspectedHost,
 ): Promise<Review> {
@@ -216,8 +217,8 @@ async function reviewPowerOff(
 }
 
 function reviewPowerOn(
-  context: OrderContext,
-  planned: PlannedOrder,
+  context: JobContext,
+  planned: PlannedJob,
   options: PlanOptions,
   { host, clusters, agent, device }: InspectedHost,
 ): Review {
@@ -241,7 +242,7 @@ function reviewPowerOn(
 }
 
 /** Hosts are powered on in the order of the start, so that enabled units keep it. A host that does not boot breaks that. */
-function describeHostOn({ clusters }: OrderContext, { plans }: PlannedOrder, host: string): string {
+function describeHostOn({ clusters }: JobContext, { plans }: PlannedJob, host: string): string {
   const isAtRisk = ({ cluster, nodes }: Plan): boolean => {
     const { start } = clusters.known.get(cluster)?.definition.procedures ?? {};
     const isStoppedHere = nodes.some((one) => one.host === host && one.isNow === "stopped");
@@ -253,10 +254,10 @@ function describeHostOn({ clusters }: OrderContext, { plans }: PlannedOrder, hos
   return `on already${plans.some(isAtRisk) ? risk : ""}`;
 }
 
-const listOthers = ({ plans }: PlannedOrder, clusters: readonly string[]) =>
+const listOthers = ({ plans }: PlannedJob, clusters: readonly string[]) =>
   clusters.filter((name) => !plans.some(({ cluster }) => cluster === name));
 
-const refuseUnapproved = ({ clusters }: OrderContext, others: readonly string[], verb: Verb): Refusal[] =>
+const refuseUnapproved = ({ clusters }: JobContext, others: readonly string[], verb: Verb): Refusal[] =>
   others
     .filter((name) => needsApproval(clusters.get(name).cluster, verb))
     .map((name) =>
@@ -265,8 +266,8 @@ const refuseUnapproved = ({ clusters }: OrderContext, others: readonly string[],
 
 /** A cluster that an earlier attempt has left stopped and partly off needs no stop, and could not be probed for one. */
 function planStops(
-  { clusters }: OrderContext,
-  planned: PlannedOrder,
+  { clusters }: JobContext,
+  planned: PlannedJob,
   hosts: readonly InspectedHost[],
   powered: readonly PoweredHost[],
 ) {
@@ -290,8 +291,8 @@ function planStops(
 }
 
 function planStarts(
-  { clusters, planner }: OrderContext,
-  planned: PlannedOrder,
+  { clusters, planner }: JobContext,
+  planned: PlannedJob,
   hosts: readonly InspectedHost[],
   powered: readonly PoweredHost[],
   options: PlanOptions,

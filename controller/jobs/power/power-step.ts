@@ -13,11 +13,11 @@ import {
 import type { PowerDevices, PowerReading } from "../../runtime/agents/power-devices.ts";
 import { awaitWithin } from "../../runtime/await-within.ts";
 import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
-import { type HostCommand, isPower, nameAttempt, type Order, type PowerStep } from "../../store/jobs/order.ts";
-import type { IssuedCommand, OrderEventBody, Power } from "../../store/jobs/order-events.ts";
+import { type HostCommand, isPower, type Job, nameAttempt, type PowerStep } from "../../store/jobs/job.ts";
+import type { IssuedCommand, JobEventBody, Power } from "../../store/jobs/job-events.ts";
 import { endPowerCommand, withdrawCommand } from "../../store/jobs/steps.ts";
 import { type Attempt, refuse } from "../engine/begin-step.ts";
-import type { OrderContext } from "../engine/kind.ts";
+import type { JobContext } from "../engine/kind.ts";
 import { placeBootHolds } from "../hosts/boot-holds.ts";
 import { checkBootOrder, STILL_STARTING } from "../hosts/boot-order.ts";
 import { describeAgent, type InspectedHost, refusePowerOff, whyCannotPowerOff } from "./inspect-power.ts";
@@ -37,8 +37,8 @@ const UNKNOWN: Ended = { outcome: "unknown", reason: "no result was received" };
 const WENT_OFF: Ended = { outcome: "unknown", reason: "the host was off before a result came, as is usual" };
 
 /** Throws run-open, in-order, not-leader. */
-export async function attemptPowerOff(context: OrderContext, order: Order, step: PowerStep): Promise<Attempt> {
-  const { agents, clusters, orderRegistry, power, clock } = context;
+export async function attemptPowerOff(context: JobContext, job: Job, step: PowerStep): Promise<Attempt> {
+  const { agents, clusters, jobRegistry, power, clock } = context;
   const { devices } = power;
   const { host } = step;
   const program = devices.programOf(host);
@@ -47,7 +47,7 @@ export async function attemptPowerOff(context: OrderContext, order: Order, step:
     program &&
     ageMs >= 0 &&
     ageMs < HARD_OFF_MS &&
-    issueCommand(order, step, {
+    issueCommand(job, step, {
       action: "hard-off",
       argv: [program],
       boot: step.boot ?? "",
@@ -68,22 +68,22 @@ export async function attemptPowerOff(context: OrderContext, order: Order, step:
   if (!command || command.problem) return conclude(step, "failed", "on", `left on: ${whyCannotPowerOff(agent)}`);
   const isUnfinished = ({ verb, last, state, known }: PowerStep) =>
     verb === "power-off" && !last && state !== "skipped" && !known?.stopped && known?.power !== "off";
-  const unfinished = step.last && order.steps.filter(isPower).find(isUnfinished);
+  const unfinished = step.last && job.steps.filter(isPower).find(isUnfinished);
   if (unfinished) return conclude(step, "failed", "on", `left on: Muster is still needed for ${unfinished.host}`);
-  const refused = refuseUnreadClusters(clusters, order.options.overrides);
+  const refused = refuseUnreadClusters(clusters, job.options.overrides);
   if (refused.length > 0) return { refused };
   // Before a deadline, a search that fails refuses nothing.
   const [busy] = listOngoingWork({ host, unfinished: [], commands: agent.open.map(({ id }) => id) });
   if (busy) return refuseStep(busy.rule, `${busy.what} there`, "that command has ended");
   const here = clusters.listOn(host);
-  const ofHolds = await holdForPowerOff(context, order, step);
-  const running = await refusePowerOff(context, host, order.options);
+  const ofHolds = await holdForPowerOff(context, job, step);
+  const running = await refusePowerOff(context, host, job.options);
   if (running.length + ofHolds.length > 0) return { refused: [...running, ...ofHolds] };
-  for (const name of step.last ? clusters.known.keys() : here) orderRegistry.mustBeFree(name, { order: order.id });
+  for (const name of step.last ? clusters.known.keys() : here) jobRegistry.mustBeFree(name, { job: job.id });
   const { argv, withinMs } = command;
   return (
     cut ||
-    issueCommand(order, step, {
+    issueCommand(job, step, {
       action: "power-off",
       argv,
       withinMs,
@@ -95,10 +95,10 @@ export async function attemptPowerOff(context: OrderContext, order: Order, step:
 }
 
 /** Before a deadline, a hold that fails or hangs refuses nothing. */
-async function holdForPowerOff(context: OrderContext, order: Order, step: PowerStep): Promise<readonly Refusal[]> {
-  const placing = placeBootHolds(context, order, step);
-  if (!step.holds || !order.deadline) return await placing;
-  await awaitWithin(placing, HURRIED_HOLD_MS, context.technical);
+async function holdForPowerOff(context: JobContext, job: Job, step: PowerStep): Promise<readonly Refusal[]> {
+  const placing = placeBootHolds(context, job, step);
+  if (!step.holds || !job.deadline) return await placing;
+  await awaitWithin(placing, HURRIED_HOLD_MS, context.realTime);
   return [];
 }
 
@@ -109,16 +109,16 @@ function concludeSilent(step: PowerStep, device: PowerReading): Attempt {
   return conclude(step, "failed", power, "its agent is silent, so its nodes cannot be checked");
 }
 
-export async function attemptPowerOn(context: OrderContext, order: Order, step: PowerStep): Promise<Attempt> {
-  const { agents, orderRegistry, power, clock } = context;
+export async function attemptPowerOn(context: JobContext, job: Job, step: PowerStep): Promise<Attempt> {
+  const { agents, jobRegistry, power, clock } = context;
   const { host } = step;
   const agent = await describeAgent(agents, host);
-  const last = orderRegistry.traceHost(host)?.switched;
+  const last = jobRegistry.traceHost(host)?.switched;
   const boot = last?.action === "power-off" && clock.wall() < last.startedAtMs + last.withinMs ? last.boot : "";
   if (agent?.boot === boot)
     return refuseStep(STILL_STARTING, `it is still shutting down (${last?.id})`, "it has gone down");
   if (agent) return conclude(step, "done", "on", "on already: its agent answers");
-  const repeated = order.steps.find(
+  const repeated = job.steps.find(
     (one) =>
       (step.after.includes(one.index) || step.leaderHosts?.includes(one.host ?? "")) &&
       one.verb === "power-on" &&
@@ -126,10 +126,9 @@ export async function attemptPowerOn(context: OrderContext, order: Order, step: 
       (one.state === "ahead" || one.state === "open"),
   );
   if (repeated) return refuseStep(STILL_STARTING, `${repeated.host} is being powered on again`, "its agent answers");
-  const isMissing = (name: string) =>
-    order.steps.filter(isPower).find((one) => one.host === name)?.known?.power !== "on";
+  const isMissing = (name: string) => job.steps.filter(isPower).find((one) => one.host === name)?.known?.power !== "on";
   // A person who skips that host has decided.
-  const missing = order.options.withinMs === undefined ? undefined : step.leaderHosts?.find(isMissing);
+  const missing = job.options.withinMs === undefined ? undefined : step.leaderHosts?.find(isMissing);
   if (missing)
     return conclude(
       step,
@@ -137,12 +136,12 @@ export async function attemptPowerOn(context: OrderContext, order: Order, step: 
       "unconfirmed",
       `not powered on: without ${missing}, an older copy could take the lead at boot`,
     );
-  const ofBoot = await checkBootOrder(context, order, step);
+  const ofBoot = await checkBootOrder(context, job, step);
   if (ofBoot.length > 0) return { refused: ofBoot };
   const program = power.devices.programOf(host);
   const device = await power.devices.call(host, "status");
   const isOff = device.is === "off";
-  return issueCommand(order, step, {
+  return issueCommand(job, step, {
     ...(isOff && program
       ? { action: "power-on", argv: [program] }
       : {
@@ -168,11 +167,11 @@ const conclude = (
 });
 
 function issueCommand(
-  order: Order,
+  job: Job,
   step: PowerStep,
   command: Omit<IssuedCommand, "step" | "id" | "host" | "attempt">,
 ): Attempt {
-  const { id, attempt } = nameAttempt(order, step, command.action);
+  const { id, attempt } = nameAttempt(job, step, command.action);
   return {
     refused: [],
     event: { type: "host-command-issued", step: step.index, id, host: step.host, attempt, ...command },
@@ -187,7 +186,7 @@ export async function followPowerOff(
   devices: PowerDevices,
   command: HostCommand,
   maySend: () => boolean,
-): Promise<OrderEventBody | null> {
+): Promise<JobEventBody | null> {
   const { agents, host, signal } = delivery;
   const { action, boot } = command;
   const sent: { outcome?: Outcome | null; error?: unknown } = {};
@@ -208,7 +207,7 @@ export async function followPowerOff(
     const device = agent ? null : await devices.call(host, "status", () => !signal.aborted);
     if (sent.error) throw sent.error;
     silent = device?.is === "unknown" ? silent + 1 : 0;
-    const end = judgeShutdown(command, sent.outcome ?? null, { agent, device }, silent >= SILENT_ROUNDS);
+    const end = evaluateShutdown(command, sent.outcome ?? null, { agent, device }, silent >= SILENT_ROUNDS);
     if (end) return end;
     await pause(delivery, agent ? TRY_AGAIN_MS : DEVICE_EVERY_MS);
   }
@@ -216,12 +215,12 @@ export async function followPowerOff(
 }
 
 /** Null while it may still go off. */
-function judgeShutdown(
+function evaluateShutdown(
   command: HostCommand,
   outcome: Outcome | null,
   { agent, device }: Pick<InspectedHost, "agent" | "device">,
   staysSilent: boolean,
-): OrderEventBody | null {
+): JobEventBody | null {
   const { ended, tail } = outcome ?? { ended: device?.is === "off" ? WENT_OFF : UNKNOWN, tail: [] };
   const end = (how: "done" | "failed", power: Power, verdict: string) => ({
     ...endPowerCommand(command, ended, how, power, verdict),
@@ -246,11 +245,11 @@ function judgeShutdown(
 }
 
 /** Waits for the end of the order, which aborts the signal, for as long as the command's checks hold. */
-export async function holdCommand(
+export async function deferCommand(
   delivery: CommandDelivery,
   command: HostCommand,
   maySend: () => boolean,
-): Promise<OrderEventBody | null> {
+): Promise<JobEventBody | null> {
   while (maySend() && !delivery.signal.aborted) await pause(delivery, TRY_AGAIN_MS);
   return delivery.signal.aborted ? null : withdrawCommand(command);
 }
@@ -261,7 +260,7 @@ export async function followPowerOn(
   devices: PowerDevices,
   command: HostCommand,
   maySend: () => boolean,
-): Promise<OrderEventBody | null> {
+): Promise<JobEventBody | null> {
   const { agents, host, signal, clock } = delivery;
   const again = (power: Power, verdict: string) =>
     ({ ...endPowerCommand(command, UNKNOWN, "failed", power, verdict), again: true }) as const;

@@ -2,7 +2,7 @@
 
 import type { Plan } from "../../cluster/plan/plan-types.ts";
 import { allNeedsOf, type Needs } from "../../cluster/related/needs.ts";
-import { NO_CLUSTER, type PlannedStep, type PlannedSwitch } from "../../store/jobs/order-events.ts";
+import { NO_CLUSTER, type PlannedStep, type PlannedSwitch } from "../../store/jobs/job-events.ts";
 
 export type PoweredHost = Pick<PlannedSwitch, "host" | "clusters" | "argv" | "boot" | "last" | "leftOn" | "holds">;
 

@@ -2,8 +2,8 @@
 import { MusterError } from "../../../shared/errors.ts";
 import type { GivenApproval } from "../../cluster/approvals/approval.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
-import type { Order } from "../../store/jobs/order.ts";
-import type { OrderApi } from "../engine/order-api.ts";
+import type { Job } from "../../store/jobs/job.ts";
+import type { JobApi } from "../engine/job-api.ts";
 
 interface UnattendedRequest {
   readonly verb: "stop" | "start";
@@ -15,13 +15,13 @@ interface UnattendedRequest {
 }
 
 /** Throws plan-refused, and what creating an order throws. */
-export async function startUnattended(orders: OrderApi, { options, ...request }: UnattendedRequest): Promise<Order> {
+export async function startUnattended(jobs: JobApi, { options, ...request }: UnattendedRequest): Promise<Job> {
   const outage = options.origin?.outage;
-  const { order, plan } = await orders.start({
+  const { job, plan } = await jobs.start({
     ...{ ...request, pin: "", ticket: "", onPause: "ask" },
     options: { leader: null, ...options, origin: { is: "unattended", ...(outage && { outage }) } },
   });
-  if (order) return order;
+  if (job) return job;
   const [refusal] = plan.plans.flatMap(({ refused }) => refused);
   throw new MusterError("plan-refused", `the ${request.verb} is refused: ${refusal?.message}`);
 }

@@ -7,77 +7,77 @@ import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
 import { currentPhase, type Run, type Step } from "../../cluster/run/model/run.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import { beganAfter, isPower, isRun, type Job, type RunStep } from "../../store/jobs/job.ts";
 import { isResting } from "../../store/jobs/occupancy.ts";
-import { beganAfter, isPower, isRun, type Order, type RunStep } from "../../store/jobs/order.ts";
-import { readOrderNumber } from "../../store/jobs/past-orders.ts";
-import { endOrder } from "../../store/jobs/steps.ts";
+import { readJobNumber } from "../../store/jobs/past-jobs.ts";
+import { endJob } from "../../store/jobs/steps.ts";
 import { decideDeadline } from "../clusters/deadline.ts";
 import { mergeFlags } from "../clusters/estimate-stop.ts";
 import { cutWaitsShort, makeWay } from "../clusters/make-way.ts";
 import { listSilentNodes } from "../clusters/plan-deadline.ts";
-import { append, type OrderEffect, type Policy, type Situation } from "../engine/policy.ts";
+import { append, type JobEffect, type Policy, type Situation } from "../engine/policy.ts";
 
 /** A pause is checked again after this time. */
 const RESUME_AFTER_MS = 10_000;
 /** An agent may refuse for a passing reason, such as a busy systemd. Planning again at once would use up the runs. */
 const REFUSAL_RESTS_MS = 30_000;
 /** Runs of one step. */
-const MOST_RUNS = 3;
+const MAX_RUNS = 3;
 /** How often each host is powered on again. Mains power may fail several times, but a faulty host must not be cycled without end. */
-const MOST_POWER_REPEATS = 5;
+const MAX_POWER_REPEATS = 5;
 /** After a boot, an agent answers calls before its first heartbeat has arrived. */
 export const FIRST_HEARTBEAT_MS = 30_000;
 
 export const UNATTENDED_POLICY: Partial<Policy> = {
-  decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherOrders, cutWaitsShort, answerRuns, makeWay],
+  decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherJobs, cutWaitsShort, answerRuns, makeWay],
 };
 
 /** The nodes that autostart has chosen are right only for the facts of that moment. It chooses again once its order has ended. */
 export const AUTOSTART_POLICY: Partial<Policy> = {
   decisions: [endIfOutdated, decideDeadline, answerRuns],
-  findHold: ({ clusters: [cluster = ""] }, _, { findAutostartChange }) => findAutostartChange(cluster),
-  answerGap: (order, reason) => [endOrder(order, "failed", `Given up, because ${reason}`)],
+  findWaitReason: ({ clusters: [cluster = ""] }, _, { findAutostartChange }) => findAutostartChange(cluster),
+  answerGap: (job, reason) => [endJob(job, "failed", `Given up, because ${reason}`)],
 };
 
-function endIfOutdated(order: Order, { findAutostartChange, findOpenRun }: Situation): OrderEffect[] {
-  const [cluster = ""] = order.clusters;
-  const isOver = order.life.is !== "running" || order.steps.every(({ state }) => state !== "ahead" && state !== "open");
+function endIfOutdated(job: Job, { findAutostartChange, findOpenRun }: Situation): JobEffect[] {
+  const [cluster = ""] = job.clusters;
+  const isOver = job.status.is !== "running" || job.steps.every(({ state }) => state !== "ahead" && state !== "open");
   const reason = isOver ? null : findAutostartChange(cluster);
   if (reason === null) return [];
   const run = findOpenRun(cluster);
   // The run ends first, so that none is left without its order.
-  if (run?.order?.id !== order.id) return [append(endOrder(order, "failed", `Given up, because ${reason}`))];
-  if (run.life.is === "aborting" || (run.life.is === "paused" && isCausedBy(run.life, "person"))) return [];
-  return [{ do: "ask-run", run: run.id, request: { do: "abort", who: order.who, reason } }];
+  if (run?.parentJob?.id !== job.id) return [append(endJob(job, "failed", `Given up, because ${reason}`))];
+  if (run.status.is === "aborting" || (run.status.is === "paused" && isCausedBy(run.status, "person"))) return [];
+  return [{ do: "ask-run", run: run.id, request: { do: "abort", who: job.who, reason } }];
 }
 
 /** A person's stop may have waited in line before the start. What that person has stopped stays stopped. */
-function giveUpIfStopped(order: Order, { findLastRun }: Situation): OrderEffect[] {
-  const { verb, life, steps } = order;
-  const ahead = verb === "start" && life.is === "running" ? steps.filter(isRun) : [];
+function giveUpIfStopped(job: Job, { findLastRun }: Situation): JobEffect[] {
+  const { verb, status, steps } = job;
+  const ahead = verb === "start" && status.is === "running" ? steps.filter(isRun) : [];
   return ahead.flatMap(({ state, cluster, index }) => {
     const last = state === "ahead" ? findLastRun(cluster) : null;
-    if (last?.verb !== "stop" || last.isUnattended || !beganAfter(last, order)) return [];
+    if (last?.verb !== "stop" || last.isUnattended || !beganAfter(last, job)) return [];
     return append({ type: "order-gave-up", step: index, reason: `${last.who} has stopped it since, in ${last.id}` });
   });
 }
 
 /** The power may fail again unnoticed during a start. Each step reads its device first, and switches only a host that is off. */
-function powerOnAgain({ life, steps }: Order, { findPresence, findOpenRun, wallMs }: Situation): OrderEffect[] {
+function powerOnAgain({ status, steps }: Job, { findPresence, findOpenRun, wallMs }: Situation): JobEffect[] {
   const ofPower = steps.filter(isPower).filter(({ verb }) => verb === "power-on");
-  if (life.is !== "running") return [];
+  if (status.is !== "running") return [];
   // A later host is switched on only once the earlier ones are seen.
   const awaitsPower = (cluster: string): boolean =>
     ofPower.some(({ state, clusters }) => state === "ahead" && clusters.includes(cluster));
-  const isHeldUp = ({ state, waiting, cluster }: RunStep): boolean =>
+  const isBlocked = ({ state, waiting, cluster }: RunStep): boolean =>
     state === "ahead"
       ? waiting !== null || awaitsPower(cluster)
-      : state === "open" && findOpenRun(cluster)?.life.is === "paused";
-  const heldUp = steps.filter(isRun).filter(isHeldUp);
+      : state === "open" && findOpenRun(cluster)?.status.is === "paused";
+  const blocked = steps.filter(isRun).filter(isBlocked);
   const silent = ofPower.filter(({ state, work, host, clusters, repeats }) => {
-    const endedMs = state === "done" && work?.life.is === "ended" ? work.life.atMs : wallMs;
+    const endedMs = state === "done" && work?.status.is === "ended" ? work.status.atMs : wallMs;
     const isLost = Math.abs(wallMs - endedMs) >= FIRST_HEARTBEAT_MS && findPresence(host) === "silent";
-    return isLost && repeats < MOST_POWER_REPEATS && heldUp.some(({ cluster }) => clusters.includes(cluster));
+    return isLost && repeats < MAX_POWER_REPEATS && blocked.some(({ cluster }) => clusters.includes(cluster));
   });
   if (!silent[0]) return [];
   const anew = silent.flatMap(({ work }) => work?.id ?? []);
@@ -85,29 +85,29 @@ function powerOnAgain({ life, steps }: Order, { findPresence, findOpenRun, wallM
   return [append({ type: "order-repeated", step: silent[0].index, anew, reason })];
 }
 
-function abortOtherOrders({ id, verb, who, clusters, life }: Order, { openOrders }: Situation): OrderEffect[] {
-  if (verb !== "stop" || life.is !== "running") return [];
+function abortOtherJobs({ id, verb, who, clusters, status }: Job, { openJobs }: Situation): JobEffect[] {
+  if (verb !== "stop" || status.is !== "running") return [];
   // A later stop waits in line, and keeps its clusters down when the power is back.
-  const isSpared = (other: Order): boolean =>
+  const isSpared = (other: Job): boolean =>
     other.verb === "stop" &&
-    Boolean(isUnattendedRequest(other.options) || (other.deadline && readOrderNumber(other.id) > readOrderNumber(id)));
-  return openOrders
+    Boolean(isUnattendedRequest(other.options) || (other.deadline && readJobNumber(other.id) > readJobNumber(id)));
+  return openJobs
     .filter((other) => !isSpared(other) && !isResting(other))
     .filter((other) => other.clusters.some((name) => clusters.includes(name)))
     .map((other) => ({
       do: "ask-order",
-      order: other,
+      job: other,
       request: { do: "abort", who, reason: `${id} stops its clusters` },
     }));
 }
 
 /** Its own runs that have paused, and other runs that are in its way. */
-function answerRuns(order: Order, situation: Situation): OrderEffect[] {
-  const { id, verb, who, life, steps } = order;
-  return (life.is === "running" ? steps.filter(isRun) : []).flatMap((step): OrderEffect[] => {
+function answerRuns(job: Job, situation: Situation): JobEffect[] {
+  const { id, verb, who, status, steps } = job;
+  return (status.is === "running" ? steps.filter(isRun) : []).flatMap((step): JobEffect[] => {
     const run = situation.findOpenRun(step.cluster);
-    if (run && step.state === "open") return answerPause(order, step, run, situation);
-    if (!run || step.state !== "ahead" || !mustYield(run, order, situation)) return [];
+    if (run && step.state === "open") return answerPause(job, step, run, situation);
+    if (!run || step.state !== "ahead" || !mustYield(run, job, situation)) return [];
     return [
       { do: "ask-run", run: run.id, request: { do: "abort", who, reason: `${id} must ${verb} ${step.cluster}` } },
     ];
@@ -115,35 +115,35 @@ function answerRuns(order: Order, situation: Situation): OrderEffect[] {
 }
 
 /** A new plan would repeat a command whose goal was not seen, or that has none. While there is one, the run checks again, or retries what was refused. */
-function answerPause(order: Order, { index, runs, cluster }: RunStep, run: Run, situation: Situation): OrderEffect[] {
-  const { id, life } = run;
+function answerPause(job: Job, { index, runs, cluster }: RunStep, run: Run, situation: Situation): JobEffect[] {
+  const { id, status } = run;
   const definition = situation.clusters.get(cluster)?.definition;
-  if (life.is !== "paused" || isCausedBy(life, "person") || !definition) return [];
-  const silent = order.verb === "stop" ? listSilentNodes(situation, cluster, true) : [];
-  const dropped = listDroppedPhases(order, run, definition);
+  if (status.is !== "paused" || isCausedBy(status, "person") || !definition) return [];
+  const silent = job.verb === "stop" ? listSilentNodes(situation, cluster, true) : [];
+  const dropped = listDroppedPhases(job, run, definition);
   const unproven = listUnproven(run, dropped, situation.wallMs);
   const wouldRepeat = unproven.some((node) => !silent.includes(node));
   const leftOut = unproven.length > 0 && { without: unproven };
   // The step is ahead again then, and the next turn aborts the run.
-  if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs.length < MOST_RUNS)
-    return [append({ type: "order-repeated", step: index, anew: [id], reason: life.reason, ...leftOut })];
-  const { node } = life;
+  if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs.length < MAX_RUNS)
+    return [append({ type: "order-repeated", step: index, anew: [id], reason: status.reason, ...leftOut })];
+  const { node } = status;
   const step = currentPhase(run)?.phase.steps.get(node ?? "");
-  if (life.rule === "command-refused" && node !== null && step?.is === "ended" && step.ended.outcome === "refused") {
-    const restedMs = Math.abs(situation.wallMs - (run.issued.get(node)?.atMs ?? life.atMs));
+  if (status.rule === "command-refused" && node !== null && step?.is === "ended" && step.ended.outcome === "refused") {
+    const restedMs = Math.abs(situation.wallMs - (run.issued.get(node)?.atMs ?? status.atMs));
     if (restedMs < RESUME_AFTER_MS * step.attempt) return [];
-    return [{ do: "ask-run", run: id, request: { do: "retry", who: order.who, node } }];
+    return [{ do: "ask-run", run: id, request: { do: "retry", who: job.who, node } }];
   }
-  const accept = life.rule === "roles-changed" ? [life.rule] : [];
+  const accept = status.rule === "roles-changed" ? [status.rule] : [];
   // Which copy starts first is a person's decision.
   if (accept.length > 0 && run.plan.verb !== "stop") return [];
-  if (Math.abs(situation.wallMs - life.atMs) < RESUME_AFTER_MS * run.pauses) return [];
-  return [{ do: "ask-run", run: id, request: { do: "resume", who: order.who, accept } }];
+  if (Math.abs(situation.wallMs - status.atMs) < RESUME_AFTER_MS * run.pauses) return [];
+  return [{ do: "ask-run", run: id, request: { do: "resume", who: job.who, accept } }];
 }
 
 /** The nodes on which a new plan might run a command on top of what an earlier one did. */
-function listUnproven({ phases, life, issued }: Run, dropped: readonly string[], wallMs: number): string[] {
-  const rebooted = life.is === "paused" && life.rule === "host-rebooted" ? life.node : null;
+function listUnproven({ phases, status, issued }: Run, dropped: readonly string[], wallMs: number): string[] {
+  const rebooted = status.is === "paused" && status.rule === "host-rebooted" ? status.node : null;
   return phases.flatMap(({ plan, steps }, index) => {
     const isUnproven = (node: string, step: Step): boolean => {
       if (step.is !== "ended") return plan.until === null && step.is === "seen" && step.command !== null;
@@ -163,7 +163,7 @@ function listUnproven({ phases, life, issued }: Run, dropped: readonly string[],
 }
 
 /** Those that a new plan, which takes every shortcut, would leave out. */
-function listDroppedPhases({ verb, deadline }: Order, { cluster }: Run, definition: Definition): string[] {
+function listDroppedPhases({ verb, deadline }: Job, { cluster }: Run, definition: Definition): string[] {
   const procedure = definition.procedures[verb];
   const shortened = { ...cluster.options, ...mergeFlags(deadline?.clusters[cluster.name]?.shortcuts ?? []) };
   const phases = procedure && "phases" in procedure ? procedure.phases : [];
@@ -173,15 +173,15 @@ function listDroppedPhases({ verb, deadline }: Order, { cluster }: Run, definiti
 
 /** Whether a run that occupies a cluster is aborted. */
 function mustYield(
-  { life, plan, order, approval }: Run,
-  { verb, approval: own }: Order,
-  { openOrders }: Situation,
+  { status, plan, parentJob, approval }: Run,
+  { verb, approval: own }: Job,
+  { openJobs }: Situation,
 ): boolean {
   const isUnattended =
-    isStanding(approval) || openOrders.some(({ id, options }) => id === order?.id && isUnattendedRequest(options));
+    isStanding(approval) || openJobs.some(({ id, options }) => id === parentJob?.id && isUnattendedRequest(options));
   if (own?.is === "autostart" && !isUnattended) return false;
   // An unattended stop lets a person's stop go on, and the loss of power then pauses that.
-  if (life.is === "paused")
-    return verb === "stop" || ((isUnattended || plan.verb === "stop") && !isCausedBy(life, "person"));
-  return life.is === "running" && verb === "stop" && plan.verb !== "stop";
+  if (status.is === "paused")
+    return verb === "stop" || ((isUnattended || plan.verb === "stop") && !isCausedBy(status, "person"));
+  return status.is === "running" && verb === "stop" && plan.verb !== "stop";
 }

@@ -5,14 +5,14 @@ import { adviseBootSetup } from "../../../shared/definition/boot-setup.ts";
 import { isHurried } from "../../cluster/plan/origin.ts";
 import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import type { OrderContext } from "../engine/kind.ts";
+import type { JobContext } from "../engine/kind.ts";
 import type { PoweredHost } from "./sequence-power.ts";
 
 const BOOT_UNSAFE = "boot-unsafe";
 
 /** By cluster. A stop with a deadline asks no host, and a unit whose state cannot be read refuses nothing. */
 export async function refuseUnsafeBoots(
-  { agents, clusters, holds }: OrderContext,
+  { agents, clusters, holds }: JobContext,
   steps: readonly PoweredHost[],
   options: PlanOptions,
 ): Promise<ReadonlyMap<string, Refusal>> {

@@ -27,7 +27,7 @@ export function verifyJournal(stored: readonly StoredEvent[], seals: readonly Se
     logs: logs.size,
     events: stored.length,
     notChained: [...logs].flatMap(([log, links]) => notChained(log, links)),
-    findings: inOrder([...verifyChains(logs), ...verifySeals(logs, seals)]),
+    findings: inJob([...verifyChains(logs), ...verifySeals(logs, seals)]),
   };
 }
 
@@ -36,7 +36,7 @@ export const verifyChains = (logs: ReadonlyMap<string, readonly Link[]>): Findin
   ...[...logs].flatMap(([log, links]) => [...verifyLog(log, links), ...verifyBeginning(log, logs)]),
 ];
 
-export const inOrder = <T extends { readonly log: string; readonly n: number | null }>(found: readonly T[]): T[] =>
+export const inJob = <T extends { readonly log: string; readonly n: number | null }>(found: readonly T[]): T[] =>
   found.toSorted((a, b) => compareLogs(a.log, b.log) || (a.n ?? 0) - (b.n ?? 0));
 
 /** bi-prod.9 before bi-prod.10. */
@@ -151,7 +151,7 @@ function verifySeals(logs: ReadonlyMap<string, readonly Link[]>, seals: readonly
     const links = logs.get(log);
     if (!links) return [{ log, n: null, says: "is missing: the system log has a seal of it" }];
     const hashes = new Map(links.map(({ n, hash }) => [n, hash]));
-    const last = sealed.reduce((most, { n }) => Math.max(most, n), 0);
+    const last = sealed.reduce((max, { n }) => Math.max(max, n), 0);
     const changed = sealed
       .filter(({ n, hash }) => hashes.has(n) && hashes.get(n) !== hash)
       .map(({ n }) => ({ log, n, says: "is not the one that the system log has a seal of" }));

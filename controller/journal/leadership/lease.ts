@@ -77,7 +77,7 @@ export async function takeLease(options: LeaseOptions): Promise<Lease> {
   const lock = await (options.lock ?? lockDirectory)(options.directory, instance);
   try {
     const claim = await becomeLeader(options, lock, instance);
-    return new HeldLease(claim, lock, options);
+    return new OwnedLease(claim, lock, options);
   } catch (error) {
     await lock.release();
     throw error;
@@ -154,7 +154,7 @@ async function outlastLateHeartbeat({ bus, clock, signal, ...rest }: LeaseOption
     await clock.sleep(SILENCE_MS, signal);
 }
 
-class HeldLease implements Lease {
+class OwnedLease implements Lease {
   readonly epoch: number;
   readonly lost: AbortSignal;
   readonly #claim: Claim;

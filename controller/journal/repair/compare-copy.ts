@@ -3,7 +3,7 @@ import type { Bus } from "../../../shared/bus/bus.ts";
 import { ALL_JOURNAL, journalSubject } from "../../../shared/subjects.ts";
 import { readBody } from "../append-event.ts";
 import { chainedLog, type Link } from "../audit/chained-log.ts";
-import { inOrder, verifyChains } from "../audit/verify-journal.ts";
+import { inJob, verifyChains } from "../audit/verify-journal.ts";
 import { hashOf } from "../chain.ts";
 import { type Entry, parseSubject, type StoredEvent } from "../journal-entry.ts";
 import { type JournalFiles, listLogs, readLogFile } from "../journal-files.ts";
@@ -60,7 +60,7 @@ export async function compareCopy(ports: CopyPorts): Promise<CopyComparison> {
   const isUnchained = (log: string, n: number | null): boolean =>
     stored.get(log)?.find((link) => link.n === n)?.after === null;
   const findings = verifyChains(stored).filter(({ log, n, mayBeLoss }) => !mayBeLoss && !isUnchained(log, n));
-  const gaps = inOrder(findings).map(({ log, n, says }) => `${n === null ? "" : `event ${n} of `}${log} ${says}`);
+  const gaps = inJob(findings).map(({ log, n, says }) => `${n === null ? "" : `event ${n} of `}${log} ${says}`);
   return { behind, ahead, gaps };
 }
 

@@ -2,7 +2,7 @@
 import type { Bus, BusMessage } from "../../../shared/bus/bus.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { ALL_JOURNAL, journalSubject, logSubject } from "../../../shared/subjects.ts";
-import { mustStillHold, readBody, readMessage, writeEvent } from "../append-event.ts";
+import { mustStillHaveJournal, readBody, readMessage, writeEvent } from "../append-event.ts";
 import { hashOf, isRunLog, logBefore, numberOf } from "../chain.ts";
 import { decodeBody, type Entry, type StoredEvent } from "../journal-entry.ts";
 import type { JournalFiles } from "../journal-files.ts";
@@ -99,7 +99,7 @@ async function compareWithStream(
 ): Promise<Comparison | null> {
   const retry = <T>(work: () => Promise<T>): Promise<T> => retryWhileUnavailable(work, retryOptions);
   const mark = await retry(() => readMessage(bus, ALL_JOURNAL));
-  await retry(() => mustStillHold(bus, journalId));
+  await retry(() => mustStillHaveJournal(bus, journalId));
   const read = await retry(() => (comparesAll ? readWithoutSnapshot(bus, log) : readJournal(bus, journalId, log)));
   const { snapshot } = read;
   const texts = await files.readAll((name) => !snapshot || !isOver(snapshot, name));

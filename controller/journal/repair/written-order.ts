@@ -5,7 +5,7 @@ import { decodeBody, type StoredEvent } from "../journal-entry.ts";
 interface WrittenAt {
   readonly epoch: number;
   readonly atMs: number;
-  readonly endsOrder: boolean;
+  readonly endsJob: boolean;
 }
 
 /**
@@ -21,7 +21,7 @@ export function sortAsWritten<E extends StoredEvent>(events: readonly E[]): E[] 
     return entries.map((entry) => {
       const { by, event } = decodeBody(entry.body);
       const { atMs = 0, type } = event as { atMs?: number; type?: string };
-      const own = { epoch: by.epoch, atMs, endsOrder: type === "order-ended" };
+      const own = { epoch: by.epoch, atMs, endsJob: type === "order-ended" };
       const before = latest.get(series) ?? own;
       const at = compareTimes(before, own) > 0 ? before : own;
       latest.set(series, at);
@@ -32,7 +32,7 @@ export function sortAsWritten<E extends StoredEvent>(events: readonly E[]): E[] 
 }
 
 const compareTimes = (a: WrittenAt, b: WrittenAt): number =>
-  a.epoch - b.epoch || a.atMs - b.atMs || Number(a.endsOrder) - Number(b.endsOrder);
+  a.epoch - b.epoch || a.atMs - b.atMs || Number(a.endsJob) - Number(b.endsJob);
 
 /** Keeps the stream's order, unless the stream had lost its beginning, and got it back behind later runs. */
 export function correctOrder<E extends StoredEvent>(events: readonly E[]): readonly E[] {

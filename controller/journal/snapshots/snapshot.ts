@@ -24,7 +24,7 @@ const snapshotSchema = z.object({
   /** By cluster: the number of its newest run. */
   newest: z.record(z.string(), z.int()),
   /** Orders up to this number have ended long ago, except those in `heads`. */
-  forgottenOrders: z.int(),
+  forgottenJobs: z.int(),
   /** The runs that had not ended. */
   open: z.array(z.string()),
   /** What all events together have led to. Only who folds them can read it. */
@@ -44,12 +44,12 @@ export function parseSnapshot(text: string): Snapshot | null {
  * Whether a run had ended and another one of its cluster had begun, so that nothing can follow in its log. The end of the newest run is
  * secured once more before the next one begins. An order is over once it is forgotten.
  */
-export function isOver({ newest, forgottenOrders, heads, open, waiting }: Snapshot, log: string): boolean {
+export function isOver({ newest, forgottenJobs, heads, open, waiting }: Snapshot, log: string): boolean {
   const { series, number } = numberOf(log);
   if (number === null) return false;
   const isPast = isRunLog(log)
     ? number < (newest[series] ?? 0) && !open.includes(log)
-    : number <= forgottenOrders && !(log in heads);
+    : number <= forgottenJobs && !(log in heads);
   return isPast && !waiting.some((event) => event.log === log);
 }
 

@@ -68,12 +68,12 @@ export interface Agents {
   ): Promise<Description>;
   /** What runs on a host. `servers` is null from an agent that is too old to search. */
   findServers(host: string): Promise<Pick<Description, "servers" | "open">>;
-  probe(host: string, order: ProbeRequest): Promise<{ readonly watching: boolean } | undefined>;
+  probe(host: string, request: ProbeRequest): Promise<{ readonly watching: boolean } | undefined>;
   hostFacts(host: string): Promise<HostFacts>;
   execute(host: string, request: CommandRequest): Promise<WireCommand>;
   /** Ends after the update that says that the command has ended. Throws if the stream breaks. */
   watch(host: string, id: string, offset: number, signal: AbortSignal): AsyncIterable<CommandUpdate>;
-  settle(host: string, ids: readonly string[]): Promise<readonly WireCommand[]>;
+  resolveCommands(host: string, ids: readonly string[]): Promise<readonly WireCommand[]>;
   closeRun(host: string, run: string): Promise<void>;
   holdUnits(host: string, id: string, node: NodeInput): Promise<void>;
   /** `running`: those of their nodes that were seen running. */
@@ -88,7 +88,7 @@ interface AgentsOptions {
   readonly certificates: Certificates | undefined;
   readonly fence: () => FenceInput;
   /** What an agent's refusal means. Default: what it says. */
-  readonly judge?: (host: string, refusal: MusterError) => MusterError;
+  readonly check?: (host: string, refusal: MusterError) => MusterError;
 }
 
 type Ask<T> = (c: Client, deadline: Date, done: (error: ServiceError | null, answer?: T) => void) => void;
@@ -97,7 +97,7 @@ export function connectAgents({
   addressOf,
   certificates,
   fence,
-  judge = (_, refusal) => refusal,
+  check = (_, refusal) => refusal,
 }: AgentsOptions): Agents {
   const connections = new AgentConnections(addressOf, certificates);
   const turns = new Turns(ROUTINE_CALLS);
@@ -107,7 +107,7 @@ export function connectAgents({
       const { client, release } = connections.take(host, routine);
       ask(client, new Date(Date.now() + CALL_WITHIN_MS), (error, answer) => {
         release();
-        if (error) reject(judge(host, fromServiceError(error, "agent-away")));
+        if (error) reject(check(host, fromServiceError(error, "agent-away")));
         else if (answer === undefined)
           reject(new MusterError("agent-away", `the agent on ${host} sent an empty answer`));
         else resolve(answer);
@@ -155,12 +155,12 @@ export function connectAgents({
       const { client, release } = connections.take(host);
       try {
         const stream = client.watchCommand({ fence: fence(), id, offset });
-        yield* follow(stream, signal, (refusal) => judge(host, refusal));
+        yield* follow(stream, signal, (refusal) => check(host, refusal));
       } finally {
         release();
       }
     },
-    settle: async (host, ids) => {
+    resolveCommands: async (host, ids) => {
       const request = { fence: fence(), ids: [...ids] };
       return (
         await call<{ commands: WireCommand[] }>(host, (c, deadline, done) => c.settle(request, { deadline }, done))
@@ -188,7 +188,7 @@ export function connectAgents({
 async function* follow(
   stream: ClientReadableStream<CommandUpdate>,
   signal: AbortSignal,
-  judge: (refusal: MusterError) => MusterError,
+  check: (refusal: MusterError) => MusterError,
 ): AsyncIterable<CommandUpdate> {
   const cancel = () => stream.cancel();
   signal.addEventListener("abort", cancel, { once: true });
@@ -196,7 +196,7 @@ async function* follow(
     for await (const update of stream) yield update as CommandUpdate;
   } catch (error) {
     if (signal.aborted) return;
-    throw judge(fromServiceError(error, "agent-away"));
+    throw check(fromServiceError(error, "agent-away"));
   } finally {
     signal.removeEventListener("abort", cancel);
     stream.cancel();
@@ -210,7 +210,7 @@ async function* follow(
 /** Longer than between two looks at a node that a run waits for. */
 const IDLE_MS = 60_000;
 /** Beyond these, the one that was used longest ago is closed. Those to 5,000 hosts would double the controller's memory. */
-const MOST_IDLE = 1_024;
+const MAX_IDLE = 1_024;
 
 export type Client = InstanceType<typeof AgentClient>;
 
@@ -261,7 +261,7 @@ export class AgentConnections {
   #keep(host: string, connection: Connection): void {
     connection.idle = setTimeout(() => this.#close(host, connection), this.#idleMs).unref();
     const [oldest] = this.#idle.set(connection, host);
-    if (oldest && this.#idle.size > MOST_IDLE) this.#close(oldest[1], oldest[0]);
+    if (oldest && this.#idle.size > MAX_IDLE) this.#close(oldest[1], oldest[0]);
   }
 
   #connect(host: string): Connection {

@@ -1,4 +1,4 @@
-import { awaitRetry, type CommandDelivery, type Outcome, settle } from "./command-delivery.ts";
+import { awaitRetry, type CommandDelivery, type Outcome, resolveCommand } from "./command-delivery.ts";
 
 const hasRebooted = ({ agents, host }: CommandDelivery, boot: string): Promise<boolean> =>
   agents.describe(host).then(
@@ -16,7 +16,7 @@ export async function awaitOutcome(
   let outcome = first;
   while (outcome?.ended.outcome === "unknown" && isWanted() && !(await hasRebooted(delivery, outcome.boot ?? boot))) {
     await awaitRetry(delivery);
-    outcome = await settle(delivery);
+    outcome = await resolveCommand(delivery);
   }
   return outcome;
 }

@@ -78,13 +78,13 @@ export async function callOutside(request: OutsideRequest): Promise<string> {
 }
 
 /** What is longer than the limit is left unread. */
-async function readSome({ body }: Response, mostBytes: number): Promise<string> {
+async function readSome({ body }: Response, maxBytes: number): Promise<string> {
   const parts: Uint8Array[] = [];
   let bytes = 0;
   for await (const part of body ?? []) {
     parts.push(part);
     bytes += part.length;
-    if (bytes > mostBytes) break;
+    if (bytes > maxBytes) break;
   }
   return Buffer.concat(parts).toString("utf8");
 }

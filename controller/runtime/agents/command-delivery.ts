@@ -31,7 +31,7 @@ export interface CommandDelivery {
   /** Real time, even in a rehearsal: paces the attempts to reach an agent. */
   readonly clock: Clock;
   /** Called with the reason when the agent cannot be reached, and with null when it can again. */
-  readonly onAway: (reason: string | null) => void;
+  readonly onUnavailable: (reason: string | null) => void;
 }
 
 /**
@@ -48,16 +48,16 @@ export async function sendCommand(
     try {
       const hasRebooted =
         isRepeated && boot !== undefined && (await delivery.agents.describe(delivery.host)).boot !== boot;
-      if (hasRebooted || !mayIssue()) return await settle(delivery);
+      if (hasRebooted || !mayIssue()) return await resolveCommand(delivery);
       trace({ at: "command-sent", id: delivery.id });
       const command = await delivery.agents.execute(delivery.host, { id: delivery.id, node, action, parameters });
       trace({ at: "command-taken", id: delivery.id });
-      delivery.onAway(null);
+      delivery.onUnavailable(null);
       return await follow(delivery, command);
     } catch (error) {
       const refusal = error as MusterError;
       if (refusal.code !== "agent-away") return await refused(delivery, refusal);
-      delivery.onAway(refusal.message);
+      delivery.onUnavailable(refusal.message);
       await awaitRetry(delivery);
     }
   }
@@ -65,15 +65,15 @@ export async function sendCommand(
 }
 
 /** Asks the agent for the outcome. An id that the agent does not know is void from then on. */
-export async function settle(delivery: CommandDelivery): Promise<Outcome | null> {
+export async function resolveCommand(delivery: CommandDelivery): Promise<Outcome | null> {
   while (!delivery.signal.aborted) {
     try {
-      const [command] = await delivery.agents.settle(delivery.host, [delivery.id]);
-      delivery.onAway(null);
+      const [command] = await delivery.agents.resolveCommands(delivery.host, [delivery.id]);
+      delivery.onUnavailable(null);
       if (command) return await follow(delivery, command);
     } catch (error) {
       mustStillLead(error as MusterError);
-      delivery.onAway((error as MusterError).message);
+      delivery.onUnavailable((error as MusterError).message);
     }
     await awaitRetry(delivery);
   }
@@ -83,7 +83,7 @@ export async function settle(delivery: CommandDelivery): Promise<Outcome | null>
 /** The agent refused the call. Only its ledger knows whether an earlier delivery started the command. */
 async function refused(delivery: CommandDelivery, refusal: MusterError): Promise<Outcome | null> {
   mustStillLead(refusal);
-  const settled = await settle(delivery);
+  const settled = await resolveCommand(delivery);
   // An agent that was suspended refuses for a while: without a pause each refusal would journal the next attempt at once.
   if (refusal.code === "too-late") await awaitRetry(delivery);
   // "too-late": the command never ran, so the run decides again from fresh observations.
@@ -109,7 +109,7 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
     try {
       // Also if it has already ended: the journal needs its output.
       for await (const update of delivery.agents.watch(delivery.host, delivery.id, offset, delivery.signal)) {
-        delivery.onAway(null);
+        delivery.onUnavailable(null);
         offset = Math.max(offset, update.offset + update.output.length);
         tail = (tail + update.output.toString("utf8")).slice(-TAIL_BYTES);
         if (update.command) command = update.command;
@@ -120,7 +120,7 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
       const ended = endedOf(command);
       if (ended) return toOutcome(command, ended, tail);
       mustStillLead(error as MusterError);
-      delivery.onAway((error as MusterError).message);
+      delivery.onUnavailable((error as MusterError).message);
     }
     await awaitRetry(delivery);
   }

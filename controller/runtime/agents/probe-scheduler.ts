@@ -33,7 +33,7 @@ export const IDLE_HEARTBEAT_MS = 30_000;
 interface WantedProbes {
   readonly node: string;
   readonly probes: readonly string[];
-  readonly floor: number;
+  readonly watermark: number;
   /** They must run once more at this monotonic time, even if nothing changes. */
   readonly confirmAtMs?: number;
   /** Only these of them need a watch. Default: all. */
@@ -57,7 +57,7 @@ export const FOR_START: ProbeMode = { ...USUAL, forStart: true };
 export const ROUTINE: ProbeMode = { ...USUAL, routine: true };
 
 interface PendingProbe {
-  readonly floor: number;
+  readonly watermark: number;
   readonly at: number;
   /** Token of the newest observation when the request was made. A newer one is the answer. */
   readonly before: string;
@@ -99,16 +99,16 @@ export class ProbeScheduler {
     if (speed !== 1) return;
     const watched = new Map<ClusterNode, Set<string>>();
     let token = 0;
-    for (const { node: name, probes, floor, confirmAtMs, awaited } of wanted) {
+    for (const { node: name, probes, watermark, confirmAtMs, awaited } of wanted) {
       const node = findNode(cluster, name);
       const isAnsweredOrSlow = (probe: string) => {
         const key = observationKey(cluster.name, name, probe);
         const requested = this.#requested.get(key);
-        if (!requested || requested.floor < floor) return false;
+        if (!requested || requested.watermark < watermark) return false;
         const answer = observations.observations.get(key)?.observation;
         // In a large cluster a request may still wait in line, and a watch would be one more call.
         const isSlow = !isLarge(cluster) && clock.now() - requested.at >= PROBE_AGAIN_MS;
-        return (answer !== undefined && answer.token >= floor) || isSlow;
+        return (answer !== undefined && answer.token >= watermark) || isSlow;
       };
       if (!node) continue;
       const isConfirmedSoon = confirmAtMs !== undefined && Math.abs(confirmAtMs - clock.now()) < CONFIRMED_SOON_MS;
@@ -121,7 +121,7 @@ export class ProbeScheduler {
         if (waits || this.#watches.findState(cluster.name, node, probe) !== "none")
           watched.set(node, (watched.get(node) ?? new Set<string>()).add(probe));
       }
-      token = Math.max(token, floor);
+      token = Math.max(token, watermark);
     }
     this.#watches.replace(cluster, definition, watched, token);
   }
@@ -137,10 +137,10 @@ export class ProbeScheduler {
     beatMs: number,
     mode: ProbeMode = USUAL,
   ): number {
-    const due = new Map<string, { node: string; probes: string[]; floor: number }[]>();
+    const due = new Map<string, { node: string; probes: string[]; watermark: number }[]>();
     let nextMs = Number.POSITIVE_INFINITY;
     for (const one of wanted) {
-      const { node, probes, floor } = one;
+      const { node, probes, watermark } = one;
       const declared = findNode(cluster, node);
       if (!declared) continue;
       const { host } = declared;
@@ -154,8 +154,8 @@ export class ProbeScheduler {
         else nextMs = Math.min(nextMs, waitMs);
       }
       if (open.size === 0) continue;
-      for (const key of open.values()) this.#mark(key, floor, host);
-      due.set(host, [...(due.get(host) ?? []), { node, probes: [...open.keys()], floor }]);
+      for (const key of open.values()) this.#mark(key, watermark, host);
+      due.set(host, [...(due.get(host) ?? []), { node, probes: [...open.keys()], watermark }]);
     }
     const sendAll = async (): Promise<void> => {
       for (const [i, [host, looks]] of [...due].entries()) {
@@ -179,12 +179,12 @@ export class ProbeScheduler {
     cluster: Cluster,
     definition: Definition,
     host: string,
-    looks: readonly { node: string; probes: string[]; floor: number }[],
+    looks: readonly { node: string; probes: string[]; watermark: number }[],
     beatMs: number,
     mode: ProbeMode,
   ): Promise<void> {
     const { agents, log, onLost } = this.#dependencies;
-    const token = Math.max(...looks.map((look) => look.floor));
+    const token = Math.max(...looks.map((look) => look.watermark));
     const messages = looks.flatMap(({ node, probes }) => {
       const declared = findNode(cluster, node);
       return declared ? [{ node: nodeMessage(cluster, definition, declared), probes }] : [];
@@ -206,10 +206,10 @@ export class ProbeScheduler {
     }
   }
 
-  #dueIn(key: string, { floor, confirmAtMs }: WantedProbes, everyMs: number, isWatched: boolean): number {
+  #dueIn(key: string, { watermark, confirmAtMs }: WantedProbes, everyMs: number, isWatched: boolean): number {
     const { clock, observations, speed } = this.#dependencies;
     const requested = this.#requested.get(key);
-    if (!requested || requested.floor < floor) return 0;
+    if (!requested || requested.watermark < watermark) return 0;
     const answered = observationId(observations, key) !== requested.before;
     if (!answered) return requested.at + Math.max(PROBE_LOST_MS, PROBE_LOST_MS * Math.min(speed, 5)) - clock.now();
     const intervalMs = Math.max(PROBE_AGAIN_MS, PROBE_AGAIN_FLOOR_MS * speed, everyMs);
@@ -232,9 +232,9 @@ export class ProbeScheduler {
     return instance !== undefined && instance !== findInstance(this.#dependencies.observations, host);
   }
 
-  #mark(key: string, floor: number, host: string): void {
+  #mark(key: string, watermark: number, host: string): void {
     this.#requested.set(key, {
-      floor,
+      watermark,
       instance: findInstance(this.#dependencies.observations, host),
       at: this.#dependencies.clock.now(),
       before: observationId(this.#dependencies.observations, key),

@@ -11,7 +11,7 @@ const BETWEEN_CALLS_MS = 250;
 /** By then an agent that has died is known to be silent. */
 const REPEAT_MS = 10_000;
 /** A firewall in front of a whole fleet must not multiply the calls. The other hosts wait for their next turn. */
-const MOST_REPEATED = 10;
+const MAX_REPEATED = 10;
 
 interface PathDependencies {
   readonly agents: Pick<Agents, "describe">;
@@ -48,7 +48,7 @@ export async function provePaths({
       const agent = observations.agents.get(host);
       // One failure may be a restart of the agent.
       if (agent && !(failure && isFirst)) agent.callFailure = failure;
-      if (!failure || (!isFirst && busy.size > MOST_REPEATED)) return;
+      if (!failure || (!isFirst && busy.size > MAX_REPEATED)) return;
       await trySleep(clock, REPEAT_MS, signal);
     }
   };

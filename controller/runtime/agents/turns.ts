@@ -38,11 +38,11 @@ export class CallPace {
 
   begin<T>(call: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const holdTurn = (): Promise<void> => {
+      const delayTurn = (): Promise<void> => {
         resolve(call());
         return setImmediate();
       };
-      this.#turns.take(holdTurn).catch(reject);
+      this.#turns.take(delayTurn).catch(reject);
     });
   }
 

@@ -3,7 +3,7 @@
 import type { Clock } from "../../../shared/clock.ts";
 import { trace } from "../../../shared/trace.ts";
 import type { Agents } from "../agents/agents.ts";
-import type { Outcome, settle } from "../agents/command-delivery.ts";
+import type { Outcome, resolveCommand } from "../agents/command-delivery.ts";
 
 export interface CommandDeliveriesDependencies {
   readonly agents: Agents;
@@ -37,10 +37,14 @@ export class CommandDeliveries {
   }
 
   /** Does nothing if this command is being delivered already. */
-  deliver(id: string, host: string, work: (delivery: Parameters<typeof settle>[0]) => Promise<Outcome | null>): void {
+  deliver(
+    id: string,
+    host: string,
+    work: (delivery: Parameters<typeof resolveCommand>[0]) => Promise<Outcome | null>,
+  ): void {
     if (this.#open.has(id)) return;
     const { agents, callClock, onAnswer, onChange } = this.#dependencies;
-    const onAway = (reason: string | null) => {
+    const onUnavailable = (reason: string | null) => {
       if (reason === null) {
         this.#away.delete(id);
         onAnswer(id);
@@ -48,7 +52,7 @@ export class CommandDeliveries {
       onChange();
     };
     const stop = new AbortController();
-    const delivered = work({ agents, clock: callClock, host, id, signal: stop.signal, onAway }).then(
+    const delivered = work({ agents, clock: callClock, host, id, signal: stop.signal, onUnavailable }).then(
       (outcome) => {
         if (!outcome) return;
         trace({ at: "command-over", id });

@@ -38,10 +38,10 @@ export async function evaluateAhead(
 
 function* listQuestions(run: Run, definition: DecisionInput["definition"]): Generator<Question, void> {
   for (const [node, { condition, also }] of run.achieved)
-    for (const one of [condition, also]) if (one !== null) yield [node, one, run.reverify ? run.floor : 0];
+    for (const one of [condition, also]) if (one !== null) yield [node, one, run.reverify ? run.watermark : 0];
   if (run.reverify) {
     for (const [node, { condition }] of goalsAhead(run))
-      if (!run.achieved.has(node)) yield [node, condition, run.floor];
+      if (!run.achieved.has(node)) yield [node, condition, run.watermark];
   } else yield* listPhaseQuestions(run, definition);
 }
 
@@ -53,11 +53,11 @@ function* listPhaseQuestions(
   if (!phase) return;
   const { requires = [], enough = [], meanwhile = [] } = phase.plan;
   for (const { of, show, self } of [...requires, ...enough, ...meanwhile].flatMap((name) => requirements[name] ?? []))
-    if (self !== "only") for (const { name } of select(run.cluster, of, {})) yield [name, show, run.floor];
+    if (self !== "only") for (const { name } of select(run.cluster, of, {})) yield [name, show, run.watermark];
   const underway = actions[phase.plan.action]?.underway;
   const unfinished = phase.steps.entries().filter(([, step]) => !isOver(step));
   for (const [node, step] of unfinished.take(countActive(phase.plan))) {
-    yield [node, phase.plan.until, run.floor];
-    if (step.is === "ahead" && underway !== undefined) yield [node, underway, run.floor];
+    yield [node, phase.plan.until, run.watermark];
+    if (step.is === "ahead" && underway !== undefined) yield [node, underway, run.watermark];
   }
 }

@@ -7,8 +7,8 @@ import { EventEmitter } from "node:events";
 import { withFeatureFlags } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Logger } from "../../../shared/log.ts";
-import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
-import type { Facts } from "../../cluster/plan/plan-types.ts";
+import type { AvailableDefinitions } from "../../../shared/products/available-definitions.ts";
+import type { ClusterRecord } from "../../cluster/plan/plan-types.ts";
 import { getServedCluster, listProxyTargets } from "../../cluster/plan/proxies/proxy-target.ts";
 import { containErrors } from "../../cluster/run/decide/contain-errors.ts";
 import { decide } from "../../cluster/run/decide/decide-run.ts";
@@ -18,7 +18,7 @@ import { RunExecutor, type RunExecutorDependencies } from "./run-executor.ts";
 
 export interface ExecutorRegistryDependencies extends Omit<RunExecutorDependencies, "onChange"> {
   readonly definitions: ReadonlyMap<string, Definition>;
-  readonly held: HeldDefinitions;
+  readonly held: AvailableDefinitions;
   readonly log: Logger;
   readonly signal: AbortSignal;
   /** After each event, with the run as it is then, and after each new sentence. */
@@ -55,7 +55,7 @@ export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
     await Promise.allSettled([...this.#executing]);
   }
 
-  startExecutor(run: Run, readFacts: () => Facts | undefined): void {
+  startExecutor(run: Run, readFacts: () => ClusterRecord | undefined): void {
     const { definitions, held, log, signal, onEvent, onLost, ...rest } = this.#dependencies;
     const definition = held.find(run.cluster.product, run.digest) ?? definitions.get(run.cluster.product);
     if (!definition) {
@@ -78,7 +78,7 @@ export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
     const driven: Promise<void> = executor
       .driveRun(signal)
       .then(() => {
-        if (executor.run.life.is !== "ended") return;
+        if (executor.run.status.is !== "ended") return;
         this.#executors.delete(run.id);
         this.lastEnded = executor.run;
         this.emit("ended", executor.run);

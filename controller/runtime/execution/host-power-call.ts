@@ -1,12 +1,12 @@
 /** Checks the hosts of a finished stop when its decision asks for that, and keeps the answer. */
-import type { PowerObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
+import type { PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { DecisionInput, Effect } from "../../cluster/run/base/decision.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import { listUnverified } from "../../cluster/run/model/run-summary.ts";
 import type { PowerQuestion } from "../planning/check-host-power.ts";
 
 /** Never rejects. */
-export type CheckHostPower = (question: PowerQuestion) => Promise<PowerObstacle[]>;
+export type CheckHostPower = (question: PowerQuestion) => Promise<PowerBlocker[]>;
 
 export class HostPowerCall {
   answer: DecisionInput["hostPower"];
@@ -31,9 +31,9 @@ export class HostPowerCall {
         if (cluster !== name) return undefined;
         return unverified.has(node) ? "unknown" : "stopped";
       },
-    }).then((obstacles) => {
+    }).then((blockers) => {
       this.#isPending = false;
-      this.answer = { floor: run.floor, obstacles };
+      this.answer = { watermark: run.watermark, blockers };
       this.#onAnswer();
     });
   }

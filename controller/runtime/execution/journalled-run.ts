@@ -133,8 +133,8 @@ export class JournalledRun {
   }
 
   /** Only observations requested from now on count. */
-  ignoreEarlierObservations(resultFloor?: number): void {
-    this.#run = { ...this.#run, resultFloor, floor: this.#dependencies.nextToken() };
+  ignoreEarlierObservations(resultWatermark?: number): void {
+    this.#run = { ...this.#run, resultWatermark, watermark: this.#dependencies.nextToken() };
   }
 
   /** An agent has answered for this command. No event says so, because the next leader asks the agent again. */
@@ -164,11 +164,11 @@ export class JournalledRun {
         this.#journalled = before.run;
         this.#unwritten.shift();
       } else {
-        const { floor, resultFloor = floor } = this.#run;
+        const { watermark, resultWatermark = watermark } = this.#run;
         this.#run = evolve(this.#run, event, edit);
         // During the write, other code may have requested probes with a higher token than this event's.
-        if (this.#run.floor !== floor)
-          this.ignoreEarlierObservations(event.type === "phase-ended" ? resultFloor : undefined);
+        if (this.#run.watermark !== watermark)
+          this.ignoreEarlierObservations(event.type === "phase-ended" ? resultWatermark : undefined);
       }
       log.info({ run: id, event: next + i, type: event.type }, describe(event));
       this.#onEvent(event);

@@ -10,7 +10,7 @@ import {
 } from "../../cluster/observations/observation-store.ts";
 import type { NeighbourBaseline } from "../../cluster/plan/neighbour-types.ts";
 import { nodeStateNow } from "../../cluster/plan/node-states.ts";
-import type { Facts, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { allNeedsOf } from "../../cluster/related/needs.ts";
 import { maxObservationAge } from "../../cluster/run/base/deadlines.ts";
 import type { Effect, NeighbourReport } from "../../cluster/run/base/decision.ts";
@@ -25,9 +25,9 @@ import {
   recordBaseline,
 } from "../../health/neighbour-losses.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
-import { listRuns, type Order } from "../../store/jobs/order.ts";
-import { findOrder } from "../../store/jobs/order-projection.ts";
-import { readWanted, type StoredState } from "../../store/projection.ts";
+import { type Job, listRuns } from "../../store/jobs/job.ts";
+import { findJob } from "../../store/jobs/job-projection.ts";
+import { readDesiredState, type StoredState } from "../../store/projection.ts";
 import { type ProbeScheduler, USUAL } from "../agents/probe-scheduler.ts";
 import { awaitWithin } from "../await-within.ts";
 import type { Planner } from "../planning/planner.ts";
@@ -42,11 +42,11 @@ const BASELINE_WITHIN_MS = 3_000;
 export interface NeighbourSources {
   readonly store: { readonly state: StoredState };
   readonly clusters: Pick<ClusterRegistry, "known" | "listOn">;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   readonly observations: ObservationStore;
   readonly probeScheduler: ProbeScheduler;
   readonly clock: Clock;
-  readonly technical: Clock;
+  readonly realTime: Clock;
   readonly speed: number;
 }
 
@@ -71,18 +71,18 @@ export class Neighbours {
     nextToken: () => number,
   ): Promise<NeighbourBaseline[]> {
     if (!mayWaitForNeighbours(run.verb, run.options)) return [];
-    const { observations, clock, technical } = this.#sources;
-    const order = this.#findOrder(run.order);
-    const kept = listKeptBaselines(order);
-    const names = this.#listNames(run.cluster, order, run.options.overrides).filter((name) => !kept.has(name));
+    const { observations, clock, realTime } = this.#sources;
+    const job = this.#findJob(run.order);
+    const kept = listKeptBaselines(job);
+    const names = this.#listNames(run.cluster, job, run.options.overrides).filter((name) => !kept.has(name));
     if (names.length === 0) return [];
     const read = ({ cluster, definition }: Neighbour) =>
       latestObservations(observations, cluster.name, clock.now(), definition);
     const near = new Set(listHosts(this.#read(names)).slice(0, NEAR_HOSTS));
     // A node may have gone down since its last heartbeat, and that would count against the job.
     const rounds = this.#read(names).map((neighbour) => {
-      const { cluster, definition, facts } = neighbour;
-      const snapshot = { cluster, definition, readObservation: read(neighbour), baseline: facts.baseline };
+      const { cluster, definition, clusterRecord } = neighbour;
+      const snapshot = { cluster, definition, readObservation: read(neighbour), baseline: clusterRecord.baseline };
       const nodes = cluster.nodes.filter(
         (node) =>
           near.has(node.host) &&
@@ -95,7 +95,7 @@ export class Neighbours {
         );
       return planner.probe(cluster, definition, { mode: USUAL, beatMs: 0, nodes, listProbes });
     });
-    await awaitWithin(Promise.allSettled(rounds), BASELINE_WITHIN_MS, technical).catch(() => null);
+    await awaitWithin(Promise.allSettled(rounds), BASELINE_WITHIN_MS, realTime).catch(() => null);
     return this.#read(names).flatMap((neighbour) => {
       const baseline = recordBaseline(neighbour, read(neighbour), run.order);
       return baseline ? { ...baseline, atMs: clock.wall(), token: nextToken() } : [];
@@ -103,15 +103,15 @@ export class Neighbours {
   }
 
   /** `floor`: null if the newest observations are enough. */
-  inspect = (run: Run, floor: number | null): NeighbourReport => {
+  inspect = (run: Run, watermark: number | null): NeighbourReport => {
     const { observations, clock, speed, clusters } = this.#sources;
-    const order = this.#findOrder(run.order?.id);
+    const job = this.#findJob(run.parentJob?.id);
     const baselines = new Map(
-      [...listBaselines(order), ...(run.plan.neighbourBaselines ?? [])].map((one) => [one.cluster, one]),
+      [...listBaselines(job), ...(run.plan.neighbourBaselines ?? [])].map((one) => [one.cluster, one]),
     );
     if (baselines.size === 0) return { losses: [], probeRequests: [], isComplete: true };
     const needs = needsAmong(clusters.known);
-    const names = this.#listNames(run.cluster, order, run.plan.overrides ?? []);
+    const names = this.#listNames(run.cluster, job, run.plan.overrides ?? []);
     const neighbours = this.#read(names.filter((name) => baselines.has(name)));
     const acted = [...run.issued]
       .sort(([, a], [, b]) => b.atMs - a.atMs)
@@ -125,8 +125,8 @@ export class Neighbours {
       if (!before || needed.some((one) => isMeantDownWhole(one, before.atMs))) return [];
       const now = clock.now();
       const readLatest = latestObservations(observations, cluster.name, now, definition);
-      const demand = { floor: floor ?? 0, maxAgeMs: maxObservationAge(speed), now, digest: definition.digest };
-      const readFresh = floor === null ? readLatest : freshObservations(observations, cluster.name, demand);
+      const demand = { watermark: watermark ?? 0, maxAgeMs: maxObservationAge(speed), now, digest: definition.digest };
+      const readFresh = watermark === null ? readLatest : freshObservations(observations, cluster.name, demand);
       return {
         cluster: cluster.name,
         ...findLosses(neighbour, before, { readLatest, readFresh, isNear: (host) => near.has(host) }),
@@ -135,7 +135,12 @@ export class Neighbours {
     return {
       losses: found.flatMap(({ losses }) => losses),
       probeRequests: found.flatMap(({ cluster, probeRequests }) =>
-        probeRequests.map((request) => ({ do: "probe-neighbour" as const, cluster, ...request, floor: floor ?? 0 })),
+        probeRequests.map((request) => ({
+          do: "probe-neighbour" as const,
+          cluster,
+          ...request,
+          watermark: watermark ?? 0,
+        })),
       ),
       isComplete: found.every(({ isComplete }) => isComplete),
     };
@@ -153,31 +158,37 @@ export class Neighbours {
     return Math.min(...dueMs);
   }
 
-  #findOrder = (id: string | undefined): Order | undefined =>
-    id === undefined ? undefined : findOrder(this.#sources.store.state.orders, id);
+  #findJob = (id: string | undefined): Job | undefined =>
+    id === undefined ? undefined : findJob(this.#sources.store.state.jobs, id);
 
   /** The clusters on its hosts, those that need one of these, and the others of a roll. */
-  #listNames(own: Cluster, order: Order | undefined, overrides: readonly string[]): string[] {
+  #listNames(own: Cluster, job: Job | undefined, overrides: readonly string[]): string[] {
     const { clusters } = this.#sources;
     const onHosts = new Set([own.name, ...own.nodes.flatMap(({ host }) => clusters.listOn(host))]);
     const needs = needsAmong(clusters.known);
     const dependents = [...needs.keys()].filter((name) => [...allNeedsOf(needs, name)].some((one) => onHosts.has(one)));
-    const ofOrder = order && describeVerb(order.verb).takes === "nodes" ? order.clusters : [];
-    const names = new Set([...onHosts, ...dependents, ...ofOrder]);
+    const ofJob = job && describeVerb(job.verb).takes === "nodes" ? job.clusters : [];
+    const names = new Set([...onHosts, ...dependents, ...ofJob]);
     const isWaived = (name: string): boolean =>
       overrides.includes(NEIGHBOUR_DOWN) || overrides.includes(`${NEIGHBOUR_DOWN}:${name}`);
     return [...names].filter((name) => name !== own.name && !isWaived(name));
   }
 
   #read(names: readonly string[]): Neighbour[] {
-    const { clusters, store, facts } = this.#sources;
+    const { clusters, store, readClusterRecord } = this.#sources;
     return names.flatMap((name) => {
       const known = clusters.known.get(name);
       if (!known) return [];
       const open = findOpenRun(store.state, name);
       // An open run reads these observations too, so they must be made with its options.
       const cluster = open?.cluster ?? known.cluster;
-      return { cluster, definition: known.definition, facts: facts(name), wanted: readWanted(store.state, name), open };
+      return {
+        cluster,
+        definition: known.definition,
+        clusterRecord: readClusterRecord(name),
+        desiredState: readDesiredState(store.state, name),
+        open,
+      };
     });
   }
 }
@@ -187,15 +198,15 @@ const listHosts = (neighbours: readonly Neighbour[]): string[] => [
 ];
 
 /** Those of all its runs, the oldest first. */
-const listBaselines = (order: Order | undefined): NeighbourBaseline[] =>
-  (order ? listRuns(order) : [])
+const listBaselines = (job: Job | undefined): NeighbourBaseline[] =>
+  (job ? listRuns(job) : [])
     .flatMap(({ neighbourBaselines = [] }) => neighbourBaselines)
     .sort((a, b) => a.token - b.token);
 
 /** The clusters whose baseline still holds. Once a person has answered a loss, the order goes on from the state that it finds next. */
-function listKeptBaselines(order: Order | undefined): Set<string> {
-  const newest = new Map(listBaselines(order).map(({ cluster, token }) => [cluster, token]));
-  for (const { answeredClusters = [], floor } of order ? listRuns(order) : [])
-    for (const name of answeredClusters) if ((newest.get(name) ?? 0) < floor) newest.delete(name);
+function listKeptBaselines(job: Job | undefined): Set<string> {
+  const newest = new Map(listBaselines(job).map(({ cluster, token }) => [cluster, token]));
+  for (const { answeredClusters = [], watermark } of job ? listRuns(job) : [])
+    for (const name of answeredClusters) if ((newest.get(name) ?? 0) < watermark) newest.delete(name);
   return new Set(newest.keys());
 }

@@ -3,7 +3,7 @@
 import type { ProxyTarget } from "../../cluster/plan/proxies/proxy-target.ts";
 import type { Effect, UnstampedEvent } from "../../cluster/run/base/decision.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
-import { sendCommand, settle } from "../agents/command-delivery.ts";
+import { resolveCommand, sendCommand } from "../agents/command-delivery.ts";
 import { nodeMessage } from "../agents/node-message.ts";
 import type { ProbeScheduler } from "../agents/probe-scheduler.ts";
 import type { CommandDeliveries } from "./command-deliveries.ts";
@@ -28,11 +28,12 @@ export class ProxyCalls {
   request(effects: readonly Effect[]): number {
     const dueMs = this.targets.map(({ proxy: { name, host }, cluster, definition }) => {
       const own = effects.filter((effect) => "proxy" in effect && effect.proxy === name);
-      for (const effect of own) if (effect.do === "settle-proxy") this.#deliveries.deliver(effect.id, host, settle);
+      for (const effect of own)
+        if (effect.do === "settle-proxy") this.#deliveries.deliver(effect.id, host, resolveCommand);
       const asked = own.filter((effect) => effect.do === "probe-proxy");
       const probes = [...new Set(asked.flatMap((effect) => effect.probes))];
-      const floor = Math.max(...asked.map((effect) => effect.floor));
-      const wanted = asked.length > 0 ? [{ node: name, probes, floor }] : [];
+      const watermark = Math.max(...asked.map((effect) => effect.watermark));
+      const wanted = asked.length > 0 ? [{ node: name, probes, watermark }] : [];
       this.#scheduler.watch(cluster, definition, wanted);
       return this.#scheduler.request(cluster, definition, wanted, 0, FOR_PROXY);
     });

@@ -26,7 +26,7 @@ import { type OperatorRequest, validateRequest } from "../../cluster/run/operato
 import { areKeyNodesUnchanged } from "../../cluster/run/preconditions/achieved-precondition.ts";
 import type { Agents } from "../agents/agents.ts";
 import { confirmReboot } from "../agents/await-reboot.ts";
-import { type CommandDelivery, type Outcome, sendCommand, settle } from "../agents/command-delivery.ts";
+import { type CommandDelivery, type Outcome, resolveCommand, sendCommand } from "../agents/command-delivery.ts";
 import { nodeMessage } from "../agents/node-message.ts";
 import { FOR_START, type ProbeScheduler, RUN_HEARTBEAT_MS, USUAL } from "../agents/probe-scheduler.ts";
 import type { AskSite } from "../site-checks/ask-site.ts";
@@ -57,7 +57,7 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
   /** False as soon as this controller may not issue commands any more. */
   readonly mayIssue: () => boolean;
   /** Why this node's host must not be rebooted now; null if it may. */
-  readonly findRebootObstacle: (run: Run, node: string, host: string) => Promise<string | null>;
+  readonly findRebootBlocker: (run: Run, node: string, host: string) => Promise<string | null>;
   readonly checkHostPower: CheckHostPower;
   /** The decision function. The simulation replaces it to test deliberate bugs. */
   readonly decider?: typeof decide | undefined;
@@ -68,7 +68,7 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
     readonly inspect: DecisionInput["inspectNeighbours"];
     readonly request: (effects: readonly Effect[]) => number;
   };
-  readonly readFacts?: () => DecisionInput["facts"];
+  readonly readFacts?: () => DecisionInput["clusterRecord"];
   readonly askSite?: AskSite | undefined;
   /** Called after each event and each new sentence. */
   readonly onChange: (event: RunEvent | null) => void;
@@ -136,9 +136,9 @@ export class RunExecutor {
         this.#alarm.reset();
         await this.#takeResults();
         await this.#takeRequests();
-        if (isLarge(this.run.cluster) && this.run.life.is === "running") await this.#evaluateAhead();
+        if (isLarge(this.run.cluster) && this.run.status.is === "running") await this.#evaluateAhead();
         if (!(await this.#turn())) {
-          if (this.run.life.is === "ended") break;
+          if (this.run.status.is === "ended") break;
           this.#run.writeBehind();
           await this.#alarm.rest();
         }
@@ -204,7 +204,7 @@ export class RunExecutor {
     this.#alarm.set(clock.now() + Math.min(dueMs, this.#staggerEndsIn(run), Math.max(TICK_MS, TICK_FLOOR_MS * speed)));
     for (const { id, node } of decision.effects.filter((effect) => effect.do === "settle"))
       this.#deliveries.deliver(id, this.#hostOf(node), async (delivery) =>
-        this.#confirm(delivery, await settle(delivery)),
+        this.#confirm(delivery, await resolveCommand(delivery)),
       );
     this.#pace.ends(run.reverify ? run.cluster.nodes.length : (currentPhase(run)?.phase.steps.size ?? 0));
     return await this.#perform(decision.effects);
@@ -214,7 +214,7 @@ export class RunExecutor {
     const { observations, clock, speed } = this.#dependencies;
     const { definition } = this;
     const outside = {
-      facts: this.#dependencies.readFacts?.(),
+      clusterRecord: this.#dependencies.readFacts?.(),
       proxies: this.#proxies.targets,
       siteAnswers: this.#siteChecks.answers,
       hostPower: this.#hostPower.answer,
@@ -269,7 +269,7 @@ export class RunExecutor {
     const goodUntilMs = decidedMs + findSendLimit(this.#run.current, this.#readInput(), issued.phase);
     const decidedIn = this.#dependencies.observations.agents.get(this.#hostOf(node))?.heartbeat.boot;
     const maySend = () =>
-      this.#run.current.life.is === "running" &&
+      this.#run.current.status.is === "running" &&
       this.#run.current.open.has(id) &&
       mayIssue() &&
       clock.now() <= goodUntilMs &&
@@ -277,9 +277,11 @@ export class RunExecutor {
     const delivery = { node: this.#message(node), action, parameters };
     this.#deliveries.deliver(id, this.#hostOf(node), async (carried) => {
       if (boot === undefined) return await sendCommand(carried, delivery, maySend, decidedIn);
-      const reason = await this.#findRebootObstacle(node, boot);
+      const reason = await this.#findRebootBlocker(node, boot);
       if (reason === null) return await this.#confirm(carried, await sendCommand(carried, delivery, maySend));
-      return (await settle(carried)) && { ended: { outcome: "refused", code: "wrong-run-state", reason }, tail: [] };
+      return (
+        (await resolveCommand(carried)) && { ended: { outcome: "refused", code: "wrong-run-state", reason }, tail: [] }
+      );
     });
   }
 
@@ -300,11 +302,11 @@ export class RunExecutor {
     return boot && boot !== boots?.get(node) ? { ...draft, seenIn: { node, boot } } : draft;
   }
 
-  async #findRebootObstacle(node: string, boot: string): Promise<string | null> {
-    const { agents, findRebootObstacle } = this.#dependencies;
+  async #findRebootBlocker(node: string, boot: string): Promise<string | null> {
+    const { agents, findRebootBlocker } = this.#dependencies;
     const host = this.#hostOf(node);
-    const obstacle = await findRebootObstacle(this.run, node, host);
-    if (obstacle !== null) return obstacle;
+    const blocker = await findRebootBlocker(this.run, node, host);
+    if (blocker !== null) return blocker;
     // With an outdated boot id, the host would seem rebooted at once.
     return await agents.describe(host).then(
       (agent) => (agent.boot === boot ? null : `${host} has another boot id than in its last heartbeat`),
@@ -318,13 +320,13 @@ export class RunExecutor {
     const command = this.#run.current.open.get(delivery.id);
     if (command?.boot === undefined) return outcome;
     const withinMs = scaledDeadline(this.run.phases[command.phase]?.plan.withinMs ?? REBOOT_WITHIN_MS, speed);
-    const isWanted = () => this.#run.current.life.is !== "aborting" || clock.wall() - command.issuedAtMs < withinMs;
+    const isWanted = () => this.#run.current.status.is !== "aborting" || clock.wall() - command.issuedAtMs < withinMs;
     return confirmReboot(delivery, command.boot, outcome, isWanted);
   }
 
   async #takeResults(): Promise<void> {
     // A result may arrive while the end is being written. The log is closed then, and the next run names the hash of its end.
-    if (this.run.life.is === "ended") return;
+    if (this.run.status.is === "ended") return;
     const results = this.#deliveries.takeResults();
     const typeOf = (id: string) => (isProxyCommand(this.#run.current, id) ? "proxy-command-ended" : "command-ended");
     await this.#run.append(results.map((result) => ({ type: typeOf(result.id), ...result })));

@@ -5,25 +5,25 @@
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
-import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
+import type { AvailableDefinitions } from "../../../shared/products/available-definitions.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import type { GivenApproval } from "../../cluster/approvals/approval.ts";
 import { isRollHalf } from "../../cluster/plan/drain/roll-halves.ts";
-import type { Facts, Plan } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, Plan } from "../../cluster/plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
 import type { UnstampedEvent } from "../../cluster/run/base/decision.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
-import type { OfOrder } from "../../cluster/run/model/run-events.ts";
+import type { ParentJob } from "../../cluster/run/model/run-events.ts";
 import { validateWindowOptions, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
 import type { Lease } from "../../journal/leadership/lease.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import { refuseStoppedSinceTry } from "../../store/desired-state/boot-record.ts";
-import { selectStartable } from "../../store/desired-state/wanted-record.ts";
+import { selectStartable } from "../../store/desired-state/desired-state.ts";
 import { type EventStore, stampEvent } from "../../store/event-store.ts";
-import type { Wanting } from "../../store/jobs/occupancy.ts";
-import type { Order } from "../../store/jobs/order.ts";
+import type { Job } from "../../store/jobs/job.ts";
+import type { Claimant } from "../../store/jobs/occupancy.ts";
 import { mustFitRun } from "../../store/jobs/scope.ts";
-import { readWanted } from "../../store/projection.ts";
+import { readDesiredState } from "../../store/projection.ts";
 import type { ChangeKeeper } from "../change-keeper.ts";
 import type { Leadership } from "../leadership.ts";
 import type { Planner } from "../planning/planner.ts";
@@ -40,20 +40,20 @@ export interface RunStarterDependencies {
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
   readonly executors: ExecutorRegistry;
-  readonly held: HeldDefinitions;
+  readonly held: AvailableDefinitions;
   readonly clock: Pick<Clock, "wall">;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   readonly planner: Planner;
   readonly changes: Pick<ChangeKeeper, "recordLostTasks">;
   readonly neighbours: Pick<Neighbours, "recordBaselines">;
-  readonly orderRegistry: {
-    find(id: string): Order | undefined;
+  readonly jobRegistry: {
+    find(id: string): Job | undefined;
     /** Throws run-open or in-order. */
-    mustBeFree(cluster: string, wanting: Wanting): void;
+    mustBeFree(cluster: string, claimant: Claimant): void;
     /** Throws in-order. */
-    mustAdmitUndo(job: string | undefined): void;
+    mustAdmitUndo(jobId: string | undefined): void;
     /** Throws wrong-run-state. */
-    mustStillWant(step: OfOrder): void;
+    mustStillWant(step: ParentJob): void;
   };
   /** Null if the run needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
@@ -89,30 +89,30 @@ export class RunStarter {
   /** A plan for an order that has ended may still wait for probes, but starts nothing. */
   isStarting(cluster: string): boolean {
     const claim = this.#starting.get(cluster);
-    return claim !== undefined && this.#dependencies.orderRegistry.find(claim.plansFor ?? "")?.life.is !== "ended";
+    return claim !== undefined && this.#dependencies.jobRegistry.find(claim.plansFor ?? "")?.status.is !== "ended";
   }
 
   /** What the same request has started before, also at another controller. */
   async #startedBefore({ cluster, key }: StartRunRequest): Promise<RequestedBefore<StartedRun> | null> {
     const { runs, leadership } = this.#dependencies;
     leadership.mustLead();
-    const outline = runs.all(cluster).find((run) => run.key === key);
-    if (!outline) return null;
-    const run = await runs.get(outline.id);
-    return { ...outline, answer: { run, plan: run.run.plan } };
+    const summary = runs.all(cluster).find((run) => run.key === key);
+    if (!summary) return null;
+    const run = await runs.get(summary.id);
+    return { ...summary, answer: { run, plan: run.run.plan } };
   }
 
   async #start(request: StartRunRequest): Promise<StartedRun> {
-    const { leadership, store, clusters, runs, planner, orderRegistry, mustBeApproved } = this.#dependencies;
+    const { leadership, store, clusters, runs, planner, jobRegistry, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
-    if (!request.order) mustFitRun(request.verb, request.options);
-    if (!request.order) validateWindowOptions(request);
+    if (!request.parentJob) mustFitRun(request.verb, request.options);
+    if (!request.parentJob) validateWindowOptions(request);
     if ((request.options.manual || request.options.step) && request.onPause === "abort")
       throw new MusterError("bad-input", "--manual and --step wait for a person; leave out --on-pause abort");
     // Only an order covers every cluster of the host, and keeps older controllers from misreading the journal.
     if (
       isRollHalf(request.verb) &&
-      !request.order &&
+      !request.parentJob &&
       !clusters.get(request.cluster).definition.procedures[request.verb]
     )
       throw new MusterError(
@@ -124,28 +124,28 @@ export class RunStarter {
     const { definition } = stored;
     const known = { ...stored, cluster: withRunOptions(stored.cluster, definition, request.options.set) };
     const { name } = known.cluster;
-    orderRegistry.mustBeFree(name, { order: request.order?.id ?? null });
-    orderRegistry.mustAdmitUndo(request.options.undo);
+    jobRegistry.mustBeFree(name, { job: request.parentJob?.id ?? null });
+    jobRegistry.mustAdmitUndo(request.options.undo);
     const approval = mustBeApproved(request);
     if (this.isStarting(name))
       throw new MusterError(
         "run-open",
         `someone else is starting a run of ${name} right now; see whose: muster runs ${name}`,
       );
-    const claim = { plansFor: request.order?.id };
+    const claim = { plansFor: request.parentJob?.id };
     this.#starting.set(name, claim);
     try {
-      const pin = request.order || approval ? "" : request.pin;
-      const about = { ...request, cluster: known.cluster, order: request.order?.id };
+      const pin = request.parentJob || approval ? "" : request.pin;
+      const about = { ...request, cluster: known.cluster, order: request.parentJob?.id };
       const [made, neighbourBaselines] = await Promise.all([
         planner.plan(name, request.verb, request.options, new Set(), pin),
         this.#dependencies.neighbours.recordBaselines(planner, about, () => lease.nextToken()),
       ]);
       // An order checks windows before each unit, and finishes a unit that it has begun. One with a deadline has no units.
-      const isOfUnit = request.order && !orderRegistry.find(request.order.id)?.deadline;
+      const isOfUnit = request.parentJob && !jobRegistry.find(request.parentJob.id)?.deadline;
       const plan = isOfUnit ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };
-      const record = approval?.is === "autostart" && selectStartable(readWanted(store.state, name));
+      const record = approval?.is === "autostart" && selectStartable(readDesiredState(store.state, name));
       const refused = record ? refuseStoppedSinceTry(record, plan) : [];
       if (refused.length > 0) return { run: null, plan: { ...plan, refused } };
       if (request.pin !== "" && request.pin !== plan.id)
@@ -158,7 +158,7 @@ export class RunStarter {
       // The run keeps the file that was read before the plan.
       if (clusters.get(name).cluster.fileDigest !== stored.cluster.fileDigest)
         throw new MusterError("plan-changed", `another file of ${name} was applied while this was planned; plan again`);
-      if (request.order) orderRegistry.mustStillWant(request.order);
+      if (request.parentJob) jobRegistry.mustStillWant(request.parentJob);
       claim.plansFor = undefined;
       const id = await this.#create(
         lease,
@@ -186,7 +186,7 @@ export class RunStarter {
     await store.skipOrphans(run.id, lease.lost);
     const { product } = run.cluster;
     const [installed] = held.digests(product);
-    if (run.life.is === "running" && installed !== undefined && held.find(product, run.digest) === null) {
+    if (run.status.is === "running" && installed !== undefined && held.find(product, run.digest) === null) {
       const reason = `the run was planned with the definition ${run.digest} of ${product}, and this controller has only ${installed}`;
       await this.#write(lease, run.id, { type: "paused", rule: "definition-changed", reason, node: null, seen: null });
     }
@@ -194,15 +194,17 @@ export class RunStarter {
     // During the write, other code may have requested probes with a higher token. Only observations requested from now
     // on count.
     if (current)
-      executors.startExecutor({ ...current, floor: lease.nextToken() }, () => store.state.facts.get(run.cluster.name));
+      executors.startExecutor({ ...current, watermark: lease.nextToken() }, () =>
+        store.state.clusterRecords.get(run.cluster.name),
+      );
   }
 
   /** Writes the first event of a run and begins to execute it. Returns its id. */
   async #create(lease: Lease, known: KnownCluster, plan: Plan, request: ApprovedRequest): Promise<string> {
-    const { store, runs, executors, facts, log } = this.#dependencies;
+    const { store, runs, executors, readClusterRecord, log } = this.#dependencies;
     const { cluster, text, definition } = known;
-    const { who, reason, ticket, onPause, options, order, key, approval } = request;
-    const { debts, lastLostRun, lostTasks, hasForgottenRuns } = facts(cluster.name);
+    const { who, reason, ticket, onPause, options, parentJob, key, approval } = request;
+    const { debts, lastLostRun, lostTasks, hasForgottenRuns } = readClusterRecord(cluster.name);
     if (lostTasks || hasForgottenRuns) await this.#dependencies.changes.recordLostTasks(cluster.name);
     const { id, ...gap } = runs.nextId(cluster.name, lastLostRun);
     await this.#write(lease, id, {
@@ -220,7 +222,7 @@ export class RunStarter {
       options: resolvePlanOptions(cluster, definition, options),
       // Nothing can be restored in a proxy that the file no longer names.
       owed: debts.filter(({ proxy }) => !proxy || cluster.proxies?.some(({ name }) => name === proxy.name)),
-      ...(order ? { order } : {}),
+      ...(parentJob ? { parentJob } : {}),
       ...(key === undefined ? {} : { key }),
       ...(approval ? { approval } : {}),
       epoch: lease.epoch,
@@ -229,7 +231,7 @@ export class RunStarter {
       log.warn({ run: id, who, reason }, "starts without the approval that the cluster needs");
     const run = store.state.runs.get(id);
     if (!run) throw new MusterError("internal", `run ${id} is in the journal but not in memory`);
-    executors.startExecutor(run, () => store.state.facts.get(run.cluster.name));
+    executors.startExecutor(run, () => store.state.clusterRecords.get(run.cluster.name));
     return id;
   }
 

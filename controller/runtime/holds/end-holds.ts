@@ -7,14 +7,14 @@ import { MusterError } from "../../../shared/errors.ts";
 import { readNodeCommand } from "../../../shared/node-command.ts";
 import { parseTaskAction } from "../../../shared/tasks.ts";
 import { capitalize } from "../../../shared/text.ts";
-import type { Facts } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../../cluster/plan/plan-types.ts";
 import { listAttempts, type OpenJob } from "../../cluster/plan/unfinished/changes.ts";
 import { describeUnfinished } from "../../cluster/plan/unfinished/describe-unfinished.ts";
 import type { HoldsChoice } from "../../cluster/plan/unfinished/holds.ts";
-import { type ClosedChange, findStartHold, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
+import { type ClosedChange, findStartBlocker, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
 import { listSome } from "../../health/cluster-view.ts";
+import { type FoundHold, isOfRival } from "./evaluate-holds.ts";
 import type { HoldKeeper } from "./hold-keeper.ts";
-import { type FoundHold, isOfRival } from "./judge-holds.ts";
 
 /** In place of a job: all holds of a cluster. */
 export const HOLDS = "holds";
@@ -23,7 +23,7 @@ const COST = "a boot may start them in any order, and without Muster's checks";
 
 interface EndingDependencies {
   readonly holds: HoldKeeper;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
 }
 
 interface Person {
@@ -35,20 +35,20 @@ const nameNodes = (holds: readonly FoundHold[]): string[] => [
   ...new Set(holds.map(({ hold, owner }) => (owner ?? hold).node.name)),
 ];
 
-function listOpenWork(holds: readonly FoundHold[], facts: Facts): OpenJob[] {
+function listOpenWork(holds: readonly FoundHold[], clusterRecord: ClusterRecord): OpenJob[] {
   const cluster = holds.find(({ owner }) => owner)?.owner?.known.cluster;
-  return cluster ? listUnfinished({ cluster, facts }, { kind: "open-work" }).map(({ work }) => work) : [];
+  return cluster ? listUnfinished({ cluster, clusterRecord }, { kind: "open-work" }).map(({ work }) => work) : [];
 }
 
 /** Refuses while a job is open, or something unfinished forbids the start of a held node. Throws not-found, wrong-run-state. */
 export async function endHolds(dependencies: EndingDependencies, cluster: string, by: Person): Promise<ClosedChange[]> {
-  const facts = dependencies.facts(cluster);
+  const clusterRecord = dependencies.readClusterRecord(cluster);
   const holds = dependencies.holds.list(cluster);
   if (holds.length === 0) throw new MusterError("not-found", `no unit of ${cluster} is held`);
-  const [open] = listOpenWork(holds, facts);
+  const [open] = listOpenWork(holds, clusterRecord);
   if (open) throw new MusterError("wrong-run-state", `${open.id} is still open; finish or abort that first`);
   for (const { owner } of holds) {
-    const unfinished = owner && findStartHold({ cluster: owner.known.cluster, facts }, owner.node.name);
+    const unfinished = owner && findStartBlocker({ cluster: owner.known.cluster, clusterRecord }, owner.node.name);
     if (unfinished)
       throw new MusterError("wrong-run-state", `${describeUnfinished(unfinished)}; finish, undo or accept that first`);
   }
@@ -56,7 +56,7 @@ export async function endHolds(dependencies: EndingDependencies, cluster: string
 }
 
 /** Those of a run whose nodes no cluster file has. The rest of its job may still be unfinished. Empty if there are none. */
-export async function endStrayHolds(
+export async function endOrphanedHolds(
   dependencies: EndingDependencies,
   cluster: string,
   run: string,
@@ -72,20 +72,20 @@ export async function endStrayHolds(
 export async function endTaskHolds(
   dependencies: EndingDependencies,
   cluster: string,
-  job: string,
+  jobId: string,
   by: Person,
 ): Promise<void> {
-  const facts = dependencies.facts(cluster);
-  const attempts = listAttempts(facts.changes).filter(({ change }) => change.job === job);
-  const runs = new Set([job, ...attempts.map(({ attempt }) => readNodeCommand(attempt.command).run)]);
+  const clusterRecord = dependencies.readClusterRecord(cluster);
+  const attempts = listAttempts(clusterRecord.changes).filter(({ change }) => change.job === jobId);
+  const runs = new Set([jobId, ...attempts.map(({ attempt }) => readNodeCommand(attempt.command).run)]);
   const tasks = new Set(attempts.map(({ change }) => change.task));
   const holds = dependencies.holds.list(cluster).filter(({ hold, owner }) => {
     const { run, action } = readNodeCommand(hold.id);
     const isOfJob = !isBootHold(hold.id) && (runs.has(run) || tasks.has(parseTaskAction(action)?.name ?? ""));
-    return isOfJob && owner && !findStartHold({ cluster: owner.known.cluster, facts }, owner.node.name);
+    return isOfJob && owner && !findStartBlocker({ cluster: owner.known.cluster, clusterRecord }, owner.node.name);
   });
-  const isAtWork = listOpenWork(holds, facts).some((open) => open.job !== job && !open.isIdle);
-  if (!isAtWork) await dependencies.holds.end(cluster, holds, { run: job, ...by });
+  const isAtWork = listOpenWork(holds, clusterRecord).some((open) => open.job !== jobId && !open.isIdle);
+  if (!isAtWork) await dependencies.holds.end(cluster, holds, { run: jobId, ...by });
 }
 
 /** Throws units-held. */
@@ -114,19 +114,19 @@ export async function applyHoldsChoice(
 async function endAndDescribe(
   { holds: keeper }: EndingDependencies,
   cluster: string,
-  job: string,
+  jobId: string,
   holds: readonly FoundHold[],
   by: Person,
 ): Promise<ClosedChange> {
   const nodes = nameNodes(holds);
   const ofTasks = nameNodes(holds.filter(({ hold, owner }) => !owner && !isBootHold(hold.id)));
   const rivals = nameNodes(holds.filter(({ hold }) => isOfRival(hold)));
-  const waiting = await keeper.end(cluster, holds, { run: job, ...by });
+  const waiting = await keeper.end(cluster, holds, { run: jobId, ...by });
   const sentences = [
     `the holds on the units of ${listSome(nodes)} have ended, so ${COST}`,
     ...(ofTasks.length > 0 ? [`A task may be half done on ${listNames(ofTasks)}`] : []),
     ...(rivals.length > 0 ? [`${listNames(rivals)} may take writes as a second leader`] : []),
     ...(waiting.length > 0 ? [`The units on ${listSome(waiting)} stay held until the agents there answer`] : []),
   ];
-  return { job, kind: ofTasks.length > 0 ? "half-changed" : "hold", nodes, message: sentences.join(". ") };
+  return { job: jobId, kind: ofTasks.length > 0 ? "half-changed" : "hold", nodes, message: sentences.join(". ") };
 }

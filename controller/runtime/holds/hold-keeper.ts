@@ -18,27 +18,27 @@ import type { Run } from "../../cluster/run/model/run.ts";
 import { listMissingHolds } from "../../cluster/run/tasks/shared-holds.ts";
 import type { HoldFault } from "../../health/hold-problems.ts";
 import type { EventStore } from "../../store/event-store.ts";
-import { factsLog } from "../../store/projection.ts";
+import { clusterRecordLog } from "../../store/projection.ts";
 import type { Agents, CommandRequest } from "../agents/agents.ts";
 import { nodeMessage } from "../agents/node-message.ts";
 import {
+  evaluateHold,
   type FoundHold,
   type HeldNode,
   type HoldSources,
   type HoldVerdict,
   isOfRival,
   isRunning,
-  judgeHold,
   listHoldingHosts,
   listHoldsOn,
   listUnheldRivals,
-} from "./judge-holds.ts";
+} from "./evaluate-holds.ts";
 
 /** The pause between two requests for one hold doubles up to the longest. Some hosts can hold no unit, and each attempt is logged. */
 const FIRST_PAUSE_MS = 2_000;
 const LONGEST_PAUSE_MS = 60_000;
 /** Agents choose the ids, so their number and length on record are limited. */
-const MOST_PER_HOST = 4 * LIMITS.nodesPerHost;
+const MAX_PER_HOST = 4 * LIMITS.nodesPerHost;
 const HOLD_ID = /^(?=.{1,200}$)[\w.-]+(\/[\w.-]+){4}$/;
 
 interface HoldKeeperDependencies extends HoldSources {
@@ -56,7 +56,7 @@ interface HoldRequest {
   readonly node: NodeInput;
 }
 
-type JudgedHold = FoundHold & { readonly verdict: HoldVerdict };
+type EvaluatedHold = FoundHold & { readonly verdict: HoldVerdict };
 
 export class HoldKeeper {
   readonly #dependencies: HoldKeeperDependencies;
@@ -76,18 +76,18 @@ export class HoldKeeper {
     const sources = this.#dependencies;
     if (!sources.mayIssue()) return;
     try {
-      const judged = this.#listAll().map((found) => ({ ...found, verdict: judgeHold(sources, found, lastRun) }));
-      const ended = judged.flatMap(({ hold, verdict }) =>
+      const evaluated = this.#listAll().map((found) => ({ ...found, verdict: evaluateHold(sources, found, lastRun) }));
+      const ended = evaluated.flatMap(({ hold, verdict }) =>
         verdict === "ended" ? nameKey(hold.node.host, hold.id) : [],
       );
       this.#activated = new Set(ended.filter((key) => this.#activated.has(key)));
-      const unwanted = judged.filter(
+      const unwanted = evaluated.filter(
         (one) => (one.verdict !== "wanted" && one.isReported) || this.#awaitsActivation(one),
       );
       for (const [host, holds] of groupByHost(unwanted))
         if (this.#mayCall(host) && !this.#calls.has(host)) void this.#tryLift(host, holds);
-      this.#requestDue([...judged.flatMap((one) => this.#findLost(one)), ...this.#listNewRequests()]);
-      for (const [cluster, holds] of Map.groupBy(judged, ({ hold }) => readNodeCommand(hold.id).cluster))
+      this.#requestDue([...evaluated.flatMap((one) => this.#findLost(one)), ...this.#listNewRequests()]);
+      for (const [cluster, holds] of Map.groupBy(evaluated, ({ hold }) => readNodeCommand(hold.id).cluster))
         await this.#record(cluster, this.#compare(cluster, holds));
     } catch (err) {
       sources.log.warn({ err }, "cannot record the holds on units; trying again");
@@ -120,7 +120,7 @@ export class HoldKeeper {
     if (found.some(({ isRecorded }) => !isRecorded)) void this.review();
     const inTheWay = found
       .filter((one) => one.cluster === cluster && one.hold.id !== renameHold(one.hold.id, cluster, node))
-      .map((one) => ({ ...one, verdict: judgeHold(sources, one) }))
+      .map((one) => ({ ...one, verdict: evaluateHold(sources, one) }))
       .filter(({ verdict, isReported }) => verdict !== "wanted" && isReported);
     if (inTheWay.length === 0) return this.#calls.get(host) ?? null;
     const lifting = [...groupByHost(inTheWay)].map(([other, holds]) =>
@@ -150,7 +150,7 @@ export class HoldKeeper {
       const { hold, cluster, owner, isInForce } = found;
       const { host, name } = hold.node;
       const isLost = !isInForce && this.#isPresent(host);
-      if ((owner && !isLost) || judgeHold(sources, found) !== "wanted") return [];
+      if ((owner && !isLost) || evaluateHold(sources, found) !== "wanted") return [];
       // The problem of two leaders names a rival that has left the cluster file.
       const isSaid = !owner && isOfRival(hold) && sources.clusters.known.has(cluster);
       if (isSaid || (owner && isRunning(sources, owner))) return [];
@@ -168,7 +168,7 @@ export class HoldKeeper {
     const { store, clock, announce } = this.#dependencies;
     const nodes = [...new Set(holds.map(({ hold, owner }) => (owner ?? hold).node.name))];
     const ended = holds.map(({ hold }) => hold);
-    await store.write(factsLog(cluster), {
+    await store.write(clusterRecordLog(cluster), {
       type: "holds-lifted",
       atMs: clock.wall(),
       ignorable: true,
@@ -186,11 +186,11 @@ export class HoldKeeper {
   #listAll = (): FoundHold[] =>
     listHoldingHosts(this.#dependencies).flatMap((host) => listHoldsOn(this.#dependencies, host));
 
-  #compare(cluster: string, holds: readonly JudgedHold[]): HoldChanges {
+  #compare(cluster: string, holds: readonly EvaluatedHold[]): HoldChanges {
     const { files, removed, holds: record } = this.#dependencies.store.state;
-    const select = (isChanged: (one: JudgedHold, host: string) => boolean): Hold[] =>
+    const select = (isChanged: (one: EvaluatedHold, host: string) => boolean): Hold[] =>
       holds.flatMap((one) => (isChanged(one, one.hold.node.host) ? one.hold : []));
-    const isGone = (one: JudgedHold, host: string): boolean =>
+    const isGone = (one: EvaluatedHold, host: string): boolean =>
       one.verdict === "ended" &&
       one.isRecorded &&
       !one.isReported &&
@@ -198,14 +198,14 @@ export class HoldKeeper {
       !this.#awaitsActivation(one);
     // A journal that lacks the cluster cannot know what the hold protects, and leaves it alone.
     const isKnown = files.has(cluster) || removed.has(cluster);
-    const isNew = ({ hold, verdict, isRecorded }: JudgedHold, host: string): boolean =>
+    const isNew = ({ hold, verdict, isRecorded }: EvaluatedHold, host: string): boolean =>
       !isRecorded &&
       verdict !== "ended" &&
       HOLD_ID.test(hold.id) &&
       this.#isPresent(host) &&
-      (record.get(host)?.length ?? 0) < MOST_PER_HOST;
+      (record.get(host)?.length ?? 0) < MAX_PER_HOST;
     return {
-      added: isKnown ? select(isNew).slice(0, MOST_PER_HOST) : [],
+      added: isKnown ? select(isNew).slice(0, MAX_PER_HOST) : [],
       ended: select(
         (one, host) => one.verdict === "ended" && one.isRecorded && !one.hold.isEnded && !isGone(one, host),
       ),
@@ -217,7 +217,7 @@ export class HoldKeeper {
     const { store, clock, announce } = this.#dependencies;
     const lists = Object.entries(changes).filter(([, holds]) => holds.length > 0);
     if (lists.length === 0) return;
-    await store.write(factsLog(cluster), {
+    await store.write(clusterRecordLog(cluster), {
       type: "holds-compared",
       atMs: clock.wall(),
       ignorable: true,
@@ -227,7 +227,7 @@ export class HoldKeeper {
   }
 
   /** An agent refuses to hold a unit that runs. */
-  #findLost({ hold, cluster, owner, verdict, isInForce }: JudgedHold): HoldRequest[] {
+  #findLost({ hold, cluster, owner, verdict, isInForce }: EvaluatedHold): HoldRequest[] {
     if (verdict !== "wanted" || isInForce || !owner || isRunning(this.#dependencies, owner)) return [];
     return [toRequest(renameHold(hold.id, cluster, owner.node.name), owner)];
   }
@@ -237,7 +237,7 @@ export class HoldKeeper {
     const { store, clusters, observations } = this.#dependencies;
     const ofRuns = [...store.state.runs.values()].flatMap((run) => {
       const definition = clusters.known.get(run.cluster.name)?.definition;
-      if (run.life.is !== "running" || !definition) return [];
+      if (run.status.is !== "running" || !definition) return [];
       return listMissingHolds(run, observations).map(({ id, node, host }) => ({
         ...{ id, host },
         node: nodeMessage(run.cluster, definition, nodeNamed(run.cluster, node), run.digest),

@@ -47,7 +47,7 @@ export async function addDependentUnits(
   { cluster, definition }: KnownCluster,
   plan: Plan,
   options: PlanOptions,
-  isOfOrder: boolean,
+  isOfJob: boolean,
 ): Promise<Plan> {
   if (isHurried(options)) return plan;
   const { known } = sources.clusters;
@@ -89,7 +89,7 @@ export async function addDependentUnits(
   );
   const warned = { ...plan, warnings: [...plan.warnings, ...unchecked] };
   if (found.length === 0) return warned;
-  return isOfOrder ? { ...warned, unitDependencies: found } : refuseDependentUnits(warned, found, options.overrides);
+  return isOfJob ? { ...warned, unitDependencies: found } : refuseDependentUnits(warned, found, options.overrides);
 }
 
 /** The unit of a node that runs outside it stays active after the node's stop. */

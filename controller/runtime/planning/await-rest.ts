@@ -3,7 +3,7 @@
 import type { Clock } from "../../../shared/clock.ts";
 import { isHurried } from "../../cluster/plan/origin.ts";
 import type { PlannedNode, PlanOptions } from "../../cluster/plan/plan-types.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 
 /** Counted from the abort. Most servers end sooner, and a client waits much longer for a plan. */
 const RESTS_WITHIN_MS = 12_000;
@@ -12,12 +12,12 @@ const AGAIN_MS = 1_000;
 /** Returns once no node is between up and stopped, or that time has passed. Nothing delays a stop with a deadline. */
 export async function awaitRest(
   clock: Clock,
-  last: RunOutline | undefined,
+  last: RunSummary | undefined,
   options: PlanOptions,
   observeNodes: () => Promise<readonly PlannedNode[]>,
 ): Promise<void> {
-  if (isHurried(options) || last?.life.is !== "ended" || last.life.how !== "aborted") return;
-  const sinceMs = Math.abs(clock.wall() - last.life.atMs);
+  if (isHurried(options) || last?.status.is !== "ended" || last.status.how !== "aborted") return;
+  const sinceMs = Math.abs(clock.wall() - last.status.atMs);
   const untilMs = clock.now() + RESTS_WITHIN_MS - sinceMs;
   while (clock.now() < untilMs && (await observeNodes()).some(({ isNow }) => isNow === "partial"))
     await clock.sleep(AGAIN_MS);

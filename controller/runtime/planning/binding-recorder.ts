@@ -7,11 +7,11 @@ import { candidates, resolveBinding } from "../../cluster/observations/bindings.
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
 import { latestObservations, type ObservationStore } from "../../cluster/observations/observation-store.ts";
 import { evaluateState, goalOf, isSeenFalse } from "../../cluster/plan/node-states.ts";
-import type { BindingFact, Facts } from "../../cluster/plan/plan-types.ts";
-import type { FactEvent } from "../../cluster/run/model/facts.ts";
+import type { ClusterRecord, RecordedBinding } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecordEvent } from "../../cluster/run/model/cluster-record.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { EventStore } from "../../store/event-store.ts";
-import { factsLog } from "../../store/projection.ts";
+import { clusterRecordLog } from "../../store/projection.ts";
 import type { RunRegistry } from "../run-registry.ts";
 
 export interface BindingRecorderDependencies {
@@ -19,7 +19,7 @@ export interface BindingRecorderDependencies {
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
   readonly observations: ObservationStore;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   readonly clock: Clock;
 }
 
@@ -34,17 +34,27 @@ export class BindingRecorder {
 
   /** Leaves out clusters with an open run, which records its own bindings. */
   async record(): Promise<void> {
-    const { store, clusters, runs, observations, facts, clock } = this.#dependencies;
+    const { store, clusters, runs, observations, readClusterRecord, clock } = this.#dependencies;
     for (const { cluster, definition } of clusters.known.values()) {
       const { name } = cluster;
       if (runs.openOf(name)) continue;
       // Observations from before the end of the last run say nothing about now.
-      const floor = runs.last(name)?.floor ?? 0;
-      const readObservation = latestObservations(observations, name, clock.now(), { floor, digest: definition.digest });
+      const watermark = runs.last(name)?.watermark ?? 0;
+      const readObservation = latestObservations(observations, name, clock.now(), {
+        watermark,
+        digest: definition.digest,
+      });
       const lastSeen = this.#lastSeen.get(name) ?? new Map<string, number>();
       this.#lastSeen.set(name, lastSeen);
-      const changes = bindingChanges(cluster, definition, facts(name), readObservation, clock.wall(), lastSeen);
-      for (const event of changes) await store.write(factsLog(name), event);
+      const changes = bindingChanges(
+        cluster,
+        definition,
+        readClusterRecord(name),
+        readObservation,
+        clock.wall(),
+        lastSeen,
+      );
+      for (const event of changes) await store.write(clusterRecordLog(name), event);
     }
   }
 }
@@ -67,13 +77,13 @@ const LAST_SEEN_WORTH_MS = 10 * 60_000;
 export function bindingChanges(
   cluster: Cluster,
   definition: Definition,
-  facts: Facts,
+  clusterRecord: ClusterRecord,
   readObservation: ObservationReader,
   atMs: number,
   lastSeen: Map<string, number> = new Map(),
-): FactEvent[] {
-  return Object.entries(definition.bindings).flatMap(([binding, declared]): FactEvent[] => {
-    const known = facts.bindings[binding];
+): ClusterRecordEvent[] {
+  return Object.entries(definition.bindings).flatMap(([binding, declared]): ClusterRecordEvent[] => {
+    const known = clusterRecord.bindings[binding];
     const seen = resolveBinding(cluster, definition, binding, readObservation);
     if (seen.is === "seen") {
       const { node, identity, detail } = seen;
@@ -92,14 +102,14 @@ export function bindingChanges(
     if (known?.standing !== "confirmed-at-stop") return [];
     const stopped = goalOf(definition, "stop");
     const up = candidates(cluster, declared).find((node) => {
-      const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
+      const snapshot = { cluster, definition, readObservation, baseline: clusterRecord.baseline };
       return isSeenFalse(evaluateState(snapshot, node, stopped));
     });
     return up ? [{ type: "fact-doubted", atMs, binding, node: up.name }] : [];
   });
 }
 
-const stillSeenAt = ({ binding, node, identity, detail }: BindingFact, atMs: number): FactEvent => ({
+const stillSeenAt = ({ binding, node, identity, detail }: RecordedBinding, atMs: number): ClusterRecordEvent => ({
   type: "fact-seen",
   atMs,
   binding,

@@ -9,12 +9,12 @@ import { sameHost } from "../../cluster/observations/match-member.ts";
 import { latestObservations, type ObservationStore } from "../../cluster/observations/observation-store.ts";
 import {
   describeUndeclaredMember,
+  evaluateHostPower,
   type HostEvidence,
   type HostedNode,
-  judgeHostPower,
-  type PowerObstacle,
+  type PowerBlocker,
 } from "../../cluster/plan/hosts-down/host-power.ts";
-import type { Facts, PlannedNode, Refusal } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, PlannedNode, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { Agents } from "../agents/agents.ts";
@@ -30,11 +30,11 @@ export interface HostPowerDependencies {
   readonly planner: { observeNodes(cluster: string, hosts?: readonly string[]): Promise<PlannedNode[]> };
   readonly agents: Pick<Agents, "findServers">;
   readonly observations: ObservationStore;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   /** The clock of `observations`. */
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
 }
 
 export interface PowerQuestion {
@@ -53,11 +53,11 @@ export interface PowerQuestion {
 export async function checkHostPower(
   dependencies: HostPowerDependencies,
   question: PowerQuestion,
-): Promise<PowerObstacle[]> {
-  const { clusters, planner, technical } = dependencies;
+): Promise<PowerBlocker[]> {
+  const { clusters, planner, realTime } = dependencies;
   const { hosts, findState, withinMs = CHECK_WITHIN_MS + estimateCallQueueMs({ nodes: hosts }) } = question;
   const over = new AbortController();
-  const late = technical.sleep(withinMs, over.signal).catch(() => undefined);
+  const late = realTime.sleep(withinMs, over.signal).catch(() => undefined);
   const declared = hosts.flatMap((host) =>
     clusters.listOn(host).flatMap((name) => {
       const known = clusters.known.get(name);
@@ -91,7 +91,7 @@ export async function checkHostPower(
   const records = new Map(
     [...names].flatMap((name) => {
       const cluster = clusters.known.get(name)?.cluster;
-      return cluster ? [[name, { cluster, facts: dependencies.facts(name) }] as const] : [];
+      return cluster ? [[name, { cluster, clusterRecord: dependencies.readClusterRecord(name) }] as const] : [];
     }),
   );
   const ofHosts = hosts.flatMap((host) => {
@@ -101,7 +101,7 @@ export async function checkHostPower(
     });
     const { servers, commands } = searches.get(host) ?? failSearch("no answer in time");
     if (question.counts === "none")
-      return judgeHostPower({ host, nodes, unread, servers, commands: [], unfinished: [] });
+      return evaluateHostPower({ host, nodes, unread, servers, commands: [], unfinished: [] });
     const unfinished = clusters
       .listOn(host)
       .flatMap((name) => records.get(name) ?? [])
@@ -112,7 +112,7 @@ export async function checkHostPower(
         })),
       )
       .filter((one) => question.counts === "all" || one.kind !== "open-work" || !leavesDown(one.work.verb));
-    return judgeHostPower({ host, nodes, unread, servers, commands, unfinished });
+    return evaluateHostPower({ host, nodes, unread, servers, commands, unfinished });
   });
   return [...ofHosts, ...listUndeclaredMembers(dependencies, question)];
 }
@@ -134,7 +134,7 @@ async function searchHost({ agents, observations, clock }: HostPowerDependencies
   }
 }
 
-export type MemberRecords = Pick<HostPowerDependencies, "clusters" | "observations" | "facts" | "clock">;
+export type MemberRecords = Pick<HostPowerDependencies, "clusters" | "observations" | "readClusterRecord" | "clock">;
 
 /** For work that patches or reboots these hosts. No plan stops a member that its cluster file lacks. */
 export const refuseUndeclaredMembers = (records: MemberRecords, hosts: readonly string[]): Refusal[] =>
@@ -147,11 +147,11 @@ export const refuseUndeclaredMembers = (records: MemberRecords, hosts: readonly 
   }));
 
 function listUndeclaredMembers(
-  { clusters, observations, facts, clock }: MemberRecords,
+  { clusters, observations, readClusterRecord, clock }: MemberRecords,
   { hosts, wholeClusters = [] }: PowerQuestion,
-): PowerObstacle[] {
+): PowerBlocker[] {
   return clusters.all().flatMap(({ cluster, definition }) => {
-    const { baseline, undeclared = [] } = facts(cluster.name);
+    const { baseline, undeclared = [] } = readClusterRecord(cluster.name);
     const isWhole = wholeClusters.includes(cluster.name);
     if (!isWhole && undeclared.length === 0) return [];
     const readObservation = latestObservations(observations, cluster.name, clock.now(), definition);

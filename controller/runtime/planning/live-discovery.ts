@@ -4,12 +4,12 @@ import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { readOptionValues, resolveOptions } from "../../../shared/definition/options.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { DISCOVERY, readSite, type Site, type Stray } from "../../../shared/state/found-server.ts";
-import type { DiscoveredHost, DiscoveredSite, ProxySighting } from "../../cluster/discovery/discovered-site.ts";
-import { groupClusters, markUnsupported, type ProductSightings } from "../../cluster/discovery/group-clusters.ts";
-import { readProxySightings, readSightings } from "../../cluster/discovery/read-sightings.ts";
+import { DISCOVERY, readSite, type Site, type UnmatchedServer } from "../../../shared/state/found-server.ts";
+import type { DiscoveredHost, DiscoveredSite, SeenProxy } from "../../cluster/discovery/discovered-site.ts";
+import { groupClusters, markUnsupported, type SeenProduct } from "../../cluster/discovery/group-clusters.ts";
+import { readSeenProxies, readSeenServers } from "../../cluster/discovery/read-seen-servers.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
-import { holdsDefinition } from "../../cluster/observations/held-by-host.ts";
+import { hasDefinition } from "../../cluster/observations/definitions-of-host.ts";
 import { ROLL_CALL_PROBE } from "../../cluster/observations/node-evaluation.ts";
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
 import { readingOf } from "../../cluster/observations/observation-store.ts";
@@ -23,13 +23,13 @@ export interface DiscoveryDependencies extends ProbeAllDependencies {
   readonly proxies?: readonly Definition[];
 }
 
-interface ProductFindings extends ProductSightings {
-  readonly strays: readonly (Stray & { readonly host: string })[];
+interface ProductFindings extends SeenProduct {
+  readonly strays: readonly (UnmatchedServer & { readonly host: string })[];
   /** The hosts that could not be asked, with the reason. */
   readonly unasked: ReadonlyMap<string, string>;
   /** By host that answered: whether its agent has searched for servers. */
   readonly searched: ReadonlyMap<string, boolean>;
-  readonly proxies: readonly ProxySighting[];
+  readonly proxies: readonly SeenProxy[];
 }
 
 /** `definitions`: of the request's product, or all. Throws MusterError("bad-input"). */
@@ -57,19 +57,19 @@ export async function liveDiscovery(
   }
   const unsearched = listUnsearched(products);
   const proxyHosts = hosts.filter((host) => !unsearched.has(host));
-  const proxies: ProxySighting[] = [];
+  const proxies: SeenProxy[] = [];
   for (const definition of dependencies.proxies ?? []) {
     const any = { ...request, product: "", options: {} };
     proxies.push(...(await surveyProduct(dependencies, definition, any, proxyHosts, silent)).proxies);
   }
   const isPart = (product: string, host: string): boolean =>
     products.some(
-      ({ definition, sightings }) =>
+      ({ definition, sightings: seenServers }) =>
         definition.discovery?.includes.includes(product) &&
-        sightings.some((one) => one.host === host && one.roles.length > 0),
+        seenServers.some((one) => one.host === host && one.roles.length > 0),
     );
-  const nodes = products.map(({ definition, sightings }) => {
-    const open = sightings.filter(
+  const nodes = products.map(({ definition, sightings: seenServers }) => {
+    const open = seenServers.filter(
       ({ host, roles, unknown, asks, unsupported }) =>
         unsupported === "" && roles.length + unknown.length + asks.length > 0 && !isPart(definition.product, host),
     );
@@ -85,10 +85,10 @@ export async function liveDiscovery(
   const unmanaged = [
     ...[...Map.groupBy(strays, ({ host, pid }) => `${host}/${pid}`).values()].flatMap((same) => {
       const definitions = same.map(({ definition }) => definition);
-      return same.slice(0, 1).map((one) => ({ host: one.host, says: describeStray(definitions, one) }));
+      return same.slice(0, 1).map((one) => ({ host: one.host, says: describeUnmatchedServer(definitions, one) }));
     }),
-    ...[...products.flatMap(({ sightings }) => sightings), ...proxies].flatMap(({ host, unsupported }) =>
-      unsupported === "" ? [] : [{ host, says: unsupported }],
+    ...[...products.flatMap(({ sightings: seenServers }) => seenServers), ...proxies].flatMap(
+      ({ host, unsupported }) => (unsupported === "" ? [] : [{ host, says: unsupported }]),
     ),
   ];
   const inClusters = new Set(clusters.flatMap((one) => [...one.nodes, ...(one.proxies ?? [])].map(({ host }) => host)));
@@ -162,9 +162,9 @@ async function surveyProduct(
     definition,
     readObservation: await probeOnce(dependencies, cluster, definition, listProbes),
   };
-  const sightings = nodes.flatMap((node) => readSightings(survey, node));
-  const proxies = definition.proxy ? nodes.flatMap((node) => readProxySightings(survey, node)) : [];
-  return { definition, strays, unasked, searched, proxies, sightings: markUnsupported(definition, sightings) };
+  const seenServers = nodes.flatMap((node) => readSeenServers(survey, node));
+  const proxies = definition.proxy ? nodes.flatMap((node) => readSeenProxies(survey, node)) : [];
+  return { definition, strays, unasked, searched, proxies, sightings: markUnsupported(definition, seenServers) };
 }
 
 /** A provisional node for each running server. A unit that the request names selects among them. */
@@ -212,8 +212,8 @@ function whyNotProbed(
   if (presence.is === "never-seen") return "its agent has never reported";
   if (presence.is === "silent") return "its agent is silent";
   // An agent that has not reported yet still answers if it is there.
-  const { heartbeat } = presence.sighting;
-  if (holdsDefinition(heartbeat, product, digest)) return null;
+  const { heartbeat } = presence.lastSeen;
+  if (hasDefinition(heartbeat, product, digest)) return null;
   const theirs = heartbeat.digests[product];
   if (theirs === undefined) return isWhole ? "" : `it has no definition of ${product}`;
   return isWhole
@@ -222,7 +222,10 @@ function whyNotProbed(
 }
 
 /** `definitions`: of the products whose programs have its name. */
-function describeStray(definitions: readonly Definition[], { server, pid, why, unit }: Stray): string {
+function describeUnmatchedServer(
+  definitions: readonly Definition[],
+  { server, pid, why, unit }: UnmatchedServer,
+): string {
   const either = (name: (definition: Definition) => string): string => [...new Set(definitions.map(name))].join(" or ");
   const what = `${either(({ servers, title }) => servers?.[server]?.title ?? title)} (pid ${pid})`;
   if (why === "container") return `${what} runs in a container`;

@@ -3,7 +3,7 @@
 import { systemClock } from "../../../shared/clock.ts";
 import { type Cluster, isLarge } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
-import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
+import type { AvailableDefinitions } from "../../../shared/products/available-definitions.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
 import { readVerb, type Verb } from "../../../shared/verbs.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
@@ -12,7 +12,7 @@ import { ROLL_CALL_PROBE } from "../../cluster/observations/node-evaluation.ts";
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
 import { latestObservations } from "../../cluster/observations/observation-store.ts";
 import { listComparable } from "../../cluster/plan/bindings/binding-by-copies.ts";
-import { judgesBoot, listNeedsProbes } from "../../cluster/plan/checks/boot-checks.ts";
+import { checksBoot, listNeedsProbes } from "../../cluster/plan/checks/boot-checks.ts";
 import { listIdentityProbes } from "../../cluster/plan/checks/identity.ts";
 import { listCheckProbes, listChecks } from "../../cluster/plan/checks/stop-checks.ts";
 import { measures, withTrend } from "../../cluster/plan/checks/trend.ts";
@@ -28,12 +28,12 @@ import {
 } from "../../cluster/plan/node-states.ts";
 import { findRebootedNodes, readStepOrigin, skipsStartChecks } from "../../cluster/plan/origin.ts";
 import { partsOf } from "../../cluster/plan/phases/phases.ts";
-import type { Facts, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../cluster/plan/plan-types.ts";
 import { probesOf } from "../../cluster/plan/required-probes.ts";
 import { resolveRollout } from "../../cluster/plan/rollout/rollout.ts";
 import { mayChangeNodes } from "../../cluster/plan/unfinished/changed-nodes.ts";
 import { listTrials } from "../../cluster/plan/unfinished/unfinished.ts";
-import { listWayBackVerbs } from "../../cluster/plan/way-back/judge-way-back.ts";
+import { listWayBackVerbs } from "../../cluster/plan/way-back/evaluate-way-back.ts";
 import { FOR_START, type ProbeMode, USUAL } from "../agents/probe-scheduler.ts";
 import type { JobThread } from "../thread/job-thread.ts";
 import { observeProxies } from "./observe-proxies.ts";
@@ -51,13 +51,13 @@ const INTRUSIVE_WITHIN_MS = 40_000;
 
 export interface LivePlannerDependencies extends ProbeAllDependencies {
   /** For the definitions of proxies. */
-  readonly held?: HeldDefinitions;
+  readonly held?: AvailableDefinitions;
   /** Makes the plans of large clusters. */
   readonly thread?: JobThread | undefined;
   /** Gives the age of recorded bindings, for display. */
   readonly wall?: () => number;
   /** Observations with this token or a later one serve as the first round of a plan. */
-  readonly shownFloor?: number | undefined;
+  readonly shownWatermark?: number | undefined;
 }
 
 /** A node that is left out is not probed, unless a start or an outage is refused without it and it is stopped: its copy may show that it is not needed. */
@@ -66,24 +66,25 @@ export async function livePlan(
   cluster: Cluster,
   definition: Definition,
   verb: Verb,
-  facts: Facts,
+  clusterRecord: ClusterRecord,
   options: PlanOptions,
 ): Promise<Plan> {
-  const beganReally = (dependencies.technical ?? systemClock).now();
+  const beganReally = (dependencies.realTime ?? systemClock).now();
   const planWithout = (unprobed: readonly string[]): Promise<Plan> =>
-    probeAndPlan(dependencies, { cluster, definition, verb, facts, options }, unprobed, beganReally);
+    probeAndPlan(dependencies, { cluster, definition, verb, clusterRecord, options }, unprobed, beganReally);
   const first = await planWithout(options.without);
   const comparable = listComparable(cluster, definition, verb, options).filter(
     ({ host }) => agentPresence(dependencies.observations, host, dependencies.now()).is !== "silent",
   );
   if (first.refused.length === 0 || comparable.length === 0) return first;
   // A stop compares no copies, so an outage without its last leader would only be refused at its start.
-  if (verb === "stop" && Object.values(facts.bindings).some(({ node }) => options.without.includes(node))) return first;
+  if (verb === "stop" && Object.values(clusterRecord.bindings).some(({ node }) => options.without.includes(node)))
+    return first;
   const seen = await liveNodes(
     dependencies,
     cluster,
     definition,
-    facts,
+    clusterRecord,
     comparable.map(({ host }) => host),
   );
   const stopped = seen.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
@@ -109,33 +110,41 @@ async function probeAndPlan(
     cluster,
     definition,
     verb,
-    facts,
+    clusterRecord,
     options,
-  }: Pick<PlanRequest, "cluster" | "definition" | "verb" | "facts" | "options">,
+  }: Pick<PlanRequest, "cluster" | "definition" | "verb" | "clusterRecord" | "options">,
   unprobed: readonly string[],
   beganReally: number,
 ): Promise<Plan> {
-  const { now, signal, thread, technical = systemClock } = dependencies;
+  const { now, signal, thread, realTime = systemClock } = dependencies;
   const began = now();
   const makePlan = (request: PlanRequest): Plan | Promise<Plan> =>
     thread && isLarge(cluster) ? thread.plan(request) : plan(request);
   let mode = USUAL;
-  const probe = (floor?: number) =>
-    probeForPlan(dependencies, cluster, definition, facts, { ...options, verb, without: unprobed }, mode, floor);
+  const probe = (watermark?: number) =>
+    probeForPlan(
+      dependencies,
+      cluster,
+      definition,
+      clusterRecord,
+      { ...options, verb, without: unprobed },
+      mode,
+      watermark,
+    );
   const wallMs = dependencies.wall?.();
-  const about = { cluster, definition, verb, facts, options, ...(wallMs === undefined ? {} : { wallMs }) };
+  const about = { cluster, definition, verb, clusterRecord, options, ...(wallMs === undefined ? {} : { wallMs }) };
   const observing = cluster.proxies && observeProxies(dependencies, cluster, verb, options);
-  for (let floor = dependencies.shownFloor; ; floor = undefined) {
-    const readObservation = await probe(floor);
+  for (let watermark = dependencies.shownWatermark; ; watermark = undefined) {
+    const readObservation = await probe(watermark);
     const proxies = observing ? await observing : [];
-    const reported = readReported(dependencies, { cluster, definition, baseline: facts.baseline }, unprobed);
+    const reported = readReported(dependencies, { cluster, definition, baseline: clusterRecord.baseline }, unprobed);
     const made = (read: ObservationReader) =>
       makePlan({ ...about, proxies, reported, readObservation: read, probing: "live" });
-    const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
+    const snapshot = { cluster, definition, readObservation, baseline: clusterRecord.baseline };
     const awaited = listAwaited(snapshot, verb, unprobed);
     if (awaited.length > 0) {
       // Any other refusal would advise on copies that are only about to be read.
-      if (signal.aborted || (mode === FOR_START && technical.now() - beganReally >= INTRUSIVE_WITHIN_MS))
+      if (signal.aborted || (mode === FOR_START && realTime.now() - beganReally >= INTRUSIVE_WITHIN_MS))
         return { ...(await made(readObservation)), refused: awaited.map(refusePending) };
       if (mode !== FOR_START) {
         mode = FOR_START;
@@ -145,12 +154,12 @@ async function probeAndPlan(
       const probedMs = now();
       const first = await made(readObservation);
       if (!measures(first) || signal.aborted) return first;
-      await technical.sleep(TREND_MS, signal).catch(() => undefined);
+      await realTime.sleep(TREND_MS, signal).catch(() => undefined);
       const again = await probe();
       const apartMs = now() - probedMs;
       return withTrend(first, await made(again), apartMs);
     }
-    await technical.sleep(AGAIN_MS);
+    await realTime.sleep(AGAIN_MS);
   }
 }
 
@@ -173,7 +182,7 @@ export async function liveNodes(
   dependencies: LivePlannerDependencies,
   cluster: Cluster,
   definition: Definition,
-  facts: Facts,
+  clusterRecord: ClusterRecord,
   hosts?: readonly string[],
   /** A node counts as up if this condition holds. */
   upWhen: string | null = null,
@@ -182,10 +191,13 @@ export async function liveNodes(
     !hosts || hosts.includes(host) ? "nodes" : "others",
   );
   const without = others.map(({ name }) => name);
-  const readObservation = await probeForPlan(dependencies, cluster, definition, facts, { without, verb: readVerb("") });
-  const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
+  const readObservation = await probeForPlan(dependencies, cluster, definition, clusterRecord, {
+    without,
+    verb: readVerb(""),
+  });
+  const snapshot = { cluster, definition, readObservation, baseline: clusterRecord.baseline };
   const states: LiveNode[] = [];
-  await visitInSlices(dependencies.technical ?? systemClock, nodes, (node) => {
+  await visitInSlices(dependencies.realTime ?? systemClock, nodes, (node) => {
     const seen = nodeStateNow(snapshot, node);
     const isUnseen = seen.isNow === "unknown" && readStateForStop(snapshot, node) === "unknown";
     const state = { ...seen, isUnseen };
@@ -211,27 +223,27 @@ export async function probeForPlan(
   dependencies: LivePlannerDependencies,
   cluster: Cluster,
   definition: Definition,
-  facts: Facts,
+  clusterRecord: ClusterRecord,
   { without, verb, ...options }: Pick<PlanOptions, "without"> & Partial<PlanOptions> & { readonly verb: Verb },
   mode: ProbeMode = USUAL,
-  floor?: number,
+  watermark?: number,
 ): Promise<ObservationReader> {
-  const { baseline } = facts;
-  const trials = listTrials({ cluster, facts });
+  const { baseline } = clusterRecord;
+  const trials = listTrials({ cluster, clusterRecord });
   const listings = Object.values(definition.bindings).map((binding) => binding.probe);
   // A volume that hangs must not hold up a stop with a deadline.
   const isSkipped = (probe: string) =>
     verb === "stop" && skipsStartChecks(options) && "needs" in (definition.probes[probe] ?? {});
   const verbs: Verb[] = verb === "restart" && resolveRollout(cluster, options, trials).canary ? [verb, "roll"] : [verb];
-  const judged = [...verbs, ...listWayBackVerbs(verb, options)];
+  const evaluated = [...verbs, ...listWayBackVerbs(verb, options)];
   const isWanted = (probe: string) =>
-    !isSkipped(probe) && (definition.probes[probe]?.verbs?.some((one) => judged.includes(readVerb(one))) ?? true);
+    !isSkipped(probe) && (definition.probes[probe]?.verbs?.some((one) => evaluated.includes(readVerb(one))) ?? true);
   const checks = verbs.flatMap((one) => listChecks({ cluster, definition, verb: one, options }));
-  const mayBoot = (findRebootedNodes(options) || readStepOrigin(options)?.warnsOfBoot) && judgesBoot({ verb, options });
+  const mayBoot = (findRebootedNodes(options) || readStepOrigin(options)?.warnsOfBoot) && checksBoot({ verb, options });
   const leftOut = new Set(without);
   const { read } = await probeAll(dependencies, cluster, definition, {
     mode,
-    floor,
+    watermark,
     nodes: cluster.nodes.filter((node) => !leftOut.has(node.name)),
     listProbes: (node) => {
       const ofChecks = [

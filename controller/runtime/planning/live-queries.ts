@@ -4,12 +4,12 @@ import type { MusterError } from "../../../shared/errors.ts";
 import type { Redundancy } from "../../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
 import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
-import { describeObstacle } from "../../cluster/plan/hosts-down/host-power.ts";
-import type { DrainedHost, Facts } from "../../cluster/plan/plan-types.ts";
+import { describeBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
+import type { ClusterRecord, DrainedHost } from "../../cluster/plan/plan-types.ts";
 import { needsOf } from "../../cluster/related/needs.ts";
 import { decideOkToStop, findClustersOn, type StopVerdict } from "../../cluster/related/ok-to-stop.ts";
 import type { KnownCluster, Unusable } from "../../store/cluster-registry.ts";
-import { refuseMajorityLoss } from "../replication/judge-redundancy.ts";
+import { refuseMajorityLoss } from "../replication/evaluate-redundancy.ts";
 import { checkHostPower, type HostPowerDependencies } from "./check-host-power.ts";
 
 export interface FleetReader {
@@ -17,7 +17,7 @@ export interface FleetReader {
   clusters(): readonly KnownCluster[];
   /** Invalid definitions, and the clusters that cannot be planned. */
   listUnusable(): readonly Unusable[];
-  facts(cluster: string): Facts;
+  readClusterRecord(cluster: string): ClusterRecord;
   drainedHosts(cluster?: string): ReadonlyMap<string, DrainedHost>;
   /** Null in a rehearsal. */
   redundancy(): Redundancy | null;
@@ -59,7 +59,7 @@ export async function checkOkToStop(
       definition,
       readObservation,
       probing: "live",
-      facts: fleet.facts(cluster.name),
+      clusterRecord: fleet.readClusterRecord(cluster.name),
       busy: (fleet.occupied(cluster.name) ?? wasBusy)?.message ?? null,
     })),
     // The hosts of a cluster whose file cannot be read are not known.
@@ -76,11 +76,11 @@ export async function checkOkToPowerOff(
   const clusters = findClustersOn(fleet.clusters(), hosts, fleet.observations.agents).map(
     ({ cluster }) => cluster.name,
   );
-  const obstacles = await checkHostPower(dependencies, { hosts: [...new Set(hosts)], counts: "all" });
-  const reasons = obstacles.map((one) => ({
+  const blockers = await checkHostPower(dependencies, { hosts: [...new Set(hosts)], counts: "all" });
+  const reasons = blockers.map((one) => ({
     cluster: one.cluster,
     rule: one.rule,
-    message: describeObstacle(one),
+    message: describeBlocker(one),
     passesWhen: `that is resolved (${one.remedy})`,
   }));
   return { ok: reasons.length === 0, reasons, notes: [], clusters, powerOff: true };

@@ -1,10 +1,10 @@
 /** Asks the proxies of a cluster for their state, for a plan. */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
-import { findCommonDigest, type HeldDefinitions } from "../../../shared/products/held-definitions.ts";
+import { type AvailableDefinitions, findCommonDigest } from "../../../shared/products/available-definitions.ts";
 import type { Verb } from "../../../shared/verbs.ts";
-import { hostsWithout } from "../../cluster/observations/held-by-host.ts";
+import { hostsWithout } from "../../cluster/observations/definitions-of-host.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
-import { type ObservedProxy, readObstacles, readProxyState } from "../../cluster/plan/proxies/proxy-state.ts";
+import { type ObservedProxy, readBlockers, readProxyState } from "../../cluster/plan/proxies/proxy-state.ts";
 import { onlyStarts, usesProxies } from "../../cluster/plan/proxies/proxy-steps.ts";
 import { listProxyTargets } from "../../cluster/plan/proxies/proxy-target.ts";
 import { FOR_PROXY } from "../execution/proxy-calls.ts";
@@ -12,7 +12,7 @@ import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
 
 /** Each with the newest definition that its host holds. */
 export async function observeProxies(
-  dependencies: ProbeAllDependencies & { readonly held?: HeldDefinitions },
+  dependencies: ProbeAllDependencies & { readonly held?: AvailableDefinitions },
   cluster: Cluster,
   verb: Verb,
   options: PlanOptions,
@@ -28,7 +28,7 @@ export async function observeProxies(
       const round = {
         mode: FOR_PROXY,
         beatMs: 0,
-        listProbes: () => [...new Set([...target.probes, ...target.obstacleProbes])],
+        listProbes: () => [...new Set([...target.probes, ...target.blockerProbes])],
       };
       const { read, findAnswer } = await probeAll(dependencies, target.cluster, target.definition, round);
       const [silent] = target.probes
@@ -37,7 +37,7 @@ export async function observeProxies(
       return {
         ...target,
         state: silent ? { known: false, reason: silent.reason } : readProxyState(target, cluster, read),
-        obstacles: readObstacles(target, read),
+        obstacles: readBlockers(target, read),
       };
     }),
   );

@@ -5,21 +5,21 @@ import { describeError } from "../../../shared/text.ts";
 import { readStepOrigin } from "../../cluster/plan/origin.ts";
 import type { Plan } from "../../cluster/plan/plan-types.ts";
 import { addTasks, listCandidates } from "../../cluster/plan/tasks/add-tasks.ts";
+import { listRequestedTasks, type TaskRequest } from "../../cluster/plan/tasks/requested-tasks.ts";
 import type { TaskAnswer } from "../../cluster/plan/tasks/task-types.ts";
-import { listWantedTasks, type TaskRequest } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import { readHistory } from "../../cluster/run/earlier/estimate-run.ts";
 import { nameWorks } from "../../cluster/run/earlier/phase-times.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import type { Agents } from "../agents/agents.ts";
 
 export async function planTasks(
   agents: Pick<Agents, "describe">,
   request: TaskRequest,
   plan: Plan,
-  earlier: readonly RunOutline[],
+  earlier: readonly RunSummary[],
 ): Promise<Plan> {
   if (!hasTasks(request.options)) return plan;
-  const wanted = listWantedTasks(request);
+  const wanted = listRequestedTasks(request);
   // The record keeps the digest of each undo. An agent answers for only four actions in one call.
   const undos = wanted.map(({ name }) => formatTaskAction({ name, isUndo: true }));
   const calls = request.options.undo ? [undos] : [wanted.map(formatTaskAction), undos];

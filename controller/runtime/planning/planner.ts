@@ -5,7 +5,11 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { definitionName, type HeldDefinitions, INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
+import {
+  type AvailableDefinitions,
+  definitionName,
+  INVALID_DIGEST,
+} from "../../../shared/products/available-definitions.ts";
 import { type Definitions, describeInvalid } from "../../../shared/products/load-products.ts";
 import { suggestProduct } from "../../../shared/products/suggest-product.ts";
 import type { Verb } from "../../../shared/verbs.ts";
@@ -20,9 +24,9 @@ import { foldUnknowns } from "../../cluster/plan/checks/fold-unknowns.ts";
 import { warnOfUnusedOverrides } from "../../cluster/plan/checks/overrides.ts";
 import { plan as createPlan } from "../../cluster/plan/create-plan.ts";
 import { isDeadlineStep, isHostStep, isRestartStep } from "../../cluster/plan/origin.ts";
-import type { Facts, Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
-import { narrowToUndo } from "../../cluster/plan/tasks/wanted-tasks.ts";
+import { narrowToUndo } from "../../cluster/plan/tasks/requested-tasks.ts";
 import { waiveOutdated } from "../../cluster/plan/unfinished/outdated-tasks.ts";
 import { readHistory, sumTimings, timePhases } from "../../cluster/run/earlier/estimate-run.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
@@ -62,10 +66,10 @@ export interface PlannerDependencies {
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
   readonly agents: Pick<Agents, "describe" | "addressOf">;
-  readonly orderRegistry: OpenWork;
+  readonly jobRegistry: OpenWork;
   readonly definitions: ReadonlyMap<string, Definition>;
-  readonly held: HeldDefinitions;
-  readonly facts: (cluster: string) => Facts;
+  readonly held: AvailableDefinitions;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   readonly observations: ObservationStore;
   readonly probeScheduler: ProbeScheduler;
   /** Without it, only heartbeats show which agents are there. */
@@ -74,7 +78,7 @@ export interface PlannerDependencies {
   readonly askSite?: AskSite | undefined;
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
   readonly signal: AbortSignal;
   /** Calls the handler after every observation. Returns a function that removes it. */
   readonly onChange: (handler: () => void) => () => void;
@@ -88,7 +92,7 @@ const PLANNED_WITHIN_MS = 5_000;
 interface ShownPlan {
   /** The plan and everything that its observations depend on. */
   readonly key: string;
-  readonly floor: number;
+  readonly watermark: number;
   readonly untilMs: number;
 }
 
@@ -112,11 +116,12 @@ export class Planner {
     handled: ReadonlySet<string> = new Set(),
     pin = "",
   ): Promise<Plan> {
-    const { clusters, runs, clock, observations, orderRegistry } = this.#dependencies;
-    const facts = (cluster: string): Facts => waiveOutdated(this.#dependencies.facts(cluster), options.overrides);
+    const { clusters, runs, clock, observations, jobRegistry } = this.#dependencies;
+    const readClusterRecord = (cluster: string): ClusterRecord =>
+      waiveOutdated(this.#dependencies.readClusterRecord(cluster), options.overrides);
     const planning = {
       ...(await this.#probing()),
-      facts,
+      readClusterRecord,
       held: this.#dependencies.held,
       thread: this.#dependencies.thread,
       wall: () => clock.wall(),
@@ -124,8 +129,8 @@ export class Planner {
       unusable: clusters.listUnusable(),
       openRun: (other: string) => runs.openOf(other)?.id ?? null,
       // Two orders of the UPS keep the sequence that a single one would have.
-      findStartingOrder: (other: string) =>
-        findUpsStart(orderRegistry.openOrders, name) && findUpsStart(orderRegistry.openOrders, other)?.id,
+      findStartingJob: (other: string) =>
+        findUpsStart(jobRegistry.openJobs, name) && findUpsStart(jobRegistry.openJobs, other)?.id,
     };
     // A plan may show what an order would wait for.
     mustFitRun(verb, { ...options, inWindow: false });
@@ -136,15 +141,15 @@ export class Planner {
     const context = JSON.stringify([known.text, options, runs.all(name)[0]?.id, runs.openOf(name)?.id]);
     const beganMs = clock.now();
     const shown = this.#shown;
-    const shownFloor = shown?.key === `${pin} ${context}` && beganMs <= shown.untilMs ? shown.floor : undefined;
-    const floor = planning.nextToken();
+    const shownWatermark = shown?.key === `${pin} ${context}` && beganMs <= shown.untilMs ? shown.watermark : undefined;
+    const watermark = planning.nextToken();
     const request = {
       ...forRun,
       verb,
-      facts: facts(name),
+      clusterRecord: readClusterRecord(name),
       options: resolvePlanOptions(known.cluster, known.definition, options),
     };
-    const bare = await planWithDependencyCheck({ ...planning, shownFloor }, forRun, {
+    const bare = await planWithDependencyCheck({ ...planning, shownWatermark }, forRun, {
       verb,
       options: narrowToUndo(request),
       handled,
@@ -157,8 +162,8 @@ export class Planner {
       options,
     );
     // The roll of a patch stands for its drains.
-    const isOfOrder = handled.size > 0 || (verb === "roll" && isHostStep(options));
-    const checked = await addDependentUnits(sources, forRun, ofReboots, options, isOfOrder);
+    const isOfJob = handled.size > 0 || (verb === "roll" && isHostStep(options));
+    const checked = await addDependentUnits(sources, forRun, ofReboots, options, isOfJob);
     const isForPerson =
       options.origin?.is === "unattended" ? options.origin.isShown === true : !isDeadlineStep(options);
     const folded = isForPerson ? foldUnknowns(checked, this.#describeCall) : checked;
@@ -166,7 +171,7 @@ export class Planner {
     // A freeze may have been applied while the nodes were probed.
     const plan = applyWindowRule(folded, clusters.get(name).cluster, options, usualMs, clock.wall());
     const untilMs = Math.min(clock.now() + STARTED_WITHIN_MS, beganMs + PLANNED_WITHIN_MS);
-    this.#shown = pin === "" ? { key: `${plan.id} ${context}`, floor, untilMs } : null;
+    this.#shown = pin === "" ? { key: `${plan.id} ${context}`, watermark, untilMs } : null;
     const hosts = known.cluster.nodes.map(({ host }) => host);
     const { product, file, warnings = [] } = known.definition;
     const used = known.cluster.nodes.flatMap((node) => (plan.without.includes(node.name) ? [] : node.host));
@@ -202,20 +207,20 @@ export class Planner {
 
   /** New observations of every node. */
   observe = async ({ cluster, definition }: KnownCluster): Promise<ObservationReader> =>
-    probeForPlan(await this.#probing(), cluster, definition, this.#dependencies.facts(cluster.name), {
+    probeForPlan(await this.#probing(), cluster, definition, this.#dependencies.readClusterRecord(cluster.name), {
       without: [],
       verb: "ok-to-stop",
     });
 
   /** The state of each node, from new observations. */
   async observeNodes(name: string, hosts?: readonly string[], upWhen?: string): Promise<LiveNode[]> {
-    const { clusters, clock, facts } = this.#dependencies;
+    const { clusters, clock, readClusterRecord } = this.#dependencies;
     const { cluster, definition } = clusters.get(name);
     return await liveNodes(
       { ...(await this.#probing()), wall: () => clock.wall() },
       cluster,
       definition,
-      facts(name),
+      readClusterRecord(name),
       hosts,
       upWhen,
     );
@@ -225,18 +230,18 @@ export class Planner {
   previewStart(name: string, asked: PlanOptions): Plan {
     const { cluster: declared, definition } = this.#dependencies.clusters.get(name);
     const cluster = withRunOptions(declared, definition, asked.set);
-    const facts = this.#dependencies.facts(name);
+    const clusterRecord = this.#dependencies.readClusterRecord(name);
     const options = resolvePlanOptions(declared, definition, asked);
     const request = {
       cluster,
       definition,
-      facts,
+      clusterRecord,
       verb: "start",
       readObservation: noObservations,
       probing: "none",
     } as const;
     const made = createPlan({ ...request, options });
-    const [remembered] = Object.values(facts.bindings);
+    const [remembered] = Object.values(clusterRecord.bindings);
     if (!remembered || made.bindings[remembered.binding]) return made;
     const { phases } = createPlan({ ...request, options: { ...options, leader: remembered.node } });
     return { ...made, phases };
@@ -286,7 +291,7 @@ export class Planner {
   };
 
   async #probing(): Promise<ProbeAllDependencies> {
-    const { leadership, probeScheduler, observations, onChange, signal, clock, technical } = this.#dependencies;
+    const { leadership, probeScheduler, observations, onChange, signal, clock, realTime } = this.#dependencies;
     await leadership.awaitRenewal();
     const lease = leadership.mustLead();
     return {
@@ -294,7 +299,7 @@ export class Planner {
       observations,
       onChange,
       signal,
-      technical,
+      realTime,
       now: () => clock.now(),
       nextToken: () => lease.nextToken(),
     };

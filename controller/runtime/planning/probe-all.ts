@@ -58,13 +58,13 @@ export interface ProbeAllDependencies {
   readonly onChange?: (handler: () => void) => () => void;
   readonly signal: AbortSignal;
   /** Real time, even in a rehearsal. The system clock, unless a simulation replaces it. */
-  readonly technical?: Clock;
+  readonly realTime?: Clock;
 }
 
 export interface ProbeRound {
   readonly mode: ProbeMode;
   /** The token of a round that has just ended: its answers count, and only missing ones are requested. */
-  readonly floor?: number | undefined;
+  readonly watermark?: number | undefined;
   /** Default: all. */
   readonly nodes?: readonly ClusterNode[];
   /** Default: those of the definition. */
@@ -88,7 +88,7 @@ export interface ProbeResults {
 
 /** Never rejects: probes without an answer say why. */
 export async function probeAll(
-  { probeScheduler, observations, now, nextToken, onChange, signal, technical = systemClock }: ProbeAllDependencies,
+  { probeScheduler, observations, now, nextToken, onChange, signal, realTime = systemClock }: ProbeAllDependencies,
   cluster: Cluster,
   definition: Definition,
   round: ProbeRound,
@@ -100,16 +100,16 @@ export async function probeAll(
     isEnough,
     beatMs = RUN_HEARTBEAT_MS,
   } = round;
-  const floor = round.floor ?? nextToken();
-  const wanted: { declared: ClusterNode; node: string; probes: readonly string[]; floor: number }[] = [];
-  await visitInSlices(technical, nodes, (declared) =>
-    wanted.push({ declared, node: declared.name, probes: listProbes(declared), floor }),
+  const watermark = round.watermark ?? nextToken();
+  const wanted: { declared: ClusterNode; node: string; probes: readonly string[]; watermark: number }[] = [];
+  await visitInSlices(realTime, nodes, (declared) =>
+    wanted.push({ declared, node: declared.name, probes: listProbes(declared), watermark }),
   );
   const findDeadline = computeDeadlines(definition, nodes);
   // No age limit: the slowest probe may take long.
   const createReader = (store = observations) =>
     freshObservations(store, cluster.name, {
-      floor,
+      watermark,
       maxAgeMs: Number.POSITIVE_INFINITY,
       now: now(),
       digest: definition.digest,
@@ -118,13 +118,13 @@ export async function probeAll(
   const keepAnswer = (node: string, probe: string) => {
     const key = observationKey(cluster.name, node, probe);
     const received = observations.observations.get(key);
-    if (!answers.has(key) && received && !received.retained && received.observation.token >= floor)
+    if (!answers.has(key) && received && !received.retained && received.observation.token >= watermark)
       answers.set(key, received.observation);
     return answers.get(key);
   };
-  let began = technical.now();
-  const createJudge = () => {
-    const waitedMs = technical.now() - began;
+  let began = realTime.now();
+  const createCheck = () => {
+    const waitedMs = realTime.now() - began;
     const read = createReader();
     return ({ declared, node, probes }: (typeof wanted)[number]): boolean => {
       if (waitedMs > REFUSED_WITHIN_MS && probeScheduler.silent.has(declared.host)) {
@@ -141,9 +141,9 @@ export async function probeAll(
   };
   /** From the first node that is awaited: judging all the others at each poll would be quadratic. */
   const skipAnswered = async (among: typeof wanted): Promise<typeof wanted> => {
-    const isAwaited = createJudge();
+    const isAwaited = createCheck();
     let first = among.length;
-    await visitInSlices(technical, among.entries(), ([i, one]) => {
+    await visitInSlices(realTime, among.entries(), ([i, one]) => {
       if (i < first && isAwaited(one)) first = i;
     });
     return among.slice(first);
@@ -172,26 +172,26 @@ export async function probeAll(
   };
   const forget = mode.raw ? onChange?.(keepAll) : undefined;
   try {
-    const unanswered = round.floor === undefined ? wanted : wanted.filter(createJudge());
-    await requestInSlices(technical, probeScheduler, cluster, definition, unanswered, beatMs, mode);
+    const unanswered = round.watermark === undefined ? wanted : wanted.filter(createCheck());
+    await requestInSlices(realTime, probeScheduler, cluster, definition, unanswered, beatMs, mode);
     // The last host has as long to answer as the first.
-    began = technical.now();
+    began = realTime.now();
     let reviewedMs = began;
     while (!signal.aborted) {
-      if (technical.now() - reviewedMs >= REVIEW_MS) {
-        reviewedMs = technical.now();
+      if (realTime.now() - reviewedMs >= REVIEW_MS) {
+        reviewedMs = realTime.now();
         repeatLost();
       }
       awaited = await skipAnswered(awaited);
       // An agent that has restarted meanwhile says nothing about its earlier answer.
       if (awaited.length === 0) awaited = await skipAnswered(wanted);
       if (awaited.length === 0) break;
-      await technical.sleep(POLL_MS);
+      await realTime.sleep(POLL_MS);
     }
   } finally {
     forget?.();
   }
-  const late = `no answer within ${Math.round((technical.now() - began) / 1000)} s`;
+  const late = `no answer within ${Math.round((realTime.now() - began) / 1000)} s`;
   return {
     read: createReader(isLarge(cluster) ? copyObservations(observations) : observations),
     findAnswer: (node, probe) => {

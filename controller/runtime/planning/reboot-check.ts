@@ -18,7 +18,7 @@ import { findRefusal, type OpenWork } from "../../store/jobs/occupancy.ts";
 import { type MemberRecords, refuseUndeclaredMembers } from "./check-host-power.ts";
 
 export interface RebootCheckDependencies extends MemberRecords {
-  readonly orderRegistry: OpenWork;
+  readonly jobRegistry: OpenWork;
   readonly observeNodes: (cluster: string, hosts?: readonly string[]) => Promise<PlannedNode[]>;
   readonly clock: Clock;
 }
@@ -32,8 +32,8 @@ export async function addRebootChecks(
   const hosts = isHostStep(options) ? [] : listRebootedHosts(plan, clusters.get(plan.cluster));
   if (hosts.length === 0) return plan;
   const others = listOthersOn(hosts, plan.cluster, clusters.all());
-  const { refused, overridden } = await judgeHosts(dependencies, plan.cluster, hosts, options.overrides);
-  return others.reduce<Plan>((judged, other) => applyWindowRule(judged, other, options, null, clock.wall()), {
+  const { refused, overridden } = await evaluateHosts(dependencies, plan.cluster, hosts, options.overrides);
+  return others.reduce<Plan>((evaluated, other) => applyWindowRule(evaluated, other, options, null, clock.wall()), {
     ...plan,
     ...(others.length > 0 && { neighbours: others.map(({ name }) => name) }),
     refused: [...plan.refused, ...refused],
@@ -42,7 +42,7 @@ export async function addRebootChecks(
 }
 
 /** Right before the command, from new observations: hours may have passed since the plan. Null if the host may be rebooted. */
-export async function findRebootObstacle(
+export async function findRebootBlocker(
   dependencies: RebootCheckDependencies,
   { cluster, plan }: Run,
   node: string,
@@ -51,30 +51,30 @@ export async function findRebootObstacle(
   try {
     const hasTwin = cluster.nodes.some((one) => one.host === host && one.name !== node);
     const own = hasTwin ? await dependencies.observeNodes(cluster.name, [host]) : [];
-    const { refused } = await judgeHosts(dependencies, cluster.name, [host], plan.overrides ?? []);
-    const obstacles = [
+    const { refused } = await evaluateHosts(dependencies, cluster.name, [host], plan.overrides ?? []);
+    const blockers = [
       ...listRunning(
         own.filter((one) => one.node !== node),
         cluster.name,
       ),
       ...refused.map(({ message }) => message),
     ];
-    return obstacles.join("; ") || null;
+    return blockers.join("; ") || null;
   } catch (error) {
     return `the other nodes on ${host} cannot be checked: ${describeError(error)}`;
   }
 }
 
-async function judgeHosts(
+async function evaluateHosts(
   dependencies: RebootCheckDependencies,
   own: string,
   hosts: readonly string[],
   overrides: readonly string[],
 ): Promise<ReturnType<typeof applyOverrides>> {
-  const { clusters, orderRegistry, observeNodes } = dependencies;
+  const { clusters, jobRegistry, observeNodes } = dependencies;
   const refusals = listOthersOn(hosts, own, clusters.all()).map(async ({ name }): Promise<Refusal[]> => {
     const nodes = await observeNodes(name);
-    const busy = findRefusal(orderRegistry, name, { order: null });
+    const busy = findRefusal(jobRegistry, name, { job: null });
     if (busy) return [{ rule: busy.code, message: busy.message, passesWhen: "that has ended", override: null }];
     if (clusterState(nodes) === "stopped")
       return [{ ...refuseStopped(name), passesWhen: "its hosts are left out (--nodes)" }];

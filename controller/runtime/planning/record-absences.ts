@@ -3,10 +3,10 @@
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { compareLayout } from "../../cluster/observations/layout/compare-layout.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../../cluster/plan/node-states.ts";
-import { noFacts } from "../../cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../cluster/plan/plan-types.ts";
 import { arrangeCluster, isNeededAtStart } from "../../cluster/plan/walk/members.ts";
 import { isEveryRoleUp } from "../../cluster/run/model/ran-without.ts";
-import { factsLog } from "../../store/projection.ts";
+import { clusterRecordLog } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
 
 export async function recordAbsences(
@@ -14,7 +14,7 @@ export async function recordAbsences(
   snapshot: ClusterSnapshot,
 ): Promise<void> {
   const { cluster } = snapshot;
-  const { ranWithout = [], takenDown } = store.state.facts.get(cluster.name) ?? noFacts;
+  const { ranWithout = [], isStoppedOnPurpose } = store.state.clusterRecords.get(cluster.name) ?? EMPTY_CLUSTER_RECORD;
   const { running } = compareLayout(snapshot);
   const changed = cluster.nodes.filter(({ name }) => running?.get(name) === ranWithout.includes(name));
   if (changed.length === 0) return;
@@ -25,9 +25,9 @@ export async function recordAbsences(
     !ranWithout.includes(name) && agentPresence(observations, host, clock.now()).is === "silent" ? name : [],
   );
   const isProven =
-    down.length > 0 && !takenDown && isEveryRoleUp(cluster.nodes.map((node) => nodeStateNow(snapshot, node)));
+    down.length > 0 && !isStoppedOnPurpose && isEveryRoleUp(cluster.nodes.map((node) => nodeStateNow(snapshot, node)));
   if (back.length === 0 && !isProven) return;
-  await store.write(factsLog(cluster.name), {
+  await store.write(clusterRecordLog(cluster.name), {
     type: "absences-listed",
     atMs: clock.wall(),
     ignorable: true,

@@ -6,7 +6,7 @@ import type { ClusterSnapshot } from "../../cluster/plan/node-states.ts";
 import type { RecordedNode, Sides } from "../../cluster/plan/unfinished/rivalry.ts";
 import { sightRivals } from "../../cluster/plan/unfinished/update-rivalry.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import { factsLog } from "../../store/projection.ts";
+import { clusterRecordLog } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
 import { timeRivals } from "./time-rivals.ts";
 
@@ -19,9 +19,9 @@ export async function recordRivalry(
   snapshot: ClusterSnapshot,
 ): Promise<void> {
   const { name } = known.cluster;
-  const { rivalry } = store.state.facts.get(name) ?? {};
+  const { rivalry } = store.state.clusterRecords.get(name) ?? {};
   const open = runs.openOf(name);
-  const isStopping = open?.life.is === "running" && open.plan.phases.some(({ part }) => part === "stop");
+  const isStopping = open?.status.is === "running" && open.plan.phases.some(({ part }) => part === "stop");
   const readObservation = latestObservations(observations, name, clock.now(), known.definition);
   const rivalsSinceMs = timeRivals(known, { ...snapshot, readObservation }, clock.now());
   const seen = sightRivals(snapshot, rivalry, isStopping);
@@ -37,5 +37,5 @@ export async function recordRivalry(
   const isNewAlarm = isLive && rivalry?.kept.length !== 0;
   if (!hasLasted(clock.now() - (isNewAlarm ? (rivalsSinceMs ?? sinceMs) : sinceMs))) return;
   const type = isLive ? "rivals-seen" : "rivals-changed";
-  await store.write(factsLog(name), { type, atMs: clock.wall(), ignorable: true, ...sides });
+  await store.write(clusterRecordLog(name), { type, atMs: clock.wall(), ignorable: true, ...sides });
 }

@@ -1,5 +1,5 @@
 import type { Verb } from "../../../shared/verbs.ts";
-import type { Facts, Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
 import {
   checksNeeds,
   dependentsOf,
@@ -18,9 +18,9 @@ interface DependencyCheckDependencies extends LivePlannerDependencies {
   readonly known: ReadonlyMap<string, KnownCluster>;
   /** Their state is unknown. */
   readonly unusable: readonly Unusable[];
-  readonly facts: (name: string) => Facts;
+  readonly readClusterRecord: (name: string) => ClusterRecord;
   readonly openRun: (name: string) => string | null;
-  readonly findStartingOrder: (name: string) => string | undefined;
+  readonly findStartingJob: (name: string) => string | undefined;
 }
 
 interface PlanParameters {
@@ -45,7 +45,7 @@ export async function planWithDependencyCheck(
   ]);
   const { name } = cluster;
   const [plan, related] = await Promise.all([
-    livePlan(dependencies, cluster, definition, verb, dependencies.facts(name), options),
+    livePlan(dependencies, cluster, definition, verb, dependencies.readClusterRecord(name), options),
     checksNeeds(verb) ? relatedClusters(dependencies, needs, name, handled) : { dependents: [], needs: [] },
   ]);
   const followsNeeds = verb === "return" && cluster.needs.some((needed) => handled.has(needed));
@@ -99,13 +99,13 @@ async function relatedCluster(
   dependencies: DependencyCheckDependencies,
   { cluster, definition }: KnownCluster,
 ): Promise<RelatedCluster> {
-  const nodes = await liveNodes(dependencies, cluster, definition, dependencies.facts(cluster.name));
+  const nodes = await liveNodes(dependencies, cluster, definition, dependencies.readClusterRecord(cluster.name));
   return {
     ...relateCluster(
-      { cluster, definition, facts: dependencies.facts(cluster.name) },
+      { cluster, definition, clusterRecord: dependencies.readClusterRecord(cluster.name) },
       nodes,
       dependencies.openRun(cluster.name),
     ),
-    startingOrder: dependencies.findStartingOrder(cluster.name),
+    startingJob: dependencies.findStartingJob(cluster.name),
   };
 }

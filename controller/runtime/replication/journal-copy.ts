@@ -17,7 +17,7 @@ const VERIFY_MS = { healthy: 10 * 60_000, unsure: 3_000, damaged: 30_000 };
 /** A long journal is compared less often: at most this share of the time. */
 const VERIFY_SHARE = 0.005;
 /** With more changed logs, as in a restore, reading the whole stream is faster. */
-const MOST_FOLLOWED = 100;
+const MAX_FOLLOWED = 100;
 
 export interface CopyHandlers {
   /** The files have events that the stream lacks, or a leader's files differ from it. Only a new leader can repair that. */
@@ -121,7 +121,7 @@ export class JournalCopy {
   }
 
   async #follow(ports: CopyPorts): Promise<void> {
-    let isInStep = this.#changed.size <= MOST_FOLLOWED;
+    let isInStep = this.#changed.size <= MAX_FOLLOWED;
     if (!isInStep) this.#changed.clear();
     for (const [log, publishedMs] of [...this.#changed]) {
       if (this.#changed.get(log) === publishedMs && systemClock.now() - publishedMs > STORED_WITHIN_MS)

@@ -14,8 +14,8 @@ import type { ExchangeRequest } from "../../../shared/wire/generated/muster/cont
 import type { ExchangeResponse } from "../../../shared/wire/generated/muster/controller/v1/ExchangeResponse.ts";
 import type { Redundancy } from "../../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { MemberList } from "../../access/member-list.ts";
+import { evaluateRedundancy, type Peer } from "./evaluate-redundancy.ts";
 import { JournalCopy } from "./journal-copy.ts";
-import { judgeRedundancy, type Peer } from "./judge-redundancy.ts";
 import {
   configureLocalNats,
   findBlockedPorts,
@@ -150,7 +150,7 @@ export class Peers {
   }
 
   describe = (): Redundancy =>
-    judgeRedundancy({
+    evaluateRedundancy({
       peers: this.list(),
       voters: this.#listVoters(),
       isSettling: this.isSettling,

@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { systemClock } from "../../../shared/clock.ts";
 import type { ReplicateRequest } from "../../../shared/wire/generated/muster/controller/v1/ReplicateRequest.ts";
 import type { ReplicateResponse } from "../../../shared/wire/generated/muster/controller/v1/ReplicateResponse.ts";
-import type { Peer } from "./judge-redundancy.ts";
+import type { Peer } from "./evaluate-redundancy.ts";
 import type { Peers } from "./peers.ts";
 import { GROUP_SIZE, HOST_NAME } from "./site-record.ts";
 
@@ -39,8 +39,8 @@ export async function replicate(
     return respond(waits.length > 0 ? "forming" : "done", waits);
   }
   const isLastOne = names.length === 1 && (group !== null || peers.config.nats.replicas > 1);
-  const reasons = peers.list().flatMap(listHostObstacles);
-  if (!isLastOne) reasons.push(...listFleetObstacles(peers.list(), moving));
+  const reasons = peers.list().flatMap(listHostBlockers);
+  if (!isLastOne) reasons.push(...listFleetBlockers(peers.list(), moving));
   if (!isLastOne && reasons.length === 0) reasons.push(...(await checkPorts(peers, names)));
   if (reasons.length > 0) return respond("refused", reasons);
   if (!confirmed) return respond("ready");
@@ -60,7 +60,7 @@ function listWaits(peers: Peers): string[] {
   return survivesHostLoss || controllers.length < GROUP_SIZE ? [] : ["NATS has not confirmed its three replicas yet"];
 }
 
-function listHostObstacles(peer: Peer): string[] {
+function listHostBlockers(peer: Peer): string[] {
   const { name, report } = peer;
   if (!report) return [`${name}: ${peer.error}`];
   if (!HOST_NAME.test(name)) return [`${name}: a controller in a group must be named as its host is`];
@@ -73,7 +73,7 @@ function listHostObstacles(peer: Peer): string[] {
   return [];
 }
 
-function listFleetObstacles(peers: readonly Peer[], moving: readonly string[]): string[] {
+function listFleetBlockers(peers: readonly Peer[], moving: readonly string[]): string[] {
   const verb = peers.length < GROUP_SIZE ? "add" : "remove";
   if (peers.length !== GROUP_SIZE)
     return [

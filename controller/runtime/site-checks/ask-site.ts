@@ -10,7 +10,7 @@ import type { SiteAnswer } from "../../cluster/run/base/decision.ts";
 import { callOutside, readSecret } from "../agents/call-outside.ts";
 
 const ANSWER_BYTES = 1024 * 1024;
-const MOST_CHARACTERS = 300;
+const MAX_CHARACTERS = 300;
 
 /** Never rejects. */
 export type AskSite = (check: string, cluster: string) => Promise<SiteAnswer>;
@@ -21,7 +21,7 @@ export const connectSiteChecks =
     const check = Object.hasOwn(checks, name) ? checks[name] : undefined;
     if (!check) return { failure: "controller.yaml has no check of that name", waitsMs: 0, isMissing: true };
     const failure = await findFailure(check, cluster).catch(describeError);
-    return { failure: failure === null ? null : shortenText(sanitize(failure), MOST_CHARACTERS), waitsMs: check.waits };
+    return { failure: failure === null ? null : shortenText(sanitize(failure), MAX_CHARACTERS), waitsMs: check.waits };
   };
 
 /** A rehearsal calls nothing outside itself. */
@@ -42,7 +42,7 @@ async function findFailure(
   if (query === undefined) return await callOutside({ ...request, url: target.href }).then(() => null);
   target.pathname = `${target.pathname.replace(/\/$/, "")}/api/v1/query`;
   target.searchParams.set("query", query.replaceAll("{cluster}", cluster));
-  return judgeSamples(await callOutside({ ...request, url: target.href, answerBytes: ANSWER_BYTES }));
+  return evaluateSamples(await callOutside({ ...request, url: target.href, answerBytes: ANSWER_BYTES }));
 }
 
 const sampleValue = z.tuple([z.number(), z.string()]);
@@ -58,7 +58,7 @@ const answerSchema = z.object({
   ]),
 });
 
-function judgeSamples(text: string): string | null {
+function evaluateSamples(text: string): string | null {
   const { data: answer } = answerSchema.safeParse(tryOr((): unknown => JSON.parse(text), null));
   if (!answer) return "the answer is neither an instant vector nor a scalar of Prometheus";
   if (answer.warnings[0]) return `the result may be incomplete: ${answer.warnings[0]}`;

@@ -26,15 +26,16 @@ export class SiteCheckCalls {
     this.#onAnswer = onAnswer;
   }
 
-  request({ cluster, floor }: Run, effects: readonly Effect[]): void {
+  request({ cluster, watermark }: Run, effects: readonly Effect[]): void {
     const { askSite = connectSiteChecks({}), clock, speed } = this.#dependencies;
     for (const { check } of effects.filter((effect) => effect.do === "ask-site")) {
       const last = this.answers.get(check);
-      if (this.#pending.has(check) || (last?.floor === floor && clock.now() - last.atMs < AGAIN_MS * speed)) continue;
+      if (this.#pending.has(check) || (last?.watermark === watermark && clock.now() - last.atMs < AGAIN_MS * speed))
+        continue;
       this.#pending.add(check);
       void askSite(check, cluster.name).then((answer) => {
         this.#pending.delete(check);
-        this.answers.set(check, { ...answer, floor, atMs: clock.now() });
+        this.answers.set(check, { ...answer, watermark, atMs: clock.now() });
         this.#onAnswer();
       });
     }

@@ -21,7 +21,7 @@ const readings = new Map<string, Reading>();
 
 function makePlan(request: Omit<PlanRequest, "readObservation">): Plan {
   const { name } = request.cluster;
-  const readMissing = freshObservations(emptyObservations(), name, { floor: 0, maxAgeMs: 0, now: 0 });
+  const readMissing = freshObservations(emptyObservations(), name, { watermark: 0, maxAgeMs: 0, now: 0 });
   const readObservation = (node: string, probe: string): Reading =>
     readings.get(observationKey(name, node, probe)) ?? readMissing(node, probe);
   return plan({ ...request, readObservation });

@@ -1,36 +1,36 @@
-import type { Facts, Plan, Refusal } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, Plan, Refusal } from "../../cluster/plan/plan-types.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
 import { updateRanWithout } from "../../cluster/run/model/ran-without.ts";
 import type { RunEvent } from "../../cluster/run/model/run-events.ts";
 import { numberOf } from "../../journal/chain.ts";
-import type { BootEvent, BootRecord, Tries, WantedRecord, WantedRecords } from "./wanted-record.ts";
+import type { BootEvent, BootRecord, DesiredState, DesiredStates, Tries } from "./desired-state.ts";
 import {
   changeNodes,
-  findHoldingWork,
+  findStoppingWork,
   forgetRunning,
-  NO_WANTED_RECORD,
+  NO_DESIRED_STATE,
   oweStart,
   selectStartable,
-} from "./wanted-record.ts";
+} from "./desired-state.ts";
 
 export const bootsLog = (cluster: string): string => `${cluster}.boots`;
 
 /** `newestRun`: the number of the cluster's newest run. */
-export function applyBootEvent(records: WantedRecords, cluster: string, event: BootEvent, newestRun: number): void {
+export function applyBootEvent(records: DesiredStates, cluster: string, event: BootEvent, newestRun: number): void {
   if (event.type === "nodes-forgotten") forgetRunning(records, cluster);
-  records.set(cluster, evolveRecord(records.get(cluster) ?? NO_WANTED_RECORD, event, newestRun));
+  records.set(cluster, evolveRecord(records.get(cluster) ?? NO_DESIRED_STATE, event, newestRun));
 }
 
-function evolveRecord(record: WantedRecord, event: BootEvent, newestRun: number): WantedRecord {
+function evolveRecord(record: DesiredState, event: BootEvent, newestRun: number): DesiredState {
   const observed = { who: "", sinceMs: event.atMs };
   switch (event.type) {
     case "nodes-forgotten":
       return event.lostRun === undefined ? record : { ...record, lostRun: event.lostRun };
     case "nodes-serving":
-      return changeNodes(record, event.afterRun < newestRun ? [] : event.nodes, () => ({ wanted: "up", ...observed }));
+      return changeNodes(record, event.afterRun < newestRun ? [] : event.nodes, () => ({ desired: "up", ...observed }));
     case "nodes-released":
       return changeNodes(record, Object.keys(event.hosts), (intent, node) => {
-        const isFree = intent.wanted === "up" && (intent.heldBy ?? event.order) === event.order;
+        const isFree = intent.desired === "up" && (intent.stoppedBy ?? event.job) === event.job;
         return isFree ? oweStart(intent, event.hosts[node] ?? "") : intent;
       });
     case "autostart-tried": {
@@ -44,40 +44,40 @@ function evolveRecord(record: WantedRecord, event: BootEvent, newestRun: number)
       });
     }
     case "nodes-seen": {
-      const risen = event.afterRun < newestRun ? [] : Object.keys(event.up);
-      const seen = changeNodes(record, risen, (intent, node) => {
-        const [now, heldBy] = [event.up[node], findHoldingWork(intent)];
+      const unexpectedlyUp = event.afterRun < newestRun ? [] : Object.keys(event.up);
+      const seen = changeNodes(record, unexpectedlyUp, (intent, node) => {
+        const [now, stoppedBy] = [event.up[node], findStoppingWork(intent)];
         const tries = event.stable.includes(node) ? undefined : intent.ranIn?.tries;
-        const { who, sinceMs } = intent.wanted === "up" ? intent : observed;
+        const { who, sinceMs } = intent.desired === "up" ? intent : observed;
         return {
-          wanted: "up",
+          desired: "up",
           who,
           sinceMs,
-          ...(heldBy && { heldBy }),
+          ...(stoppedBy && { stoppedBy }),
           ...(now && { ranIn: { ...now, ...(tries && { tries }) } }),
         };
       });
       return changeNodes(seen, event.down, (intent) =>
-        intent.wanted === "up" && !findHoldingWork(intent) ? { wanted: "unknown", ...observed } : intent,
+        intent.desired === "up" && !findStoppingWork(intent) ? { desired: "unknown", ...observed } : intent,
       );
     }
   }
 }
 
 /** What an observation says about the nodes that the cluster runs without. One from before the newest run proves no absence. */
-export function learnFromBoots(facts: Facts, event: BootEvent, newestRun: number): Facts {
+export function learnFromBoots(clusterRecord: ClusterRecord, event: BootEvent, newestRun: number): ClusterRecord {
   switch (event.type) {
     case "nodes-seen": {
       const isProof = !event.isUnsettled && event.afterRun >= newestRun;
-      return updateRanWithout(facts, isProof ? event.down : [], Object.keys(event.up));
+      return updateRanWithout(clusterRecord, isProof ? event.down : [], Object.keys(event.up));
     }
     case "nodes-serving":
-      return updateRanWithout(facts, [], event.nodes);
+      return updateRanWithout(clusterRecord, [], event.nodes);
     case "nodes-forgotten":
-      return updateRanWithout(facts, [], facts.ranWithout);
+      return updateRanWithout(clusterRecord, [], clusterRecord.ranWithout);
     case "autostart-tried":
     case "nodes-released":
-      return facts;
+      return clusterRecord;
   }
 }
 
@@ -87,7 +87,7 @@ export const countTry = (before: Tries | undefined, boot: string, atMs: number):
     : { boot, count: 1, starts: 0, isStart: false, boots: before?.boots ?? 0, atMs };
 
 /** A try becomes a start of a node with its first command, or when the run fails on that node or as a whole. */
-export function countStarts(record: WantedRecord, event: RunEvent): WantedRecord {
+export function countStarts(record: DesiredState, event: RunEvent): DesiredState {
   if (event.type !== "command-issued" && (event.type !== "paused" || isCausedBy(event, "person", "controller")))
     return record;
   const started = record.tried?.due.filter((one) => event.node === null || event.node === one) ?? [];

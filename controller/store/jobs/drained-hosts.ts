@@ -10,38 +10,43 @@ import { hostsOfHalf } from "../../cluster/run/model/related-requests.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import type { RunEvent } from "../../cluster/run/model/run-events.ts";
 import { skippedIn } from "../../cluster/run/model/skipped-nodes.ts";
-import type { WantedRecord } from "../desired-state/wanted-record.ts";
-import { isWatched } from "../desired-state/wanted-record.ts";
+import type { DesiredState } from "../desired-state/desired-state.ts";
+import { isWatched } from "../desired-state/desired-state.ts";
 
 /** `run`: its state after the event. */
-export function learnDrains(drained: Map<string, DrainRecord>, run: Run, event: RunEvent, wanted: WantedRecord): void {
+export function learnDrains(
+  drained: Map<string, DrainRecord>,
+  run: Run,
+  event: RunEvent,
+  desiredState: DesiredState,
+): void {
   if (event.type !== "run-created" && (event.type !== "run-ended" || event.how !== "done")) return;
   const hosts = halfOf(run) ? hostsOfHalf(run) : [...drained.keys()];
   for (const host of hosts) {
     const known = drained.get(host);
-    const next = event.type === "run-created" ? recordBegin(known, run, wanted) : known && recordEnd(known, run);
+    const next = event.type === "run-created" ? recordBegin(known, run, desiredState) : known && recordEnd(known, run);
     if (next && Object.keys(next.clusters).length > 0) drained.set(host, next);
     else drained.delete(host);
   }
 }
 
-function recordBegin(known: DrainRecord | undefined, run: Run, wanted: WantedRecord): DrainRecord | undefined {
-  const { id, cluster, plan, who, reason, options, order, startedAtMs } = run;
+function recordBegin(known: DrainRecord | undefined, run: Run, desiredState: DesiredState): DrainRecord | undefined {
+  const { id, cluster, plan, who, reason, options, parentJob, startedAtMs } = run;
   const before = known?.clusters[cluster.name];
   const verb = halfOf(run);
   if (!verb || (verb === "return" && !before)) return known;
-  const job = options?.job ?? "";
-  const isSame = known && (verb === "return" || (known.verb === "drain" && known.job === job));
+  const jobId = options?.job ?? "";
+  const isSame = known && (verb === "return" || (known.verb === "drain" && known.job === jobId));
   const isDown = plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
   // A cluster that autostart is about to bring back is not meant to be stopped.
-  const stopped = before?.stopped ?? (isDown && !isWatched(wanted));
+  const stopped = before?.stopped ?? (isDown && !isWatched(desiredState));
   // After an unfinished drain or return, the cluster may still count on the host's nodes.
   const mayBeCountedOn = verb === "drain" && !before?.down;
   const hadFallen = before?.hadFallen || (mayBeCountedOn && isDown && !stopped);
   return {
-    ...(isSame ? known : { who, reason, job, atMs: startedAtMs }),
+    ...(isSame ? known : { who, reason, job: jobId, atMs: startedAtMs }),
     verb,
-    by: order?.id ?? id,
+    by: parentJob?.id ?? id,
     clusters: {
       ...known?.clusters,
       [cluster.name]: { run: id, down: false, stopped, ...(hadFallen && { hadFallen }) },
@@ -66,7 +71,7 @@ export function listDrainedHosts(
     readonly drained: ReadonlyMap<string, DrainRecord>;
     readonly files: ReadonlyMap<string, unknown>;
     readonly runs: ReadonlyMap<string, Run>;
-    readonly orders: { readonly open: ReadonlyMap<string, unknown> };
+    readonly jobs: { readonly open: ReadonlyMap<string, unknown> };
   },
   known: ReadonlyMap<string, { readonly cluster: Cluster }>,
   ofCluster?: string,
@@ -81,7 +86,7 @@ export function listDrainedHosts(
     });
     const marks = there.flatMap((name) => record.clusters[name] ?? []);
     if (marks.length === 0) continue;
-    const isOpen = marks.some(({ run }) => state.runs.has(run)) || state.orders.open.has(record.by);
+    const isOpen = marks.some(({ run }) => state.runs.has(run)) || state.jobs.open.has(record.by);
     const isDown = marks.length === there.length && marks.every(({ down }) => down);
     const moving = record.verb === "drain" ? "draining" : "returning";
     hosts.set(host, { ...record, host, state: isDown ? "drained" : isOpen ? moving : "incomplete" });

@@ -5,17 +5,17 @@ import { isHostAction, isQuestion } from "../../../shared/config/patching.ts";
 import { parseTaskAction } from "../../../shared/tasks.ts";
 import { isStanding } from "../../cluster/approvals/approval.ts";
 import { halfOf } from "../../cluster/plan/drain/roll-halves.ts";
-import type { Facts } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../../cluster/plan/plan-types.ts";
+import { listTaskNodes } from "../../cluster/plan/tasks/requested-tasks.ts";
 import { listPhaseNodes } from "../../cluster/plan/tasks/task-phases.ts";
-import { listTaskNodes } from "../../cluster/plan/tasks/wanted-tasks.ts";
 import type { PatchChange, RunningCommand, TaskChanges } from "../../cluster/plan/unfinished/changes.ts";
 import { type ChangeEnding, dropPending, mapAttempts } from "../../cluster/plan/unfinished/update-changes.ts";
-import { judgeEnding, nameJob } from "../../cluster/run/model/evolve-changes.ts";
-import { type FactEvent, updateChanges } from "../../cluster/run/model/facts.ts";
-import { getActingNode, type Life, type Run } from "../../cluster/run/model/run.ts";
+import { type ClusterRecordEvent, updateChanges } from "../../cluster/run/model/cluster-record.ts";
+import { evaluateEnding, nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { getActingNode, type Run, type RunStatus } from "../../cluster/run/model/run.ts";
 import type { RunEvent } from "../../cluster/run/model/run-events.ts";
-import { isRun, listRuns, type Order, pickSteps } from "./order.ts";
-import type { IssuedCommand, OrderEvent } from "./order-events.ts";
+import { isRun, type Job, listRuns, pickSteps } from "./job.ts";
+import type { IssuedCommand, JobEvent } from "./job-events.ts";
 
 export interface HostChanges {
   /** By host. */
@@ -24,64 +24,64 @@ export interface HostChanges {
   readonly commands: Map<string, RunningCommand>;
 }
 
-type Records = HostChanges & { readonly facts: Map<string, Facts> };
+type Records = HostChanges & { readonly clusterRecords: Map<string, ClusterRecord> };
 
 /** `order`: its state after the event. */
-export function learnChangesFromOrder(records: Records, order: Order, event: OrderEvent): void {
-  if (event.type === "host-command-issued") beginCommand(records, order, event);
-  else if (event.type === "host-command-ended") endCommand(records, event.id, judgeEnding(event.ended));
+export function learnChangesFromJob(records: Records, job: Job, event: JobEvent): void {
+  if (event.type === "host-command-issued") beginCommand(records, job, event);
+  else if (event.type === "host-command-ended") endCommand(records, event.id, evaluateEnding(event.ended));
   else if (event.type === "order-skipped") {
-    for (const step of pickSteps(order, [event.step, ...(event.also ?? [])]))
-      if (step.verb === "patch" && step.work?.life.is === "ended") records.patches.delete(step.host);
+    for (const step of pickSteps(job, [event.step, ...(event.also ?? [])]))
+      if (step.verb === "patch" && step.work?.status.is === "ended") records.patches.delete(step.host);
   } else if (event.type === "order-ended" && event.how === "done")
-    updateTasks(records, order, (changes) => finishJob(changes, order));
+    updateTasks(records, job, (changes) => finishJob(changes, job));
 }
 
 /** Drops the nodes that a person has skipped. Still owed: a task for the whole cluster, and nodes that the cluster file lacked at the plan. */
-function finishJob(changes: TaskChanges, order: Order): TaskChanges {
-  const job = nameJob({ ...order, order: null });
+function finishJob(changes: TaskChanges, job: Job): TaskChanges {
+  const jobId = nameJob({ ...job, parentJob: null });
   return dropPending(changes, (change, node) => {
-    if (change.job !== job || change.scope !== "node") return false;
-    const run = listRuns(order).find(({ id }) => id === change.run);
+    if (change.job !== jobId || change.scope !== "node") return false;
+    const run = listRuns(job).find(({ id }) => id === change.run);
     if (!run) return true;
-    const tasks = order.steps.filter(isRun).flatMap((step) => (step.cluster === run.cluster && step.tasks) || []);
+    const tasks = job.steps.filter(isRun).flatMap((step) => (step.cluster === run.cluster && step.tasks) || []);
     return tasks.some((task) => listTaskNodes(task).includes(node));
   });
 }
 
-function beginCommand(records: Records, order: Order, issued: IssuedCommand): void {
+function beginCommand(records: Records, job: Job, issued: IssuedCommand): void {
   const { commands, patches } = records;
   const { id, host, action, boot, argv } = issued;
   if (isHostAction(action) && isQuestion(action)) return;
   for (const earlier of commands.values()) if (earlier.host === host && !earlier.target) commands.delete(earlier.id);
-  const job = order.id;
-  if (action === "reboot" || action === "power-off") commands.set(id, { id, job, host, action, boot });
+  const jobId = job.id;
+  if (action === "reboot" || action === "power-off") commands.set(id, { id, job: jobId, host, action, boot });
   if (action !== "patch") return;
-  commands.set(id, { id, job, host, action });
+  commands.set(id, { id, job: jobId, host, action });
   const previous = patches.get(host);
-  const versionsBefore = previous?.versionsBefore ?? listVersions(order, issued);
+  const versionsBefore = previous?.versionsBefore ?? listVersions(job, issued);
   patches.set(host, {
-    job,
+    job: jobId,
     host,
     command: id,
     argv,
-    atMs: order.lastAtMs,
+    atMs: job.lastAtMs,
     result: "open",
     versionsBefore,
     ...(previous && { previous }),
   });
-  const ownJob = nameJob({ ...order, order: null });
-  updateTasks(records, order, (changes) =>
+  const ownJob = nameJob({ ...job, parentJob: null });
+  updateTasks(records, job, (changes) =>
     mapAttempts(changes, ({ change, attempt }) => {
       const isCovered = change.job !== ownJob && (attempt.host === host || change.scope === "cluster");
-      return isCovered ? { ...attempt, patchedBy: job } : attempt;
+      return isCovered ? { ...attempt, patchedBy: jobId } : attempt;
     }),
   );
 }
 
 /** As the runs that took the host's nodes down have found them. */
-function listVersions({ steps }: Order, { step: index }: IssuedCommand): Record<string, string> {
-  const runs = steps.filter(isRun).filter(({ unit }) => unit === steps[index]?.unit);
+function listVersions({ steps }: Job, { step: index }: IssuedCommand): Record<string, string> {
+  const runs = steps.filter(isRun).filter(({ batch }) => batch === steps[index]?.batch);
   const versions = runs.flatMap(({ cluster, nodes, work }) =>
     Object.entries(work?.rollout?.releases ?? {})
       .filter(([node]) => nodes?.includes(node) ?? true)
@@ -90,10 +90,14 @@ function listVersions({ steps }: Order, { step: index }: IssuedCommand): Record<
   return Object.fromEntries(versions);
 }
 
-function updateTasks({ facts }: Records, { clusters }: Order, update: (changes: TaskChanges) => TaskChanges): void {
+function updateTasks(
+  { clusterRecords }: Records,
+  { clusters }: Job,
+  update: (changes: TaskChanges) => TaskChanges,
+): void {
   for (const cluster of clusters) {
-    const known = facts.get(cluster);
-    if (known?.changes) facts.set(cluster, updateChanges(known, update));
+    const known = clusterRecords.get(cluster);
+    if (known?.changes) clusterRecords.set(cluster, updateChanges(known, update));
   }
 }
 
@@ -107,8 +111,8 @@ function endCommand({ commands, patches }: HostChanges, id: string, result: Chan
   else patches.delete(patch.host);
 }
 
-export function learnChangesFromFact(records: HostChanges, event: FactEvent): void {
-  if (event.type === "command-settled") endCommand(records, event.id, judgeEnding(event.ended));
+export function learnChangesFromRecord(records: HostChanges, event: ClusterRecordEvent): void {
+  if (event.type === "command-settled") endCommand(records, event.id, evaluateEnding(event.ended));
   if (event.type !== "change-accepted") return;
   for (const host of event.hosts) records.patches.delete(host);
 }
@@ -118,17 +122,17 @@ export function learnChangesFromRun(
   { commands, patches }: HostChanges,
   run: Run,
   event: RunEvent,
-  life: Life | undefined,
+  status: RunStatus | undefined,
 ): void {
-  const { id: job, cluster } = run;
+  const { id: jobId, cluster } = run;
   if (event.type === "run-created" && patches.size > 0 && !isStanding(run.approval))
     for (const node of listBroughtBack(run)) patches.delete(nodeNamed(cluster, node).host);
   if (event.type !== "run-ended") return;
-  const leavesCommands = life?.is === "aborting" && life.leavesCommands;
+  const leavesCommands = status?.is === "aborting" && status.leavesCommands;
   for (const { id, action } of [...run.open.values(), ...(event.lostCommands ?? [])]) {
     const { host, name: node } = nodeNamed(cluster, getActingNode(id));
     if (leavesCommands || parseTaskAction(action))
-      commands.set(id, { id, job, host, action, target: { cluster: cluster.name, node } });
+      commands.set(id, { id, job: jobId, host, action, target: { cluster: cluster.name, node } });
   }
 }
 

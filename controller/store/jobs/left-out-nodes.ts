@@ -1,19 +1,19 @@
 /** Tells from the digests of an order whether a node that it leaves out has started since. Pure. */
-import type { Order } from "./order.ts";
+import type { Job } from "./job.ts";
 
 /** The digest of a running node whose boot is not known. */
 export const RUNNING = "running";
 
 /** A node counts as running for a while after its host has lost power, so another boot also shows that it was down. */
-export const hasRisen = (before: string | undefined, now: string | undefined): boolean =>
+export const hasStartedSince = (before: string | undefined, now: string | undefined): boolean =>
   now !== undefined && now !== before && before !== RUNNING;
 
 export const nameLeftOutKey = (cluster: string, node: string): string => `${cluster}/${node}`;
 
 /** The left-out nodes that a pause has found running, and that were down when the order was asked for. */
-export const listRisenLeftOut = ({ clusters, options, digests, firstDigests }: Order): string[] =>
+export const listLeftOutStartedSince = ({ clusters, options, digests, firstDigests }: Job): string[] =>
   options.without.filter((node) =>
     clusters
       .map((name) => nameLeftOutKey(name, node))
-      .some((key) => firstDigests && hasRisen(firstDigests[key], digests?.[key])),
+      .some((key) => firstDigests && hasStartedSince(firstDigests[key], digests?.[key])),
   );

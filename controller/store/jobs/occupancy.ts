@@ -3,127 +3,126 @@
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { isDisruptive } from "../../../shared/order-need.ts";
+import { isDisruptive } from "../../../shared/job-need.ts";
 import { changesHosts, leavesUp, takesHosts, type Verb } from "../../../shared/verbs.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
-import { isRun, listOpenCommands, type Order, type OrderStep, pickSteps, type Unit } from "./order.ts";
-import { readOrderNumber } from "./past-orders.ts";
-import { isSettled } from "./steps.ts";
+import { type Batch, isRun, type Job, type JobStep, listOpenCommands, pickSteps } from "./job.ts";
+import { readJobNumber } from "./past-jobs.ts";
+import { isResolved } from "./steps.ts";
 
 export interface OpenWork {
   /** Newest first. */
-  readonly openOrders: readonly Order[];
+  readonly openJobs: readonly Job[];
   readonly findOpenRun: (cluster: string) => Run | null;
 }
 
-export interface HeldStep {
-  readonly order: Order;
-  readonly step: OrderStep;
+export interface Occupant {
+  readonly job: Job;
+  readonly step: JobStep;
   /** The order waits for windows, and leaves the cluster to others until its next unit there begins. */
   readonly rests?: boolean;
 }
 
 /** Who wants a cluster: a new order, or a run, possibly as a step of the order with this id. */
-export type Wanting = "a job" | "a return" | "a removal" | { readonly order: string | null };
+export type Claimant = "a job" | "a return" | "a removal" | { readonly job: string | null };
 
-export const waitsForWindows = ({ verb, options }: { readonly verb: Verb } & Pick<Order, "options">): boolean =>
+export const waitsForWindows = ({ verb, options }: { readonly verb: Verb } & Pick<Job, "options">): boolean =>
   options.inWindow === true && isDisruptive(verb);
 
 /** A drain or stop that found nothing running, and is to be repeated, has taken nothing down. No window need have been open for it. */
-const wasWithoutEffect = ({ forgotten }: Order, { id, verb, foundStopped }: RunOutline): boolean =>
+const wasWithoutEffect = ({ forgotten }: Job, { id, verb, foundStopped }: RunSummary): boolean =>
   foundStopped === true && (verb === "drain" || verb === "stop") && forgotten.has(id);
 
 /** Also if its runs are being repeated. */
-export const hasBegun = (order: Order, { steps }: Unit): boolean =>
-  pickSteps(order, steps).some((step) =>
-    step.kind === "run" ? step.runs.some((run) => !wasWithoutEffect(order, run)) : step.work !== null,
+export const hasBegun = (job: Job, { steps }: Batch): boolean =>
+  pickSteps(job, steps).some((step) =>
+    step.kind === "run" ? step.runs.some((run) => !wasWithoutEffect(job, run)) : step.work !== null,
   );
 
 /** Whether a unit has begun and is not finished; with `cluster`, one that may concern it. */
-export function isUnderWay(order: Order, cluster = ""): boolean {
+export function isUnderWay(job: Job, cluster = ""): boolean {
   // A patch has no run of a stopped cluster.
-  const own = order.units.filter(({ clusters }) => clusters.includes(cluster));
-  return (own.length > 0 ? own : order.units).some(
-    (unit) => hasBegun(order, unit) && !pickSteps(order, unit.steps).every(isSettled),
+  const own = job.batches.filter(({ clusters }) => clusters.includes(cluster));
+  return (own.length > 0 ? own : job.batches).some(
+    (batch) => hasBegun(job, batch) && !pickSteps(job, batch.steps).every(isResolved),
   );
 }
 
-export const isResting = (order: Order, cluster?: string): boolean =>
-  waitsForWindows(order) && !isUnderWay(order, cluster);
+export const isResting = (job: Job, cluster?: string): boolean => waitsForWindows(job) && !isUnderWay(job, cluster);
 
 /** The open order with an unfinished step of this cluster; one that rests only if there is no other. */
-export function findHolder(openOrders: readonly Order[], cluster: string): HeldStep | null {
-  let resting: HeldStep | null = null;
+export function findOccupant(openJobs: readonly Job[], cluster: string): Occupant | null {
+  let resting: Occupant | null = null;
   // An order with a deadline is admitted beside older ones, and waits for those that run.
-  let queued: HeldStep | null = null;
-  const isOwnRun = (step: OrderStep) => step.kind === "run" && step.cluster === cluster;
-  for (const order of openOrders) {
-    if (!order.clusters.includes(cluster) || (queued && order.life.is === "paused")) continue;
-    const step = order.steps.find((one) => {
+  let queued: Occupant | null = null;
+  const isOwnRun = (step: JobStep) => step.kind === "run" && step.cluster === cluster;
+  for (const job of openJobs) {
+    if (!job.clusters.includes(cluster) || (queued && job.status.is === "paused")) continue;
+    const step = job.steps.find((one) => {
       if (!isOwnRun(one) && !(one.verb === "power-off" && !one.leftOn && one.clusters.includes(cluster))) return false;
       // A cluster that only shares the host is held while that host goes down.
-      return one.state === "open" || (one.state === "ahead" && order.steps.some(isOwnRun));
+      return one.state === "open" || (one.state === "ahead" && job.steps.some(isOwnRun));
     });
     if (!step) continue;
-    if (order.deadline) queued = { order, step };
-    else if (isResting(order, cluster)) resting = { order, step, rests: true };
-    else return { order, step };
+    if (job.deadline) queued = { job, step };
+    else if (isResting(job, cluster)) resting = { job, step, rests: true };
+    else return { job, step };
   }
   return queued ?? resting;
 }
 
 /** Null if the cluster is free. A paused order leaves its clusters to others, so that a person can fix what paused it. */
 export function findRefusal(
-  { openOrders, findOpenRun }: OpenWork,
+  { openJobs, findOpenRun }: OpenWork,
   cluster: string,
-  wanting: Wanting,
+  claimant: Claimant,
 ): MusterError | null {
   const run = findOpenRun(cluster);
   if (run) return refuseByRun(run);
-  const held = findHolder(openOrders, cluster);
-  if (!held || (held.rests && wanting !== "a removal")) return null;
-  const { order, step } = held;
-  const isPaused = order.life.is === "paused";
-  if (wanting === "a return" && isPaused && listOpenCommands(order).length === 0) return null;
-  if (wanting === "a removal" && isPaused) return null;
-  if (typeof wanting !== "string") {
+  const occupant = findOccupant(openJobs, cluster);
+  if (!occupant || (occupant.rests && claimant !== "a removal")) return null;
+  const { job, step } = occupant;
+  const isPaused = job.status.is === "paused";
+  if (claimant === "a return" && isPaused && listOpenCommands(job).length === 0) return null;
+  if (claimant === "a removal" && isPaused) return null;
+  if (typeof claimant !== "string") {
     // A person may stop by hand what an order with a deadline cannot.
-    const isStuck = order.deadline && !isUnattendedRequest(order.options) && step.waiting;
-    if (isPaused || wanting.order === order.id || (wanting.order === null && isStuck)) return null;
+    const isStuck = job.deadline && !isUnattendedRequest(job.options) && step.waiting;
+    if (isPaused || claimant.job === job.id || (claimant.job === null && isStuck)) return null;
   }
-  const { id, verb, who, startedAtMs } = order;
+  const { id, verb, who, startedAtMs } = job;
   const text = `${id} will ${changesHosts(verb) ? verb : step.verb} ${cluster} in its turn, started at ${formatTime(startedAtMs)} by ${who}`;
   const next = isPaused ? `it is paused and needs a person: muster why ${id}` : `follow it: muster watch ${id}`;
   return new MusterError("in-order", `${text}; ${next}`);
 }
 
 /** For a new order, or one that has rested. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */
-export function findOrderRefusal(work: OpenWork, cluster: string, verb: Verb, own = ""): MusterError | null {
+export function findJobRefusal(work: OpenWork, cluster: string, verb: Verb, own = ""): MusterError | null {
   const refusal = findRefusal(work, cluster, takesHosts(verb) && leavesUp(verb) ? "a return" : "a job");
   if (refusal || !changesHosts(verb)) return refusal;
   const { id } =
-    work.openOrders.find(
+    work.openJobs.find(
       (one) => one.id !== own && one.verb === verb && one.clusters.includes(cluster) && !isResting(one, cluster),
     ) ?? {};
   return id ? new MusterError("in-order", `${id} patches ${cluster}; follow it: muster watch ${id}`) : null;
 }
 
 /** An order that is paused, or waits for a window, would later give the other nodes the task that was undone. */
-export function findUndoRefusal({ openOrders }: OpenWork, job: string | undefined): MusterError | null {
-  const { id } = openOrders.find((one) => !one.options.undo && nameJob({ ...one, order: null }) === job) ?? {};
+export function findUndoRefusal({ openJobs }: OpenWork, jobId: string | undefined): MusterError | null {
+  const { id } = openJobs.find((one) => !one.options.undo && nameJob({ ...one, parentJob: null }) === jobId) ?? {};
   if (!id) return null;
   const undo = formatSteering({ do: "undo", target: id });
   return new MusterError("in-order", `${id} is still open, and would go on with its tasks; end and undo it: ${undo}`);
 }
 
 /** Times are in UTC, as everywhere. */
-export function refuseByRun({ id, cluster, plan, who, startedAtMs, life }: Run): MusterError {
+export function refuseByRun({ id, cluster, plan, who, startedAtMs, status }: Run): MusterError {
   const doing = DOING[plan.verb] ?? `running "${plan.verb}" on this cluster`;
   const next =
-    life.is === "paused"
+    status.is === "paused"
       ? `it is paused and needs a person: muster why ${cluster.name}`
       : `follow it: muster watch ${cluster.name}`;
   return new MusterError("run-open", `${id} is ${doing} since ${formatTime(startedAtMs)}, started by ${who}; ${next}`);
@@ -163,22 +162,22 @@ export const isOthersTurn = (error: unknown): boolean =>
   error instanceof MusterError && ["run-open", "in-order", "plan-changed"].includes(error.code);
 
 /** An agent closes all earlier orders along with this one, so none of them may still have a command for its host. */
-export function mayCloseOrder(openOrders: Iterable<Order>, id: string, host: string): boolean {
-  const isForHost = (step: OrderStep): boolean => step.kind !== "run" && step.host === host;
-  return ![...openOrders].some((open) => readOrderNumber(open.id) <= readOrderNumber(id) && open.steps.some(isForHost));
+export function mayCloseJob(openJobs: Iterable<Job>, id: string, host: string): boolean {
+  const isForHost = (step: JobStep): boolean => step.kind !== "run" && step.host === host;
+  return ![...openJobs].some((open) => readJobNumber(open.id) <= readJobNumber(id) && open.steps.some(isForHost));
 }
 
 /** Not by `who`: a user may have any name. */
-export const isByUps = (order: Order | undefined): boolean => order?.approval?.is === "armed";
+export const isByUps = (job: Job | undefined): boolean => job?.approval?.is === "armed";
 
-export const listOpenUpsOrders = (orders: readonly Order[]): Order[] =>
-  orders.filter((order) => isByUps(order) && order.life.is !== "ended");
+export const listOpenUpsJobs = (jobs: readonly Job[]): Job[] =>
+  jobs.filter((job) => isByUps(job) && job.status.is !== "ended");
 
 /** The running order of the UPS that has yet to start this cluster. */
-export const findUpsStart = (orders: readonly Order[], name: string): Order | undefined =>
-  listOpenUpsOrders(orders).find(
-    ({ verb, life, steps }) =>
+export const findUpsStart = (jobs: readonly Job[], name: string): Job | undefined =>
+  listOpenUpsJobs(jobs).find(
+    ({ verb, status, steps }) =>
       leavesUp(verb) &&
-      life.is === "running" &&
+      status.is === "running" &&
       steps.filter(isRun).some(({ cluster, state }) => cluster === name && state === "ahead"),
   );

@@ -1,7 +1,7 @@
 /** Whether hosts have updates or need a reboot, as the commands of patches have last shown. Pure. */
 
-import type { HostCommand, Order } from "./order.ts";
-import { findCommand } from "./order.ts";
+import type { HostCommand, Job } from "./job.ts";
+import { findCommand } from "./job.ts";
 
 export interface Pending {
   readonly answer: "yes" | "no" | "unknown";
@@ -13,22 +13,22 @@ export interface Pending {
 export type PendingWork = Partial<Record<"updates" | "reboot", Pending>>;
 
 /** By host. One that no command has touched is left out. */
-export function findPendingWork(orders: readonly Order[]): ReadonlyMap<string, PendingWork> {
-  const commands = orders
+export function findPendingWork(jobs: readonly Job[]): ReadonlyMap<string, PendingWork> {
+  const commands = jobs
     .flatMap(({ id, steps }) => steps.flatMap((step) => findCommand(step) ?? []).map((command) => ({ id, command })))
     .sort((a, b) => a.command.startedAtMs - b.command.startedAtMs);
   const byHost = new Map<string, PendingWork>();
-  for (const { id: order, command } of commands) {
-    const atMs = command.life.is === "ended" ? command.life.atMs : command.startedAtMs;
+  for (const { id: jobId, command } of commands) {
+    const atMs = command.status.is === "ended" ? command.status.atMs : command.startedAtMs;
     for (const [what, answer] of Object.entries(readAnswers(command)))
-      byHost.set(command.host, { ...byHost.get(command.host), [what]: { answer, atMs, order } });
+      byHost.set(command.host, { ...byHost.get(command.host), [what]: { answer, atMs, order: jobId } });
   }
   return byHost;
 }
 
 /** A command that is open or has failed outdates the earlier answer without giving a new one. */
-function readAnswers({ action, life, exit }: HostCommand): Partial<Record<keyof PendingWork, Pending["answer"]>> {
-  const isDone = life.is === "ended" && life.how === "done";
+function readAnswers({ action, status, exit }: HostCommand): Partial<Record<keyof PendingWork, Pending["answer"]>> {
+  const isDone = status.is === "ended" && status.how === "done";
   const answered = !isDone ? "unknown" : exit === 0 ? "yes" : "no";
   const settled = isDone ? "no" : "unknown";
   switch (action) {

@@ -2,61 +2,62 @@
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { leavesDown, takesClusters } from "../../../shared/verbs.ts";
-import { type PowerObstacle, SAFE_TO_POWER_OFF, warnOfObstacles } from "../../cluster/plan/hosts-down/host-power.ts";
-import type { RunOutline } from "../../cluster/run/earlier/run-outline.ts";
-import { evolveOrder, isRun, type Order } from "./order.ts";
-import type { OrderEventBody } from "./order-events.ts";
+import { type PowerBlocker, SAFE_TO_POWER_OFF, warnOfBlockers } from "../../cluster/plan/hosts-down/host-power.ts";
+import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
+import { evolveJob, isRun, type Job } from "./job.ts";
+import type { JobEventBody } from "./job-events.ts";
 
 export interface Result {
   readonly unverified: string[];
   readonly safeToPowerOff: boolean;
 }
 
-const isDone = ({ life }: Pick<Order | RunOutline, "life">): boolean => life.is === "ended" && life.how === "done";
+const isDone = ({ status }: Pick<Job | RunSummary, "status">): boolean =>
+  status.is === "ended" && status.how === "done";
 
-const hasObstacles = ({ life }: Pick<Order | RunOutline, "life">): boolean =>
-  life.is === "ended" && life.powerObstacles !== undefined;
+const hasBlockers = ({ status }: Pick<Job | RunSummary, "status">): boolean =>
+  status.is === "ended" && status.powerObstacles !== undefined;
 
 /** A step of an order does not judge its hosts: the order does. */
-export function judgeRunResult(
-  run: Pick<RunOutline, "verb" | "life" | "unverified"> & Partial<Pick<RunOutline, "order">>,
+export function evaluateRunResult(
+  run: Pick<RunSummary, "verb" | "status" | "unverified"> & Partial<Pick<RunSummary, "parentJob">>,
 ): Result {
   const unverified = [...(run.unverified ?? [])];
   const isComplete = run.verb === "stop" && isDone(run) && unverified.length === 0;
-  return { unverified, safeToPowerOff: isComplete && !run.order && !hasObstacles(run) };
+  return { unverified, safeToPowerOff: isComplete && !run.parentJob && !hasBlockers(run) };
 }
 
 /** The hosts that the verdict of a stop or drain is about. */
-export function listOrderHosts(
-  { options, clusters: names }: Order,
+export function listJobHosts(
+  { options, clusters: names }: Job,
   fleet: readonly { readonly cluster: Cluster }[],
 ): string[] {
   const nodes = fleet.flatMap(({ cluster }) => (names.includes(cluster.name) ? cluster.nodes : []));
   return [...new Set(options.hosts?.length ? options.hosts : nodes.map(({ host }) => host))];
 }
 
-export type OrderEnd = Extract<OrderEventBody, { type: "order-ended" }>;
+export type JobEnd = Extract<JobEventBody, { type: "order-ended" }>;
 
-export function addPowerVerdict(order: Order, end: OrderEnd, powerObstacles: readonly PowerObstacle[]): OrderEnd {
+export function addPowerVerdict(job: Job, end: JobEnd, powerObstacles: readonly PowerBlocker[]): JobEnd {
   if (powerObstacles.length > 0)
-    return { ...end, powerObstacles, verdict: `${end.verdict}. ${warnOfObstacles(powerObstacles)}` };
-  const { safeToPowerOff } = judgeOrderResult(evolveOrder(order, { ...end, atMs: order.lastAtMs }), []);
-  const saysSafe = safeToPowerOff && takesClusters(order.verb) && !order.options.powerOff;
+    return { ...end, powerObstacles, verdict: `${end.verdict}. ${warnOfBlockers(powerObstacles)}` };
+  const { safeToPowerOff } = evaluateJobResult(evolveJob(job, { ...end, atMs: job.lastAtMs }), []);
+  const saysSafe = safeToPowerOff && takesClusters(job.verb) && !job.options.powerOff;
   return saysSafe ? { ...end, verdict: `${end.verdict}. ${SAFE_TO_POWER_OFF}` } : end;
 }
 
 /** `clusters`: for the nodes of steps that got no run. */
-export function judgeOrderResult(order: Order, clusters: readonly { readonly cluster: Cluster }[]): Result {
-  if (order.life.is !== "ended") return { unverified: [], safeToPowerOff: false };
-  const steps = order.steps.filter(isRun).filter(({ state }) => state !== "unneeded");
+export function evaluateJobResult(job: Job, clusters: readonly { readonly cluster: Cluster }[]): Result {
+  if (job.status.is !== "ended") return { unverified: [], safeToPowerOff: false };
+  const steps = job.steps.filter(isRun).filter(({ state }) => state !== "unneeded");
   const unverified = steps.flatMap(({ work, nodes, host, cluster: name }) => {
-    if (work?.life.is === "ended") return work.unverified ?? [];
+    if (work?.status.is === "ended") return work.unverified ?? [];
     const declared = clusters.find(({ cluster }) => cluster.name === name)?.cluster.nodes ?? [];
     return nodes ?? declared.flatMap((node) => (!host || node.host === host ? node.name : []));
   });
-  const isComplete = isDone(order) && unverified.length === 0 && steps.every(({ state }) => state === "done");
+  const isComplete = isDone(job) && unverified.length === 0 && steps.every(({ state }) => state === "done");
   return {
     unverified: [...new Set(unverified)],
-    safeToPowerOff: isComplete && leavesDown(order.verb) && !hasObstacles(order),
+    safeToPowerOff: isComplete && leavesDown(job.verb) && !hasBlockers(job),
   };
 }

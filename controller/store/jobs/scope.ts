@@ -2,8 +2,8 @@
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { findJobNeed, type JobNeed } from "../../../shared/job-need.ts";
 import { LIMITS } from "../../../shared/limits.ts";
-import { findOrderNeed, type OrderNeed } from "../../../shared/order-need.ts";
 import { changesHosts, isHonoured, listLackingFlags, type Verb } from "../../../shared/verbs.ts";
 import {
   extendStepOrigin,
@@ -13,28 +13,28 @@ import {
   isUnattendedRequest,
 } from "../../cluster/plan/origin.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
-import { validateTaskOptions } from "../../cluster/plan/tasks/wanted-tasks.ts";
-import { CLUSTER_VERBS } from "./order-events.ts";
+import { validateTaskOptions } from "../../cluster/plan/tasks/requested-tasks.ts";
+import { CLUSTER_VERBS } from "./job-events.ts";
 
-export interface OrderScope {
+export interface JobScope {
   readonly verb: Verb;
   readonly clusters: readonly string[];
   readonly options: PlanOptions;
 }
 
 export const hasDeadline = ({ withinMs }: PlanOptions): boolean => withinMs !== undefined;
-export const needsOrder = ({ verb, clusters, options }: OrderScope): boolean =>
-  findOrderNeed({ ...options, verb, clusters, hasDeadline: hasDeadline(options) }) !== null;
+export const needsJob = ({ verb, clusters, options }: JobScope): boolean =>
+  findJobNeed({ ...options, verb, clusters, hasDeadline: hasDeadline(options) }) !== null;
 export const switchesPower = ({ powerOff, powerOn }: PlanOptions): boolean => powerOff === true || powerOn === true;
 
-export type RequestedWork = Pick<OrderScope, "verb" | "options">;
+export type RequestedWork = Pick<JobScope, "verb" | "options">;
 
 /** The part of a kind of job that every reader of the table needs. The whole is in controller/jobs/engine/kind.ts. */
 export interface ScopedKind {
   /** Whether a request, or the order that was made from it, is of this kind. No two kinds take the same. */
   readonly takes: (request: RequestedWork) => boolean;
   /** Adds the hosts and clusters that a request affects without naming them. Resolving twice changes nothing. Throws bad-input, not-found. */
-  readonly resolveScope?: <T extends OrderScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]) => T;
+  readonly resolveScope?: <T extends JobScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]) => T;
   /** The order's options as they apply to a run of one of its clusters. */
   readonly selectRunOptions: (request: RequestedWork, cluster: Cluster, nodes?: readonly string[]) => PlanOptions;
 }
@@ -54,17 +54,17 @@ export function getKind<Kind extends ScopedKind>(kinds: readonly Kind[], request
 }
 
 /** Validates a request, and adds what it affects without naming it. Throws bad-input, not-found. */
-export function resolveScope<T extends OrderScope>(
+export function resolveScope<T extends JobScope>(
   kinds: readonly ScopedKind[],
   request: T,
   fleet: readonly { readonly cluster: Cluster }[],
 ): T {
-  mustFitOrder(request, fleet);
+  mustFitJob(request, fleet);
   return findKind(kinds, request)?.resolveScope?.(request, fleet) ?? request;
 }
 
 /** Throws bad-input. */
-export function mustFitOrder(request: OrderScope, fleet: readonly { readonly cluster: Cluster }[]): void {
+export function mustFitJob(request: JobScope, fleet: readonly { readonly cluster: Cluster }[]): void {
   const { verb, options } = request;
   mustFitVerb(verb, options);
   if (options.manual || options.step)
@@ -98,22 +98,22 @@ function validateDeadline(verb: Verb, options: PlanOptions): void {
     throw new MusterError("bad-input", `--within is at most ${LIMITS.withinSeconds / 3600}h`);
 }
 
-const USE_AN_ORDER = "start one with this cluster: StartOrder, or POST /v1/orders";
-const ONLY_AN_ORDER: Partial<Record<OrderNeed, string>> = {
+const USE_A_JOB = "start one with this cluster: StartOrder, or POST /v1/orders";
+const ONLY_A_JOB: Partial<Record<JobNeed, string>> = {
   power: "a single run switches no power; use PlanOrder or /v1/orders, also for one cluster",
-  deadline: `a single run has no deadline; ${USE_AN_ORDER}`,
-  window: `a single run never waits for a window; ${USE_AN_ORDER}`,
+  deadline: `a single run has no deadline; ${USE_A_JOB}`,
+  window: `a single run never waits for a window; ${USE_A_JOB}`,
 };
 
 /** A host's verb passes, because a definition may have a procedure of that name. Throws bad-input. */
 export function mustFitRun(verb: Verb, options: PlanOptions): void {
-  const need = findOrderNeed({ ...options, verb, hasDeadline: hasDeadline(options) });
+  const need = findJobNeed({ ...options, verb, hasDeadline: hasDeadline(options) });
   if (options.manual && options.step)
     throw new MusterError(
       "bad-input",
       "with --manual you run the commands, and with --step Muster does; give one of them",
     );
-  if (need && ONLY_AN_ORDER[need]) throw new MusterError("bad-input", ONLY_AN_ORDER[need]);
+  if (need && ONLY_A_JOB[need]) throw new MusterError("bad-input", ONLY_A_JOB[need]);
   mustFitVerb(verb, options);
 }
 
@@ -141,8 +141,8 @@ export function omitPower(
 ): PlanOptions {
   if (!powerOff) return options;
   const { holdAutostart, ...set } = options.set ?? {};
-  const isOfOrder = holdAutostart !== undefined && !(cluster && "holdAutostart" in cluster.options);
-  return extendStepOrigin({ ...options, ...(isOfOrder && { set }) }, { warnsOfBoot: true });
+  const isOfJob = holdAutostart !== undefined && !(cluster && "holdAutostart" in cluster.options);
+  return extendStepOrigin({ ...options, ...(isOfJob && { set }) }, { warnsOfBoot: true });
 }
 
 /** These clusters, and all that share a host with them other than those `spared`. */

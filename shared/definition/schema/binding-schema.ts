@@ -7,7 +7,7 @@ import { expression, name, template } from "./parts.ts";
  * If no node holds the binding, each node's copy shows how far it has come, and the furthest is the next to hold it. All of these are CEL
  * over the node's values.
  */
-export const furthestSchema = z
+export const mostAdvancedSchema = z
   .strictObject({
     /** What it is a copy of, as in `identity`: copies of different things are never compared. */
     of: expression.optional(),
@@ -65,5 +65,5 @@ export const bindingSchema = z.strictObject({
   row: expression.optional(),
   /** CEL over the listing, for people: what else it says. */
   about: expression.optional(),
-  furthest: furthestSchema.optional(),
+  furthest: mostAdvancedSchema.optional(),
 });

@@ -28,7 +28,7 @@ export function findExpressionFaults({ root, rejections }: CheckedExpression, co
   const faults = rejections.flatMap((rejection) => explainRejection(rejection, context));
   visit(root, new Set(), (node, bound) => {
     const uses = listUses(node, (part) => inferShape(part, bound, context.checker));
-    faults.push(...uses.flatMap((use) => judgeUse(use, context.source)));
+    faults.push(...uses.flatMap((use) => evaluateUse(use, context.source)));
   });
   return faults;
 }
@@ -87,7 +87,7 @@ function findNames(shape: Shape, as: Use["as"]): Names | undefined {
 
 const SAYS = { field: "has no field", value: "is never", entry: "never contains" } as const;
 
-function judgeUse({ word, of, names, as }: Use, source: string): Fault[] {
+function evaluateUse({ word, of, names, as }: Use, source: string): Fault[] {
   if (!names || names.known.includes(word)) return [];
   if (names.isOpen && nearest(word, names.known).length === 0) return [];
   const subject = quote(of, source);

@@ -14,12 +14,12 @@ interface Processes {
 }
 
 /** HAProxy's own limit of `nbproc`. */
-const MOST_PROCESSES = 64;
+const MAX_PROCESSES = 64;
 
 export async function readProcesses(ask: Ask, socket: string): Promise<Processes> {
   const first = await readProcess(ask, socket);
   if (first.processes === 1) return { reached: [first], whyIncomplete: "" };
-  const sockets = parseProcessSockets(await ask(socket, "show cli sockets\n")).slice(0, MOST_PROCESSES);
+  const sockets = parseProcessSockets(await ask(socket, "show cli sockets\n")).slice(0, MAX_PROCESSES);
   const answers = await Promise.all(sockets.map((one) => readProcess(ask, one)));
   const reached = [...new Map(answers.map((one) => [one.pid, one])).values()];
   if (reached.length === first.processes) return { reached, whyIncomplete: "" };

@@ -16,7 +16,7 @@ const FINGERPRINT_BYTES = 2;
 /** Ten times what it costs to try a guess against a recorded SCRAM-SHA-256 login. Unlike scrypt, PBKDF2 needs no memory. */
 const FINGERPRINT_ROUNDS = 150_000;
 /** A rotation needs the old key and the new one. */
-const MOST_COMPARED_KEYS = 2;
+const MAX_COMPARED_KEYS = 2;
 
 export async function findKeyFault(host: InspectedHost, { get, listPaths }: Configuration): Promise<string | null> {
   const [file] = listPaths("security.keyFile");
@@ -57,7 +57,7 @@ export async function describeLogins(
   const keys = parseKeyFile(file, text);
   if (keys.some((key) => key.length < COMPARED_FROM_LENGTH))
     throw new Error(`a key of fewer than ${COMPARED_FROM_LENGTH} characters is not compared between hosts`);
-  if (keys.length > MOST_COMPARED_KEYS) throw new Error(`more than ${MOST_COMPARED_KEYS} keys are not compared`);
+  if (keys.length > MAX_COMPARED_KEYS) throw new Error(`more than ${MAX_COMPARED_KEYS} keys are not compared`);
   if (setName === "") throw new Error("keys are not compared without the name of the set");
   const fingerprints = await Promise.all(keys.map((key) => deriveFingerprint(key, setName)));
   return { accepted: [...accepted, ...fingerprints], isNewer: entry.modifiedMs > (lock?.modifiedMs ?? 0) };

@@ -10,7 +10,7 @@ import { addCreatedFolder, requireFolder, type StartPaths } from "./start-paths.
 const LIBRARY_FOLDERS = ["lib/postgresql", "lib64/pgsql", "lib64/postgresql", "lib", "lib64"];
 /** Later versions keep their statistics in shared memory. */
 const LAST_WITH_STATISTICS_FOLDER = 14;
-const MOST_TABLESPACES = 100;
+const MAX_TABLESPACES = 100;
 
 interface Installation {
   readonly host: InspectedHost;
@@ -140,7 +140,7 @@ async function addFolders(server: Server, paths: StartPaths): Promise<void> {
   }
   if (server.settings.logging_collector === "on") paths.writes.push(getPath(server, "log_directory"));
   const tablespaces = (await host.listFolder(join(data, "pg_tblspc"))) ?? [];
-  for (const { name } of tablespaces.filter(({ type }) => type === "folder").slice(0, MOST_TABLESPACES))
+  for (const { name } of tablespaces.filter(({ type }) => type === "folder").slice(0, MAX_TABLESPACES))
     requireFolder(paths, await resolveLinks(host, join(data, "pg_tblspc", name)));
 }
 

@@ -26,7 +26,7 @@ interface Parameter {
 }
 
 /** Ends a circle of includes too. */
-const MOST_FILES = 100;
+const MAX_FILES = 100;
 
 export async function readConfiguration(main: string, read: (file: string) => Promise<string>): Promise<Configuration> {
   const entries: Entry[] = [];
@@ -34,7 +34,7 @@ export async function readConfiguration(main: string, read: (file: string) => Pr
   let section = "";
   let files = 0;
   const include = async (file: string): Promise<void> => {
-    if (++files > MOST_FILES) throw new Error(`${main} includes itself, or more than ${MOST_FILES} files`);
+    if (++files > MAX_FILES) throw new Error(`${main} includes itself, or more than ${MAX_FILES} files`);
     const text = await read(file);
     texts.set(file, text);
     for (const { 0: line, index } of text.matchAll(/[^\r\n]+/g)) {

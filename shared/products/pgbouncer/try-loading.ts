@@ -22,7 +22,7 @@ export async function tryLoading(program: string, main: string, cwd: string): Pr
     writeFileSync(file, `%include ${main}\n[pgbouncer]\nlogfile = /dev/null\nsyslog = 0\n${END} = 1\n!\n`);
     const ended = await execa(program, [file], { cwd, reject: false, timeout: LOAD_WITHIN_MS, killSignal: "SIGKILL" });
     if (ended.exitCode === undefined) throw new Error(ended.originalMessage || ended.shortMessage);
-    return judgeLoading(ended.stderr, main);
+    return evaluateLoading(ended.stderr, main);
   } catch (error) {
     return [{ kind: "unchecked", why: `${program} could not be run to read ${main}: ${describeError(error)}` }];
   } finally {
@@ -31,7 +31,7 @@ export async function tryLoading(program: string, main: string, cwd: string): Pr
 }
 
 /** Only the place of an error is passed on: PgBouncer quotes the line, with any password. */
-export function judgeLoading(log: string, main: string): Finding[] {
+export function evaluateLoading(log: string, main: string): Finding[] {
   const errors = log.split("\n").filter((line) => line.includes(" ERROR "));
   if (errors.length === 0) return [{ kind: "unchecked", why: `PgBouncer did not say whether it accepts ${main}` }];
   const end = errors.findIndex((line) => line.includes(END));

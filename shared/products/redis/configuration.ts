@@ -21,8 +21,8 @@ export interface Configuration {
 
 /** In place of a file's name. */
 const COMMAND_LINE = "the unit's command line";
-const MOST_DEPTH = 8;
-const MOST_DIRECTIVES = 20_000;
+const MAX_DEPTH = 8;
+const MAX_DIRECTIVES = 20_000;
 
 interface ReadOptions {
   /** The lines from the command line. */
@@ -41,7 +41,7 @@ export async function readConfiguration(
   const directives: Directive[] = [];
   let folder = host.folder;
   const readFile = async (path: string, depth: number): Promise<void> => {
-    if (depth > MOST_DEPTH || files.push(path) > LIMITS.settingsFiles)
+    if (depth > MAX_DEPTH || files.push(path) > LIMITS.settingsFiles)
       throw new Error(`${path} cannot be read: there are too many included files, or they include each other`);
     const text = await host.readFile(path);
     if (text === null) throw new Unreadable(`missing, or not readable by ${host.user}: ${path}`);
@@ -49,7 +49,7 @@ export async function readConfiguration(
   };
   const addLines = async (source: string, text: string, depth: number): Promise<void> => {
     for (const directive of parseDirectives(source, text)) {
-      if (directives.push(directive) > MOST_DIRECTIVES) throw new Error(`${source} has too many lines`);
+      if (directives.push(directive) > MAX_DIRECTIVES) throw new Error(`${source} has too many lines`);
       const [value = ""] = directive.values;
       if (directive.name === "dir") folder = resolve(folder, value);
       if (directive.name !== "include") continue;

@@ -60,11 +60,11 @@ const DAMAGES = { torn: "an incomplete command", zeros: "zeros in place of a com
 export async function readLastWrites(
   host: InspectedHost,
   logs: readonly DataFile[],
-  mostBytes: number,
+  maxBytes: number,
   mayBeTorn: boolean,
 ): Promise<LastWrites> {
   let read: LastWrites = { writes: [], damage: "" };
-  let left = mostBytes;
+  let left = maxBytes;
   for (const log of logs.filter(({ kind, size }) => kind === "increment" && size > 0).reverse()) {
     const from = Math.max(0, log.size - left);
     const { writes, state, end } = parseLogTail(await readRange(host, log.path, from, log.size), from === 0);

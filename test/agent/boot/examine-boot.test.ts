@@ -1,7 +1,7 @@
 /** Hosts that are described by their tables. test/lab/patroni/reboot.test.ts has real mounts and a real systemd. */
 import { expect, test } from "vitest";
 import type { BootHost } from "../../../agent/boot/boot-host.ts";
-import { judgeBoot, type NeededPaths } from "../../../agent/boot/examine-boot.ts";
+import { evaluateBoot, type NeededPaths } from "../../../agent/boot/examine-boot.ts";
 import { listPrefixes } from "../../../agent/boot/survey-paths.ts";
 import { escapePath, parseFstab, parseMountInfo, parseTmpfiles } from "../../../agent/boot/tables.ts";
 import type { BootUnit } from "../../../agent/systemd/read-boot-unit.ts";
@@ -58,7 +58,7 @@ async function judge(site: Site): Promise<string> {
           { place, real: follow(place), isFolder: !place.includes("."), isWritable: place === "/run/db" },
         ] as const,
     );
-  const findings = await judgeBoot(host, { reads, writes, creates, data }, { paths: new Map(paths), hasData: true });
+  const findings = await evaluateBoot(host, { reads, writes, creates, data }, { paths: new Map(paths), hasData: true });
   return findings.map(({ known, says }) => `${known ? "fault" : "doubt"}: ${says}`).join("\n");
 }
 

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { execa } from "execa";
 import { expect, test } from "vitest";
 import type { BootHost } from "../../../agent/boot/boot-host.ts";
-import { judgeHost } from "../../../agent/boot/examine-boot.ts";
+import { evaluateHost } from "../../../agent/boot/examine-boot.ts";
 import { parseFstab } from "../../../agent/boot/tables.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
@@ -15,7 +15,7 @@ async function judge(table: string, nextName = "db-1.example.com\n") {
     (await execa({ reject: false, env: { LC_ALL: "C" } })`findmnt --verify --tab-file ${file} --mountpoint ${target}`)
       .stdout;
   const host = { name: "db-1", fstab: parseFstab(table), verifyMount, readFile: async () => nextName };
-  return await judgeHost(host as unknown as BootHost);
+  return await evaluateHost(host as unknown as BootHost);
 }
 
 test.each(["UUID=0bad /gone ext4 defaults 0 2", "/dev/gone1 /gone xfs defaults"])(

@@ -10,8 +10,8 @@ import { describeUnit } from "../../support/inspected-host.ts";
 import { calm, folder, node, ports } from "./support.ts";
 
 /** One shell for the agent's user, and the probe `wal`. A server with a user of its own adds one. */
-const MOST_STARTED = 2;
-const MOST_RUN_IN_SHELL = 13;
+const MAX_STARTED = 2;
+const MAX_RUN_IN_SHELL = 13;
 
 test("etcd's checks share a shell, and do not run etcd again after the plan", async () => {
   const at = folder();
@@ -50,6 +50,6 @@ test("etcd's checks share a shell, and do not run etcd again after the plan", as
   const scripts = write.mock.calls.map(([text]) => String(text)).filter((text) => text.startsWith("(cd "));
   expect(scripts).not.toEqual([]);
   expect(scripts.filter((script) => script.includes("--version"))).toEqual([]);
-  expect(onStart.mock.calls.length).toBeLessThanOrEqual(MOST_STARTED);
-  expect(scripts.length).toBeLessThanOrEqual(MOST_RUN_IN_SHELL);
+  expect(onStart.mock.calls.length).toBeLessThanOrEqual(MAX_STARTED);
+  expect(scripts.length).toBeLessThanOrEqual(MAX_RUN_IN_SHELL);
 });

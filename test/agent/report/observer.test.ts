@@ -14,7 +14,7 @@ const answered: ProbeAnswer = {
   yields: { result: "seen", value: { n: 1 } },
   raw: { exit: 0, stdout: "out", stderr: "" },
 };
-const order = (token: number, over: Partial<ProbeRequest> = {}): ProbeRequest => ({
+const request = (token: number, over: Partial<ProbeRequest> = {}): ProbeRequest => ({
   token,
   asker: { journal: "j-1", controller: "m1" },
   looks: [{ node: node(), probes: ["services"] }],
@@ -55,9 +55,9 @@ function bench(start = "start-1", state = folder(), more: Partial<ObserverDepend
 
 test("a probe that started before a token arrived never carries it, and the probe that follows does", async () => {
   const { observer, sent, pending } = bench();
-  expect(observer.request(order(7))).toEqual({ boot: "boot-1", start: "start-1", token: 7 });
-  observer.request(order(8));
-  observer.request(order(9));
+  expect(observer.request(request(7))).toEqual({ boot: "boot-1", start: "start-1", token: 7 });
+  observer.request(request(8));
+  observer.request(request(9));
   expect(pending).toHaveLength(1);
   await pending[0]?.end();
   await pending[1]?.end();
@@ -69,31 +69,31 @@ test("a probe that started before a token arrived never carries it, and the prob
 test("an observation names the issuer of its token, and tokens of another journal start over", async () => {
   const { observer, sent, pending } = bench();
   const of = (journal: string, controller: string) => ({ asker: { journal, controller } });
-  observer.request(order(7));
+  observer.request(request(7));
   await pending[0]?.end();
-  observer.request(order(9, of("j-1", "m2")));
+  observer.request(request(9, of("j-1", "m2")));
   await pending[1]?.end();
-  observer.request(order(8, of("j-1", "m1")));
+  observer.request(request(8, of("j-1", "m1")));
   await pending[2]?.end();
-  expect(observer.request(order(2, of("j-2", "m1"))).token).toBe(2);
+  expect(observer.request(request(2, of("j-2", "m1"))).token).toBe(2);
   await pending[3]?.end();
   expect(sent.map(({ token, asker }) => `${token} ${asker}`)).toEqual(["7 j-1/m1", "9 j-1/m2", "9 j-1/m2", "2 j-2/m1"]);
 });
 
 test("a periodic probe also carries the token of its start", async () => {
   const { observer, sent, pending } = bench();
-  observer.request(order(5, { looks: [{ node: node(), probes: ["roll-call"] }] }));
+  observer.request(request(5, { looks: [{ node: node(), probes: ["roll-call"] }] }));
   await pending[0]?.end();
   observer.beat();
-  observer.request(order(6, { looks: [] }));
+  observer.request(request(6, { looks: [] }));
   await pending[1]?.end();
   expect(sent.map((o) => o.token)).toEqual([5, 5]);
 });
 
 test("a lower token does not replace a higher one", async () => {
   const { observer, sent, pending } = bench();
-  observer.request(order(9));
-  expect(observer.request(order(3)).token).toBe(9);
+  observer.request(request(9));
+  expect(observer.request(request(3)).token).toBe(9);
   await pending[0]?.end();
   await pending[1]?.end();
   expect(sent.map((o) => o.token)).toEqual([9, 9]);
@@ -101,7 +101,7 @@ test("a lower token does not replace a higher one", async () => {
 
 test("a restarted agent begins at token 0 with another start id, and knows its nodes", async () => {
   const first = bench("start-1");
-  first.observer.request(order(41));
+  first.observer.request(request(41));
   await first.pending[0]?.end();
   await first.observer.stop();
   const second = bench("start-2", first.state);
@@ -113,20 +113,20 @@ test("a restarted agent begins at token 0 with another start id, and knows its n
 
 test("no probe named means all that apply, and raw output is sent only on request", async () => {
   const { observer, sent, pending } = bench();
-  observer.request(order(1, { looks: [{ node: node(), probes: [] }], raw: true }));
+  observer.request(request(1, { looks: [{ node: node(), probes: [] }], raw: true }));
   for (const look of pending) await look.end();
   expect(sent.map((o) => [o.probe, o.raw?.stdout])).toEqual([
     ["services", "out"],
     ["roll-call", "out"],
   ]);
-  observer.request(order(2));
+  observer.request(request(2));
   await pending.at(-1)?.end();
   expect(sent.at(-1)).not.toHaveProperty("raw");
 });
 
 test("an observation names its node, its agent's instance and the definition", async () => {
   const { observer, sent, pending } = bench();
-  observer.request(order(1));
+  observer.request(request(1));
   await pending[0]?.end();
   expect(sent[0]).toEqual({
     asker: "j-1/m1",
@@ -147,7 +147,7 @@ test("an observation names its node, its agent's instance and the definition", a
 
 test("a stopping observer aborts its probes and sends no results", async () => {
   const { observer, sent, pending } = bench();
-  observer.request(order(1));
+  observer.request(request(1));
   await observer.stop();
   expect(pending[0]?.signal.aborted).toBe(true);
   expect(sent).toEqual([]);
@@ -155,16 +155,16 @@ test("a stopping observer aborts its probes and sends no results", async () => {
 
 test("a probe that runs no command has its value as raw output, and one that yields nothing has none", async () => {
   const { observer, sent, pending } = bench();
-  observer.request(order(1, { raw: true }));
+  observer.request(request(1, { raw: true }));
   await pending[0]?.end({ yields: { result: "seen", value: { ports: [] } } });
-  observer.request(order(2, { raw: true }));
+  observer.request(request(2, { raw: true }));
   await pending[1]?.end({ yields: { result: "unknown", reason: "no answer" } });
   expect(sent.map((o) => o.raw)).toEqual([{ exit: 0, stdout: '{"ports":[]}', stderr: "" }, undefined]);
 });
 
 test("provisional nodes are probed once: not periodically, and nothing of them is on disk", async () => {
   const { observer, sent, pending, state } = bench();
-  observer.request(order(1, { once: true }));
+  observer.request(request(1, { once: true }));
   await pending[0]?.end();
   expect(sent).toHaveLength(1);
   observer.beat();
@@ -174,7 +174,7 @@ test("provisional nodes are probed once: not periodically, and nothing of them i
 
 test("a probe that is not periodic runs only on request", async () => {
   const { observer, pending } = bench("start-1", folder(), { onBeat: (_, probe) => probe !== "services" });
-  observer.request(order(1));
+  observer.request(request(1));
   await pending[0]?.end();
   observer.beat();
   expect(pending.map(({ probe }) => probe)).toEqual(["services", "roll-call"]);
@@ -186,7 +186,7 @@ test.each<[string, number, (observer: Observer) => unknown]>([
   [
     "when another controller asks",
     5_000,
-    (observer) => observer.request(order(8, { looks: [], asker: { journal: "j-1", controller: "m2" } })),
+    (observer) => observer.request(request(8, { looks: [], asker: { journal: "j-1", controller: "m2" } })),
   ],
 ])("a watch without an end ends %s", async (_, endMs, act) => {
   const clock = new SimClock();
@@ -196,8 +196,8 @@ test.each<[string, number, (observer: Observer) => unknown]>([
     return answered;
   };
   const { observer } = bench("start-1", folder(), { clock, probe });
-  const watch = { cluster: node().cluster, looks: order(7).looks, forMs: 2 ** 32 - 1, atLeastMs: 0 };
-  observer.request(order(7, { watch }));
+  const watch = { cluster: node().cluster, looks: request(7).looks, forMs: 2 ** 32 - 1, atLeastMs: 0 };
+  observer.request(request(7, { watch }));
   await clock.run(5_000);
   await act(observer);
   await clock.run(120_000);
@@ -220,7 +220,7 @@ test.each([
     },
   });
   const looks = [{ node: node(), probes: ["port", "services"] }];
-  observer.request(order(7, { watch: { cluster: node().cluster, looks, forMs: 30_000, atLeastMs: 0 } }));
+  observer.request(request(7, { watch: { cluster: node().cluster, looks, forMs: 30_000, atLeastMs: 0 } }));
   await clock.run(21_000);
   // By then the usual interval is 1% of 19 s.
   expect(times.filter((atMs, i) => atMs - (times[i - 1] ?? 0) < 190)).toHaveLength(early);

@@ -46,7 +46,7 @@ export const settled = () => new Promise<void>((resolve) => setImmediate(resolve
 
 export class FakeBus implements ReportBus {
   connected = true;
-  awaySince: number | null = null;
+  unavailableSince: number | null = null;
   readonly sent: { subject: string; bytes: Uint8Array }[] = [];
   #listeners = new Set<() => void>();
   readonly #handlers = new Map<string, (message: BusMessage) => void>();
@@ -68,11 +68,11 @@ export class FakeBus implements ReportBus {
   }
   leave(now = 0): void {
     this.connected = false;
-    this.awaySince = now;
+    this.unavailableSince = now;
   }
   comeBack(): void {
     this.connected = true;
-    this.awaySince = null;
+    this.unavailableSince = null;
     for (const listener of this.#listeners) listener();
   }
 }

@@ -41,13 +41,13 @@ export const SPARE_CLUSTER = "spare";
 
 /** A valid value for each field that needs one. */
 function listSamples(rpc: string, { run, order, overrides }: Names): Fields {
-  const ofOrder = rpc.endsWith("Order");
+  const ofJob = rpc.endsWith("Order");
   return {
     ...{ run, order, cluster: "bi-3", node: "bi-0-5", host: "bi-3-5", who: "bench", reason: "bench", job: run },
     ...{ verb: "restart", options: { overrides }, what: "pause", approval: "bi-5", plan: "0000", id: "0000" },
     ...{ kind: "user", forMs: 1000, pattern: "db-*", link: "none", file: "spare.yaml" },
     ...{ text: `${SPARE_FILE}needs: [first]\n`, name: rpc.includes("Apply") ? "" : SPARE_USER },
-    ...(ofOrder && { clusters: ["bi-3", "bi-4"], cluster: "" }),
+    ...(ofJob && { clusters: ["bi-3", "bi-4"], cluster: "" }),
     ...(/^(Invite|SetRole)$/.test(rpc) && { role: "viewer" }),
     ...(rpc === "OkToStop" && { hosts: ["bi-3-5"] }),
     ...(rpc === "Discover" && { product: "atscale", hosts: ["never-reported"] }),

@@ -53,11 +53,11 @@ async function startJobs({ root }: Site): Promise<Names> {
   const overrides = [...new Set(refused.map(({ rule }) => rule))];
   const request = { verb: "restart", options: { overrides }, who: "root", reason: "bench" };
   const { run } = await root.call("StartRun", { ...request, cluster: "bi-0" });
-  const { order } = await root.call("StartOrder", { ...request, clusters: ["bi-1", "bi-2"] });
-  if (!run || !order) throw new Error("the jobs of the benchmark were refused");
+  const { order: job } = await root.call("StartOrder", { ...request, clusters: ["bi-1", "bi-2"] });
+  if (!run || !job) throw new Error("the jobs of the benchmark were refused");
   await root.call("Pause", { run: run.id, who: "root" });
-  await root.call("AskOrder", { order: order.id, who: "root", what: "pause" });
-  return { run: run.id, order: order.id, overrides };
+  await root.call("AskOrder", { order: job.id, who: "root", what: "pause" });
+  return { run: run.id, order: job.id, overrides };
 }
 
 /** Takes back what an accepted request has changed, so that the next one gets as far. */

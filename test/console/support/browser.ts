@@ -23,7 +23,7 @@ export const overflow = (page: Page): Promise<number> =>
 
 /** Presses Tab until an element with this text has the focus, as somebody without a mouse does. */
 export async function tabTo(page: Page, name: RegExp): Promise<void> {
-  for (let presses = 0; presses < MOST_TABS; presses += 1) {
+  for (let presses = 0; presses < MAX_TABS; presses += 1) {
     await page.keyboard.press("Tab");
     const text = await page.locator("html").evaluate((html) => {
       const { activeElement } = html.ownerDocument;
@@ -32,7 +32,7 @@ export async function tabTo(page: Page, name: RegExp): Promise<void> {
     });
     if (name.test(text.trim())) return;
   }
-  throw new Error(`${MOST_TABS} times Tab on ${page.url()} did not lead to ${name}`);
+  throw new Error(`${MAX_TABS} times Tab on ${page.url()} did not lead to ${name}`);
 }
 
-const MOST_TABS = 40;
+const MAX_TABS = 40;

@@ -1,21 +1,16 @@
 /** An in-memory fleet of clusters with three hosts each. Its patches have the planner's steps, and advance as far as a test says. */
 
 import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
-import { outlineOf } from "../../../controller/cluster/run/earlier/run-outline.ts";
+import { summarizeRun } from "../../../controller/cluster/run/earlier/summarize-run.ts";
 import { JOB_KINDS } from "../../../controller/jobs/kinds.ts";
 import { sequencePatch } from "../../../controller/jobs/patch/sequence-patch.ts";
 import type { HostFacts } from "../../../controller/runtime/agents/agents.ts";
-import { findHolder } from "../../../controller/store/jobs/occupancy.ts";
-import { evolveOrder, type Order, recordRun } from "../../../controller/store/jobs/order.ts";
-import type {
-  OrderEvent,
-  OrderEventBody,
-  PlannedCommand,
-  PlannedStep,
-} from "../../../controller/store/jobs/order-events.ts";
+import { evolveJob, type Job, recordRun } from "../../../controller/store/jobs/job.ts";
+import type { JobEvent, JobEventBody, PlannedCommand, PlannedStep } from "../../../controller/store/jobs/job-events.ts";
+import { findOccupant } from "../../../controller/store/jobs/occupancy.ts";
 import { resolveScope } from "../../../controller/store/jobs/scope.ts";
 import { isHostAction } from "../../../shared/config/patching.ts";
-import { FakeOffice, fleetOf, noOrders, planned, runOf } from "../../controller/api/fake-orchestrator.ts";
+import { FakeOffice, fleetOf, noJobs, planned, runOf } from "../../controller/api/fake-orchestrator.ts";
 import { atscale, clusterOf, leader, listing, replica, upNode } from "../../support/atscale-sight.ts";
 
 const NO_OPTIONS: PlanOptions = { overrides: [], without: [], leader: null };
@@ -30,9 +25,9 @@ const FACTS: HostFacts = {
 
 /** The clusters are bi-1, bi-2 …, and their hosts db-1 to db-3, db-4 to db-6 … */
 export class PatchSite extends FakeOffice {
-  #order: Order | null = null;
+  #startJob: Job | null = null;
   #steps: readonly PlannedStep[] = [];
-  #events: OrderEvent[] = [];
+  #events: JobEvent[] = [];
   #atMs = Date.now() - 4 * 3_600_000;
 
   constructor(hosts: number) {
@@ -41,22 +36,22 @@ export class PatchSite extends FakeOffice {
     this.world = {};
     for (let n = 1; 3 * n <= hosts; n += 1) this.#addCluster(`bi-${n}`, 3 * n - 2);
     this.factsOfHosts = new Map(Object.keys(this.world).map((host) => [host, FACTS]));
-    const all = () => (this.#order ? [this.#order] : []);
-    this.facts = (cluster) => ({
+    const all = () => (this.#startJob ? [this.#startJob] : []);
+    this.readClusterRecord = (cluster) => ({
       ...this.remembered,
       openJobs: all()
-        .filter(({ life, clusters }) => life.is !== "ended" && clusters.includes(cluster))
-        .map(({ id, verb, life }) => ({ id, verb, job: id, isIdle: life.is === "paused" })),
+        .filter(({ status, clusters }) => status.is !== "ended" && clusters.includes(cluster))
+        .map(({ id, verb, status }) => ({ id, verb, job: id, isIdle: status.is === "paused" })),
     });
-    this.orders = {
-      ...noOrders,
+    this.jobs = {
+      ...noJobs,
       all,
-      find: (id) => all().find((order) => order.id === id),
+      find: (id) => all().find((job) => job.id === id),
       list: async () => all(),
-      read: async () => this.#order as Order,
-      holding: (name) =>
-        findHolder(
-          all().filter(({ life }) => life.is !== "ended"),
+      read: async () => this.#startJob as Job,
+      findOccupant: (name) =>
+        findOccupant(
+          all().filter(({ status }) => status.is !== "ended"),
           name,
         ),
       plan: async (clusters, _verb, options) => ({
@@ -110,14 +105,14 @@ export class PatchSite extends FakeOffice {
     const options = { ...NO_OPTIONS, hosts: Object.keys(this.world), ...asked };
     this.#steps = this.#sequence(clusters, options);
     return this.record({
-      ...{ type: "order-created", order: "order.1", verb: "patch", clusters, steps: this.#steps, options },
+      ...{ type: "order-created", job: "order.1", verb: "patch", clusters, steps: this.#steps, options },
       ...{ who: "ann", reason: "kernel update", ticket: "CHG-7", onPause: "ask" },
     });
   }
 
-  record(body: OrderEventBody): this {
+  record(body: JobEventBody): this {
     const event = { ...body, atMs: this.#atMs };
-    this.#order = evolveOrder(this.#order, event);
+    this.#startJob = evolveJob(this.#startJob, event);
     this.#events.push(event);
     this.logs.set("order.1", this.#events);
     return this;
@@ -129,7 +124,7 @@ export class PatchSite extends FakeOffice {
    */
   advance(host: string, ...exits: readonly (number | null)[]): this {
     for (const exit of exits) {
-      const step = this.#order?.steps.find((one) => (one.host ?? "") === host && one.state === "ahead");
+      const step = this.#startJob?.steps.find((one) => (one.host ?? "") === host && one.state === "ahead");
       if (!step) throw new Error(`${host} has no step left`);
       if (step.kind === "run") this.#finishRun(step.index, step.cluster);
       else this.#runCommand(step.index, host, step.verb, exit);
@@ -139,7 +134,7 @@ export class PatchSite extends FakeOffice {
 
   /** Because of the step that has failed. */
   pause(): this {
-    const step = this.#order?.steps.find(({ state }) => state === "broken");
+    const step = this.#startJob?.steps.find(({ state }) => state === "broken");
     const reason = `patch ${step?.host} has failed: exited 100`;
     return this.record({ type: "order-paused", rule: "predecessor-failed", reason, step: step?.index ?? null });
   }
@@ -147,12 +142,12 @@ export class PatchSite extends FakeOffice {
   #finishRun(step: number, cluster: string): void {
     const startedAtMs = this.#atMs;
     this.#atMs += STEP_MS;
-    const life = { is: "ended", how: "done", verdict: "Done.", atMs: this.#atMs } as const;
-    const about = { id: `${cluster}.${step}`, cluster, order: { id: "order.1", step }, startedAtMs, life };
-    this.#order = recordRun(this.#order as Order, { ...OUTLINE, ...about });
+    const status = { is: "ended", how: "done", verdict: "Done.", atMs: this.#atMs } as const;
+    const about = { id: `${cluster}.${step}`, cluster, parentJob: { id: "order.1", step }, startedAtMs, status };
+    this.#startJob = recordRun(this.#startJob as Job, { ...OUTLINE, ...about });
   }
 
-  #runCommand(step: number, host: string, action: Order["steps"][number]["verb"], exit: number | null): void {
+  #runCommand(step: number, host: string, action: Job["steps"][number]["verb"], exit: number | null): void {
     if (!isHostAction(action)) throw new TypeError(`${action} is no command`);
     const [id, argv] = [`order.1/${step}`, (this.#steps[step] as PlannedCommand | undefined)?.argv ?? []];
     this.record({
@@ -179,7 +174,7 @@ export class PatchSite extends FakeOffice {
   }
 }
 
-const OUTLINE = outlineOf(runOf(planned("stop"), []));
+const OUTLINE = summarizeRun(runOf(planned("stop"), []));
 
 /** Exit codes of a host's steps: two questions, drain, patch, reboot-needed, reboot, return. */
 export const PATCHED = [0, 1, 0, 0, 0, 0, 0];

@@ -35,13 +35,13 @@ const person = (name: string): Caller => ({
 function admitted(caller: Caller, method: string, fields: object, { asker = "ann", removed = "" } = {}): string {
   const about = { verb: "stop" as const, reason: "", ticket: "", onPause: "ask" as const };
   const wants = { ...about, kind: "run" as const, clusters: ["bi-prod"], who: asker };
-  const life = { is: "waiting" as const };
+  const status = { is: "waiting" as const };
   const approval: Approval = {
     id: "9f3a2c11",
     wants: { ...wants, options: NO_OPTIONS },
     askedAtMs: 1,
     untilMs: 2,
-    life,
+    status,
   };
   const office = new FakeOffice();
   office.approvals = {

@@ -10,13 +10,18 @@ import {
   recordObservation,
 } from "../../../controller/cluster/observations/observation-store.ts";
 import { plan } from "../../../controller/cluster/plan/create-plan.ts";
-import { type Facts, noFacts, type Plan, type PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
-import { outlineOf, type RunSearch } from "../../../controller/cluster/run/earlier/run-outline.ts";
+import {
+  type ClusterRecord,
+  EMPTY_CLUSTER_RECORD,
+  type Plan,
+  type PlanOptions,
+} from "../../../controller/cluster/plan/plan-types.ts";
+import { type RunSearch, summarizeRun } from "../../../controller/cluster/run/earlier/summarize-run.ts";
 import { evolve, fold } from "../../../controller/cluster/run/model/evolve-run.ts";
 import type { Run } from "../../../controller/cluster/run/model/run.ts";
 import type { RunEvent, RunEventBody } from "../../../controller/cluster/run/model/run-events.ts";
 import { type OperatorRequest, validateRequest } from "../../../controller/cluster/run/operator-request.ts";
-import type { OrderApi } from "../../../controller/jobs/engine/order-api.ts";
+import type { JobApi } from "../../../controller/jobs/engine/job-api.ts";
 import { JOB_KINDS } from "../../../controller/jobs/kinds.ts";
 import { Durations } from "../../../controller/journal/append-times.ts";
 import type { StoredEvent } from "../../../controller/journal/journal-entry.ts";
@@ -24,7 +29,7 @@ import type { ApprovalApi } from "../../../controller/runtime/approvals.ts";
 import type { HostDeadRequest, RunRecord, StartRunRequest } from "../../../controller/runtime/run-requests.ts";
 import { declareHostDead } from "../../../controller/server/orchestrator.ts";
 import type { KnownCluster } from "../../../controller/store/cluster-registry.ts";
-import { NO_WANTED_RECORD } from "../../../controller/store/desired-state/wanted-record.ts";
+import { NO_DESIRED_STATE } from "../../../controller/store/desired-state/desired-state.ts";
 import { refuseByRun } from "../../../controller/store/jobs/occupancy.ts";
 import { applyMuteEvent, type Mute } from "../../../controller/store/mutes.ts";
 import { applyNotified, type Notified } from "../../../controller/store/notified.ts";
@@ -133,7 +138,7 @@ export function planned(
       verb: readVerb(verb),
       readObservation: sightOf(world),
       probing: "live",
-      facts: noFacts,
+      clusterRecord: EMPTY_CLUSTER_RECORD,
     },
     options: { overrides: [], without: [], leader: null, ...options },
   });
@@ -173,8 +178,8 @@ export const record = (run: Run, sentence = "Waiting for bi-04 to be stopped."):
 const unexpected = () => {
   throw new Error("the test does not expect an order");
 };
-export const noOrders: OrderApi = {
-  ...{ all: () => [], holding: () => null, whyRefused: () => "", isBeginning: () => false },
+export const noJobs: JobApi = {
+  ...{ all: () => [], findOccupant: () => null, whyRefused: () => "", isBeginning: () => false },
   ...{
     find: () => undefined,
     listSwitches: () => new Map(),
@@ -197,7 +202,7 @@ export class FakeOffice implements OrchestratorApi {
     { cluster: clusterOf(), definition: atscale, text: "", version: 1, warning: "", behind: [] },
   ];
   records: RunRecord[] = [];
-  remembered: Facts = noFacts;
+  remembered: ClusterRecord = EMPTY_CLUSTER_RECORD;
   lead: ReturnType<OrchestratorApi["leading"]> = { leads: true };
   trouble = "";
   /** The observations that `plan` uses. */
@@ -211,25 +216,25 @@ export class FakeOffice implements OrchestratorApi {
   awaitRenewal = async () => {};
   degraded = () => this.trouble;
   collecting = () => false;
-  awaySince: number | null = null;
+  unavailableSince: number | null = null;
   redundancy: OrchestratorApi["redundancy"] = () => null;
   listMovingRuns = () => [];
-  natsAwaySince = () => this.awaySince;
+  natsUnavailableSince = () => this.unavailableSince;
   local = false;
   busIsLocal = () => this.local;
   clusters = () => this.known;
   listMissingClusters = () => new Map<string, Set<string>>();
   listUnusable = () => [];
   products = (): readonly Definition[] => [atscale];
-  facts = (_cluster: string): Facts => this.remembered;
-  wanted = NO_WANTED_RECORD;
-  readWanted = (_cluster: string) => this.wanted;
+  readClusterRecord = (_cluster: string): ClusterRecord => this.remembered;
+  desiredState = NO_DESIRED_STATE;
+  readDesiredState = (_cluster: string) => this.desiredState;
   observeNodes: OrchestratorApi["observeNodes"] = async () => [];
   acceptChange: OrchestratorApi["acceptChange"] = async () => [];
   listOfferedTasks: OrchestratorApi["listOfferedTasks"] = async () => new Map();
   drainedHosts: OrchestratorApi["drainedHosts"] = () => this.remembered.drained ?? new Map();
 
-  orders: OrderApi = noOrders;
+  jobs: JobApi = noJobs;
   approvals: ApprovalApi = noApprovals;
   autostart: OrchestratorApi["autostart"] = { describe: () => null };
   readonly kinds = JOB_KINDS;
@@ -298,9 +303,9 @@ export class FakeOffice implements OrchestratorApi {
   }
 
   openRuns = (cluster: string | null) =>
-    this.records.filter(({ run }) => run.life.is !== "ended" && (cluster === null || run.cluster.name === cluster));
+    this.records.filter(({ run }) => run.status.is !== "ended" && (cluster === null || run.cluster.name === cluster));
   runs = (cluster: string | null) =>
-    this.records.map(({ run }) => outlineOf(run)).filter((run) => cluster === null || run.cluster === cluster);
+    this.records.map(({ run }) => summarizeRun(run)).filter((run) => cluster === null || run.cluster === cluster);
   listRuns = async (cluster: string | null, most: number, search?: RunSearch) =>
     this.runs(cluster)
       .filter((run) => search?.matches(run) ?? true)

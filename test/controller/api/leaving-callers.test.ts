@@ -19,7 +19,7 @@ test("a plan that waits for its turn is not made again for a caller who has left
   const caller = new AbortController();
   const office = new FakeOffice();
   const plan = vi.fn(() => Promise.reject(new MusterError("run-open", "another job has the cluster")));
-  office.orders = { ...office.orders, plan };
+  office.jobs = { ...office.jobs, plan };
   let nowMs = 0;
   const pass = async (ms: number): Promise<void> => {
     nowMs += ms;

@@ -65,13 +65,13 @@ describe("following", () => {
     const stream = at.client.watchStatus({});
     const { until, ended } = reader(stream);
     await until(() => true);
-    const { facts } = at.office;
-    at.office.facts = () => {
+    const { readClusterRecord } = at.office;
+    at.office.readClusterRecord = () => {
       throw new TypeError("no facts");
     };
     at.office.change();
     expect(await ended).toMatchObject({ code: status.INTERNAL });
-    at.office.facts = facts;
+    at.office.readClusterRecord = readClusterRecord;
     await noStreamListens();
     expect((await at.calls.GetStatus({})).clusters).toHaveLength(1);
   });

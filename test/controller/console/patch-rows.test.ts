@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { groupByHost, judgeHost, judgeStage, type Stage } from "../../../controller/console/patch/patch-rows.ts";
+import { evaluateHost, evaluateStage, groupByHost, type Stage } from "../../../controller/console/patch/patch-rows.ts";
 
 /** "drain:done ?has-updates:done", where ? marks a question. */
 const rowOf = (text: string) => ({
@@ -31,7 +31,7 @@ test.each<[string, Stage, string]>([
   ["reboot-needed:failed reboot:waiting", "reboot", "failed"],
   ["reboot-needed:done reboot:waiting", "reboot", "waiting"],
 ])("of %s the stage %s is %s", (steps, stage, state) => {
-  expect(judgeStage(rowOf(steps), stage)?.state).toBe(state);
+  expect(evaluateStage(rowOf(steps), stage)?.state).toBe(state);
 });
 
 test.each([
@@ -44,5 +44,5 @@ test.each([
   ["drain:done patch:done return:untouched", true, "incomplete"],
   ["drain:done patch:a-new-state return:done", true, "incomplete"],
 ])("a host with %s (ended: %s) is: %s", (steps, hasEnded, result) => {
-  expect(judgeHost(rowOf(steps), hasEnded, false)).toBe(result);
+  expect(evaluateHost(rowOf(steps), hasEnded, false)).toBe(result);
 });

@@ -25,7 +25,7 @@ async function earlierLeader(): Promise<StoredState> {
   await store.write("bi.inventory", { type: "applied", atMs: 1, who: "ann", file: "bi.yaml", text: "cluster: bi" });
   await finishRuns(journal, store, 1, 3);
   const [began, ...others] = (await finishedRuns())(4);
-  await store.write("bi.4", { ...began, order: { id: "order.1", step: 0 } });
+  await store.write("bi.4", { ...began, parentJob: { id: "order.1", step: 0 } });
   for (const one of others.slice(0, 12)) await store.write("bi.4", one);
   await store.keepSnapshot();
   for (const one of others.slice(12, 16)) await store.write("bi.4", one);
@@ -46,7 +46,7 @@ test("a takeover reads only the events after the newest snapshot, and knows what
   const { state, read } = await takenOver("next", 2);
   expect(read).toBe(4);
   expect(state).toEqual(before);
-  expect(state.orders.earlyRuns.get("order.1")).toMatchObject([{ id: "bi.4" }]);
+  expect(state.jobs.earlyRuns.get("order.1")).toMatchObject([{ id: "bi.4" }]);
   scene.nats.streams.delete(SNAPSHOT_STREAM);
   const whole = await takenOver("another", 3);
   expect(whole.read).toBeGreaterThan(20);

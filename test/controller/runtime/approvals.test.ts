@@ -3,7 +3,7 @@
  * ever started there.
  */
 import { beforeEach, expect, test } from "vitest";
-import { APPROVAL_WITHIN_MS, type WantedChange } from "../../../controller/cluster/approvals/approval.ts";
+import { APPROVAL_WITHIN_MS, type RequestedChange } from "../../../controller/cluster/approvals/approval.ts";
 import type { StartRunRequest } from "../../../controller/runtime/run-requests.ts";
 import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import { dice } from "../../simulation/kernel/dice.ts";
@@ -13,7 +13,7 @@ import { Stage } from "../../simulation/stage.ts";
 const CLUSTER = product.measured.cluster;
 const OPTIONS = { overrides: [], without: [], leader: null };
 const ABOUT = { verb: "stop", options: OPTIONS, reason: "patching", ticket: "", onPause: "ask" } as const;
-const STOP: WantedChange = { ...ABOUT, kind: "run", clusters: [CLUSTER], who: "ann" };
+const STOP: RequestedChange = { ...ABOUT, kind: "run", clusters: [CLUSTER], who: "ann" };
 const ALONE: StartRunRequest = { ...ABOUT, cluster: CLUSTER, who: "ann", pin: "" };
 const BOB = { who: "bob", shown: "" };
 
@@ -68,9 +68,9 @@ test("it starts as soon as somebody else approves it, and the run names both", a
   const approval = await approve(CLUSTER);
   const [run] = office().openRuns(CLUSTER);
   expect(run?.run).toMatchObject({ who: "ann", plan: { id }, approval: { is: "given", id, who: "bob" } });
-  expect(approval.life).toMatchObject({ is: "approved", who: "bob", run: run?.run.id });
-  await stage.clock.until(() => runs()[0]?.life.is === "ended", 900_000);
-  expect(runs()[0]?.life).toMatchObject({ how: "done" });
+  expect(approval.status).toMatchObject({ is: "approved", who: "bob", run: run?.run.id });
+  await stage.clock.until(() => runs()[0]?.status.is === "ended", 900_000);
+  expect(runs()[0]?.status).toMatchObject({ how: "done" });
   // The approval is used up.
   await expect(approve(id, { ...BOB, who: "carl" })).rejects.toMatchObject({ code: "approval-over" });
   const again = { ...ALONE, pin: id, approval: { is: "given", id, who: "carl" } } as const;
@@ -114,13 +114,13 @@ test("a request outlives controllers, also one that dies while it starts the run
   };
   const { id } = await ask();
   await restart();
-  expect(office().approvals.get(CLUSTER)).toMatchObject({ id, wants: STOP, life: { is: "waiting" } });
+  expect(office().approvals.get(CLUSTER)).toMatchObject({ id, wants: STOP, status: { is: "waiting" } });
   void office().approvals.approve(id, BOB);
   await restart();
   nothingRan();
   await approve(id);
   await restart();
-  expect(office().approvals.get(id).life).toMatchObject({ is: "approved", who: "bob", run: `${CLUSTER}.1` });
+  expect(office().approvals.get(id).status).toMatchObject({ is: "approved", who: "bob", run: `${CLUSTER}.1` });
   await expect(approve(id, { ...BOB, who: "carl" })).rejects.toMatchObject({ code: "approval-over" });
   expect(runs()).toHaveLength(1);
 });
@@ -139,13 +139,13 @@ test("of two who approve at once one starts it, and the other hears who", async 
 
 test("a declined request starts nothing, and one who asks for another plan gives up the first", async () => {
   const declined = await ask();
-  const { life } = await call(({ approvals }) => approvals.decline(CLUSTER, { who: "bob", reason: "month's end" }));
-  expect(life).toMatchObject({ is: "declined", who: "bob", reason: "month's end" });
+  const { status } = await call(({ approvals }) => approvals.decline(CLUSTER, { who: "bob", reason: "month's end" }));
+  expect(status).toMatchObject({ is: "declined", who: "bob", reason: "month's end" });
   await expect(approve(declined.id)).rejects.toMatchObject({ code: "approval-over" });
   const first = await ask();
   expect(await ask({ ...STOP, who: "carl" })).toEqual(first);
   const second = await ask({ ...STOP, verb: "restart" });
-  expect(office().approvals.get(first.id).life.is).toBe("replaced");
+  expect(office().approvals.get(first.id).status.is).toBe("replaced");
   expect(office().approvals.get(CLUSTER)).toEqual(second);
   await expect(approve(first.id)).rejects.toMatchObject({ code: "approval-over" });
   nothingRan();
@@ -166,11 +166,11 @@ test("who goes without is recorded in the run", async () => {
 
 test("an order is approved as a whole, and its runs carry that approval", async () => {
   const order = { ...ABOUT, clusters: [CLUSTER], who: "ann", pin: "" };
-  await expect(call(({ orders }) => orders.start(order))).rejects.toMatchObject({ code: "approval-needed" });
+  await expect(call(({ jobs }) => jobs.start(order))).rejects.toMatchObject({ code: "approval-needed" });
   const { id } = await ask({ ...STOP, kind: "order" });
   await expect(approve(id, { who: "ann", shown: "" })).rejects.toMatchObject({ code: "own-approval" });
-  expect((await approve(id)).life).toMatchObject({ is: "approved", run: "order.1" });
-  await stage.clock.until(() => runs()[0]?.life.is === "ended", 900_000);
+  expect((await approve(id)).status).toMatchObject({ is: "approved", run: "order.1" });
+  await stage.clock.until(() => runs()[0]?.status.is === "ended", 900_000);
   expect((await call((one) => one.run(`${CLUSTER}.1`))).run.approval).toEqual({ is: "given", id, who: "bob" });
 });
 

@@ -7,7 +7,7 @@ test("a plan waits for a stopping node also if the aborted run had paused before
     nowMs += ms;
   };
   const clock = { now: () => nowMs, wall: () => nowMs, sleep };
-  const last = { pauses: 1, life: { is: "ended", how: "aborted", atMs: 0 } };
+  const last = { pauses: 1, status: { is: "ended", how: "aborted", atMs: 0 } };
   const observe = async () => [{ isNow: nowMs < 3_000 ? "partial" : "stopped" }];
   await awaitRest(clock as never, last as never, { overrides: [], without: [], leader: null }, observe as never);
   expect(nowMs).toBe(3_000);

@@ -6,7 +6,7 @@ import { ClusterRegistry } from "../../../controller/store/cluster-registry.ts";
 import { EventStore } from "../../../controller/store/event-store.ts";
 import { RUNS_REMEMBERED } from "../../../controller/store/projection.ts";
 import { silentLogger } from "../../../shared/log.ts";
-import { onlyInstalled } from "../../../shared/products/held-definitions.ts";
+import { onlyInstalled } from "../../../shared/products/available-definitions.ts";
 import { atscale } from "../../support/atscale-sight.ts";
 import { finishRuns } from "../../support/finished-runs.ts";
 import { away } from "../../support/memory-bus.ts";

@@ -10,7 +10,7 @@ async function awaitRenewal({ renewedAtMs = Number.POSITIVE_INFINITY, degraded =
   };
   const leadership = new Leadership({
     name: "c1",
-    technical: { now: () => nowMs, wall: () => nowMs, sleep },
+    realTime: { now: () => nowMs, wall: () => nowMs, sleep },
     degraded: () => degraded,
   });
   leadership.begin({

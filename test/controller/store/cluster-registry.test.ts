@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ClusterRegistry } from "../../../controller/store/cluster-registry.ts";
 import { silentLogger } from "../../../shared/log.ts";
-import { onlyInstalled } from "../../../shared/products/held-definitions.ts";
+import { onlyInstalled } from "../../../shared/products/available-definitions.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 
 test("the clusters of a host follow each change of their files", () => {

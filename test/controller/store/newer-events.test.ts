@@ -31,7 +31,7 @@ test("without such events nothing is in its way", async () => {
 test.each(["bi.1", "bi.facts", "bi.inventory", "order.1"])("one in %s is named", async (log) => {
   const { state } = await after([[log, { type: "frobbed" }]]);
   expect(state.newer).toMatch(new RegExp(`^event \\d of ${log} is "frobbed"$`));
-  expect(state.runs.get("bi.1")?.life).toEqual({ is: "running" });
+  expect(state.runs.get("bi.1")?.status).toEqual({ is: "running" });
 });
 
 test("one in an open run is found behind a snapshot too", async () => {

@@ -44,8 +44,8 @@ const newFleet = async () => {
 
 const fleet = async (): Promise<Handlers> => {
   const office = new FakeOffice();
-  office.orders = {
-    ...office.orders,
+  office.jobs = {
+    ...office.jobs,
     read: unknown,
     find: () => undefined,
     plan: unknown,

@@ -11,7 +11,7 @@ import { checkFile } from "../../../controller/cli/offline/check-file.ts";
 import { GivenFiles } from "../../../controller/cli/offline/given-files.ts";
 import { readCapture } from "../../../controller/cluster/plan/capture-file.ts";
 import { needsProblems } from "../../../controller/cluster/related/needs.ts";
-import { judgeWindow } from "../../../controller/cluster/windows/window-rule.ts";
+import { evaluateWindow } from "../../../controller/cluster/windows/window-rule.ts";
 import { checkJournalFormat } from "../../../controller/journal/journal-format.ts";
 import { inspectClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
@@ -42,7 +42,7 @@ const MEMBERS = "- Member: a\n  Role: Leader\n  State: running\n";
 export const loaders: Targets = {
   "shared/cluster/inspect-cluster-file.ts": of(CLUSTER, (text) => inspectClusterFile("f", text).lineOf(["nodes"])),
   "shared/cluster/load-cluster.ts": of(CLUSTER + WINDOWS, (text) =>
-    judgeWindow([readCluster("f", text, new Map([["atscale", atscale]])).cluster], null, Date.UTC(2026, 11, 20)),
+    evaluateWindow([readCluster("f", text, new Map([["atscale", atscale]])).cluster], null, Date.UTC(2026, 11, 20)),
   ),
   "shared/cluster/missing-keys.ts": of(CLUSTER, (text) => {
     const { nodes, ...cluster } = clusterOf();

@@ -5,7 +5,7 @@ import { parseProcessSockets, parseState, parseTableNames } from "../../../share
 import { parseConfiguration } from "../../../shared/products/haproxy/configuration.ts";
 import { parseAnswer } from "../../../shared/products/pgbouncer/answers.ts";
 import { changeHosts, readConfiguration } from "../../../shared/products/pgbouncer/configuration.ts";
-import { judgeLoading } from "../../../shared/products/pgbouncer/try-loading.ts";
+import { evaluateLoading } from "../../../shared/products/pgbouncer/try-loading.ts";
 import { hostileTexts } from "../hostile-text.ts";
 import type { Targets } from "../target.ts";
 
@@ -23,7 +23,7 @@ export const proxyReaders: Targets = {
   pgbouncer: async (seed, length) => {
     for (const text of hostileTexts([POOLER, "T\0\0\0\x08\0\x01a\0D\0\0\0\x0b\0\x01\0\0\0\x01x"], length, seed, 4)) {
       tryOr(() => parseAnswer(Buffer.from(text)), null);
-      judgeLoading(` ERROR ${text}`, "main");
+      evaluateLoading(` ERROR ${text}`, "main");
       await readConfiguration("main", async () => text)
         .then((configuration) => changeHosts(configuration, ["a"], "b"))
         .catch(() => {});

@@ -13,7 +13,7 @@ import type { Drilled } from "./drilled.ts";
 const RUN_WITHIN_MS = 15 * 60_000;
 /** The exit code of timeout(1). */
 const TIMED_OUT = 124;
-const MOST_PAUSES = 5;
+const MAX_PAUSES = 5;
 const BEGIN_WITHIN_MS = 3 * 60_000;
 const BETWEEN_TRIES_MS = 10_000;
 
@@ -94,7 +94,7 @@ function answerTo({ run, pause }: RunDocument, earlier: number): string {
   const careful = offered.filter((command) =>
     /^(resume|retry) [^ ]+( [^- ]\S*| --override roles-changed)?$/.test(command),
   );
-  return earlier < MOST_PAUSES && careful.length > 0 ? (careful[earlier % careful.length] ?? "") : `abort ${run}`;
+  return earlier < MAX_PAUSES && careful.length > 0 ? (careful[earlier % careful.length] ?? "") : `abort ${run}`;
 }
 
 /** The open run, or the last one; null if there was none. */

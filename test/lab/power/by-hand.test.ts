@@ -15,7 +15,7 @@ import {
   HELD_STOP,
   holdStop,
   listPowerEvents,
-  runOrder,
+  runJob,
   useSite,
   WITHIN_MS,
 } from "./site.ts";
@@ -24,7 +24,7 @@ useSite();
 
 test("the controller's host goes off last, and starts the site after its boot", LIMIT, async () => {
   const leader = await database.leader?.(hosts);
-  const stop = await runOrder(130, "stop --all --power-off --within 8m --detach");
+  const stop = await runJob(130, "stop --all --power-off --within 8m --detach");
   await until("every host is off", WITHIN_MS, async () => (await listHostsOff(hosts)).length === FED.length);
   expect((await listPowerEvents("off")).at(-1)?.host).toBe(ADMIN);
 
@@ -36,7 +36,7 @@ test("the controller's host goes off last, and starts the site after its boot", 
   );
   expect(await checkAccount(stop)).toEqual({ ...forAllMembers("off"), [ADMIN]: "unconfirmed" });
   await expectExit(hosts, 0, "status");
-  expect(await checkAccount(await runOrder(0, "start --all --power-on"))).toMatchObject(forAllMembers("on"));
+  expect(await checkAccount(await runJob(0, "start --all --power-on"))).toMatchObject(forAllMembers("on"));
   expect(await database.leader?.(hosts)).toBe(leader);
   expect(await listPowerEvents("off")).toHaveLength(FED.length);
   expect(await listPowerEvents("cut")).toEqual([]);
@@ -44,13 +44,13 @@ test("the controller's host goes off last, and starts the site after its boot", 
 
 test("with a wrong BMC password no host is called off, and the start is refused", LIMIT, async () => {
   await writeSecret(hosts, BMC_PASSWORD_FILE, "wrong");
-  const stop = await runOrder(0, "stop pg-prod pg-store --power-off");
+  const stop = await runJob(0, "stop pg-prod pg-store --power-off");
   expect(await checkAccount(stop)).toEqual(forAllMembers("unconfirmed"));
   expect(await expectExit(hosts, 3, "start --all --power-on --yes")).toContain("cannot-power-on");
   expect(await listHostsOff(hosts)).toEqual(MEMBERS);
 
   await writeSecret(hosts, BMC_PASSWORD_FILE, BMC_LOGIN.password);
-  await checkAccount(await runOrder(0, "start --all --power-on"));
+  await checkAccount(await runJob(0, "start --all --power-on"));
 });
 
 test("a host whose shutdown hangs loses its power only when a person says so", LIMIT, async () => {
@@ -60,7 +60,7 @@ test("a host whose shutdown hangs loses its power only when a person says so", L
   await allowPowerOff(hosts, "pg-2", { powerOffWithin: "30s" });
   await waitUntilWhole(hosts);
   let stop = "";
-  await holdStop("hangs", async () => (stop = await runOrder(5, "stop pg-prod pg-store --power-off")));
+  await holdStop("hangs", async () => (stop = await runJob(5, "stop pg-prod pg-store --power-off")));
   await checkAccount(stop);
   expect(await listHostsOff(hosts)).not.toContain("pg-2");
 
@@ -68,5 +68,5 @@ test("a host whose shutdown hangs loses its power only when a person says so", L
   await expectExit(hosts, 0, `watch ${stop}`);
   expect(await checkAccount(stop)).toEqual(forAllMembers("off"));
   expect(await listPowerEvents("cut")).toMatchObject([{ host: "pg-2" }]);
-  await checkAccount(await runOrder(0, "start --all --power-on"));
+  await checkAccount(await runJob(0, "start --all --power-on"));
 });

@@ -145,19 +145,19 @@ export async function waitForUps(what: string, holds: (ups: Ups) => boolean): Pr
 
 /** Fails if an order that has just ended says anything of a cluster or a host that is not so. Returns its word for each host's power. */
 export async function checkAccount(id: string): Promise<Record<string, string>> {
-  const order: Order = JSON.parse((await muster(hosts, `explain ${id} -o json`)).stdout);
+  const job: Order = JSON.parse((await muster(hosts, `explain ${id} -o json`)).stdout);
   console.log((await muster(hosts, `explain ${id}`)).stdout);
   const [running, off] = [await listRunning(), await listHostsOff(hosts)];
-  for (const { cluster, verb, state } of order.steps)
+  for (const { cluster, verb, state } of job.steps)
     if (cluster && state === "done")
       expect(running[cluster], `${verb} ${cluster}`).toEqual(verb === "stop" ? [] : MEMBERS);
-  for (const { host, power } of order.hosts)
+  for (const { host, power } of job.hosts)
     if (power !== "unconfirmed") expect(power, host).toBe(off.includes(host) ? "off" : "on");
-  return Object.fromEntries(order.hosts.map(({ host, power }) => [host, power]));
+  return Object.fromEntries(job.hosts.map(({ host, power }) => [host, power]));
 }
 
 export const forAllMembers = (power: string) => Object.fromEntries(MEMBERS.map((host) => [host, power]));
 
 /** Returns the order's id. */
-export const runOrder = async (code: number, line: string): Promise<string> =>
+export const runJob = async (code: number, line: string): Promise<string> =>
   /order\.\d+/.exec(await expectExit(hosts, code, `${line} --yes`))?.[0] ?? "";

@@ -2,7 +2,7 @@
 import { evaluateOnNode } from "../../../controller/cluster/observations/node-evaluation.ts";
 import { evaluateRule } from "../../../controller/cluster/plan/checks/evaluate-rule.ts";
 import { listChecks } from "../../../controller/cluster/plan/checks/stop-checks.ts";
-import { noFacts, type PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
 import { probesOf } from "../../../controller/cluster/plan/required-probes.ts";
 import { type Cluster, type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -93,7 +93,7 @@ export function judgeCase(definition: Definition, sight: Sight, subject: string,
     verb: readVerb(verb ?? definition.rules[key]?.verbs[0] ?? "restart"),
     readObservation,
     probing: "live",
-    facts: noFacts,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
     options,
   };
   const rule = section === "rules" ? definition.rules[key] : listChecks(request).find((one) => one.name === key)?.rule;

@@ -112,7 +112,7 @@ function planLines(request: PlanRequest): string[] {
 
 /** With each node in turn as the bound one. */
 function listScopes(request: PlanRequest): Scope[] {
-  const snapshot = { ...request, baseline: request.facts.baseline, forgiving: false };
+  const snapshot = { ...request, baseline: request.clusterRecord.baseline, forgiving: false };
   const { nodes } = request.cluster;
   return nodes
     .slice(0, 8)

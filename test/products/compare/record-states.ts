@@ -8,12 +8,12 @@ import { serialize } from "node:v8";
 import type { PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
 
 /** Of one process. */
-const MOST_STATES = 5_000;
+const MAX_STATES = 5_000;
 const written = new Set<string>();
 const met = new WeakSet<object>();
 
 function record(state: object, read: () => object): void {
-  if (met.has(state) || written.size >= MOST_STATES) return;
+  if (met.has(state) || written.size >= MAX_STATES) return;
   met.add(state);
   try {
     const line = serialize(read()).toString("base64");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { captureReader } from "../../../controller/cluster/plan/capture-reader.ts";
 import { plan as createPlan } from "../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { evaluate } from "../../../shared/definition/conditions/expression.ts";
@@ -68,7 +68,7 @@ function plan(line: string, outputs: readonly Outputs[], { learner = -1, options
     verb: readVerb(verb),
     readObservation,
     probing: "capture",
-    facts: noFacts,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
     options: { without, overrides: [], leader: null },
   });
   return {

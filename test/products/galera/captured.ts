@@ -2,7 +2,7 @@
 import { fileURLToPath } from "node:url";
 import { captureReader } from "../../../controller/cluster/plan/capture-reader.ts";
 import { plan } from "../../../controller/cluster/plan/create-plan.ts";
-import { noFacts, type Plan } from "../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type Plan } from "../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";
@@ -80,7 +80,7 @@ export function planFrom(verb: string, hosts: readonly Outputs[], leader: string
     verb: readVerb(verb),
     readObservation,
     probing: "capture",
-    facts: noFacts,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
     options,
   });
 }

@@ -115,7 +115,7 @@ const DONE = { is: "ended", how: "done" };
 test("a restart stops one member last and begins with it; the others join one by one", async () => {
   const { fleet, hosts } = scene();
   await fleet.start("restart");
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.begun).toEqual(["stop n2", "stop n3", "stop n1", "bootstrap n1", "start n2", "start n3"]);
   expect(hosts.harm).toEqual([]);
 });
@@ -123,7 +123,7 @@ test("a restart stops one member last and begins with it; the others join one by
 test("a roll never bootstraps, and takes the next member only once the last is Synced", async () => {
   const { fleet, hosts } = scene();
   await fleet.start("roll");
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.begun).toEqual(["stop n1", "start n1", "stop n2", "start n2", "stop n3", "start n3"]);
 });
 
@@ -144,7 +144,7 @@ describe("after a loss of power", () => {
     hosts.write();
     hosts.loses("n2");
     await fleet.start("start");
-    expect((await fleet.settled()).life).toMatchObject(DONE);
+    expect((await fleet.settled()).status).toMatchObject(DONE);
     expect(hosts.begun).toEqual(["vouch n2", "bootstrap n2", "start n1", "start n3"]);
     expect(hosts.harm).toEqual([]);
   });
@@ -153,7 +153,7 @@ describe("after a loss of power", () => {
     const { fleet, hosts } = scene();
     hosts.loseEverything();
     await fleet.start("start");
-    expect((await fleet.settled()).life).toMatchObject(DONE);
+    expect((await fleet.settled()).status).toMatchObject(DONE);
     expect(hosts.harm).toEqual([]);
   });
 
@@ -188,7 +188,7 @@ describe("after a loss of power", () => {
     ]);
     const plan = await fleet.start("start", { without: ["n1"] });
     expect(plan.warnings.join()).not.toContain("lost");
-    expect((await fleet.settled()).life).toMatchObject(DONE);
+    expect((await fleet.settled()).status).toMatchObject(DONE);
     expect([hosts.begun, hosts.harm]).toEqual([["vouch n3", "bootstrap n3", "start n2"], []]);
   });
 
@@ -202,7 +202,7 @@ describe("after a loss of power", () => {
       if (change === "runs") hosts.units.n3 = "activating";
       else if (change === "is silent") fleet.cutOff("n3");
       else hosts.seqno.n3 = 200;
-      expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "first-left-out", node: "n3" });
+      expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "first-left-out", node: "n3" });
       expect(hosts.begun).toEqual(["vouch n1"]);
     },
   );
@@ -232,7 +232,7 @@ describe("a cluster that has lost its quorum", () => {
     await fleet.start("restart");
     await fleet.until(() => hosts.up().length === 0, "all are stopped");
     hosts.component = "Primary";
-    expect((await fleet.settled()).life).toMatchObject(DONE);
+    expect((await fleet.settled()).status).toMatchObject(DONE);
     expect(hosts.begun).toEqual(["stop n1", "stop n3", "stop n2", "vouch n2", "bootstrap n2", "start n1", "start n3"]);
     expect(hosts.harm).toEqual([]);
   });
@@ -242,7 +242,7 @@ describe("a cluster that has lost its quorum", () => {
     hosts.ids.n3 = "00000000-0000-0000-0000-000000000000";
     expect((await fleet.plan("stop")).refused).toMatchObject([{ rule: "first-unknown", override: "--leader NODE" }]);
     await fleet.start("stop", { leader: "n2" });
-    expect((await fleet.settled()).life).toMatchObject(DONE);
+    expect((await fleet.settled()).status).toMatchObject(DONE);
     expect(hosts.begun).toEqual(["stop n1", "stop n3", "stop n2"]);
   });
 });
@@ -261,7 +261,7 @@ test("members that are up at a start are left alone, and the others join them", 
   hosts.loses("n1");
   hosts.write();
   await fleet.start("start");
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.begun).toEqual(["start n1"]);
 });
 
@@ -272,7 +272,7 @@ describe("a member that was left out of a bootstrap after a crash", () => {
     const { fleet, hosts } = scene();
     const run = async (...request: Parameters<typeof fleet.start>): Promise<void> => {
       await fleet.start(...request);
-      expect((await fleet.settled()).life).toMatchObject(DONE);
+      expect((await fleet.settled()).status).toMatchObject(DONE);
     };
     const listRules = async (verb: string): Promise<string[]> =>
       (await fleet.plan(verb)).refused.map(({ override, rule }) => override ?? rule);

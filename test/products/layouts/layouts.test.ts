@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
 import { noObservations } from "../../../controller/cluster/observations/observation-reader.ts";
 import { plan } from "../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../controller/cluster/plan/plan-types.ts";
 import { findLayoutProblems } from "../../../shared/cluster/layout.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { tryOr } from "../../../shared/errors.ts";
@@ -57,7 +57,7 @@ describe.each(Object.keys(USUAL_ROLES) as (keyof typeof ORDERS)[])("%s", (produc
           options,
           probing: "none",
           readObservation: noObservations,
-          facts: noFacts,
+          clusterRecord: EMPTY_CLUSTER_RECORD,
         });
         if (refused.length > 0) return false;
         expect(isValid, `a stored file is planned, although check refuses it:\n${text}`).toBe(true);

@@ -8,7 +8,7 @@ import type { ObservationReader } from "../../../controller/cluster/observations
 import { readIdentity } from "../../../controller/cluster/plan/checks/identity.ts";
 import { plan } from "../../../controller/cluster/plan/create-plan.ts";
 import { evaluateState, readNow } from "../../../controller/cluster/plan/node-states.ts";
-import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../controller/cluster/plan/plan-types.ts";
 import { listRuleProblems } from "../../../controller/health/rule-problems.ts";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
@@ -104,7 +104,7 @@ function createPlan(line: string, members: readonly Member[]) {
     ...observe(members),
     verb: readVerb(verb),
     probing: "capture",
-    facts: noFacts,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
     options: { without, overrides: [], leader: null },
   });
 }
@@ -291,6 +291,6 @@ test.each<[string, Member[], string[]]>([
   ["a locked member, and one that copies from it", [PRIMARY, LOCKED, { lag: 30, copiesFrom: 1 }], []],
   ["a locked member, and one that is behind by itself", [PRIMARY, LOCKED, { lag: 30 }], ["behind"]],
 ])("the problems of a set with %s", (_, members, names) => {
-  const problems = listRuleProblems(observe(members), noFacts, new Set(members.map((_, n) => `n${n}`)));
+  const problems = listRuleProblems(observe(members), EMPTY_CLUSTER_RECORD, new Set(members.map((_, n) => `n${n}`)));
   expect(problems.map(({ code, name = code }) => name)).toEqual(names);
 });

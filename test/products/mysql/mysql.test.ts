@@ -6,8 +6,8 @@ import { GROUP_WIDE, idOf, openGroup } from "./group.ts";
 
 /** How the run ended, or the rule that paused it. */
 async function settle(fleet: Fleet): Promise<string> {
-  const { life } = await fleet.settled();
-  return life.is === "paused" ? life.rule : life.is === "ended" ? life.how : life.is;
+  const { status } = await fleet.settled();
+  return status.is === "paused" ? status.rule : status.is === "ended" ? status.how : status.is;
 }
 const run = (fleet: Fleet, verb: string, options: Partial<PlanOptions> = {}) =>
   fleet.start(verb, options).then(() => settle(fleet));

@@ -130,7 +130,7 @@ test.each([
   const fleet = createFleet();
   fleet.hosts.tookMs = 500;
   await fleet.start(verb);
-  expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ how: "done" });
   const observations = fleet.delivered.map(({ observation }) => observation);
   const cost = countStepCost(definition, observations, fleet.hosts.begun.length);
   expect.soft(cost.probes).toBeLessThanOrEqual(probes);
@@ -175,7 +175,7 @@ test("no node is started before its processes are seen, since they may show a se
   await fleet.pass(10_000);
   expect(fleet.hosts.begun).toEqual(["stop n2"]);
   fleet.delivers = () => true;
-  expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ how: "done" });
 });
 
 test("a stop begins with a checkpoint on the leader, only if it has written much", async () => {
@@ -203,7 +203,7 @@ test.each([
 ])("a shutdown that hangs names its processes, and the way on: %s", async (advice, left) => {
   const { fleet, hosts } = await roll((members) => Object.assign(members, { left }), {}, "stop");
   expect(fleet.sentences).toContainEqual(expect.stringMatching(/^Waiting for n1 .* Processes of n1: pid 31 postgres/));
-  expect(fleet.run.life).toMatchObject({ rule: "deadline", reason: expect.stringContaining(advice) });
+  expect(fleet.run.status).toMatchObject({ rule: "deadline", reason: expect.stringContaining(advice) });
   // The wait lasts five minutes.
   expect(hosts.samples).toBeLessThan(70);
 });

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { describeDatabases, parseAnswer } from "../../../shared/products/pgbouncer/answers.ts";
 import { changeHosts, readConfiguration } from "../../../shared/products/pgbouncer/configuration.ts";
 import { route } from "../../../shared/products/pgbouncer/route.ts";
-import { judgeLoading } from "../../../shared/products/pgbouncer/try-loading.ts";
+import { evaluateLoading } from "../../../shared/products/pgbouncer/try-loading.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const change = async (files: Record<string, string>, ...databases: string[]) =>
@@ -71,9 +71,11 @@ test("the moved databases that the run has paused are resumed in one packet with
 
 test("an error in the files is reported by its place alone, and silence proves nothing", () => {
   const log = '[7] ERROR invalid value "password=secret bad=1" for parameter z in configuration (/etc/db.ini:4)';
-  expect(judgeLoading(log, "/m")[0]?.why).toBe("PgBouncer finds an error in /etc/db.ini:4, so its reload would fail");
-  expect(judgeLoading("[7] ERROR unknown parameter: pgbouncer/muster_end_of_check", "/m")).toEqual([]);
-  expect(judgeLoading("", "/m")).toMatchObject([{ kind: "unchecked" }]);
+  expect(evaluateLoading(log, "/m")[0]?.why).toBe(
+    "PgBouncer finds an error in /etc/db.ini:4, so its reload would fail",
+  );
+  expect(evaluateLoading("[7] ERROR unknown parameter: pgbouncer/muster_end_of_check", "/m")).toEqual([]);
+  expect(evaluateLoading("", "/m")).toMatchObject([{ kind: "unchecked" }]);
 });
 
 test("a connected user with session pooling rules out the pause of that database", () => {

@@ -1,6 +1,6 @@
 /** Every node is up, and yet a link or a replica is missing. The outputs are real ones with these lists changed. */
 import { expect, test } from "vitest";
-import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../controller/cluster/plan/plan-types.ts";
 import { listRuleProblems } from "../../../controller/health/rule-problems.ts";
 import { listRefusals, makePlan, type Outputs, print, readFixture, readSnapshot, showRunning } from "./support.ts";
 
@@ -17,7 +17,9 @@ function showNodes(lists: readonly string[], queues = QUEUES): Record<string, Ou
 }
 
 const listProblems = (nodes: Record<string, Outputs>): string[] =>
-  listRuleProblems(readSnapshot(nodes), noFacts, new Set(Object.keys(nodes))).map(({ message }) => message);
+  listRuleProblems(readSnapshot(nodes), EMPTY_CLUSTER_RECORD, new Set(Object.keys(nodes))).map(
+    ({ message }) => message,
+  );
 
 test("the only node that reaches both others may not stop, and the status names the link", () => {
   const nodes = showNodes(["123", "12", "13"]);

@@ -70,7 +70,7 @@ const DONE = { is: "ended", how: "done" };
 test("a restart stops one by one and starts all together: they wait for the last by themselves", async () => {
   const { fleet, hosts } = scene();
   await fleet.start("restart");
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.begun.slice(0, 3)).toEqual(["stop n1", "stop n2", "stop n3"]);
   expect(hosts.begun.slice(3).toSorted()).toEqual(["start n1", "start n2", "start n3"]);
 });
@@ -80,7 +80,7 @@ test("after a loss of power all start together, and nobody has to be named", asy
   hosts.loses("n2");
   hosts.loses("n1", "n3");
   await fleet.start("start");
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.up()).toEqual(["n1", "n2", "n3"]);
 });
 
@@ -91,7 +91,7 @@ test("a start without the member that was stopped last is refused, and one witho
   expect(refused).toMatchObject({ rule: "awaited", override: "awaited:n2" });
   expect(refused?.message).toContain("n2 is left out, and was still running when each of the others stopped");
   await fleet.start("start", { without: ["n1"] });
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.up()).toEqual(["n2", "n3"]);
 });
 
@@ -99,14 +99,14 @@ test("the member that was stopped last can start alone", async () => {
   const { fleet, hosts } = scene();
   for (const node of ["n1", "n2", "n3"]) hosts.loses(node);
   await fleet.start("start", { without: ["n1", "n2"] });
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.up()).toEqual(["n3"]);
 });
 
 test("a roll waits for the copies of every queue before each stop", async () => {
   const { fleet, hosts } = scene();
   await fleet.start("roll");
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.begun).toEqual(
     ["n1", "n2", "n3"].flatMap((node) => [`await-copies ${node}`, `stop ${node}`, `start ${node}`]),
   );

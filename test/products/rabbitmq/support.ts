@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { captureReader } from "../../../controller/cluster/plan/capture-reader.ts";
 import { plan } from "../../../controller/cluster/plan/create-plan.ts";
 import type { ClusterSnapshot } from "../../../controller/cluster/plan/node-states.ts";
-import { type Facts, noFacts, type Plan } from "../../../controller/cluster/plan/plan-types.ts";
+import { type ClusterRecord, EMPTY_CLUSTER_RECORD, type Plan } from "../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";
@@ -44,7 +44,7 @@ interface Settings {
   readonly without?: readonly string[];
   readonly options?: object;
   readonly members?: Readonly<Record<string, string>>;
-  readonly baseline?: Facts["baseline"];
+  readonly baseline?: ClusterRecord["baseline"];
 }
 
 export function readSnapshot(nodes: Record<string, Outputs>, settings: Settings = {}): ClusterSnapshot {
@@ -66,7 +66,7 @@ export function makePlan(verb: string, nodes: Record<string, Outputs>, settings:
     ...snapshot,
     verb: readVerb(verb),
     probing: "capture",
-    facts: { ...noFacts, baseline },
+    clusterRecord: { ...EMPTY_CLUSTER_RECORD, baseline },
     options: { overrides: [], without: settings.without ?? [], leader: null },
   });
 }

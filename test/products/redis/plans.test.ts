@@ -2,12 +2,12 @@
 import { readFileSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
-import { copiesOf } from "../../../controller/cluster/observations/furthest.ts";
 import { matchRow } from "../../../controller/cluster/observations/match-member.ts";
+import { copiesOf } from "../../../controller/cluster/observations/most-advanced.ts";
 import { ROLL_CALL_PROBE } from "../../../controller/cluster/observations/node-evaluation.ts";
 import type { ObservationReader } from "../../../controller/cluster/observations/observation-reader.ts";
 import { plan } from "../../../controller/cluster/plan/create-plan.ts";
-import { noFacts, type PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type PlanRequest } from "../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { countErrors } from "../../../shared/parsers/error-lines.ts";
 import type { Parser } from "../../../shared/parsers/parser.ts";
@@ -75,10 +75,17 @@ const makePlan = (
   verb: string,
   changes: readonly Changes[],
   probing: PlanRequest["probing"] = "capture",
-  facts = noFacts,
+  clusterRecord = EMPTY_CLUSTER_RECORD,
 ) =>
   plan({
-    ...{ cluster: declare(), definition, verb: readVerb(verb), readObservation: observe(changes), probing, facts },
+    ...{
+      cluster: declare(),
+      definition,
+      verb: readVerb(verb),
+      readObservation: observe(changes),
+      probing,
+      clusterRecord,
+    },
     options: { overrides: [], without: [], leader: probing === "none" ? "a" : null },
   });
 
@@ -201,7 +208,14 @@ test("a start is refused if the servers' ports differ, but not for a host that h
       return reading.seen ? { ...reading, options: { serverPort } } : reading;
     };
     const { refused } = plan({
-      ...{ cluster: declare(), definition, verb: "start", readObservation, probing: "capture", facts: noFacts },
+      ...{
+        cluster: declare(),
+        definition,
+        verb: "start",
+        readObservation,
+        probing: "capture",
+        clusterRecord: EMPTY_CLUSTER_RECORD,
+      },
       options: { overrides: [], without: [], leader: null },
     });
     return refused.map(({ rule }) => rule);
@@ -325,9 +339,12 @@ test("a busy master starts as its stop left it, but not after its log was change
   const stopWith = (writtenMs: number) => [endingAt(9000, { writtenMs }), endingAt(9), endingAt(9)];
   const copies = copiesOf(declare(), definition, "leader", observe(stopWith(LATER.writtenMs)), [])?.read ?? [];
   const leader = { binding: "leader", node: "a", identity: null, detail: "", atMs: 0, run: null, copies };
-  const facts = { ...noFacts, bindings: { leader: { ...leader, standing: "confirmed-at-stop" as const } } };
-  expect(makePlan("start", stopWith(LATER.writtenMs), "capture", facts).refused).toEqual([]);
-  expect(makePlan("start", stopWith(LATER.writtenMs + 1), "capture", facts).refused).toMatchObject([
+  const clusterRecord = {
+    ...EMPTY_CLUSTER_RECORD,
+    bindings: { leader: { ...leader, standing: "confirmed-at-stop" as const } },
+  };
+  expect(makePlan("start", stopWith(LATER.writtenMs), "capture", clusterRecord).refused).toEqual([]);
+  expect(makePlan("start", stopWith(LATER.writtenMs + 1), "capture", clusterRecord).refused).toMatchObject([
     { rule: "logs-uncompared" },
   ]);
 });

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { adviseOn, readFleetState } from "../../../controller/api/messages/next-steps.ts";
-import { judgeRequest } from "../../../controller/health/advice/judge-request.ts";
+import { evaluateRequest } from "../../../controller/health/advice/evaluate-request.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import type { OcientHosts } from "../../simulation/products/ocient.ts";
@@ -120,7 +120,7 @@ test("a start that has paused because its first node has fallen does not recomme
   await site.pass(15_000);
   await site.exits(0, "resume db");
   await site.settle();
-  expect(site.office().openRuns("db")[0]?.run.life).toMatchObject({ rule: "changed" });
+  expect(site.office().openRuns("db")[0]?.run.status).toMatchObject({ rule: "changed" });
   expect((await site.muster("why db")).out).toMatch(/1 end the run; one resume then starts \w again/);
 });
 
@@ -195,7 +195,7 @@ test("a start with --power-on is judged although a node is unknown, if its host 
   const nodes = now.nodes.map((one) => (one.node === "a" ? { ...one, isNow: "unknown" as const } : one));
   const options = { overrides: [], without: [], leader: null, powerOn: true };
   const listRules = (isHeard: typeof now.isHeard) =>
-    judgeRequest(
+    evaluateRequest(
       { ...fleet, readCluster: () => ({ ...now, nodes, isHeard }) },
       { verb: "start", clusters: ["db"], options },
       0,
@@ -209,7 +209,7 @@ test("an Ocient node stays ready when its log is rotated later in the same run",
   await site.until(() => site.commands().includes("l1 start-rolehostd"));
   site.simulation.hosts.fault("f1:log-rotated");
   await site.settle();
-  expect(site.office().runs("db")[0]?.life).toMatchObject({ how: "done" });
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ how: "done" });
 });
 
 test("a failed tool that cannot run again beside a fallen leaf is to be finished by hand, and then accepted", async () => {
@@ -278,7 +278,7 @@ test("a stop of one node after the other first waits for a node that is already 
   site.world.onCommand = (host) => site.world.isStopped("keys-c") || overlapping.push(host);
   await site.carryOut("stop keys");
   expect(overlapping).toEqual([]);
-  expect(site.office().runs("keys")[0]?.life).toMatchObject({ how: "done" });
+  expect(site.office().runs("keys")[0]?.status).toMatchObject({ how: "done" });
 });
 
 test("a roll --if-needed that waits for windows owes its task also to nodes that were stopped between its turns", async () => {

@@ -43,7 +43,7 @@ test.each<[Product, string, string]>([
   expect((await site.readAdvice()).command).toBe(`muster start db --without ${without}`);
   await site.carryOut(`start db --without ${without}`);
   const fallen = /(\w+):falls/.exec(events)?.[1];
-  expect(site.office().runs("db")[0]?.life).toMatchObject({ is: "ended", how: "done" });
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ is: "ended", how: "done" });
   expect([site.listRunning().includes(fallen ?? ""), site.stage.world.harms]).toEqual([true, harms]);
 });
 

@@ -46,7 +46,7 @@ test("a patch is refused at once for a host that another job has drained", async
   const site = await openSite();
   await site.carryOut("host drain b --job kernel");
   expect(await site.exits(3, "patch db --hosts b --override host-drained --yes")).toContain("drained-by-other");
-  expect(site.office().orders.all()).toHaveLength(1);
+  expect(site.office().jobs.all()).toHaveLength(1);
 });
 
 test("a stop command that has failed and left its node up is answered with a retry", async () => {
@@ -142,8 +142,8 @@ test("a stop with a deadline outlasts its deadline while another stop of the clu
   const site = await openHistorySite({ product: "ocient" });
   await site.begin("stop db");
   await site.begin("stop db --within 5s");
-  await site.until(() => site.office().orders.all()[0]?.life.is === "ended");
-  expect([site.office().orders.all()[0]?.life, site.listRunning()]).toMatchObject([{ how: "done" }, []]);
+  await site.until(() => site.office().jobs.all()[0]?.status.is === "ended");
+  expect([site.office().jobs.all()[0]?.status, site.listRunning()]).toMatchObject([{ how: "done" }, []]);
 });
 
 test("a manual run whose nodes have all lost their power recommends its end", async () => {
@@ -296,8 +296,8 @@ test("an outage's stop is repeated for a node that a patch has started, while a 
     return 0;
   };
   await site.begin("patch db keys --outage db --hosts a,b --reboot never");
-  await site.until(() => site.office().orders.all()[0]?.life.is !== "running");
-  expect(site.office().orders.all()[0]?.life).toMatchObject({ how: "done" });
+  await site.until(() => site.office().jobs.all()[0]?.status.is !== "running");
+  expect(site.office().jobs.all()[0]?.status).toMatchObject({ how: "done" });
 });
 
 test("a restart of AtScale without its only coordinator is refused if that is down", async () => {

@@ -22,23 +22,25 @@ async function repairHost({ stage, pass }: Site, name: string): Promise<void> {
   await pass(40_000);
 }
 
-async function readPause(site: Site, job: string): Promise<string> {
+async function readPause(site: Site, jobId: string): Promise<string> {
   await site.settle();
   await site.pass(100_000);
-  return (await site.muster(`why ${job}`)).out;
+  return (await site.muster(`why ${jobId}`)).out;
 }
 
-async function expectRepairThenAbort(site: Site, job: string, host: string): Promise<void> {
-  expect(await readPause(site, job)).toContain(`Choose\n  1 first bring back the silent agent on ${host} `);
-  await site.exits(0, `resume ${job}`);
-  expect(await readPause(site, job)).toContain(`Choose\n  1 end the job, because the agent on ${host} is still silent`);
+async function expectRepairThenAbort(site: Site, jobId: string, host: string): Promise<void> {
+  expect(await readPause(site, jobId)).toContain(`Choose\n  1 first bring back the silent agent on ${host} `);
+  await site.exits(0, `resume ${jobId}`);
+  expect(await readPause(site, jobId)).toContain(
+    `Choose\n  1 end the job, because the agent on ${host} is still silent`,
+  );
 }
 
 /** The host dies once the stop of the outage has ended. */
 async function patchInOutage(hosts: string, dead: string): Promise<Site> {
   const site = await openSite({ product: "atscale" });
   await site.begin(`patch db --outage db --reboot always --hosts ${hosts}`);
-  await site.until(() => site.office().runs("db")[0]?.life.is === "ended");
+  await site.until(() => site.office().runs("db")[0]?.status.is === "ended");
   breakHost(site, dead);
   return site;
 }

@@ -5,7 +5,7 @@ import { openHistorySite } from "../../simulation/histories/history-site.ts";
 
 test("after autostart has interrupted it, its resume stops no node outside the windows", async () => {
   const site = await openHistorySite({ product: "ocient", autostart: true });
-  const readLife = () => site.office().orders.find("order.1")?.life;
+  const readLife = () => site.office().jobs.find("order.1")?.status;
   await site.apply(`${site.stage.scene.text}windows: { zone: UTC, open: ["daily 03:00 for 1h"] }\n`);
   // Autostart waits for the last host, which is back while the drain verifies its node.
   for (const [name, host] of site.stage.hosts) host.losePower(name === "f2" ? 60_000 : 5_000);

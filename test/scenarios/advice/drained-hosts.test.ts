@@ -52,7 +52,7 @@ test("a resumed outage patch that is aborted again still raises its alarm", asyn
     const before = site.ran.length;
     await site.begin(line);
     await site.until(() => site.ran.slice(before).some((one) => one.startsWith(command)));
-    await site.exits(0, `abort ${site.office().orders.all()[0]?.id}`);
+    await site.exits(0, `abort ${site.office().jobs.all()[0]?.id}`);
     await site.pass(30_000);
     for (const { host } of site.office().drainedHosts("").values()) await site.carryOut(`host return ${host}`);
     await site.pass(15_000);
@@ -105,7 +105,7 @@ test.for([
   await site.muster("resume order.1 --detach");
   await site.settle();
   expect(site.ran[before]).toBe("stop db-b");
-  expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
+  expect(site.office().jobs.find("order.1")?.status).toMatchObject({ how: "done" });
 });
 
 test.for(["host drain c", "patch keys --hosts c --reboot never"])(
@@ -122,7 +122,7 @@ test.for(["host drain c", "patch keys --hosts c --reboot never"])(
     await site.exits(0, "abort order.1");
     await site.carryOut("resume order.1");
     expect(site.ran).toContain("stop db-c");
-    expect(site.office().orders.find("order.2")?.life).toMatchObject({ how: "done" });
+    expect(site.office().jobs.find("order.2")?.status).toMatchObject({ how: "done" });
   },
 );
 

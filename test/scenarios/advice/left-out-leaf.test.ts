@@ -39,7 +39,7 @@ test("a person's start without that leaf pauses once the other leaves are attach
   await site.pass(90_000);
   await site.begin("start db --without l1");
   await site.pass(120_000);
-  expect(site.office().runs("db")[0]?.life).toMatchObject({ is: "paused", rule: "blocked", node: "m1" });
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ is: "paused", rule: "blocked", node: "m1" });
   await followAdvice(site);
 });
 
@@ -47,5 +47,5 @@ test("a start without a leaf that has a replica finishes", async () => {
   const site = await openHistorySite({ product: "singlestore" });
   await site.carryOut("stop db");
   await site.carryOut("start db --without l1");
-  expect(site.office().runs("db")[0]).toMatchObject({ pauses: 0, life: { is: "ended", how: "done" } });
+  expect(site.office().runs("db")[0]).toMatchObject({ pauses: 0, status: { is: "ended", how: "done" } });
 });

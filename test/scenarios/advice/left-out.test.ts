@@ -155,8 +155,8 @@ test("a stop needs no leader once every node is stopped that it does not leave o
   await site.carryOut("host drain b");
   await site.cutPower();
   await site.carryOut("stop db --without b");
-  expect(site.office().runs("db")[0]).toMatchObject({ verb: "stop", life: { how: "done" } });
-  expect(site.office().facts("db").bindings.leader?.standing).not.toBe("confirmed-at-stop");
+  expect(site.office().runs("db")[0]).toMatchObject({ verb: "stop", status: { how: "done" } });
+  expect(site.office().readClusterRecord("db").bindings.leader?.standing).not.toBe("confirmed-at-stop");
 });
 
 test("autostart starts no master without a leaf that a roll has skipped after it had attached itself", async () => {

@@ -30,7 +30,7 @@ test("the advice does not repeat a task that a restored journal lacks", async ()
   await site.begin("roll db --nodes f1,f2 --while-down change");
   await site.until(() => site.commands().some((one) => one.startsWith("f2 ")));
   await loseEventsFrom(site, "command-issued");
-  expect(site.office().runs("db")[0]?.life).toMatchObject({ rule: "journal-behind" });
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ rule: "journal-behind" });
   await site.restore();
   await site.pass(90_000);
   const status = await site.exits(1, "status --check");
@@ -48,7 +48,7 @@ test("a patch whose reboot the journal has lost does not wait for a second one",
   await site.until(() => site.stage.witness.starts.some(({ id }) => id.includes("/reboot/")));
   await loseEventsFrom(site, "host-command-issued", 120_000);
   await site.settle();
-  expect(site.office().orders.find("order.1")?.life).toMatchObject({ is: "ended", how: "done" });
+  expect(site.office().jobs.find("order.1")?.status).toMatchObject({ is: "ended", how: "done" });
   const rebooted = site.stage.witness.starts.filter(({ id }) => id.includes("/reboot/"));
   expect([site.patched, rebooted.length]).toEqual([["f1", "f2"], 2]);
 });

@@ -14,7 +14,7 @@ async function followStatus(site: HistorySite) {
     await site.exits(130, completeAdvice(advice));
     await site.settle();
     await site.pass(30_000);
-    expect(site.office().runs("db")[0]?.life, advice).toMatchObject({ how: "done" });
+    expect(site.office().runs("db")[0]?.status, advice).toMatchObject({ how: "done" });
   }
 }
 
@@ -53,5 +53,5 @@ test("a late stop of the UPS gets time to plan after it has aborted the run in i
   await site.exits(0, "abort db.1");
   await site.pass(180_000);
   expect(site.listRunning()).toEqual([]);
-  expect(site.office().orders.find("order.1")?.steps[0]?.state).toBe("done");
+  expect(site.office().jobs.find("order.1")?.steps[0]?.state).toBe("done");
 });

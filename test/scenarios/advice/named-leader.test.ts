@@ -45,7 +45,7 @@ test("a first start that loses its coordinator has a way on, although no leader 
   await site.cutPower(["c1"], 240_000);
   await site.exits(0, "abort db").then(site.settle);
   await site.pass(60_000);
-  expect(site.office().facts("db").bindings).toEqual({});
+  expect(site.office().readClusterRecord("db").bindings).toEqual({});
   const advice = readAdvice((await site.muster("status")).out);
   expect(advice).toBe("restart db --leader e1 --set leaderless=true");
   await site.carryOut(advice ?? "");

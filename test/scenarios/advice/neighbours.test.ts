@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
+import { evaluateRequest } from "../../../controller/health/advice/evaluate-request.ts";
 import { NO_OPTIONS } from "../../../controller/health/advice/fleet-state.ts";
-import { judgeRequest } from "../../../controller/health/advice/judge-request.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { dice } from "../../simulation/kernel/dice.ts";
@@ -59,7 +59,7 @@ test("the drain of SingleStore's master is no unforeseen loss for the other clus
   const site = await openSiteWith(singlestore, ["c1", "l2", "m1"]);
   site.main.runOnHost = async () => 0;
   await site.carryOut(`patch ${singlestore.measured.cluster} keys --hosts l2,m1 --reboot never`);
-  expect(site.office().orders.find("order.1")?.life).toMatchObject({
+  expect(site.office().jobs.find("order.1")?.status).toMatchObject({
     how: "done",
     verdict: expect.not.stringContaining("UNPLANNED"),
   });
@@ -143,7 +143,7 @@ test("a resumed drain stops a node again that a boot has started during the paus
   await site.cutPower(["a3"]);
   expect(hosts.isRunning("a3")).toBe(true);
   await site.muster("resume order.1 --yes --detach").then(site.settle);
-  expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
+  expect(site.office().jobs.find("order.1")?.status).toMatchObject({ how: "done" });
   expect(hosts.isRunning("a3")).toBe(false);
 });
 
@@ -218,13 +218,13 @@ test("a restart whose stops have ended resumes with the task that was left half 
   site.failTask(6);
   await site.carryOut("restart db keys --while-down change");
   const run = site.office().openRuns(null)[0]?.run;
-  const node = run?.life.is === "paused" && run.life.node;
+  const node = run?.status.is === "paused" && run.status.node;
   await site.exits(0, `skip ${run?.id} ${node} --reason test`);
   await site.until(
     () =>
       site
         .office()
-        .orders.find("order.1")
+        .jobs.find("order.1")
         ?.steps.every(({ verb, state }) => verb !== "stop" || state === "done") === true,
   );
   await site.exits(0, "abort order.1").then(site.settle);
@@ -304,7 +304,7 @@ test("the advice knows that an undo by a patch would need a neighbour's outage",
   const now = readFleetState(site.office());
   const options = { ...NO_OPTIONS, undo: "order.1" };
   const listRules = (verb: "patch" | "roll") =>
-    judgeRequest(now, { verb, clusters: ["keys"], options }, 0).map(({ rule }) => rule);
+    evaluateRequest(now, { verb, clusters: ["keys"], options }, 0).map(({ rule }) => rule);
   expect([listRules("patch"), listRules("roll")]).toEqual([["cannot-roll"], []]);
   expect(await site.exits(3, "patch keys --undo order.1 --yes")).toContain("cannot-roll");
 });

@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
+import { evaluateRequest } from "../../../controller/health/advice/evaluate-request.ts";
 import { NO_OPTIONS } from "../../../controller/health/advice/fleet-state.ts";
-import { judgeRequest } from "../../../controller/health/advice/judge-request.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { recoverSite } from "../../simulation/histories/history-desk.ts";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
@@ -236,7 +236,7 @@ test("copies that nobody has read lately do not stand in the way of a start, but
       probe === "controldata" ? { seen: false, why, reason: "no result" } : now.readObservation(node, probe);
     const request = { verb: "start" as const, clusters: ["db"], options: NO_OPTIONS };
     const state = { ...fleet, readCluster: () => ({ ...now, readObservation }) };
-    return judgeRequest(state, request, site.stage.clock.nowMs).map(({ rule }) => rule);
+    return evaluateRequest(state, request, site.stage.clock.nowMs).map(({ rule }) => rule);
   };
   expect(listRules("stale")).toEqual([]);
   expect(listRules("unknown")).toEqual(["leader-unread"]);

@@ -120,8 +120,8 @@ test("no start is advised on a host whose finished drain the journal has lost", 
   await site.stage.pass(60_000);
   expect(readAdvice((await site.muster("why order.1")).out)).toBe("start db");
   const office = site.office();
-  const facts = office.facts("db");
-  vi.spyOn(office, "facts").mockReturnValue({ ...facts, lastLostRun: 1 });
+  const clusterRecord = office.readClusterRecord("db");
+  vi.spyOn(office, "readClusterRecord").mockReturnValue({ ...clusterRecord, lastLostRun: 1 });
   expect(readAdvice((await site.muster("why order.1")).out)).toBe("resume order.1");
 });
 
@@ -142,7 +142,7 @@ test("the verdict of autostart names the nodes that it has left out", async () =
   const site = await openHistorySite({ product: "ocient", autostart: true });
   await site.carryOut("host drain a2");
   await site.cutPower(["s1"]);
-  expect(site.office().orders.all()[0]?.life).toMatchObject({ verdict: "Up: db. Left out: a2" });
+  expect(site.office().jobs.all()[0]?.status).toMatchObject({ verdict: "Up: db. Left out: a2" });
 });
 
 test("a half done task for the whole cluster has a way on if a boot has started all nodes but one", async () => {
@@ -183,7 +183,7 @@ test.for(["start", "restart"])(
     await site.exits(0, "abort db").then(site.settle);
     await site.pass(60_000);
     await site.carryOut(readAdvice((await site.muster("status")).out) ?? "");
-    expect(site.office().runs("db")[0]?.life).toMatchObject({ is: "ended", how: "done" });
+    expect(site.office().runs("db")[0]?.status).toMatchObject({ is: "ended", how: "done" });
     expect(site.listRunning()).toContain("l2");
   },
 );

@@ -31,7 +31,10 @@ test("a manual run waits as long as an automatic one for a node that is stopping
   const [shown] = findShownCommands((await site.muster("why db")).out);
   void site.stage.world.run("m1", "stop-node", splitTypedLine(shown?.line ?? ""));
   await site.pass(90_000);
-  expect([site.listRunning().includes("m1"), site.office().openRuns("db")[0]?.run.life.is]).toEqual([true, "running"]);
+  expect([site.listRunning().includes("m1"), site.office().openRuns("db")[0]?.run.status.is]).toEqual([
+    true,
+    "running",
+  ]);
 });
 
 test("a leaf whose memsqld has outlived an aborted stop gets no second stop-node", async () => {
@@ -72,7 +75,7 @@ test.for(["m1", "c1"])("%s, which runs and accepts no connections yet, gets no s
   await site.pass(30_000);
   site.stage.world.clearFaults?.();
   await site.settle();
-  expect([countStarts(), site.office().runs("db")[0]?.life]).toMatchObject([1, { how: "done" }]);
+  expect([countStarts(), site.office().runs("db")[0]?.status]).toMatchObject([1, { how: "done" }]);
 });
 
 test("an undo whose node on trial needs a stopped node begins with the start of that one", async () => {
@@ -198,7 +201,7 @@ test.for(["stays", "restarts"])(
     await site.pass(20_000);
     await site.exits(0, readAdvice((await site.muster("why db")).out) ?? "");
     await site.settle();
-    expect([countStops(), site.office().runs("db")[0]?.life]).toMatchObject([1, { how: "done" }]);
+    expect([countStops(), site.office().runs("db")[0]?.status]).toMatchObject([1, { how: "done" }]);
   },
 );
 
@@ -210,7 +213,7 @@ test("a node that has stopped right before its turn gets no command that needs a
   await site.pass(30_000);
   await site.cutPower(["b"], 0).then(site.settle);
   expect(site.commands().filter((line) => line.startsWith("b "))).toEqual(["b start"]);
-  expect(site.office().runs("db")[0]?.life).toMatchObject({ how: "done" });
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ how: "done" });
 });
 
 test("after a blackout, autostart also starts the node whose start had an unknown result", async () => {
@@ -220,7 +223,7 @@ test("after a blackout, autostart also starts the node whose start had an unknow
   await site.pass(500);
   Object.assign(site.stage.hosts.get("b")?.units ?? {}, { losesReply: "late" });
   await site.settle();
-  expect(site.office().runs("db")[0]?.life).toMatchObject({ rule: "command-unknown" });
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ rule: "command-unknown" });
   await site.cutPower();
   expect(site.listRunning()).toEqual(["a", "b", "c"]);
 });
@@ -233,7 +236,7 @@ test("a SQL node that has started at boot, and opens its port late, gets no star
   await site.pass(30_000);
   site.stage.world.clearFaults?.();
   await site.settle();
-  expect([site.commands(), site.office().runs("db")[0]?.life]).toMatchObject([[], { how: "done" }]);
+  expect([site.commands(), site.office().runs("db")[0]?.status]).toMatchObject([[], { how: "done" }]);
 });
 
 test("no start is advised while autostart waits for an agent that sends heartbeats and answers no call", async () => {
@@ -257,7 +260,7 @@ test("a roll that goes on after a pause gives the segments time to come back", a
   await site.pass(12_000);
   site.stage.world.clearFaults?.();
   await site.settle();
-  expect(site.office().runs("db")[0]).toMatchObject({ pauses: 1, life: { how: "done" } });
+  expect(site.office().runs("db")[0]).toMatchObject({ pauses: 1, status: { how: "done" } });
 });
 
 test("the status advises a wait while a node of an aborted run is still stopping, but not for long", async () => {
@@ -289,7 +292,7 @@ test("the reboot of another host does not start that node, and a person is calle
   await site.pass(500);
   Object.assign(site.stage.hosts.get("b")?.units ?? {}, { losesReply: "early" });
   await site.settle();
-  expect(site.office().runs("db")[0]?.life).toMatchObject({ rule: "command-unknown" });
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ rule: "command-unknown" });
   await site.cutPower(["c"]);
   expect(site.listRunning()).toEqual(["a", "c"]);
   await site.carryOut(readAdvice(await site.exits(1, "status --check")) ?? "");

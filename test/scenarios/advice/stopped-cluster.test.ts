@@ -138,7 +138,7 @@ test("an outage stops a SQL node again that has booted, and whose queries hang w
   await site.cutPower(["s1"], 60_000);
   await site.exits(0, "resume order.1");
   await site.settle();
-  expect(site.office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
+  expect(site.office().jobs.find("order.1")?.status).toMatchObject({ how: "done" });
   expect(site.listRunning()).toHaveLength(8);
 });
 
@@ -204,7 +204,7 @@ test.for([1, 2, 4])("a start gives no further node its command after a blackout 
   await site.stage.pass(60_000);
   leader?.start();
   await site.stage.pass(120_000);
-  expect([countStarts(), site.office().runs("db")[0]?.life]).toMatchObject([count, { rule: "host-rebooted" }]);
+  expect([countStarts(), site.office().runs("db")[0]?.status]).toMatchObject([count, { rule: "host-rebooted" }]);
 });
 
 test.for([" --override replica-lag:e2 --reason test", " --within 10m"])(

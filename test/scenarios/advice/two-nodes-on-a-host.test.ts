@@ -44,8 +44,8 @@ test.for(["task", "patch"] as const)(
       expect(
         site
           .office()
-          .orders.all()
-          .map(({ life }) => life.is),
+          .jobs.all()
+          .map(({ status }) => status.is),
       ).not.toContain("paused");
     }
     await site.exits(0, "status --check");
@@ -59,13 +59,13 @@ test("no start without the master is offered for a leaf that is detached", async
   await site.pass(40_000);
   const now = readFleetState(site.office()).readCluster("db") ?? expect.unreachable();
   // After a restore, every leaf may be detached.
-  const debts = now.facts.debts.flatMap((debt) => [debt, { ...debt, node: "l2" }]);
+  const debts = now.clusterRecord.debts.flatMap((debt) => [debt, { ...debt, node: "l2" }]);
   // Without a master that is seen stopped, none is offered in any case.
   const unseen = now.nodes.map((one) => (one.node === "m1" ? { ...one, isNow: "unknown" as const } : one));
-  const listLeftOut = (facts: typeof now.facts) =>
-    listStarts({ ...now, nodes: unseen, facts }).map(({ options }) => options.without.length);
-  expect(listLeftOut(now.facts)).toEqual([0, 2]);
-  expect(listLeftOut({ ...now.facts, debts })).toEqual([0]);
+  const listLeftOut = (clusterRecord: typeof now.facts) =>
+    listStarts({ ...now, nodes: unseen, clusterRecord }).map(({ options }) => options.without.length);
+  expect(listLeftOut(now.clusterRecord)).toEqual([0, 2]);
+  expect(listLeftOut({ ...now.clusterRecord, debts })).toEqual([0]);
 });
 
 async function stopAllButChild() {

@@ -16,7 +16,7 @@ const askAdvice = async (site: Pick<Site, "muster">, line = "status db") => read
 async function abortAll(site: Pick<Site, "office" | "exits" | "settle">): Promise<void> {
   for (const { run } of site.office().openRuns(null)) await site.exits(0, `abort ${run.id}`);
   await site.settle();
-  for (const { id, life } of site.office().orders.all()) if (life.is !== "ended") await site.exits(0, `abort ${id}`);
+  for (const { id, status } of site.office().jobs.all()) if (status.is !== "ended") await site.exits(0, `abort ${id}`);
 }
 
 /** An outage of db, while keys is rolled. It is aborted with the first host drained. */
@@ -249,7 +249,7 @@ test("the resume of a patch does not run its task again in a cluster where it wa
     () =>
       site
         .office()
-        .orders.all()[0]
+        .jobs.all()[0]
         ?.steps.some(({ verb, state }) => verb === "patch" && state === "open") === true,
   );
   await site.exits(0, "abort order.1");

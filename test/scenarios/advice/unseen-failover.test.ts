@@ -18,7 +18,7 @@ async function loseAfterFailover(lost: string) {
   await site.pass(5_000);
   for (const node of ["e1", lost]) world.revived?.(node);
   await site.pass(120_000);
-  expect(site.office().facts("db").bindings.leader?.node).toBe("e1");
+  expect(site.office().readClusterRecord("db").bindings.leader?.node).toBe("e1");
   return site;
 }
 

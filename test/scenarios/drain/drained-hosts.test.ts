@@ -86,7 +86,7 @@ test("a run also counts it as down right before each command", { tags: ["long"] 
   await fleet.until(() => fleet.run.id === "db.2", "the second drain is admitted");
   fleet.hosts.killed?.("e");
   await exits(5, "watch order.2");
-  expect([fleet.run.life, commands()]).toMatchObject([{ rule: "member-floor" }, ["a stop"]]);
+  expect([fleet.run.status, commands()]).toMatchObject([{ rule: "member-floor" }, ["a stop"]]);
 });
 
 test("of two drains at once only one stops its node; with --wait the other follows the return", async () => {

@@ -33,7 +33,7 @@ test.each(["etcd", "patroni"])(
     await fleet.until(() => commands().length === (product === "etcd" ? 1 : 3), "a replica is stopped");
     const other = Object.keys(THREE).find((node) => node !== leader && commands().at(-1) !== `${node} stop`);
     fleet.hosts.setFault?.(other ?? "", "takes-over", true);
-    expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status).toMatchObject({ how: "done" });
     expect(await exits(0, "log db")).toContain("has moved");
     expect(
       commands()
@@ -84,10 +84,10 @@ test("a debt lasts until the return, and the roll's reboot is left out", { tags:
   const { fleet, harms } = ocientScene({ text: OC_SMALL });
   const { exits, commands } = await openCli(fleet);
   expect(await exits(0, "host drain l-1 --yes --with reboot")).not.toContain("rebooted");
-  expect(fleet.facts().debts).toMatchObject([{ node: "l-1", what: "lat" }]);
+  expect(fleet.readClusterRecord().debts).toMatchObject([{ node: "l-1", what: "lat" }]);
   await exits(0, "host return l-1 --yes --with reboot");
   expect(commands()).toEqual(["l-1 rest-lat", "l-1 quiesce", "l-1 start-rolehostd", "l-1 start-lat"]);
-  expect([fleet.facts().debts, harms()]).toEqual([[], []]);
+  expect([fleet.readClusterRecord().debts, harms()]).toEqual([[], []]);
 });
 
 test("a user's roll with hooks puts a node that started by itself back into the balancer", {
@@ -110,7 +110,11 @@ test("a user's roll with hooks puts a node that started by itself back into the 
   await exits(0, "host drain q1 --yes --override majority");
   await byHand("q1", "start");
   await exits(0, "host return q1 --yes");
-  expect([commands(), fleet.facts().debts, harms()]).toEqual([["q1 drain", "q1 stop", "q1 undrain"], [], []]);
+  expect([commands(), fleet.readClusterRecord().debts, harms()]).toEqual([
+    ["q1 drain", "q1 stop", "q1 undrain"],
+    [],
+    [],
+  ]);
 });
 
 test("a product without a roll is refused at once, unless it is stopped", async () => {

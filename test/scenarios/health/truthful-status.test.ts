@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { judgeProblems } from "../../../controller/doctor/judge-problems.ts";
+import { evaluateProblems } from "../../../controller/doctor/evaluate-problems.ts";
 import { PRODUCTS } from "../../simulation/histories/history-site.ts";
 import { openHealthSite, SIX_MINUTES } from "./site.ts";
 
@@ -14,7 +14,7 @@ describe("a cluster whose nodes all run is not green if something is broken", ()
     const { attention, clusters } = await site.readStatus();
     expect(attention).toMatchObject([{ reason: "unhealthy", name: "copies-missing", severity: "warning" }]);
     expect(clusters[0]?.health).toMatchObject({ serving: "yes", severity: "warning" });
-    expect(judgeProblems(attention)).toMatchObject([{ code: "problem-warning", subject: "db" }]);
+    expect(evaluateProblems(attention)).toMatchObject([{ code: "problem-warning", subject: "db" }]);
   });
 
   test("Ocient has damaged segments, and the problem blames no node", async () => {

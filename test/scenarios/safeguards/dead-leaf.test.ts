@@ -36,7 +36,7 @@ test("a leaf that died during a stop and was retired is not waited for", async (
   await site.pass(60_000);
   await site.begin("start db");
   await site.pass(60_000);
-  expect(site.office().runs("db")[0]?.life).toMatchObject({ is: "ended", how: "done" });
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ is: "ended", how: "done" });
   expect(site.listRunning()).toEqual(["m1", "c1", "l1"]);
 });
 

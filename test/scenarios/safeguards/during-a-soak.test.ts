@@ -25,7 +25,7 @@ test("a failing site check says when the run will pause, and has its own clock",
   site.failure = "it answers 503";
   await pass(40_000);
   expect((await muster("why db")).out).toMatch(/answers 503.* pauses /);
-  expect(fleet.run.life.is).not.toBe("paused");
+  expect(fleet.run.status.is).not.toBe("paused");
   await pass(40_000);
-  expect(fleet.run.life).toMatchObject({ is: "paused", reason: expect.stringContaining("503") });
+  expect(fleet.run.status).toMatchObject({ is: "paused", reason: expect.stringContaining("503") });
 });

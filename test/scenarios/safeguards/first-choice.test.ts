@@ -120,7 +120,7 @@ test("after a blackout in its soak, a restart goes on although its canary has co
   await site.until(isSoaking);
   await site.cutPower();
   await takeFirstChoice(site);
-  const [canary] = Object.keys(site.office().facts("db").trials ?? {});
+  const [canary] = Object.keys(site.office().readClusterRecord("db").trials ?? {});
   await site.carryOut(`start db --leader ${canary}`);
   const screen = await site.exits(0, "resume db.1 --yes");
   expect(screen).toContain(`the roll of ${canary}, then the restart`);

@@ -5,7 +5,7 @@ import { openSite } from "../unfinished/site.ts";
 
 test("an order of hundreds of unknown clusters is refused before it is planned", async () => {
   const { session, office } = await openSite();
-  const plan = vi.spyOn(office().orders, "plan");
+  const plan = vi.spyOn(office().jobs, "plan");
   const request = { verb: "restart", clusters: ["db", ...listNames(300)] };
   await expect(session.call("PlanOrder", request)).rejects.toThrow('there is no cluster "n0"');
   expect(plan).not.toHaveBeenCalled();

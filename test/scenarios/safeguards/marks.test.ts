@@ -34,8 +34,8 @@ async function openSpoiledSite(): Promise<Site> {
   return site;
 }
 
-async function abort(site: Site, job = "db"): Promise<void> {
-  await site.exits(0, `abort ${job}`);
+async function abort(site: Site, jobId = "db"): Promise<void> {
+  await site.exits(0, `abort ${jobId}`);
   await site.pass(REPORT_MS);
 }
 
@@ -135,12 +135,12 @@ test("a half changed server cannot return in a cluster of another name", async (
 test.for([
   { line: "roll db --while-down change", job: "db.1" },
   { line: "patch db --while-down change --reboot never", job: "order.1" },
-])("the resume of $job is refused once it was accepted as finished by hand", async ({ line, job }) => {
+])("the resume of $job is refused once it was accepted as finished by hand", async ({ line, job: jobId }) => {
   const site = await openHalfRolledSite(line);
-  await site.exits(0, `tasks db --accept ${job} --reason finished`);
-  expect(await site.exits(3, `resume ${job} --yes`)).toMatch(/accepted as finished.*--override task-may-have-run/s);
+  await site.exits(0, `tasks db --accept ${jobId} --reason finished`);
+  expect(await site.exits(3, `resume ${jobId} --yes`)).toMatch(/accepted as finished.*--override task-may-have-run/s);
   expect(site.tasks.begun).toHaveLength(2);
-  await site.carryOut(`resume ${job} --override task-may-have-run`);
+  await site.carryOut(`resume ${jobId} --override task-may-have-run`);
   expect(site.tasks.begun).toHaveLength(3);
 });
 

@@ -1,6 +1,6 @@
 /** What a job has left stays known, and its advice is accepted, however many other jobs have followed. */
 import { expect, test } from "vitest";
-import { ORDERS_REMEMBERED } from "../../../controller/store/jobs/order-projection.ts";
+import { JOBS_REMEMBERED } from "../../../controller/store/jobs/job-projection.ts";
 import { RUNS_REMEMBERED } from "../../../controller/store/projection.ts";
 import { stageSharedHosts } from "../../simulation/cases/patch-desk.ts";
 import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
@@ -23,7 +23,7 @@ async function openBusySite() {
     ...site,
     world,
     async runOtherJobs() {
-      for (let count = 0; count <= ORDERS_REMEMBERED; count += 1) await site.carryOut("stop other --within 10m");
+      for (let count = 0; count <= JOBS_REMEMBERED; count += 1) await site.carryOut("stop other --within 10m");
       await site.pass(40_000);
     },
     readAdvice: async () =>
@@ -41,7 +41,7 @@ test.each(["", " --outage db"])("an unfinished patch%s can be resumed after 50 o
   await site.carryOut("resume db");
   await site.exits(0, "status db --check");
   expect([...new Set(site.world.patched)].sort()).toEqual(["a", "b", "c"]);
-  expect(site.office().orders.all()).toHaveLength(ORDERS_REMEMBERED);
+  expect(site.office().jobs.all()).toHaveLength(JOBS_REMEMBERED);
 });
 
 test("hosts that Muster has switched off raise no alarm after 50 other jobs", LIMIT, async () => {
@@ -51,7 +51,7 @@ test("hosts that Muster has switched off raise no alarm after 50 other jobs", LI
   await site.pass(60_000);
   await site.carryOut("stop db --within 10m --without db-c");
   await site.runOtherJobs();
-  expect(site.office().orders.find("order.1")).toBeUndefined();
+  expect(site.office().jobs.find("order.1")).toBeUndefined();
   const [db] = (await site.session.call("GetStatus", { cluster: "db" })).clusters;
   expect(db?.health?.hostsOff).toMatchObject([{ host: "c", job: "order.1" }]);
   await site.exits(0, "status db --check");

@@ -51,15 +51,15 @@ test("an override for a run that is not paused is refused, and acts after a paus
 
 test.for(["db", "order.1"])(
   "an override that the pause of %s does not ask for is not logged as accepted",
-  async (job) => {
+  async (jobId) => {
     const site = await openSite();
-    await site.begin(job === "db" ? "roll db" : "patch db --reboot never");
-    await site.exits(0, `pause ${job}`);
-    expect(await site.exits(3, `resume ${job} --override two-leaders`)).toContain("--override two-leaders");
-    expect(await site.exits(3, `resume ${job} --on-pause abort`)).toContain("keeps the --on-pause");
-    expect((await site.muster(`why ${job}`)).out).toContain("PAUSED");
-    await site.exits(0, `resume ${job} --reason checked`);
-    expect(await site.exits(0, `log ${job}`)).toMatch(/resumed the \w+.*checked/);
+    await site.begin(jobId === "db" ? "roll db" : "patch db --reboot never");
+    await site.exits(0, `pause ${jobId}`);
+    expect(await site.exits(3, `resume ${jobId} --override two-leaders`)).toContain("--override two-leaders");
+    expect(await site.exits(3, `resume ${jobId} --on-pause abort`)).toContain("keeps the --on-pause");
+    expect((await site.muster(`why ${jobId}`)).out).toContain("PAUSED");
+    await site.exits(0, `resume ${jobId} --reason checked`);
+    expect(await site.exits(0, `log ${jobId}`)).toMatch(/resumed the \w+.*checked/);
   },
 );
 

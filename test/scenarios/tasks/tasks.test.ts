@@ -223,7 +223,7 @@ async function timePatch(leaves: number, flags: string) {
   };
   const { exits, office } = await openCli(scene.fleet);
   await exits(130, `patch wh --reboot never --yes --detach${flags}`);
-  await scene.fleet.until(() => office().orders.find("order.1")?.life.is !== "running", "the patch ends", 86_400_000);
+  await scene.fleet.until(() => office().jobs.find("order.1")?.status.is !== "running", "the patch ends", 86_400_000);
   await exits(0, "watch order.1");
   expect(patched.toSorted()).toEqual([...stage.hosts.keys()].map((host) => `${host} down`).sort());
   clean(scene);

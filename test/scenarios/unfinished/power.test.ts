@@ -67,7 +67,7 @@ test("a stop with a deadline pauses a patch, and also stops the server that its 
   await site.byHand("b", "start");
   expect(await site.exits(0, "stop db --within 4m --yes")).toContain("the patch of order.1 is still at work on b");
   expect(site.listRunning()).toEqual([]);
-  expect(site.office().orders.find("order.1")?.life.is).toBe("paused");
+  expect(site.office().jobs.find("order.1")?.status.is).toBe("paused");
 });
 
 test("a blackout under a vendor's tool holds every node, until a person accepts it", async () => {

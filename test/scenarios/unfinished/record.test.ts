@@ -2,11 +2,11 @@
 
 import { expect, test } from "vitest";
 import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
-import { noFacts } from "../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../controller/cluster/plan/plan-types.ts";
 import { listUnfinished } from "../../../controller/cluster/plan/unfinished/unfinished.ts";
 import { listNextSteps } from "../../../controller/health/advice/choose-next.ts";
+import { evaluateRequest } from "../../../controller/health/advice/evaluate-request.ts";
 import type { ClusterNow } from "../../../controller/health/advice/fleet-state.ts";
-import { judgeRequest } from "../../../controller/health/advice/judge-request.ts";
 import { addLostRuns } from "../../../controller/runtime/run-registry.ts";
 import { buildSite, hang, openSharedSite, openSite } from "./site.ts";
 
@@ -102,13 +102,20 @@ test("a task that only the hosts' ledgers know holds its node, until a person cl
   await site.pass(40_000);
   const known = site.office().cluster("db");
   const { agents } = site.office().observations;
-  const facts = addLostRuns(noFacts, known, { id: agents.get("b")?.heartbeat.journal ?? "", newest: 0 }, agents);
-  expect(listUnfinished({ ...known, facts }, { effect: "holdsStart" })).toMatchObject([{ job: "db.1", nodes: ["b"] }]);
+  const clusterRecord = addLostRuns(
+    EMPTY_CLUSTER_RECORD,
+    known,
+    { id: agents.get("b")?.heartbeat.journal ?? "", newest: 0 },
+    agents,
+  );
+  expect(listUnfinished({ ...known, clusterRecord }, { effect: "blocksStart" })).toMatchObject([
+    { job: "db.1", nodes: ["b"] },
+  ]);
 
   const whole = readFleetState(site.office());
-  const now = { ...(whole.readCluster("db") as ClusterNow), facts, runs: [] };
+  const now = { ...(whole.readCluster("db") as ClusterNow), clusterRecord, runs: [] };
   const fleet = { ...whole, readCluster: () => now };
-  const [next] = listNextSteps(fleet, now, (request) => judgeRequest(fleet, request, 0));
+  const [next] = listNextSteps(fleet, now, (request) => evaluateRequest(fleet, request, 0));
   expect(next).toMatchObject({
     command: expect.stringContaining("--accept db.1"),
     says: expect.stringContaining("by hand first"),
@@ -121,8 +128,13 @@ test("the hosts remember an aborted change for a journal that lacks it, until th
     await site.pass(40_000);
     const known = site.office().cluster("db");
     const { agents } = site.office().observations;
-    const facts = addLostRuns(noFacts, known, { id: agents.get("b")?.heartbeat.journal ?? "", newest: 0 }, agents);
-    return listUnfinished({ ...known, facts }, { kind: "half-changed" });
+    const clusterRecord = addLostRuns(
+      EMPTY_CLUSTER_RECORD,
+      known,
+      { id: agents.get("b")?.heartbeat.journal ?? "", newest: 0 },
+      agents,
+    );
+    return listUnfinished({ ...known, clusterRecord }, { kind: "half-changed" });
   };
   await site.begin("roll db --while-down change --no-canary");
   await site.until(() => site.commands().includes("b start"));

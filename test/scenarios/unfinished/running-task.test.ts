@@ -7,11 +7,11 @@ const PATCH = "patch db --reboot never --while-down change";
 const OUTAGE = `${PATCH} --outage db`;
 const RESUME = "resume db --yes --detach";
 
-async function leaveTaskRunning(job: string) {
+async function leaveTaskRunning(jobId: string) {
   const site = await openSite();
   const task = Promise.withResolvers();
   site.tasks.perform = () => (site.tasks.begun.length === 1 ? task.promise : 0);
-  await site.begin(job);
+  await site.begin(jobId);
   await site.until(() => site.tasks.begun.length === 1);
   await site.muster("stop db --within 2m --yes");
   expect(site.listRunning()).toEqual([]);
@@ -53,7 +53,7 @@ test("the drain of its host is refused until it has ended, although the node is 
 test("the patch goes on once it has ended, and does not repeat it", async () => {
   const site = await leaveTaskRunning(PATCH);
   await site.exits(0, "resume order.1");
-  await site.until(() => site.office().orders.find("order.1")?.life.is === "paused");
+  await site.until(() => site.office().jobs.find("order.1")?.status.is === "paused");
   site.task.resolve(0);
   await site.pass(10_000);
   await site.exits(0, "resume order.1");

@@ -84,11 +84,11 @@ export async function attachSite(fleet: ReturnType<typeof wrapStage>, written: R
       .office()
       .openRuns(null)
       .map(({ run }) => run);
-    if (runs.length > 0) return runs.some(({ life }) => life.is !== "paused");
+    if (runs.length > 0) return runs.some(({ status }) => status.is !== "paused");
     return cli
       .office()
-      .orders.all()
-      .some(({ life }) => life.is === "running");
+      .jobs.all()
+      .some(({ status }) => status.is === "running");
   };
   const settle = () => fleet.until(() => !isMoving(), "all work pauses or ends");
   const begin = (line: string) => cli.exits(130, `${line} --yes --detach`);

@@ -98,7 +98,7 @@ test("the overlap of a hand-over is not recorded", async () => {
   site.setWriting("c", false);
   for (let passedMs = 0; passedMs < NOTICED_MS; passedMs += 2_000) {
     await site.pass(2_000);
-    expect(site.office().facts("db").rivalry).toBeUndefined();
+    expect(site.office().readClusterRecord("db").rivalry).toBeUndefined();
   }
 });
 
@@ -115,7 +115,7 @@ test("what the alarm names is on record at the controller's next turn, although 
   await site.pass(30_000);
   expect(await isAlarmed()).toBe(true);
   await site.pass(2_100);
-  expect(site.office().facts("db").rivalry?.rivals).toHaveLength(2);
+  expect(site.office().readClusterRecord("db").rivalry?.rivals).toHaveLength(2);
 });
 
 test("the record outlasts a stop and a new controller, and the cluster starts without the rival", async () => {

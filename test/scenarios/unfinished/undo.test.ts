@@ -135,6 +135,6 @@ test("an undo that was aborted in the last checks of its start is resumed with t
   await site.exits(0, "abort db").then(site.settle);
   await site.pass(120_000);
   await site.carryOut("resume db.1");
-  expect(site.office().runs("db")[0]).toMatchObject({ verb: "start", life: { how: "done" } });
+  expect(site.office().runs("db")[0]).toMatchObject({ verb: "start", status: { how: "done" } });
   await site.exits(3, "resume db.1 --yes");
 });

@@ -28,13 +28,13 @@ test("a bus works without NATS, reports since when it is disconnected, and conne
   const bus = await scene.connect({ url: `nats://127.0.0.1:${port}` });
   expect(bus.connected).toBe(false);
   expect(bus.listensOn).toBeNull();
-  expect(bus.awaySince).toBeLessThanOrEqual(performance.now());
+  expect(bus.unavailableSince).toBeLessThanOrEqual(performance.now());
   await expect(bus.create("lab.1", bytes("a"))).rejects.toMatchObject({ code: "bus-away" });
   const reconnected = vi.fn();
   bus.onReconnect(reconnected);
   await scene.start("nats", port);
   await vi.waitFor(() => expect(bus.connected).toBe(true), DEADLINE);
-  expect(bus.awaySince).toBeNull();
+  expect(bus.unavailableSince).toBeNull();
   expect(bus.listensOn).toBe("127.0.0.1");
   await vi.waitFor(() => expect(reconnected).toHaveBeenCalledOnce(), DEADLINE);
 });
@@ -91,7 +91,7 @@ test("a stream with a limit drops its oldest messages, and another stream can al
   await bus.ensureStream(SHAPE);
   await bus.ensureStream(LATEST);
   // An update of a stream that an earlier version created without a limit.
-  await bus.ensureStream({ ...LATEST, mostBytes: 100_000 });
+  await bus.ensureStream({ ...LATEST, maxBytes: 100_000 });
   for (let i = 0; i < 50; i += 1) await bus.put(`latest.${i}`, Buffer.alloc(10_000));
   const kept = await collect(bus.readAll("LATEST", "latest.>"));
   expect(kept.length).toBeLessThan(10);
@@ -103,7 +103,7 @@ test.each(["file", "memory"] as const)(
   "a %s store smaller than a stream's limit gets it without one",
   async (storage) => {
     const bus = await scene.connect(await scene.start());
-    await bus.ensureStream({ ...LATEST, storage, mostBytes: 2 ** 52 });
+    await bus.ensureStream({ ...LATEST, storage, maxBytes: 2 ** 52 });
     await bus.put("latest.a", bytes("a"));
     expect(text(await bus.last("LATEST", "latest.a"))).toBe("a");
   },

@@ -46,7 +46,7 @@ export const bugs: Readonly<Record<string, Flaws>> = {
   "resume-without-looking": inController(() => ({
     think: thinking(
       (decision) => decision,
-      (run) => ({ ...run, reverify: false, floor: run.reverify ? 0 : run.floor }),
+      (run) => ({ ...run, reverify: false, watermark: run.reverify ? 0 : run.watermark }),
     ),
   })),
   "resume-without-settling": inController(() => ({ think: thinking((decision) => decision, settled) })),
@@ -60,7 +60,7 @@ export const bugs: Readonly<Record<string, Flaws>> = {
   "issue-while-paused": inController(() => ({
     think: thinking(
       (decision) => decision,
-      (run) => (run.life.is === "paused" ? { ...run, life: { is: "running" }, reverify: false } : run),
+      (run) => (run.status.is === "paused" ? { ...run, status: { is: "running" }, reverify: false } : run),
     ),
   })),
   "believe-the-exit-code": inController(() => ({ think: thinking(believing) })),
@@ -93,13 +93,13 @@ export const nightBugs: Readonly<Record<string, Flaws>> = {
 
 /** A drain does not count the nodes that are left. */
 const waivingQuorums: ControllerFlaws["office"] = (office) => {
-  const { orders } = office;
-  const [plan, start] = [orders.plan.bind(orders), orders.start.bind(orders)];
+  const { jobs } = office;
+  const [plan, start] = [jobs.plan.bind(jobs), jobs.start.bind(jobs)];
   const floors = office.products().flatMap(({ requirements }) => Object.keys(requirements));
   const waive = (verb: string, options: PlanOptions): PlanOptions =>
     verb === "drain" ? { ...options, overrides: [...options.overrides, ...floors] } : options;
-  orders.plan = (clusters, verb, options, ...rest) => plan(clusters, verb, waive(verb, options), ...rest);
-  orders.start = (request) => start({ ...request, pin: "", options: waive(request.verb, request.options) });
+  jobs.plan = (clusters, verb, options, ...rest) => plan(clusters, verb, waive(verb, options), ...rest);
+  jobs.start = (request) => start({ ...request, pin: "", options: waive(request.verb, request.options) });
   return office;
 };
 
@@ -223,8 +223,8 @@ function drawingIds(agents: Agents): Agents {
       drawn.set(order.id, id);
       return { ...(await agents.execute(host, { ...order, id })), id: order.id };
     },
-    settle: async (host, ids) =>
-      (await agents.settle(host, ids.map(last))).map((told, i) => ({ ...told, id: ids[i] ?? told.id })),
+    resolveCommands: async (host, ids) =>
+      (await agents.resolveCommands(host, ids.map(last))).map((told, i) => ({ ...told, id: ids[i] ?? told.id })),
     watch: (host, id, offset, signal) => agents.watch(host, last(id), offset, signal),
   };
 }
@@ -245,7 +245,7 @@ function issuedAgain(event: UnstampedEvent, run: Run): UnstampedEvent {
 
 function outcomes(agents: Agents, change: (told: WireCommand["outcome"]) => WireCommand["outcome"]): Agents {
   return forgettingVoid(agents, async (host, ids) =>
-    (await agents.settle(host, ids)).map((one) => ({ ...one, outcome: change(one.outcome) })),
+    (await agents.resolveCommands(host, ids)).map((one) => ({ ...one, outcome: change(one.outcome) })),
   );
 }
 
@@ -254,16 +254,16 @@ function silenceIsVoid(agents: Agents): Agents {
   const nothing = { outcome: "VOID" as const, exitCode: 0, signal: "", reason: "", code: "" };
   const blank = { ...nothing, startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false, boot: "" };
   return forgettingVoid(agents, (host, ids) =>
-    agents.settle(host, ids).catch(() => ids.map((id) => ({ ...blank, id }))),
+    agents.resolveCommands(host, ids).catch(() => ids.map((id) => ({ ...blank, id }))),
   );
 }
 
 /** A void command is no longer followed. */
-function forgettingVoid(agents: Agents, settle: Agents["settle"]): Agents {
+function forgettingVoid(agents: Agents, settle: Agents["resolveCommands"]): Agents {
   const done = new Set<string>();
   return {
     ...agents,
-    settle: async (host, ids) => {
+    resolveCommands: async (host, ids) => {
       const told = await settle(host, ids);
       for (const { id, outcome } of told) if (outcome === "VOID") done.add(id);
       return told;
@@ -338,7 +338,7 @@ function droppingDebts(decision: Decision, run: Run): Decision {
 
 /** Trusts exit code 0 without checking the state. */
 function believing(decision: Decision, run: Run): Decision {
-  if (run.life.is !== "running" || run.reverify) return decision;
+  if (run.status.is !== "running" || run.reverify) return decision;
   for (const [index, phase] of run.phases.entries()) {
     if (phase.state !== "begun") continue;
     for (const [node, step] of phase.steps) {

@@ -33,7 +33,7 @@ const waiving = (rules: RegExp): Flaws =>
 function forgetStoppedRivals(office: Orchestrator): Orchestrator {
   office.onChange(() => {
     for (const { cluster } of office.clusters()) {
-      const { rivalry } = office.facts(cluster.name);
+      const { rivalry } = office.readClusterRecord(cluster.name);
       if (rivalry?.kept.length) Object.assign(rivalry, { rivals: [] });
     }
   });
@@ -44,7 +44,7 @@ function forgetStoppedRivals(office: Orchestrator): Orchestrator {
 function forgetUpgrades(office: Orchestrator): Orchestrator {
   office.onChange(() => {
     for (const { cluster } of office.clusters()) {
-      const changes = (office.facts(cluster.name).changes ?? []) as TaskChange[];
+      const changes = (office.readClusterRecord(cluster.name).changes ?? []) as TaskChange[];
       changes.splice(0, changes.length, ...changes.filter(({ scope }) => scope !== "cluster"));
     }
   });
@@ -53,12 +53,12 @@ function forgetUpgrades(office: Orchestrator): Orchestrator {
 
 /** While a host is drained, the advice knows of no start, and a return is not refused for a node that is down. */
 function adviseReturnFirst(office: Orchestrator): Orchestrator {
-  const { orders } = office;
-  const [plan, start] = [orders.plan.bind(orders), orders.start.bind(orders)];
+  const { jobs } = office;
+  const [plan, start] = [jobs.plan.bind(jobs), jobs.start.bind(jobs)];
   const waive = (verb: string, options: PlanOptions): PlanOptions =>
     verb === "return" ? { ...options, overrides: ["cannot-finish"] } : options;
-  orders.plan = (clusters, verb, options, ...rest) => plan(clusters, verb, waive(verb, options), ...rest);
-  orders.start = (request) => start({ ...request, pin: "", options: waive(request.verb, request.options) });
+  jobs.plan = (clusters, verb, options, ...rest) => plan(clusters, verb, waive(verb, options), ...rest);
+  jobs.start = (request) => start({ ...request, pin: "", options: waive(request.verb, request.options) });
   return patched(office, {
     clusters: () =>
       office.clusters().map((known) => {
@@ -106,9 +106,9 @@ export const combinedBugs: Readonly<Record<string, Flaws>> = {
   // A stop with a deadline waits for the task of the run that it has aborted.
   "wait-for-a-task-on-battery": inController(() => ({
     think(run, input) {
-      if (run.life.is !== "aborting") return decide(run, input);
-      const { leavesCommands: _, ...life } = run.life;
-      return decide({ ...run, life }, input);
+      if (run.status.is !== "aborting") return decide(run, input);
+      const { leavesCommands: _, ...status } = run.status;
+      return decide({ ...run, status }, input);
     },
   })),
   "autostart-a-half-done-upgrade": inController(() => ({ office: forgetUpgrades })),

@@ -48,9 +48,9 @@ export const powerBugs: Readonly<Record<string, Flaws>> = {
       : null,
   ),
   "log-out-at-forced-shutdown": { ...sound, keepsLogin: false },
-  "start-every-cluster": changeOffice(({ orders, clusters }) => {
-    const start = orders.start.bind(orders);
-    orders.start = (request) =>
+  "start-every-cluster": changeOffice(({ jobs, clusters }) => {
+    const start = jobs.start.bind(jobs);
+    jobs.start = (request) =>
       start(
         request.verb === "start" ? { ...request, clusters: clusters().map(({ cluster }) => cluster.name) } : request,
       );
@@ -64,7 +64,7 @@ export const powerBugs: Readonly<Record<string, Flaws>> = {
         const about = { pin: "", who: "a bug", reason: "", ticket: "", onPause: "abort" } as const;
         let isDue = office.clusters().length > 0;
         office.onChange(() => {
-          if (isDue) office.orders.start({ ...about, verb: "stop", clusters: ["db"], options }).catch(() => undefined);
+          if (isDue) office.jobs.start({ ...about, verb: "stop", clusters: ["db"], options }).catch(() => undefined);
           isDue = false;
         });
         return office;
@@ -82,9 +82,9 @@ export const powerBugs: Readonly<Record<string, Flaws>> = {
       },
     }),
   },
-  "stop-all-at-once": changeOffice(({ orders }) => {
-    const plan = orders.plan.bind(orders);
-    orders.plan = async (...asked) => {
+  "stop-all-at-once": changeOffice(({ jobs }) => {
+    const plan = jobs.plan.bind(jobs);
+    jobs.plan = async (...asked) => {
       const made = await plan(...asked);
       return {
         ...made,

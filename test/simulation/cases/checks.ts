@@ -11,9 +11,9 @@ type Options = Partial<PlanOptions>;
 /** Runs the procedure to its end and returns its summary. Fails if it ends or pauses otherwise. */
 export async function done({ fleet }: Case, verb: string, options: Options = {}): Promise<string> {
   await fleet.start(verb, options);
-  const { life } = await fleet.settled();
-  expect(life, `${verb}: ${fleet.sentence}`).toMatchObject({ is: "ended", how: "done" });
-  return life.is === "ended" ? life.verdict : "";
+  const { status } = await fleet.settled();
+  expect(status, `${verb}: ${fleet.sentence}`).toMatchObject({ is: "ended", how: "done" });
+  return status.is === "ended" ? status.verdict : "";
 }
 
 /** Aborts the procedure right after that phase has ended. */
@@ -23,7 +23,7 @@ export async function abortAfter({ fleet }: Case, verb: string, phase: string): 
   expect(index, plan.phases.map(({ name }) => name).join(", ")).toBeGreaterThanOrEqual(0);
   await fleet.journalled(phase, (event) => event.type === "phase-ended" && event.phase === index);
   await fleet.ask({ do: "abort", who: "test", reason: "half-way" });
-  expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "aborted" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "aborted" });
   await fleet.pass(60_000);
 }
 
@@ -34,8 +34,8 @@ export async function killAt({ fleet }: Case, verb: string, n: number, options: 
   fleet.crash();
   await fleet.pass(3_000);
   fleet.takeOver();
-  const { life } = await fleet.settled();
-  expect(life, `${verb} killed at ${n}: ${fleet.sentence}`).toMatchObject({ is: "ended", how: "done" });
+  const { status } = await fleet.settled();
+  expect(status, `${verb} killed at ${n}: ${fleet.sentence}`).toMatchObject({ is: "ended", how: "done" });
 }
 
 /** No harm, and no repeated command. */

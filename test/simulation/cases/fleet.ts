@@ -1,8 +1,8 @@
 /** Single cases on the simulation's stage: one controller, and only the faults that the test causes. The witness judges them too. */
 
 import type { ObservationStore } from "../../../controller/cluster/observations/observation-store.ts";
-import type { Facts, Plan, PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
-import type { RunOutline } from "../../../controller/cluster/run/earlier/run-outline.ts";
+import type { ClusterRecord, Plan, PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
+import type { RunSummary } from "../../../controller/cluster/run/earlier/summarize-run.ts";
 import { evolve, fold } from "../../../controller/cluster/run/model/evolve-run.ts";
 import type { Run } from "../../../controller/cluster/run/model/run.ts";
 import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
@@ -46,7 +46,7 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
   readonly log: Journalled[] = [];
   readonly sentences: string[] = [];
   /** The states of the run that somebody has seen who reads it after each change. */
-  readonly shown = new Set<Run["life"]["is"]>();
+  readonly shown = new Set<Run["status"]["is"]>();
   /** A call succeeds, its request is lost, or its reply is. */
   fate: (host: string, kind: CallKind) => "through" | "lost" | "unanswered" = () => "through";
   /** False loses the observation on its way. */
@@ -91,8 +91,8 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
   }
 
   get sentence(): string {
-    const life = this.#journalled?.life;
-    return this.#open?.sentence ?? (life?.is === "ended" ? life.verdict : "");
+    const status = this.#journalled?.status;
+    return this.#open?.sentence ?? (status?.is === "ended" ? status.verdict : "");
   }
 
   get definition(): Definition {
@@ -107,15 +107,15 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
     return this.#office.observations;
   }
 
-  facts = (): Facts => this.#office.facts(this.cluster.name);
+  readClusterRecord = (): ClusterRecord => this.#office.readClusterRecord(this.cluster.name);
   events = (): RunEvent[] => this.log.map(({ event }) => event);
   /** The runs before this one. */
-  earlier = (): RunOutline[] => this.#office.runs(this.cluster.name).filter(({ id }) => id !== this.run.id);
+  earlier = (): RunSummary[] => this.#office.runs(this.cluster.name).filter(({ id }) => id !== this.run.id);
   host = (name: string): SimHost => this.stage.hosts.get(name) as SimHost;
   /** Ids in the order in which they really started there. */
   startedOn = (name: string): string[] =>
     this.stage.witness.starts.flatMap(({ host, id }) => (host === name ? [id] : []));
-  isSettled = (): boolean => ["paused", "ended"].includes(this.run.life.is);
+  isSettled = (): boolean => ["paused", "ended"].includes(this.run.status.is);
   pass = (ms: number): Promise<boolean> => this.stage.pass(ms);
   crash = (): void => this.controller.stop();
 
@@ -154,17 +154,17 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
   async runOnHost(verb: "drain" | "return", host: string): Promise<void> {
     const about = { clusters: [this.cluster.name], pin: "", who: "a test", reason: "a test", ticket: "" };
     const options = { ...NO_OPTIONS, hosts: [host] };
-    const started = await this.#call((office) => office.orders.start({ ...about, verb, options, onPause: "abort" }));
-    if (!started?.order)
+    const started = await this.#call((office) => office.jobs.start({ ...about, verb, options, onPause: "abort" }));
+    if (!started?.job)
       throw new Error(
         JSON.stringify(started)
           .match(/"refused":\[.*?\]/g)
           ?.join(),
       );
-    const { id } = started.order;
-    await this.until(() => this.#office.orders.find(id)?.life.is === "ended", `${id} ends`);
-    const { life } = this.run;
-    if (life.is !== "ended" || life.how !== "done") throw new Error(this.sentences.slice(-3).join("\n"));
+    const { id } = started.job;
+    await this.until(() => this.#office.jobs.find(id)?.status.is === "ended", `${id} ends`);
+    const { status } = this.run;
+    if (status.is !== "ended" || status.how !== "done") throw new Error(this.sentences.slice(-3).join("\n"));
   }
 
   /** Plans and starts a run; throws if the plan is refused. */
@@ -201,7 +201,7 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
     const { faults } = this.stage.witness;
     const came = await this.clock.until(() => faults.length > 0 || condition(), withinMs);
     if (faults.length > 0) throw new Error(faults.join("\n"));
-    if (!came) throw new Error(`never came: ${what}; ${this.#journalled?.life.is}: ${this.sentence}`);
+    if (!came) throw new Error(`never came: ${what}; ${this.#journalled?.status.is}: ${this.sentence}`);
   }
 
   get #open() {
@@ -232,7 +232,7 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
       () =>
         void Promise.resolve().then(() => {
           const open = this.#open;
-          if (open) this.shown.add(open.run.life.is);
+          if (open) this.shown.add(open.run.status.is);
           if (open && open.sentence !== this.sentences.at(-1)) this.sentences.push(open.sentence);
         }),
     );
@@ -254,8 +254,8 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
       probe: (host, request) => call(host, "look", () => agents.probe(host, request)),
       execute: (host, request) =>
         call(host, "execute", () => agents.execute(host, request)).then((one) => reported.get(one.id) ?? one),
-      settle: async (host, ids) =>
-        (await call(host, "settle", () => agents.settle(host, ids))).map((one) => reported.get(one.id) ?? one),
+      resolveCommands: async (host, ids) =>
+        (await call(host, "settle", () => agents.resolveCommands(host, ids))).map((one) => reported.get(one.id) ?? one),
       async *watch(host, id, offset, signal) {
         const command = reported.get(id);
         if (command) yield { offset, output: Buffer.alloc(0), command };

@@ -1,5 +1,5 @@
 /** Starts a patch on a stage and answers it, as an operator would. */
-import { orderView } from "../../../controller/api/messages/order-message.ts";
+import { jobView } from "../../../controller/api/messages/job-message.ts";
 import type { PlanOptions } from "../../../controller/cluster/plan/plan-types.ts";
 import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
 import { switchesPower } from "../../../controller/store/jobs/scope.ts";
@@ -17,8 +17,8 @@ export class PatchDesk {
 
   get view() {
     const office = this.stage.leader?.office;
-    const order = office?.orders.all().find(({ verb, options }) => verb === "patch" || switchesPower(options));
-    return office && order ? orderView(office, order, 0) : null;
+    const job = office?.jobs.all().find(({ verb, options }) => verb === "patch" || switchesPower(options));
+    return office && job ? jobView(office, job, 0) : null;
   }
 
   apply = (text: string) => this.call((office) => office.apply("cluster.yaml", text, "ann"));
@@ -36,13 +36,13 @@ export class PatchDesk {
       ticket: "",
       onPause: "ask",
     } as const;
-    const { plan } = await this.call((office) => office.orders.start(request));
+    const { plan } = await this.call((office) => office.jobs.start(request));
     return plan.plans.flatMap(({ refused }) => refused.map(({ rule, message }) => `${rule}: ${message}`));
   }
 
   ask = (what: "pause" | "resume" | "skip" | "abort" | "hard-off", host = "") =>
     this.call((office) =>
-      office.orders.request(this.view?.id ?? "order.1", { do: what, who: "ann", cluster: host, reason: "test" }),
+      office.jobs.request(this.view?.id ?? "order.1", { do: what, who: "ann", cluster: host, reason: "test" }),
     );
 
   /** The verdict, or why it has paused. */

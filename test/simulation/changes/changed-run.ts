@@ -5,7 +5,7 @@ import { goalOf } from "../../../controller/cluster/plan/node-states.ts";
 import { isUnattendedRequest } from "../../../controller/cluster/plan/origin.ts";
 import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import type { Orchestrator } from "../../../controller/server/orchestrator.ts";
-import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
+import type { JobEvent } from "../../../controller/store/jobs/job-events.ts";
 import { PatchDesk } from "../cases/patch-desk.ts";
 import { findSubject } from "../judge/relied.ts";
 import { dice } from "../kernel/dice.ts";
@@ -71,7 +71,7 @@ export class ChangedRun {
       return 0;
     };
     stage.witness.onEvent.add((log, _n, event) => this.#takeEvent(log, event));
-    stage.witness.onOrderEvent.add((event, log) => this.#takeEvent(log, event));
+    stage.witness.onJobEvent.add((event, log) => this.#takeEvent(log, event));
   }
 
   get office(): Orchestrator {
@@ -81,10 +81,10 @@ export class ChangedRun {
   }
 
   /** Of the person's order or run. */
-  get life() {
-    const isOrder = this.verb === "drain" || this.verb === "patch";
+  get status() {
+    const isJob = this.verb === "drain" || this.verb === "patch";
     const run = this.office.runs(this.stage.scene.cluster).find(({ id }) => id.endsWith(".1"));
-    return (isOrder ? this.office.orders.find("order.1") : run)?.life;
+    return (isJob ? this.office.jobs.find("order.1") : run)?.status;
   }
 
   isRunning = (node: string): boolean => this.stage.world.isRunning?.(node) ?? false;
@@ -107,8 +107,8 @@ export class ChangedRun {
   }
 
   async abortAll(): Promise<void> {
-    for (const { id } of this.office.orders.all().filter(({ life }) => life.is !== "ended"))
-      await this.desk.call((office) => office.orders.request(id, { do: "abort", who: "ann", reason: "" }));
+    for (const { id } of this.office.jobs.all().filter(({ status }) => status.is !== "ended"))
+      await this.desk.call((office) => office.jobs.request(id, { do: "abort", who: "ann", reason: "" }));
     if (this.operator.open) await this.operator.ask({ do: "abort", who: "ann", reason: "" });
     await this.settle(0);
   }
@@ -138,11 +138,11 @@ export class ChangedRun {
     const { stage, operator } = this;
     const isBusy = () => {
       const run = operator.open?.run;
-      const orders = stage.leader?.office?.orders.all().filter(({ life }) => life.is === "running");
-      if (!orders) return true;
-      return run?.life.is === "paused"
-        ? orders.some(({ options }) => isUnattendedRequest(options))
-        : !!run || orders.length > 0;
+      const jobs = stage.leader?.office?.jobs.all().filter(({ status }) => status.is === "running");
+      if (!jobs) return true;
+      return run?.status.is === "paused"
+        ? jobs.some(({ options }) => isUnattendedRequest(options))
+        : !!run || jobs.length > 0;
     };
     const endMs = stage.clock.nowMs + 4 * 3_600_000;
     for (let idleMs = 0; idleMs <= quietMs; idleMs = isBusy() ? 0 : idleMs + 5_000) {
@@ -151,7 +151,7 @@ export class ChangedRun {
     }
   }
 
-  #takeEvent(log: string, event: RunEvent | OrderEvent): void {
+  #takeEvent(log: string, event: RunEvent | JobEvent): void {
     const { model, witness } = this.stage;
     if (event.type === "run-created" && event.approval?.is !== "autostart") this.#ownRuns.add(log);
     if (!this.#ownRuns.has(log) && log !== "order.1") return;

@@ -40,7 +40,7 @@ test("a stopped replica goes first, and is only started", async () => {
   run.killNode(second);
   await run.begin();
   await run.settle(0);
-  expect(run.life).toMatchObject({ how: "done" });
+  expect(run.status).toMatchObject({ how: "done" });
   expect(run.stopped).toEqual([first, leader]);
 });
 
@@ -48,13 +48,13 @@ test("a go-ahead shows its command, and does not hold for a node that has become
   const { run, world, first, second, leader, resume } = createRun();
   await run.begin("", "step");
   await run.settle(0);
-  expect(run.operator.open?.run.life).toMatchObject({
+  expect(run.operator.open?.run.status).toMatchObject({
     commands: [/ stop$/, / start$/].map((line) => ({ host: first, line: expect.stringMatching(line) })),
   });
   world.moveLead(first);
   await resume();
   expect(run.stopped).toEqual([]);
-  for (let asked = 0; asked < 12 && run.life?.is === "paused"; asked++) await resume();
+  for (let asked = 0; asked < 12 && run.status?.is === "paused"; asked++) await resume();
   expect(run.stopped).toEqual([second, leader, first]);
   expect(world.harms).toEqual([]);
 });
@@ -67,7 +67,7 @@ test("a lead that keeps moving pauses the roll before any stop", async () => {
   });
   await run.begin();
   await run.settle(0);
-  expect(run.life).toMatchObject({ is: "paused", rule: "lead-unstable" });
+  expect(run.status).toMatchObject({ is: "paused", rule: "lead-unstable" });
   expect(run.stopped).toEqual([]);
 });
 
@@ -78,7 +78,7 @@ test("a paused roll hides no dead node, and does not keep the cluster down after
   run.cutPower();
   await run.settle();
   expect(run.nodes.filter(run.isRunning)).toEqual(run.nodes);
-  expect(run.life).toMatchObject({ how: "aborted", verdict: expect.stringContaining("Left: the roll of member1, ") });
+  expect(run.status).toMatchObject({ how: "aborted", verdict: expect.stringContaining("Left: the roll of member1, ") });
   expect(adviseAfterWork(run.office, "db", 0)[0]).toMatchObject({
     command: "muster resume db",
     options: { step: true },
@@ -134,6 +134,6 @@ test("no override lets a roll start its node into a cluster that a blackout has 
     await run.operator.ask({ do: "resume", who: "ann", accept });
     await run.settle(0);
   }
-  expect(run.life, run.pauses.join()).toMatchObject({ is: "paused", rule: "cluster-down" });
+  expect(run.status, run.pauses.join()).toMatchObject({ is: "paused", rule: "cluster-down" });
   expect(run.stage.witness.starts).toHaveLength(commands);
 });

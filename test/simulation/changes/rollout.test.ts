@@ -25,7 +25,7 @@ async function begin(verb: Verb, fault = "", flaws = sound, soak = "1m") {
   };
   const awaitSoak = () => run.stage.clock.until(() => run.operator.sentence.startsWith("Soaking"), 600_000);
   const expectDone = () => {
-    expect(run.life, run.pauses.join()).toMatchObject({ how: "done" });
+    expect(run.status, run.pauses.join()).toMatchObject({ how: "done" });
     expect([...run.stage.witness.faults, ...world.harms]).toEqual([]);
   };
   return { run, world, first, second, leader, answer, awaitSoak, expectDone };
@@ -66,7 +66,7 @@ test("a canary whose start has failed is retried, and the restart goes on", asyn
   await run.stage.clock.until(() => run.stopped.length === 1, 600_000);
   world.fault("*:command-fails");
   await run.settle();
-  expect([run.life, run.stopped]).toMatchObject([{ rule: "command-failed" }, [first]]);
+  expect([run.status, run.stopped]).toMatchObject([{ rule: "command-failed" }, [first]]);
   world.fault("*:command-fails", false);
   await answer({ do: "retry", node: first });
   expectDone();
@@ -76,7 +76,7 @@ test("a canary that has become the leader is not stopped", async () => {
   const { run, world, first } = await begin("restart");
   world.moveLead(first);
   await run.settle(0);
-  expect([run.life, run.stopped]).toMatchObject([{ rule: "lead-moved" }, []]);
+  expect([run.status, run.stopped]).toMatchObject([{ rule: "lead-moved" }, []]);
 });
 
 test("the next controller continues a soak where the last one was", async () => {

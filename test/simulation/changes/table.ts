@@ -153,24 +153,24 @@ async function judgeBlackout(run: ChangedRun, host: string, { point, planned }: 
     const hasCause = down.every((node) => findObstacle(run.stage, node, held));
     return isReported && hasCause ? [] : [`${down} stay down: ${run.listAlarms()}`];
   }
-  const { life } = run;
+  const { status } = run;
   const debt = run.listAlarms().find((alarm) => alarm.startsWith("debt"));
   if (debt && run.verb === "roll") return [`every node is back, but: ${debt}`];
-  if (run.verb === "roll" && life?.is === "ended" && life.how !== "done") {
-    const [, named = ""] = /Left: the roll of ([^.]*)/.exec(life.verdict) ?? [];
+  if (run.verb === "roll" && status?.is === "ended" && status.how !== "done") {
+    const [, named = ""] = /Left: the roll of ([^.]*)/.exec(status.verdict) ?? [];
     const left = planned.filter((node) => namesNode(named, node));
     const forgotten = planned.filter((node) => ![...run.stopped, ...left, point.subject].includes(node));
-    const [, onTrial = ""] = /Trial not passed: (.*?)\./.exec(life.verdict) ?? [];
+    const [, onTrial = ""] = /Trial not passed: (.*?)\./.exec(status.verdict) ?? [];
     const mayRepeat = (node: string) =>
       node === point.subject || (namesNode(onTrial, node) && run.pauses.some((pause) => namesNode(pause, node)));
     const twice = left.filter((node) => run.stopped.includes(node) && !mayRepeat(node));
-    return forgotten.length + twice.length > 0 ? [`${run.stopped} were stopped, and it says: ${life.verdict}`] : [];
+    return forgotten.length + twice.length > 0 ? [`${run.stopped} were stopped, and it says: ${status.verdict}`] : [];
   }
   return run.verb === "patch" ? await resumePatch(run, startsAtBoot) : [];
 }
 
 async function resumePatch(run: ChangedRun, startsAtBoot: boolean): Promise<string[]> {
-  if (run.life?.is === "paused") await run.desk.ask("resume");
+  if (run.status?.is === "paused") await run.desk.ask("resume");
   await run.settle(0);
   if (!isDone(run) && /^(crashed|soak-failed|trial-failed)/.test(run.pauses.at(-1) ?? "")) return await patchAgain(run);
   const hosts = [...run.stage.hosts.keys()];
@@ -194,5 +194,5 @@ async function patchAgain(run: ChangedRun): Promise<string[]> {
   return [...refused, ...unpatched, ...run.listAlarms()].map((left) => `after a second patch: ${left}`);
 }
 
-const isDone = ({ life }: ChangedRun): boolean => life?.is === "ended" && life.how === "done";
+const isDone = ({ status }: ChangedRun): boolean => status?.is === "ended" && status.how === "done";
 const listRepeated = (names: readonly string[]): string[] => names.filter((name, i) => names.indexOf(name) !== i);

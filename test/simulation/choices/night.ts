@@ -68,7 +68,7 @@ export class Night {
   }
 
   get isPaused(): boolean {
-    return this.fleet.run.life.is === "paused";
+    return this.fleet.run.status.is === "paused";
   }
 
   readRun = () => this.#cli.session.call("GetRun", { run: this.fleet.run.id });
@@ -85,8 +85,8 @@ export class Night {
    * which nobody can list without the Foundation nodes.
    */
   async settle(): Promise<void> {
-    const { life, id } = await this.fleet.settled();
-    if (life.is !== "paused") return;
+    const { status, id } = await this.fleet.settled();
+    if (status.is !== "paused") return;
     const usual = id === "db.1" ? [] : ["parity-kept", "queries-ended"];
     const choice = (await this.readRun()).pause?.choices.find(({ accept }) => usual.includes(accept.join()));
     if (!choice) return;

@@ -20,7 +20,7 @@ export interface Played {
 }
 
 /** A host is declared dead, its node is skipped, and each rule that this breaks is accepted. No second node is skipped. */
-const MOST_CHOICES = 5;
+const MAX_CHOICES = 5;
 
 export async function playRow(row: Row): Promise<Played> {
   const played: Played = { wasRefused: false, pauses: 0, nights: 0, screens: [], findings: [] };
@@ -57,7 +57,7 @@ export async function playRow(row: Row): Promise<Played> {
     for (const choice of await listChoices(first)) {
       const isRepeat = ({ command, asks }: Choice) =>
         command === choice.command || (asks === "skip" && choice.asks === asks);
-      const isNew = path.length < MOST_CHOICES && !path.some(isRepeat);
+      const isNew = path.length < MAX_CHOICES && !path.some(isRepeat);
       if (changesCourse(choice) && isNew) await explore(await take(await reach(), choice), [...path, choice]);
       else for (const ending of listEndings(choice, path.length === 0)) await judge(await reach(), ending);
     }
@@ -98,7 +98,7 @@ const READING_MS = 30_000;
 const WAY_ON = 0;
 const WAY_BACK = 1;
 /** A start of what is down, and then what is left. */
-const MOST_STEPS = 3;
+const MAX_STEPS = 3;
 
 /** The fault is repaired only if a screen asks for that, or a command hangs until then. */
 async function abort(night: Night, choice: Choice, way: number): Promise<void> {
@@ -113,7 +113,7 @@ async function abort(night: Night, choice: Choice, way: number): Promise<void> {
     // A person does not take a second way of which the screen says that it is refused.
     const step = steps[typed === 0 && !steps[way]?.needs ? way : WAY_ON];
     if (!step) return;
-    if (step.needs || typed === MOST_STEPS) throw new Error(`no next step leads on: ${step.command} (${step.says})`);
+    if (step.needs || typed === MAX_STEPS) throw new Error(`no next step leads on: ${step.command} (${step.says})`);
     const refusal = await night.begin(step.command.replace("muster ", ""));
     if (refusal !== null) throw new Error(`the printed next step is ${refusal}`);
     await night.settle();

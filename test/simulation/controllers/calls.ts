@@ -67,7 +67,7 @@ export function simAgents(ports: CallPorts): Agents {
       const request = { id, node: onWire(node), action, parametersJson, endsWithinMs: ENDS_WITHIN_MS };
       return whole((await call<{ command: WireCommand }>(host, "Execute", request)).command);
     },
-    settle: async (host, ids) =>
+    resolveCommands: async (host, ids) =>
       (await call<{ commands: WireCommand[] }>(host, "Settle", { ids: [...ids] })).commands.map(whole),
     closeRun: async (host, run) => {
       await call(host, "CloseRun", { run });

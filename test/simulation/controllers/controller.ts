@@ -223,10 +223,10 @@ export class SimController {
         decider,
       },
       ...{
-        technical: clock,
+        realTime: clock,
         degraded: () => "",
         busIsLocal: () => false,
-        natsAwaySince: () => null,
+        natsUnavailableSince: () => null,
         leader: () => null,
       },
       ups: this.connectUps?.(process),
@@ -261,7 +261,7 @@ export class SimController {
     for (const { cluster } of orchestrator.clusters()) orchestrator.assignNodes(cluster.name);
     this.office = flaws.office(orchestrator);
     this.lease = taken;
-    await orchestrator.attend(signal);
+    await orchestrator.runMainLoop(signal);
   }
 
   /** An event counts as written only when all that was lost before the call is back in the stream. */

@@ -95,7 +95,7 @@ export async function playDrift(seed: number, bug?: DriftBug) {
     return safe.length > 0;
   };
   const wasSafe = await checkVerdicts();
-  const state = fleet.log.length === 0 ? "refused" : fleet.run.life.is;
+  const state = fleet.log.length === 0 ? "refused" : fleet.run.status.is;
   if (verb === "stop" && state === "ended") {
     // The same command again, when the product can no longer be asked.
     await muster(line);

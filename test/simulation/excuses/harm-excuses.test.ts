@@ -46,7 +46,7 @@ async function loseLeader(at: "phase-ended" | "command-issued", flaws?: Flaws) {
   };
   witness.onEvent.add(strike);
   await operator.start("restart", null);
-  await stage.clock.until(() => operator.run?.life.is !== "running" || world.harms.length > 0, 120_000);
+  await stage.clock.until(() => operator.run?.status.is !== "running" || world.harms.length > 0, 120_000);
   return judge();
 }
 

@@ -15,11 +15,11 @@ export interface PlayedHistory extends Followed {
   readonly story: string[];
 }
 
-const MOST_COMMANDS = 6;
+const MAX_COMMANDS = 6;
 const BOOT_MS = 90_000;
 /** Each command has tasks of its own, so that a second run of one is a repeat. */
 const TASKS = Object.fromEntries(
-  [...Array(MOST_COMMANDS).keys()].flatMap((n) => [
+  [...Array(MAX_COMMANDS).keys()].flatMap((n) => [
     [`change-${n}`, {}],
     [`check-${n}`, {}],
     [`backup-${n}`, { once: true }],
@@ -42,7 +42,7 @@ export async function playHistory(product: Product, seed: number): Promise<Playe
     // Dice of its own, so that the seeds that have found a fault keep their histories.
     const extra = createDice(seed + 1);
     const wishes = { isStopped: false, drained: new Set<string>() };
-    for (let n = 0, count = dice.between(2, MOST_COMMANDS + 1); n < count; n += 1) {
+    for (let n = 0, count = dice.between(2, MAX_COMMANDS + 1); n < count; n += 1) {
       const drawn = drawCommand(dice, product, site.nodes, n);
       const line =
         /^(restart|patch) /.test(drawn) && extra.chance(0.5) ? `${drawn} --parallel ${extra.pick([2, 9])}` : drawn;
@@ -146,8 +146,8 @@ async function disturb(site: HistorySite, dice: Dice, story: string[], tasks: { 
     await site.settle();
   }
   if (what === "abort" || dice.chance(0.4)) {
-    const [order] = site.office().orders.all();
-    if (order?.life.is === "paused") await type(`abort ${order.id}`);
+    const [job] = site.office().jobs.all();
+    if (job?.status.is === "paused") await type(`abort ${job.id}`);
   }
   await site.pass(dice.pick([5_000, 40_000]));
 }

@@ -28,7 +28,7 @@ import type { UnitGraph } from "../../../agent/systemd/read-dependents.ts";
 import type { AgentConfig } from "../../../shared/config/agent.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { silentLogger } from "../../../shared/log.ts";
-import { definitionName } from "../../../shared/products/held-definitions.ts";
+import { definitionName } from "../../../shared/products/available-definitions.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
 import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import type { AgentHandlers } from "../../../shared/wire/generated/muster/agent/v1/Agent.ts";

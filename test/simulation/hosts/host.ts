@@ -141,7 +141,7 @@ export class SimHost {
       get connected() {
         return connected();
       },
-      awaySince: null,
+      unavailableSince: null,
       onReconnect: () => undefined,
       publish: (_: string, bytes: Uint8Array) => {
         const observation = decodeObservation(bytes);

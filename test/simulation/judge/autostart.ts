@@ -5,7 +5,7 @@
 
 import { AUTOSTART_ACTOR } from "../../../controller/cluster/run/model/run.ts";
 import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
-import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
+import type { JobEvent } from "../../../controller/store/jobs/job-events.ts";
 import { UPS_ACTOR } from "../../../controller/store/ups-state.ts";
 import { LostBoots } from "../reboots/lost-boots.ts";
 import { findLackingRole, findLoss, findObstacle, isInBootLoop, type Obstacle } from "../reboots/obstacles.ts";
@@ -66,7 +66,7 @@ export class AutostartJudge {
     this.#lost = new LostBoots(stage);
     const { world, witness } = stage;
     witness.onEvent.add((log, _n, event) => this.#takeEvent(log, event));
-    witness.onOrderEvent.add((event) => this.#takeOrderEvent(event));
+    witness.onJobEvent.add((event) => this.#takeJobEvent(event));
     const run = world.run.bind(world);
     world.run = (node, action, argv) => {
       // A person's command is not on that list.
@@ -120,7 +120,7 @@ export class AutostartJudge {
         null;
       const obstacle: Obstacle | null = run
         ? { name: "person-took-over", cause: `${run} is ${this.#ofPeople.has(run) ? "unfinished" : "given up"}` }
-        : (this.#findObstacle(node, held, forgotten) ??
+        : (this.#findBlocker(node, held, forgotten) ??
           this.#findBootLoop(node, held) ??
           this.#findUnknownResult(node, held));
       const unattended =
@@ -149,7 +149,7 @@ export class AutostartJudge {
     else witness.fault(`liveness: every wanted node runs; held: ${held}; alarms: ${said}`);
   }
 
-  #findObstacle(node: string, held: readonly string[], forgotten: readonly string[]): Obstacle | null {
+  #findBlocker(node: string, held: readonly string[], forgotten: readonly string[]): Obstacle | null {
     const lost: Obstacle = { name: "boot-record-lost", cause: `NATS lost the record that ${forgotten} ran` };
     if (forgotten.includes(node)) return lost;
     return findObstacle(this.#stage, node, held) ?? (findObstacle(this.#stage, node, [...held, ...forgotten]) && lost);
@@ -210,7 +210,7 @@ export class AutostartJudge {
   }
 
   /** While a patch has no good result, its host's nodes must stay down. One that the agent refused, and that never ran, changes nothing. */
-  #takeOrderEvent(event: OrderEvent): void {
+  #takeJobEvent(event: JobEvent): void {
     if (event.type === "host-command-issued" && event.action === "patch") {
       this.#lentBefore.set(event.id, [...this.#lent]);
       this.#lent.clear();

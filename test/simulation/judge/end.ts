@@ -22,7 +22,7 @@ export function judgeChain({ nats, witness, leader }: Stage): void {
   const { findings, notChained } = verifyJournal(stored);
   // What the leader never had cannot be restored, and the audit is right to report it.
   const damaged = witness.logs.all().flatMap(({ name, lacksEvents }) => (lacksEvents ? [name] : []));
-  damaged.push(...witness.listDamagedOrders(new Set(stored.map(({ body }) => body))));
+  damaged.push(...witness.listDamagedJobs(new Set(stored.map(({ body }) => body))));
   for (const { log, n, says, mayBeLoss } of findings)
     if (!mayBeLoss && !damaged.includes(log)) witness.fault(`audit: ${log} event ${n}: ${says}`);
     else witness.excuse("audit-gap", { node: "the journal", run: log, cause: says });

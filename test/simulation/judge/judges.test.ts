@@ -20,7 +20,7 @@ async function applyClusters(flaws = sound) {
   for (const cluster of CLUSTERS) await desk.apply(writeSharedCluster(cluster));
   const carryOut = async (verb: string, options: object, clusters: string[] = []) => {
     expect(await desk.start(clusters, options, verb)).toEqual([]);
-    await desk.until(() => world.stage.leader?.office?.orders.all()[0]?.life.is !== "running");
+    await desk.until(() => world.stage.leader?.office?.jobs.all()[0]?.status.is !== "running");
   };
   return { world, carryOut, listFaults: () => world.stage.witness.faults.join("\n") };
 }

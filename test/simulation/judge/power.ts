@@ -1,7 +1,7 @@
 /** Judges power cuts by what hosts really ran and by the journal's events. It knows nothing of the controller's state. */
 
 import { isUnattendedRequest } from "../../../controller/cluster/plan/origin.ts";
-import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
+import type { JobEvent } from "../../../controller/store/jobs/job-events.ts";
 import type { UpsEvent } from "../../../controller/store/ups-state.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
 import { type HostRecord, PowerCauses } from "./power-causes.ts";
@@ -14,7 +14,7 @@ interface FedCluster {
   readonly needs?: readonly string[];
 }
 
-interface SeenOrder {
+interface SeenJob {
   readonly id: string;
   readonly clusters: readonly string[];
   readonly atMs: number;
@@ -43,8 +43,8 @@ export class PowerJudge {
   outages = 0;
   readonly #world: HostRecord;
   readonly #clusters: readonly FedCluster[];
-  readonly #orders = new Map<string, SeenOrder>();
-  readonly #orderOfRun = new Map<string, string>();
+  readonly #orders = new Map<string, SeenJob>();
+  readonly #jobOfRun = new Map<string, string>();
   readonly #shutDown = new Set<string>();
   /** Clusters and nodes that the journal says were given up or left out, since the last start. */
   readonly #givenUp = new Set<string>();
@@ -72,24 +72,24 @@ export class PowerJudge {
     const { witness } = world.stage;
     world.onCommand = (host, kind, node, action = kind) => {
       const [log = ""] = witness.starts.at(-1)?.id.split("/") ?? [];
-      const order = this.#orders.get(this.#orderOfRun.get(log) ?? log);
+      const order = this.#orders.get(this.#jobOfRun.get(log) ?? log);
       if (order && node) this.#judgeCommand(order, kind, node, action);
       else if (order) this.#judgeShutdown(order, host);
       if (node) this.causes.noteCommand(kind, node);
     };
     witness.onEvent.add((log, _n, event) => {
-      const order = this.#orders.get(this.#orderOfRun.get(log) ?? "");
+      const order = this.#orders.get(this.#jobOfRun.get(log) ?? "");
       if (event.type === "paused" && event.rule === "command-failed" && order?.verb === "stop")
         this.#failedToStop.add(log.split(".")[0] ?? "");
-      const paused = this.#restarts.get(this.#orderOfRun.get(log) ?? "")?.paused;
+      const paused = this.#restarts.get(this.#jobOfRun.get(log) ?? "")?.paused;
       if (event.type === "paused") paused?.add(log);
       if (event.type === "resumed" || event.type === "run-ended") paused?.delete(log);
-      if (event.type !== "run-created" || !event.order) return;
-      this.#orderOfRun.set(log, event.order.id);
+      if (event.type !== "run-created" || !event.parentJob) return;
+      this.#jobOfRun.set(log, event.parentJob.id);
       this.#unseen.delete(event.cluster.name);
       for (const node of event.plan.verb === "stop" ? event.plan.without : []) this.#givenUp.add(node);
     });
-    witness.onOrderEvent.add((event, log) => this.#takeOrderEvent(event, log));
+    witness.onJobEvent.add((event, log) => this.#takeJobEvent(event, log));
     witness.onUpsEvent.add((event) => this.#takeUpsEvent(event));
   }
 
@@ -155,7 +155,7 @@ export class PowerJudge {
     );
   }
 
-  #judgeCommand({ id, atMs, ran, passed, clusters }: SeenOrder, kind: string, node: string, action: string): void {
+  #judgeCommand({ id, atMs, ran, passed, clusters }: SeenJob, kind: string, node: string, action: string): void {
     const { clock, hosts, scene, world } = this.#world.stage;
     const name = this.#world.findClusterOf(node);
     const key = `${action} ${node} ${hosts.get(scene.hosts[node] ?? "")?.boots} ${world.countOwnStarts?.(node)}`;
@@ -186,7 +186,7 @@ export class PowerJudge {
     }
   }
 
-  #judgeShutdown({ boots }: SeenOrder, host: string): void {
+  #judgeShutdown({ boots }: SeenJob, host: string): void {
     const { stage, nodesOn, isStopped } = this.#world;
     const running = nodesOn(host).filter((node) => !isStopped(node));
     const boot = stage.hosts.get(host)?.boots;
@@ -197,7 +197,7 @@ export class PowerJudge {
     this.#shutDown.add(key);
   }
 
-  #takeOrderEvent(event: OrderEvent, log: string): void {
+  #takeJobEvent(event: JobEvent, log: string): void {
     const { hosts } = this.#world.stage;
     if ("steps" in event && isUnattendedRequest(event.options)) {
       const boots = new Map([...hosts].map(([name, host]) => [name, host.boots]));
@@ -235,7 +235,7 @@ export class PowerJudge {
     if (event.type === "order-ended") this.#judgeVerdict(order, event);
   }
 
-  #judgeVerdict(order: SeenOrder, event: Extract<OrderEvent, { type: "order-ended" }>): void {
+  #judgeVerdict(order: SeenJob, event: Extract<JobEvent, { type: "order-ended" }>): void {
     const { hosts } = this.#world.stage;
     const log = order.id;
     // After a cut that came before any decision, autostart reports instead of the UPS.
@@ -251,13 +251,13 @@ export class PowerJudge {
   }
 
   /** Why an order did not wait for a cluster, although nothing but the power has failed. */
-  #explainPassed(cluster: string, { type, reason }: OrderEvent & { readonly reason: string }): ExcuseName | null {
+  #explainPassed(cluster: string, { type, reason }: JobEvent & { readonly reason: string }): ExcuseName | null {
     if (!this.isTooSlow(cluster)) return null;
     if (type === "order-overtook") return "battery-too-short";
     return /has a start in progress/.test(reason) ? "starting-on-battery" : null;
   }
 
-  #followRestart(event: OrderEvent, log: string): void {
+  #followRestart(event: JobEvent, log: string): void {
     if ("steps" in event && event.verb === "restart")
       this.#restarts.set(log, { clusters: event.steps.map(({ cluster }) => cluster), paused: new Set() });
     if (event.type === "order-paused") this.#restarts.get(log)?.paused.add(log);

@@ -7,7 +7,7 @@ import { decodeEvent } from "../../../controller/cluster/codec/stored-events.ts"
 import type { UnstampedEvent } from "../../../controller/cluster/run/base/decision.ts";
 import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
-import type { OrderEvent } from "../../../controller/store/jobs/order-events.ts";
+import type { JobEvent } from "../../../controller/store/jobs/job-events.ts";
 import type { UpsEvent } from "../../../controller/store/ups-state.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
 import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
@@ -64,10 +64,10 @@ export class Witness {
   onRecovery: (controller: string, recovery: "takeover" | "repair") => void = () => undefined;
   /** Called when a run's event is in the stream for the first time, before its writer knows. */
   readonly onEvent = new Set<(log: string, n: number, event: RunEvent) => void>();
-  readonly onOrderEvent = new Set<(event: OrderEvent, log: string) => void>();
+  readonly onJobEvent = new Set<(event: JobEvent, log: string) => void>();
   readonly onUpsEvent = new Set<(event: UpsEvent) => void>();
   /** Every text that was stored in the log of an order, and the commands that they issued. */
-  readonly #ofOrders = new Map<string, string>();
+  readonly #ofJobs = new Map<string, string>();
   readonly #hostCommands = new Set<string>();
   readonly #cutOff = new Set<string>();
   readonly #ports: WitnessPorts;
@@ -205,7 +205,7 @@ export class Witness {
     if (place.log.endsWith(".boots"))
       return void this.#ports.tell(`${place.log} ${JSON.stringify(JSON.parse(body).event)}`);
     if (place.log.startsWith("order.") || place.log === "_fleet.ups") {
-      this.#takeOrderEvent(`${place.log}.${place.n}`, body);
+      this.#takeJobEvent(`${place.log}.${place.n}`, body);
       return;
     }
     const typed = decodeEvent(JSON.parse(restoreName(body)).event) as RunEvent;
@@ -226,24 +226,24 @@ export class Witness {
     if (isNew) for (const handler of this.onEvent) handler(place.log, place.n, typed);
   }
 
-  #takeOrderEvent(place: string, body: string): void {
-    if (this.#ofOrders.has(body)) return;
+  #takeJobEvent(place: string, body: string): void {
+    if (this.#ofJobs.has(body)) return;
     const log = place.slice(0, place.lastIndexOf("."));
-    this.#ofOrders.set(body, log);
+    this.#ofJobs.set(body, log);
     const stored = JSON.parse(restoreName(body)).event;
-    const event = decodeEvent(stored) as OrderEvent | UpsEvent;
+    const event = decodeEvent(stored) as JobEvent | UpsEvent;
     this.#ports.tell(`${place} ${JSON.stringify({ ...stored, steps: undefined, atMs: undefined })}`);
     if (event.type === "host-command-issued") this.#hostCommands.add(event.id);
     // A power device, not the host, carries out the others.
     if (event.type === "host-command-ended" && !/power-on|hard-off/.test(event.id))
       this.#judgeOutcome(event.id, event.ended.outcome);
     if (isOfUps(event)) for (const handler of this.onUpsEvent) handler(event);
-    else for (const handler of this.onOrderEvent) handler(event, log);
+    else for (const handler of this.onJobEvent) handler(event, log);
   }
 
   /** The logs of orders that once had an event which is not among these. */
-  listDamagedOrders(bodies: ReadonlySet<string>): string[] {
-    return [...this.#ofOrders].flatMap(([body, log]) => (bodies.has(body) ? [] : log));
+  listDamagedJobs(bodies: ReadonlySet<string>): string[] {
+    return [...this.#ofJobs].flatMap(([body, log]) => (bodies.has(body) ? [] : log));
   }
 
   /** A host started a command. */
@@ -388,7 +388,7 @@ export class Witness {
   }
 }
 
-const isOfUps = (event: OrderEvent | UpsEvent): event is UpsEvent => event.type.startsWith("ups-");
+const isOfUps = (event: JobEvent | UpsEvent): event is UpsEvent => event.type.startsWith("ups-");
 
 /** `m1-2` is a process of m1. */
 const nameOf = (life: string) => life.split("-")[0] ?? life;

@@ -53,7 +53,7 @@ export function simBus({ nats, network, clock, process, host, onCreated }: BusPo
     get connected() {
       return nats.available && network.joined(host, nats.host);
     },
-    awaySince: null,
+    unavailableSince: null,
     listensOn: "10.0.0.1",
     dropped: 0,
     publish: () => undefined,

@@ -9,12 +9,12 @@ export class SimClock implements Clock {
   /** Number of times at which something happened, for statistics. */
   instants = 0;
   readonly #heap: Appointment[] = [];
-  #order = 0;
+  #startJob = 0;
 
   /** Calls `due` after this time; the returned function cancels it. */
   after(ms: number, due: () => void): () => void {
-    const one: Appointment = { atMs: this.nowMs + Math.max(0, ms), order: this.#order, due };
-    this.#order += 1;
+    const one: Appointment = { atMs: this.nowMs + Math.max(0, ms), order: this.#startJob, due };
+    this.#startJob += 1;
     push(this.#heap, one);
     return () => {
       one.due = null;

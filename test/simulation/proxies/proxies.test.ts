@@ -26,7 +26,7 @@ test.each([
   await desk.apply(stage.scene.text);
   await operator.start("roll", null);
   proxies.database.cannotPause = "it pools sessions";
-  await desk.until(() => operator.run?.life.is === "paused");
+  await desk.until(() => operator.run?.status.is === "paused");
   proxies.reload();
   await stage.pass(70_000);
   await operator.ask({ do: "resume", who: "ann", accept: ["proxy-unusable:pool"] });
@@ -51,13 +51,13 @@ async function rollUntilPause(bug = "no bug") {
 }
 
 test.each([
-  { bug: "forget-to-resume", awayMs: 1_000, faults: [expect.stringContaining("only the timer")], excuses: [] },
-  { bug: "no bug", awayMs: 1_000, faults: [], excuses: [] },
-  { bug: "no bug", awayMs: 30_000, faults: [], excuses: [{ name: "pause-ran-out" }] },
+  { bug: "forget-to-resume", unavailableMs: 1_000, faults: [expect.stringContaining("only the timer")], excuses: [] },
+  { bug: "no bug", unavailableMs: 1_000, faults: [], excuses: [] },
+  { bug: "no bug", unavailableMs: 30_000, faults: [], excuses: [{ name: "pause-ran-out" }] },
 ])("only a lasting fault excuses a pause that runs out: $bug, NATS away for $awayMs ms", SLOW, async (row) => {
   const { stage } = await rollUntilPause(row.bug);
   stage.nats.led = false;
-  await stage.pass(row.awayMs);
+  await stage.pass(row.unavailableMs);
   stage.nats.led = true;
   await stage.pass(40_000);
   expect(stage.witness.faults).toEqual(row.faults);

@@ -34,9 +34,9 @@ async function openSite() {
     return answer.is === "done" ? answer.value : expect.unreachable(JSON.stringify(answer));
   };
   const settle = async () => {
-    await desk.until(() => operator.run?.life.is !== "running");
+    await desk.until(() => operator.run?.status.is !== "running");
     await stage.pass(60_000);
-    return operator.run?.life;
+    return operator.run?.status;
   };
   const expectDoneAfterResume = async () => {
     await operator.ask({ do: "resume", who: "ann", accept: [] });
@@ -168,13 +168,13 @@ test.each(["roll", "restart"])("a stepwise %s never waits for a person while it 
   await start(verb, [], "step");
   const held = [];
   for (;;) {
-    await desk.until(() => operator.run?.life.is !== "running");
-    if (operator.run?.life.is !== "paused") break;
-    expect(operator.run.life.rule).toBe("go-ahead");
+    await desk.until(() => operator.run?.status.is !== "running");
+    if (operator.run?.status.is !== "paused") break;
+    expect(operator.run.status.rule).toBe("go-ahead");
     held.push(proxies.isPaused);
     await operator.ask({ do: "resume", who: "ann", accept: [] });
   }
-  expect(operator.run?.life).toMatchObject({ how: "done" });
+  expect(operator.run?.status).toMatchObject({ how: "done" });
   expect(new Set(held)).toEqual(new Set([false]));
   expect(proxies.pauses).toBeGreaterThan(0);
   expect([...proxies.harms, ...proxies.delays]).toEqual([]);
@@ -185,12 +185,12 @@ test("a stepwise roll puts each node back in the balancer before it asks about t
   await start("roll", [], "step");
   const drained = [];
   for (;;) {
-    await desk.until(() => operator.run?.life.is !== "running");
-    if (operator.run?.life.is !== "paused") break;
+    await desk.until(() => operator.run?.status.is !== "running");
+    if (operator.run?.status.is !== "paused") break;
     drained.push(proxies.servers.filter((server) => server.drained));
     await operator.ask({ do: "resume", who: "ann", accept: [] });
   }
-  expect(operator.run?.life).toMatchObject({ how: "done" });
+  expect(operator.run?.status).toMatchObject({ how: "done" });
   expect(drained).toEqual([[], [], []]);
 });
 
@@ -201,8 +201,8 @@ test("a stepwise restart asks before its replicas start, although the pooler's r
   });
   await start("restart", [], "step");
   for (let pauses = 0; pauses < 8; pauses += 1) {
-    await desk.until(() => operator.run?.life.is !== "running");
-    if (operator.run?.life.is === "paused") await operator.ask({ do: "resume", who: "ann", accept: [] });
+    await desk.until(() => operator.run?.status.is !== "running");
+    if (operator.run?.status.is === "paused") await operator.ask({ do: "resume", who: "ann", accept: [] });
   }
   judgeAttendance(stage.witness);
   expect([host.isOff, stage.witness.faults]).toEqual([true, []]);

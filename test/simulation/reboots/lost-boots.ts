@@ -2,7 +2,7 @@
 
 import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
 import { bootsLog } from "../../../controller/store/desired-state/boot-record.ts";
-import type { BootEvent } from "../../../controller/store/desired-state/wanted-record.ts";
+import type { BootEvent } from "../../../controller/store/desired-state/desired-state.ts";
 import { logSubject } from "../../../shared/subjects.ts";
 import type { ClusterStage } from "../stage.ts";
 

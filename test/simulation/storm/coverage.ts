@@ -32,7 +32,7 @@ export class Tracker {
 
   follow(witness: Witness): void {
     witness.onEvent.add((_log, _n, event) => event.type === "paused" && this.reached.pauses.add(event.rule));
-    witness.onOrderEvent.add((event) => event.type === "order-paused" && this.reached.pauses.add(event.rule));
+    witness.onJobEvent.add((event) => event.type === "order-paused" && this.reached.pauses.add(event.rule));
   }
 
   beginEpisode(): void {

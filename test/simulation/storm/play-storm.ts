@@ -164,8 +164,9 @@ class Storm {
     const { world } = site;
     const isUp = (): boolean => world.listNodes().every(world.isRunning) && site.office?.drainedHosts("").size === 0;
     if (isUp()) return true;
-    for (const { host, job } of site.office?.drainedHosts("").values() ?? [])
-      if (await site.begin(`host return ${host}${job && job !== "patch" ? ` --job ${job}` : ""}`)) await site.settle();
+    for (const { host, job: jobId } of site.office?.drainedHosts("").values() ?? [])
+      if (await site.begin(`host return ${host}${jobId && jobId !== "patch" ? ` --job ${jobId}` : ""}`))
+        await site.settle();
     for (const { name, nodes } of world.clusters.toReversed())
       if (!nodes.every(world.isRunning) && (await site.begin(["start", name, ...site.nameFirstLeader(name)].join(" "))))
         await site.settle();
@@ -187,7 +188,7 @@ class Storm {
     const { site } = this;
     for (const { run } of site.office?.openRuns(null) ?? []) await site.type(`abort ${run.id}`);
     await site.passUntil(() => !site.isMoving(), AFTERMATH_MS);
-    const open = site.office?.orders.all().filter(({ life }) => life.is !== "ended") ?? [];
+    const open = site.office?.jobs.all().filter(({ status }) => status.is !== "ended") ?? [];
     for (const { id } of draw.chance(0.7) ? open : []) await site.type(`abort ${id}`);
     await site.pass(draw.pick([5_000, 40_000]));
   }

@@ -29,7 +29,7 @@ export interface Preset {
 }
 
 const FIRST_PRODUCTS = ["atscale", "ocient", "singlestore"];
-const MOST_JOBS = 4;
+const MAX_JOBS = 4;
 /** For each job and feature. Any less, and the rarest pairs of features hardly meet. */
 const DISTURBS_CHANCE = 0.4;
 /** A job is drawn as often as so many episodes. */
@@ -65,7 +65,7 @@ function drawSteps(draw: Dice, features: readonly FeatureName[], episodes: reado
   const steps: Step[] = [];
   const drawSeed = (): number => draw.below(1e9);
   const disturbing = features.filter((name) => FEATURES[name].disturbs);
-  for (let jobs = draw.between(1, MOST_JOBS + 1); jobs > 0; jobs -= 1) {
+  for (let jobs = draw.between(1, MAX_JOBS + 1); jobs > 0; jobs -= 1) {
     if (draw.chance(episodes.length / (episodes.length + JOB_WEIGHT))) {
       steps.push({ kind: "episode", seed: drawSeed(), feature: draw.pick(episodes) });
       continue;

@@ -25,7 +25,7 @@ export interface Search extends SiteOptions {
 }
 
 /** Shrinking plays a storm some dozens of times. */
-const MOST_SHRUNK = 2;
+const MAX_SHRUNK = 2;
 /** Of the storms, so many may end in advice that is only futile. Those are listed, and are no violation. */
 const FUTILE_BUDGET = 3 / 1_000;
 
@@ -47,7 +47,7 @@ export async function searchStorms(search: Search): Promise<{ violations: number
     total.violations += 1;
     if (played.faults.every((fault) => FUTILE.test(fault))) futile.push(seed);
     const play = (one: Script) => playStorm(one, flaws && { flaws });
-    const isShrunk = !tell && !record && total.violations <= MOST_SHRUNK;
+    const isShrunk = !tell && !record && total.violations <= MAX_SHRUNK;
     const [smallest, { story, faults }] = isShrunk ? await shrinkStorm(script, played, play) : [script, played];
     const features = smallest.features.filter((name) => !ALWAYS_ON.includes(name));
     print(`seed ${seed} (${played.product}), with ${features.join(", ") || "no feature"}:`);

@@ -50,7 +50,7 @@ const openDesk = (site: StormSite): Desk => ({
     };
   },
   excusePause(work, advice, screen) {
-    const run = site.office?.openRuns(null).find((one) => [one.run.id, one.run.order?.id].includes(work))?.run;
+    const run = site.office?.openRuns(null).find((one) => [one.run.id, one.run.parentJob?.id].includes(work))?.run;
     if (run && /^after the change, \S+ would start with another name/m.test(screen)) {
       site.stage.witness.excuse("edit-found-by-check", { node: run.cluster.name, run: work, cause: advice });
       return true;

@@ -3,7 +3,7 @@
 import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import { isUnattendedRequest } from "../../../controller/cluster/plan/origin.ts";
 import { GO_AHEAD } from "../../../controller/cluster/run/model/run.ts";
-import type { Order } from "../../../controller/store/jobs/order.ts";
+import type { Job } from "../../../controller/store/jobs/job.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import { openCli } from "../../scenarios/drain/virtual-cli.ts";
 import type { Typed } from "../advised-person.ts";
@@ -191,10 +191,10 @@ export class StormSite implements Storm {
 
   /** Returns a function that removes the listeners which have been added since. */
   noteListeners(): () => void {
-    const { onEvent, onOrderEvent, onUpsEvent } = this.stage.witness;
+    const { onEvent, onJobEvent, onUpsEvent } = this.stage.witness;
     const sets: Set<unknown>[] = [
       onEvent,
-      onOrderEvent,
+      onJobEvent,
       onUpsEvent,
       this.world.onCommand,
       this.world.onFall,
@@ -225,15 +225,15 @@ export class StormSite implements Storm {
     if (!office || isFeatureBusy || [...this.stage.hosts.values()].some(({ powered, isOff }) => !powered && !isOff))
       return true;
     const runs = office.openRuns(null).map(({ run }) => run);
-    if (runs.some(({ life }) => life.is !== "paused" || life.rule === GO_AHEAD)) return true;
+    if (runs.some(({ status }) => status.is !== "paused" || status.rule === GO_AHEAD)) return true;
     const isHeldUp = (clusters: readonly string[]): boolean => runs.some((run) => clusters.includes(run.cluster.name));
-    const orders = office.orders.all();
-    const paused = orders.filter(({ life }) => life.is === "paused");
-    const waitsForPerson = ({ steps }: Order): boolean =>
+    const jobs = office.jobs.all();
+    const paused = jobs.filter(({ status }) => status.is === "paused");
+    const waitsForPerson = ({ steps }: Job): boolean =>
       steps.some(({ waiting }) => paused.some(({ id }) => waiting?.reason.includes(`: ${id} `)));
-    return orders.some(
+    return jobs.some(
       (one) =>
-        one.life.is === "running" &&
+        one.status.is === "running" &&
         (isUnattendedRequest(one.options) || one.deadline || !(isHeldUp(one.clusters) || waitsForPerson(one))),
     );
   }

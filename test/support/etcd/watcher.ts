@@ -11,7 +11,7 @@ const BETWEEN_MS = 100;
 
 export interface Watched {
   /** The maximum number of members that refused connections at the same time. */
-  readonly mostDown: number;
+  readonly maxDown: number;
   /** How often there was no healthy majority for longer than an election takes. */
   readonly lost: number;
   readonly looks: number;
@@ -19,7 +19,7 @@ export interface Watched {
 
 /** Runs until the work has ended. */
 export async function watchedDuring(members: readonly Member[], work: () => Promise<void>): Promise<Watched> {
-  const seen = { mostDown: 0, lost: 0, looks: 0 };
+  const seen = { maxDown: 0, lost: 0, looks: 0 };
   const ended = new AbortController();
   const watching = watch(members, seen, ended.signal);
   try {
@@ -33,7 +33,7 @@ export async function watchedDuring(members: readonly Member[], work: () => Prom
 
 async function watch(
   members: readonly Member[],
-  seen: { mostDown: number; lost: number; looks: number },
+  seen: { maxDown: number; lost: number; looks: number },
   ended: AbortSignal,
 ): Promise<void> {
   let healthyAt = performance.now();
@@ -42,7 +42,7 @@ async function watch(
     const down = now.filter((one) => one === "refused").length;
     const healthy = now.filter((one) => one === "healthy").length;
     seen.looks += 1;
-    seen.mostDown = Math.max(seen.mostDown, down);
+    seen.maxDown = Math.max(seen.maxDown, down);
     if (healthy > members.length / 2) healthyAt = performance.now();
     else if (performance.now() - healthyAt > ELECTION_WITHIN_MS) seen.lost += 1;
     await after(BETWEEN_MS);

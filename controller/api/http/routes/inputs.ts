@@ -13,13 +13,13 @@ export const name = z.string().max(LIMITS.nameCharacters);
 export const words = z.string().max(LIMITS.reasonCharacters);
 
 export const ofCluster = z.strictObject({ cluster: name.default("").describe("Only of this cluster.") });
-export const number = (most: number) => z.coerce.number().int().min(0).max(most);
+export const number = (max: number) => z.coerce.number().int().min(0).max(max);
 
-function buildOptionSchema({ kind, choices, most = LIMITS.names }: PlanOption): z.ZodType {
+function buildOptionSchema({ kind, choices, most: max = LIMITS.names }: PlanOption): z.ZodType {
   if (choices) return z.enum(choices).exactOptional();
   if (kind === "switch") return z.boolean().default(false);
-  if (kind === "count") return z.int().min(0).max(most).default(0);
-  return kind === "list" ? z.array(name).max(most).default([]) : name.default("");
+  if (kind === "count") return z.int().min(0).max(max).default(0);
+  return kind === "list" ? z.array(name).max(max).default([]) : name.default("");
 }
 
 /** Yields the options as their message. */

@@ -1,6 +1,6 @@
 /** Nodes as a list and as a stream of changes, one cluster, and one host. */
 import { z } from "zod";
-import { MOST_NODES_LISTED } from "../../handlers/node-handler.ts";
+import { MAX_NODES_LISTED } from "../../handlers/node-handler.ts";
 import { cursor, name, number, ofCluster, selector, splitList } from "./inputs.ts";
 import { callRoute, type Route } from "./route.ts";
 
@@ -25,7 +25,7 @@ export const NODE_ROUTES: readonly Route[] = [
   callRoute("GET", "/v1/nodes", {
     says: "The nodes of the clusters that your role is for, by cluster and name.",
     rpc: "ListNodes",
-    query: filters.extend({ cursor, limit: number(MOST_NODES_LISTED).default(0).describe("At most so many; 0: 500.") }),
+    query: filters.extend({ cursor, limit: number(MAX_NODES_LISTED).default(0).describe("At most so many; 0: 500.") }),
     request: ({ state, ...query }) => ({ ...query, states: splitList(state) }),
   }),
   {

@@ -81,7 +81,7 @@ export const READ_ROUTES: readonly Route[] = [
 ];
 
 /** More would only be asked by mistake: each older run is read from the journal. */
-const MOST_RUNS = 500;
+const MAX_RUNS = 500;
 
 const steps = z
   .enum(["", "exceptions"])
@@ -95,7 +95,7 @@ export const RUN_ROUTES: readonly Route[] = [
     rpc: "ListRuns",
     query: z.strictObject({
       cluster: name.default("").describe("Only of this cluster."),
-      limit: number(MOST_RUNS).default(0).describe("At most so many; 0: 50."),
+      limit: number(MAX_RUNS).default(0).describe("At most so many; 0: 50."),
       cursor,
       selector,
       since: name.default("").describe("Begun since this ISO date or time, or this long ago, such as 12h."),

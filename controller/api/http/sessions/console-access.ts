@@ -17,7 +17,7 @@ import type { Signer } from "./signer.ts";
 /** Time to walk to the other screen. */
 const LINK_MS = 10 * 60_000;
 /** People and scripts do not need more at once. */
-const MOST_LINKS = 1_000;
+const MAX_LINKS = 1_000;
 /** A browser follows it at once; the clocks of two controllers may differ by some minutes. */
 const HANDOVER_MS = 5 * 60_000;
 /** A night shift. */
@@ -48,7 +48,7 @@ export class ConsoleAccess {
     this.#options = options;
     const folder = join(options.state, "console-links");
     this.#links = new OneTimeSecrets({
-      ...{ folder, schema: linkSchema, goodForMs: LINK_MS, most: MOST_LINKS },
+      ...{ folder, schema: linkSchema, goodForMs: LINK_MS, most: MAX_LINKS },
       refused: (why) => new MusterError("no-session", `this link ${why}`),
     });
     this.#handovers = join(options.state, "console-handovers");

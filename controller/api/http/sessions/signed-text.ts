@@ -29,7 +29,7 @@ export type Signed = z.infer<typeof signedSchema>;
 export type Person = Pick<Signed, "who" | "identity" | "key">;
 
 /** A certificate and a signature take about 1.5 KB; browsers keep cookies of up to 4 KB. */
-const MOST_CHARACTERS = 4_000;
+const MAX_CHARACTERS = 4_000;
 
 export function signText(signer: Signer, signed: Signed): string {
   const text = Buffer.from(JSON.stringify(signed)).toString("base64url");
@@ -44,7 +44,7 @@ export function readSigned<Is extends Signed["is"]>(
   nowMs: number,
 ): Extract<Signed, { is: Is }> | null {
   const [body, signature, ...rest] = text.split(".");
-  if (!body || !signature || rest.length > 0 || text.length > MOST_CHARACTERS || !signer.verify(body, signature))
+  if (!body || !signature || rest.length > 0 || text.length > MAX_CHARACTERS || !signer.verify(body, signature))
     return null;
   const { data } = signedSchema.safeParse(JSON.parse(Buffer.from(body, "base64url").toString()));
   return data?.is === is && data.untilMs > nowMs ? (data as Extract<Signed, { is: Is }>) : null;

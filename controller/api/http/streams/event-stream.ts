@@ -11,7 +11,7 @@ import { HttpError } from "../problem.ts";
 /** Proxies close a connection that is silent for a minute. */
 const ALIVE_EVERY_MS = 15_000;
 /** A reader that takes nothing for so long is gone, or its machine sleeps: it resumes where it was. */
-const MOST_BLOCKED_MS = 60_000;
+const MAX_BLOCKED_MS = 60_000;
 /** How soon a browser connects again. */
 const RETRY_MS = 1_000;
 
@@ -87,7 +87,7 @@ export class EventStream {
       const late = setTimeout(() => {
         this.#response.destroy();
         closed();
-      }, MOST_BLOCKED_MS);
+      }, MAX_BLOCKED_MS);
       this.#response.once("drain", drained).once("close", closed);
     });
   }

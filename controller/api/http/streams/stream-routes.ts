@@ -1,7 +1,7 @@
 /** What goes on, as it happens: the status of the clusters, a run, and an order. */
 import { z } from "zod";
 import { LIMITS } from "../../../../shared/limits.ts";
-import { isOrderId } from "../../../store/jobs/order-events.ts";
+import { isJobId } from "../../../store/jobs/job-events.ts";
 import { readHeader } from "../read-input.ts";
 import { number, ofCluster } from "../routes/inputs.ts";
 import type { RequestContext, Route } from "../routes/route.ts";
@@ -45,7 +45,7 @@ export const STREAM_ROUTES: readonly Route[] = [
       is: "stream",
       events: { entry: "LogEntry", run: "Run", status: "Status", end: "Run" },
       stream: ({ run, ...query }, context, to) =>
-        follow(isOrderId(String(run)) ? "order" : "run", String(run), query, context, to),
+        follow(isJobId(String(run)) ? "order" : "run", String(run), query, context, to),
     },
   },
   {

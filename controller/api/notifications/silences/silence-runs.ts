@@ -137,7 +137,7 @@ async function attemptAll(changes: readonly (() => Promise<void>)[]): Promise<vo
   if (refusal) throw refusal;
 }
 
-function describeMoving({ id, cluster, plan, life }: Run): Silenced[] {
+function describeMoving({ id, cluster, plan, status }: Run): Silenced[] {
   const comment = `${plan.verb} of ${cluster.name} by Muster, ${id}; ends when the run pauses or ends`;
-  return life.is === "running" || life.is === "aborting" ? [{ id, cluster, comment }] : [];
+  return status.is === "running" || status.is === "aborting" ? [{ id, cluster, comment }] : [];
 }

@@ -7,7 +7,7 @@ import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { LogEntry as Entry } from "../../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 import type { LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
 import type { EntryType } from "../../../cluster/run/log/log-entry.ts";
-import { isOrderId } from "../../../store/jobs/order-events.ts";
+import { isJobId } from "../../../store/jobs/job-events.ts";
 
 /** All pages of the log. */
 export type Log = LogPage;
@@ -44,7 +44,7 @@ export function logRows(entries: readonly Entry[]): LogRow[] {
     const who = alike ? `${last.who}, ${entry.node}` : whoOf(entry);
     if (alike) rows.pop();
     const [run = "", , , action = ""] = entry.command?.id.split("/") ?? [];
-    const output = isOrderId(run) || parseTaskAction(action) ? (entry.command?.output ?? []) : [];
+    const output = isJobId(run) || parseTaskAction(action) ? (entry.command?.output ?? []) : [];
     rows.push({ output, atMs: entry.atMs, who, says, type, decision: DECISIONS.has(type) });
   }
   return rows;

@@ -30,7 +30,7 @@ const MARKS: Readonly<Record<TimeKind, readonly [Tone, string]>> = {
   queued: ["dim", "~"],
   unknown: ["dim", "?"],
 };
-const MOST_PHASES = 20;
+const MAX_PHASES = 20;
 /** In columns. If less is left for a bar, its name gets a line of its own. */
 const NARROWEST_BAR = 24;
 const WIDEST_BAR = 120;
@@ -87,7 +87,7 @@ function renderPhases(timeline: Timeline, style: TextStyle): string[] {
   const begun = timeline.phases.filter((phase) => readTime(phase, "total") > 0);
   if (begun.length === 0) return [];
   const kinds = (["total", ...TIME_KINDS] as const).filter((kind) => readTime(timeline, kind) > 0);
-  const rows = keepLongest(begun, MOST_PHASES, (phase) => readTime(phase, "total")).map((phase) => ({
+  const rows = keepLongest(begun, MAX_PHASES, (phase) => readTime(phase, "total")).map((phase) => ({
     cells: [...kinds.map((kind) => (readTime(phase, kind) > 0 ? formatSpan(readTime(phase, kind)) : "")), phase.name],
   }));
   return [

@@ -29,9 +29,9 @@ export const listReachedSteps = ({ steps }: Order): OrderStep[] =>
   );
 
 /** For each host its current step, or its result. With more than `most`, only hosts that are being worked on. */
-export function condensePatch(order: Order, most: number): OrderStep[] {
-  const reached = new Set(listReachedSteps(order));
-  const rows = groupByHost(order.steps).flatMap((steps): OrderStep[] => {
+export function condensePatch(job: Order, max: number): OrderStep[] {
+  const reached = new Set(listReachedSteps(job));
+  const rows = groupByHost(job.steps).flatMap((steps): OrderStep[] => {
     const patch = steps.find(({ verb }) => verb === "patch");
     // Of a group's drain and return, only the one that is due.
     if (!patch)
@@ -47,10 +47,10 @@ export function condensePatch(order: Order, most: number): OrderStep[] {
     const isRebooted = steps.some(({ verb, state }) => verb === "reboot" && state === "done");
     return [{ ...patch, elapsedMs, sentence: `patched, ${isRebooted ? "" : "not "}rebooted` }];
   });
-  if (rows.length <= most) return rows;
+  if (rows.length <= max) return rows;
   const isWaiting = ({ state }: OrderStep) => Number(state === "waiting");
   return rows
     .filter((step) => !isOver(step))
     .sort((a, b) => isWaiting(a) - isWaiting(b))
-    .slice(0, most);
+    .slice(0, max);
 }

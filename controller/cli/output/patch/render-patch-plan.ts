@@ -6,7 +6,7 @@ import type { OrderPlan } from "../../../../shared/wire/generated/muster/control
 import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { bindingLines, LABEL } from "../plan/binding-lines.ts";
-import { renderOrderEstimate } from "../plan/plan-summary.ts";
+import { renderJobEstimate } from "../plan/plan-summary.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { commands } from "../plan/render-plan.ts";
 import { maskName, mergeFindings } from "../text/alike.ts";
@@ -112,7 +112,7 @@ export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string
   ];
   return [
     ...wrapInTone(style, "bold", "", title),
-    ...renderOrderEstimate(message, style),
+    ...renderJobEstimate(message, style),
     ...all.flatMap((text) => wrapUnder("!  ", text, style.width)).map((line) => paint(style, "warn", line)),
   ];
 }

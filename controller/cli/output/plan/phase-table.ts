@@ -7,7 +7,7 @@ import { nameTask, parseTaskAction } from "../../../../shared/tasks.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
-import { alike, MOST_ROWS, nameOfGroup } from "../text/alike.ts";
+import { alike, MAX_ROWS, nameOfGroup } from "../text/alike.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { type Numbered, numbered } from "../text/phase-number.ts";
 import { paint, type TextStyle } from "../text/style.ts";
@@ -50,7 +50,7 @@ type Nodes = ReadonlyMap<string, PlannedNode>;
 function groupRepeats(turns: readonly NodeTurn[], nodes: Nodes): [NodeTurn, ...NodeTurn[]][] {
   const groups: [NodeTurn, ...NodeTurn[]][] = [];
   for (const turn of turns) {
-    const last = turns.length > MOST_ROWS ? groups.at(-1) : undefined;
+    const last = turns.length > MAX_ROWS ? groups.at(-1) : undefined;
     const isAlike = (other: NodeTurn): boolean =>
       other.repeats === turn.repeats && isNow(nodes.get(other.node)) === isNow(nodes.get(turn.node));
     if (turn.repeats && last && isAlike(last[0])) last.push(turn);

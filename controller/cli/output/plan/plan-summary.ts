@@ -16,7 +16,7 @@ import { wrapInTone } from "../text/wrap.ts";
 import { isCheck } from "./phase-table.ts";
 
 /** More nodes than this are counted instead of named. */
-const MOST_NAMED = 6;
+const MAX_NAMED = 6;
 
 /** `isAlone`: false for a plan of an order, which has its own estimate. */
 export function summaryLines(message: Plan, style: TextStyle, isAlone = true): string[] {
@@ -34,7 +34,7 @@ export function summaryLines(message: Plan, style: TextStyle, isAlone = true): s
 }
 
 /** Nothing for a refused order, whose steps may change. */
-export function renderOrderEstimate(message: OrderPlan, style: TextStyle): string[] {
+export function renderJobEstimate(message: OrderPlan, style: TextStyle): string[] {
   if (!isTelling(message.estimate) || message.plans.some(({ refused }) => refused.length > 0)) return [];
   return wrapInTone(style, "bold", "", describeEstimate(sanitizeMessage(message.estimate)));
 }
@@ -56,7 +56,7 @@ function orderOf(acting: readonly Phase[], nodes: readonly string[]): string {
     ].map((own) => [...new Set(own.flatMap((phase) => phase.nodes))]);
     if (turns.some((turn) => turn.length > 1))
       return turns.map((turn) => `${shortList(turn)}${turn.length > 1 ? " together" : ""}`).join(", then ");
-    const named = nodes.length > MOST_NAMED ? [...nodes.slice(0, MOST_NAMED - 1), "..."] : nodes;
+    const named = nodes.length > MAX_NAMED ? [...nodes.slice(0, MAX_NAMED - 1), "..."] : nodes;
     return `${named.join(", ")}${nodes.length > 1 ? ", one after the other" : ""}`;
   }
   const parts = [...new Set(acting.map(({ part }) => part))];

@@ -8,13 +8,13 @@ import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { hasReachedGoal } from "../../../../shared/wire/step-states.ts";
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
-import { MOST_ROWS } from "../text/alike.ts";
+import { MAX_ROWS } from "../text/alike.ts";
 import { numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { timeOfDay } from "../text/times.ts";
 import { renderCommand, renderOffer } from "./manual-lines.ts";
 import { formatPhaseFields, renderRunLine } from "./run-line.ts";
-import type { ProgressEvent } from "./run-or-order.ts";
+import type { ProgressEvent } from "./run-or-job.ts";
 import { isOver } from "./steps.ts";
 
 export function listRunEvents(run: Run): ProgressEvent[] {
@@ -65,8 +65,7 @@ function keyOf({ action, steps }: Phase): string | null {
   // The end of the phase follows at once.
   if (over.length === steps.length) return null;
   if (!isCheckAction(action) && over.length + started.length === 0) return null;
-  if (steps.length <= MOST_ROWS)
-    return [over.length, failed.length, ...started.map(({ command }) => command)].join(" ");
+  if (steps.length <= MAX_ROWS) return [over.length, failed.length, ...started.map(({ command }) => command)].join(" ");
   // In a phase of a thousand nodes, not every node is worth a line.
   const inTenths = (count: number) => Math.ceil((count * 10) / steps.length);
   return [over.length, failed.length, over.length + started.length].map(inTenths).join(" ");
@@ -86,7 +85,7 @@ function describePhase({ state, action, steps, elapsedMs }: Phase): string {
 }
 
 /** The fields of the line name them already. */
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 const nameNodes = (steps: readonly Step[], name = ({ node }: Step): string => node): string =>
-  steps.length > MOST_NAMED ? `${steps.length} nodes` : listed(steps.map(name));
+  steps.length > MAX_NAMED ? `${steps.length} nodes` : listed(steps.map(name));

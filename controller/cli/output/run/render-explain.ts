@@ -183,7 +183,7 @@ function waitingLines(run: Run, style: TextStyle): string[] {
 }
 
 /** Of the end of a command's output, and of the beginning of a log's errors, since later ones mostly follow from those. */
-const MOST_QUOTED = 4;
+const MAX_QUOTED = 4;
 
 function outputLines({ output, outputOn, excerpts, node, reason }: Pause, style: TextStyle): string[] {
   const where = node === "" ? "" : ` on ${node}`;
@@ -196,18 +196,18 @@ function outputLines({ output, outputOn, excerpts, node, reason }: Pause, style:
     return [...wrap(title + more, style.width), ...quoted.map((line) => `  | ${line}`)];
   };
   return [
-    ...quote(`Last output of the command${outputOn ? ` on ${outputOn}` : where}`, output, output.slice(-MOST_QUOTED)),
+    ...quote(`Last output of the command${outputOn ? ` on ${outputOn}` : where}`, output, output.slice(-MAX_QUOTED)),
     ...excerpts.flatMap((one) =>
-      quote(`Log${one.node ? ` on ${one.node}` : where}: ${one.source}`, one.lines, one.lines.slice(0, MOST_QUOTED)),
+      quote(`Log${one.node ? ` on ${one.node}` : where}: ${one.source}`, one.lines, one.lines.slice(0, MAX_QUOTED)),
     ),
   ];
 }
 
 /** Keeps spaces, because output may have columns. Breaks a word only if it is longer than a line. */
 function wrapVerbatim(line: string, width: number): string[] {
-  const most = Math.max(16, width);
+  const max = Math.max(16, width);
   const text = line.replaceAll("\t", "    ").trimEnd();
-  const parts = text.match(new RegExp(`.{1,${most}}(?: +|$)|.{${most}}`, "gsu")) ?? [text];
+  const parts = text.match(new RegExp(`.{1,${max}}(?: +|$)|.{${max}}`, "gsu")) ?? [text];
   return parts.map((part) => part.trimEnd());
 }
 

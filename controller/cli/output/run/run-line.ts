@@ -5,7 +5,7 @@ import type { Run } from "../../../../shared/wire/generated/muster/controller/v1
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { hasReachedGoal } from "../../../../shared/wire/step-states.ts";
-import { MOST_ROWS } from "../text/alike.ts";
+import { MAX_ROWS } from "../text/alike.ts";
 import { numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { timeOfDay } from "../text/times.ts";
@@ -52,7 +52,7 @@ function formatFields(run: Run): string {
 export function formatPhaseFields({ steps }: Phase, number: number, last: number): string {
   const open = steps.filter((step) => !isOver(step) && step.state !== "ahead");
   const nodes =
-    open.length > MOST_ROWS
+    open.length > MAX_ROWS
       ? [...Map.groupBy(open, stateOf)].map(([state, { length }]) => `${state}=${length}`)
       : open.map((step) => `${step.node}=${howFar(step)}`);
   return [`phase=${number}/${last}`, `done=${steps.filter(hasReachedGoal).length}/${steps.length}`, ...nodes].join(" ");

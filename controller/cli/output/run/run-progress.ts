@@ -17,9 +17,9 @@ import { gateLines } from "./run-blocks.ts";
 import { stepLines } from "./steps.ts";
 
 /** Nodes of the current phase that get a line. */
-const MOST_NODES = 3;
+const MAX_NODES = 3;
 /** More names fit on no line. */
-const MOST_NAMED = 20;
+const MAX_NAMED = 20;
 
 /** One line each. The sentence of the run has the evidence, so nodes get a line only for their measured progress. */
 export function foldProgress(run: Run, style: TextStyle): string[] {
@@ -39,10 +39,10 @@ export function foldProgress(run: Run, style: TextStyle): string[] {
       style,
     ),
     ...labelled(run.endedMs > 0 ? "Unfinished" : "Current", current, style),
-    ...waiting.slice(0, MOST_NODES).flatMap(({ node, progress }) => line("", `${node}: ${describeProgress(progress)}`)),
+    ...waiting.slice(0, MAX_NODES).flatMap(({ node, progress }) => line("", `${node}: ${describeProgress(progress)}`)),
     ...line(
       "",
-      waiting.length > MOST_NODES ? `and ${formatCount(waiting.length - MOST_NODES, "more node")}: see -o wide` : "",
+      waiting.length > MAX_NODES ? `and ${formatCount(waiting.length - MAX_NODES, "more node")}: see -o wide` : "",
     ),
     ...line("Not done", namePhases(ahead, begun[0]?.phase.turn, style.width - LABEL)),
   ];
@@ -57,7 +57,7 @@ function namePhases(phases: readonly Numbered<Phase>[], currentTurn: string | un
   const distinct = groupNeighbours(names, (name) => name).map(([name]) => name);
   const join = (shown: readonly string[]): string => `${formatNumbers(phases)} ${shown.join(" · ")}`;
   let text = phases.length === 0 ? "" : join(distinct);
-  for (let kept = Math.min(distinct.length - 2, MOST_NAMED); text.length > width && kept > 0; kept -= 1)
+  for (let kept = Math.min(distinct.length - 2, MAX_NAMED); text.length > width && kept > 0; kept -= 1)
     text = join([...distinct.slice(0, kept), "...", ...distinct.slice(-1)]);
   return text;
 }

@@ -21,7 +21,7 @@ import { gateLines, hindranceLines, runHeader } from "./run-blocks.ts";
 import { todoOf } from "./run-line.ts";
 import { stepLines } from "./steps.ts";
 
-export interface TreeMoment {
+export interface TreeFrame {
   /** Time since this view of the run arrived; added to every age in it. */
   readonly sinceMs: number;
   /** Lines of the screen. 0: no limit. */
@@ -32,7 +32,7 @@ export interface TreeMoment {
   readonly hint?: string;
 }
 
-export function renderRunTree(message: Run, moment: TreeMoment, style: TextStyle): string {
+export function renderRunTree(message: Run, moment: TreeFrame, style: TextStyle): string {
   const run = sanitizeMessage(message);
   const foot = footOf(run, moment, style);
   const head = runHeader(run, moment.sinceMs, style);
@@ -65,9 +65,9 @@ function turnLines(phases: readonly Numbered<Phase>[], style: TextStyle): string
   return wrapInTone(style, tone, `${mark} ${formatNumbers(phases)} `, turns);
 }
 
-function footOf(run: Run, { away, hint: unusual }: TreeMoment, style: TextStyle): string[] {
+function footOf(run: Run, { away: unavailable, hint: unusual }: TreeFrame, style: TextStyle): string[] {
   if (isEnded(run)) return [];
-  const said = away === "" ? waitedFor(run, style) : wrapInTone(style, "bad", "", away);
+  const said = unavailable === "" ? waitedFor(run, style) : wrapInTone(style, "bad", "", unavailable);
   const usual = `Ctrl-C detaches, the run continues · ${formatSteering({ do: "pause", target: run.cluster })} · muster why ${run.cluster}`;
   const hint = unusual ?? usual;
   return [...said, ...wrapInTone(style, "dim", "", hint)];
@@ -103,7 +103,7 @@ function phaseLines(
     case "begun": {
       const ticking = run.state === "running" || run.state === "aborting" || run.state === "paused";
       const lasted = `for ${took(phase.elapsedMs + (ticking ? sinceMs : 0))}`;
-      const steps = stepLines(phase.steps, sinceMs, style, MOST_SAID);
+      const steps = stepLines(phase.steps, sinceMs, style, MAX_SAID);
       const shown =
         steps.length > room ? [...steps.slice(0, room - 1), `    and ${steps.length - room + 1} more lines`] : steps;
       return [
@@ -122,14 +122,14 @@ function phaseLines(
         " ",
       );
       const usual = phase.usualMs < 0 ? "" : `   ${usually(phase)}`;
-      const rest = `${namesItsNodes(name, names) ? "" : names}${usual}${heldBack(phase, before)}`;
+      const rest = `${namesItsNodes(name, names) ? "" : names}${usual}${describeBlocked(phase, before)}`;
       return wrapInTone(style, "dim", `· ${number} ${name}${rest === "" ? "" : "  "}`, rest);
     }
   }
 }
 
 /** The tree must be readable at a glance; `muster why -o wide` shows all evidence. */
-const MOST_SAID = 160;
+const MAX_SAID = 160;
 
 /** "took 1:02:03" */
 const TIME_WIDTH = 12;
@@ -150,7 +150,7 @@ function row(
 }
 
 /** Which preceding checks an action waits for. */
-function heldBack({ action, turn }: Phase, before: readonly Numbered<Phase>[]): string {
+function describeBlocked({ action, turn }: Phase, before: readonly Numbered<Phase>[]): string {
   if (isCheckAction(action) || turn) return "";
   const gates = before.filter(({ phase }) => phase.state !== "done" && !phase.turn && isCheckAction(phase.action));
   if (gates.length === 0) return "";

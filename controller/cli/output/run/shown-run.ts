@@ -11,15 +11,15 @@ import { listRunEvents } from "./list-run-events.ts";
 import { renderExplain } from "./render-explain.ts";
 import { renderVerdict } from "./run-blocks.ts";
 import { renderRunLine } from "./run-line.ts";
-import type { Question, RunOrOrder } from "./run-or-order.ts";
+import type { Question, RunOrJob } from "./run-or-job.ts";
 import { renderRunTree } from "./run-tree.ts";
 
-export function shownRun(run: Run): RunOrOrder {
+export function shownRun(run: Run): RunOrJob {
   return {
     id: run.id,
     state: run.state,
     commands: run.commands,
-    pausedOrder: (!run.pause && run.pausedOrder) || undefined,
+    pausedJob: (!run.pause && run.pausedOrder) || undefined,
     question: findQuestion(run),
     document: runDocument(run),
     live: (moment, style) => renderRunTree(run, { ...moment, away: sentence(moment.away) }, style),

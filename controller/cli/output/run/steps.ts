@@ -11,17 +11,17 @@ import { joinParts, padTo, wrapInTone } from "../text/wrap.ts";
 export const isOver = ({ state }: Step) => ["seen", "already", "skipped", "without", "overruled"].includes(state);
 
 /** Wider names would leave no room for the rest. */
-const MOST_LEAD = 24;
+const MAX_LEAD = 24;
 
 /** Nodes with the same finding share a line. Of a node in progress, at most `mostSaid` characters of evidence are shown. */
 export function stepLines(
   steps: readonly Step[],
   sinceMs: number,
   style: TextStyle,
-  mostSaid = Number.POSITIVE_INFINITY,
+  maxSaid = Number.POSITIVE_INFINITY,
 ): string[] {
   const own = steps.filter(isWorkedOn);
-  const widest = Math.min(MOST_LEAD, Math.max(0, ...own.map((step) => textWidth(step.node))));
+  const widest = Math.min(MAX_LEAD, Math.max(0, ...own.map((step) => textWidth(step.node))));
   return [
     ...grouped(steps.filter(isOver)).flatMap((group) => groupLines(group, sinceMs, style)),
     ...grouped(own).flatMap((group) => {
@@ -30,7 +30,7 @@ export function stepLines(
         group.map((step) => step.node),
         " ",
       );
-      return stepLine({ ...oldest, node, says: clipped(oldest.says, mostSaid) }, widest, sinceMs, style);
+      return stepLine({ ...oldest, node, says: clipped(oldest.says, maxSaid) }, widest, sinceMs, style);
     }),
     ...grouped(steps.filter((step) => !isOver(step) && !isWorkedOn(step))).flatMap((group) =>
       groupLines(group, sinceMs, style),
@@ -58,7 +58,7 @@ function groupLines(group: readonly Step[], sinceMs: number, style: TextStyle): 
 }
 
 const renderRow = ({ state }: Step, names: string, text: string, style: TextStyle): string[] =>
-  textWidth(names) <= MOST_LEAD
+  textWidth(names) <= MAX_LEAD
     ? wrapInTone(style, toneOf(state), `    ${names}  `, text)
     : wrapInTone(style, toneOf(state), "    ", `${names}: ${text}`);
 
@@ -69,7 +69,7 @@ function grouped(steps: readonly Step[]): Step[][] {
   return [...Map.groupBy(steps, ({ state, outcome, says }) => [state, outcome, says].join("\n")).values()];
 }
 
-const clipped = (text: string, most: number) => shortenText(text, most, "...");
+const clipped = (text: string, max: number) => shortenText(text, max, "...");
 
 const checkedAge = ({ lookAgeMs }: Step, sinceMs: number) =>
   lookAgeMs < 0 ? "" : `checked ${age(lookAgeMs + sinceMs)} ago`;

@@ -5,13 +5,13 @@
 import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 
 /** A longer table is not read row by row. */
-export const MOST_ROWS = 40;
+export const MAX_ROWS = 40;
 /** A group of as few is listed: it is an exception. */
 const FEW = 3;
 
 /** Each group is one row, in the order of its first member. */
 export function alike<T>(all: readonly T[], key: (one: T) => string): (readonly T[])[] {
-  if (all.length <= MOST_ROWS) return all.map((one) => [one]);
+  if (all.length <= MAX_ROWS) return all.map((one) => [one]);
   const groups = [...Map.groupBy(all, key).values()];
   return groups.flatMap((group) => (group.length > FEW ? [group] : group.map((one) => [one])));
 }

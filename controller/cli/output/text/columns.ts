@@ -25,8 +25,8 @@ export function columns(
   widths: Readonly<Record<string, number>> = {},
 ): string[] {
   const cellLines = (row: Row, i: number): string[] => {
-    const [text, most] = [cell(row, i), widths[header[i] ?? ""]];
-    return most === undefined ? [text] : wrap(text, Math.max(most, ...text.split(" ").map(textWidth)));
+    const [text, max] = [cell(row, i), widths[header[i] ?? ""]];
+    return max === undefined ? [text] : wrap(text, Math.max(max, ...text.split(" ").map(textWidth)));
   };
   const fixed = header
     .slice(0, -1)
@@ -60,7 +60,7 @@ export function columns(
 export function renderList(header: readonly string[], rows: readonly Row[], style: TextStyle): string[] {
   const last = header.length - 1;
   const measure = (title: string, i: number): number =>
-    rows.reduce((most, row) => Math.max(most, textWidth(cell(row, i))), textWidth(title));
+    rows.reduce((max, row) => Math.max(max, textWidth(cell(row, i))), textWidth(title));
   const left = style.width - header.slice(0, last).reduce((sum, title, i) => sum + measure(title, i) + GAP.length, 0);
   if (style.isWide || left < -GAP.length) return columns(header, rows, style);
   const shorten = (cells: readonly string[]): string[] =>

@@ -5,15 +5,15 @@ import { textWidth } from "./text-width.ts";
 
 /** Lines of at most `width` columns. Longer words are broken. Empty text gives one empty line. */
 export function wrap(text: string, width: number): string[] {
-  const most = Math.max(8, width);
+  const max = Math.max(8, width);
   const lines: string[] = [];
   let line = "";
   for (const word of text
     .split(/\s+/)
     .filter((w) => w !== "")
-    .flatMap((w) => broken(w, most))) {
+    .flatMap((w) => broken(w, max))) {
     const joined = line === "" ? word : `${line} ${word}`;
-    if (textWidth(joined) <= most) line = joined;
+    if (textWidth(joined) <= max) line = joined;
     else {
       lines.push(line);
       line = word;
@@ -43,12 +43,12 @@ export function padTo(text: string, width: number): string {
   return text + " ".repeat(Math.max(0, width - textWidth(text)));
 }
 
-function broken(word: string, most: number): string[] {
-  if (textWidth(word) <= most) return [word];
+function broken(word: string, max: number): string[] {
+  if (textWidth(word) <= max) return [word];
   const parts: string[] = [];
   let part = "";
   for (const character of word) {
-    if (part !== "" && textWidth(part + character) > most) {
+    if (part !== "" && textWidth(part + character) > max) {
       parts.push(part);
       part = "";
     }

@@ -7,13 +7,13 @@ import { type Cluster, type ClusterNode, findNode, nodeNamed } from "../../../..
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
-import { type Copies, copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
+import { type Copies, copiesOf, describeCopies, furthest } from "../../observations/most-advanced.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import { isHostStep, isRestartStep } from "../origin.ts";
 import { bindingOf } from "../phases/select.ts";
-import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest } from "../plan-types.ts";
-import { listRivalsLeftOut, omitCopies } from "../unfinished/judge-rivalry.ts";
-import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
+import type { Part, PlannedBinding, PlanOptions, PlanRequest, RecordedBinding } from "../plan-types.ts";
+import { listRivalsLeftOut, omitCopies } from "../unfinished/evaluate-rivalry.ts";
+import { accept, fromRecord, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import {
   advisedOf,
   anotherDatabase,
@@ -40,7 +40,7 @@ interface Question {
   readonly request: PlanRequest;
   readonly name: string;
   readonly seen: Exclude<ObservedBinding, { is: "seen" }>;
-  readonly fact: BindingFact | undefined;
+  readonly fact: RecordedBinding | undefined;
   readonly copies: Copies;
   /** What the cluster's data are a copy of, if that is known. */
   readonly identity: string | null;
@@ -53,7 +53,7 @@ export function copiesToGoBy(
   name: string,
   parts: readonly Part[],
 ): CopyEvidence | null {
-  const { cluster, definition, options, facts } = request;
+  const { cluster, definition, options, clusterRecord } = request;
   const binding = definition.bindings[name];
   if (!binding?.furthest || binding.furthest.afterStart || request.probing === "none") return null;
   if (!binding.furthest.whileRunning) {
@@ -66,10 +66,10 @@ export function copiesToGoBy(
   );
   const stopped = leftOut.filter((node) => isStopped(snapshot, node)).map((node) => node.name);
   const copies = copiesOf(cluster, definition, name, request.readObservation, options.without, stopped);
-  const fact = facts.bindings[name];
+  const fact = clusterRecord.bindings[name];
   const recorded = fact?.copies?.filter(({ node }) => !rivals.includes(node)) ?? [];
   const identity = recorded.find(({ node }) => node === fact?.node)?.of ?? fact?.identity ?? null;
-  const wasReadable = facts.readableBindings?.includes(name) ?? false;
+  const wasReadable = clusterRecord.readableBindings?.includes(name) ?? false;
   if (!copies) return null;
   // The node that was bound last has a refusal of its own.
   const undeclared = recorded.filter(
@@ -81,7 +81,7 @@ export function copiesToGoBy(
 
 /** The stop of a serving cluster finds out whether its copies can be read. Any other plan goes by what is remembered. */
 export function markReadable(
-  { cluster, definition, options, facts, readObservation }: PlanRequest,
+  { cluster, definition, options, clusterRecord, readObservation }: PlanRequest,
   name: string,
   parts: readonly Part[],
   bound: PlannedBinding,
@@ -90,18 +90,18 @@ export function markReadable(
   const wasReadable =
     parts[0] === "stop" && bound.standing === "seen"
       ? Boolean(copiesOf(cluster, definition, name, readObservation, options.without)?.read.length)
-      : facts.readableBindings?.includes(name);
+      : clusterRecord.readableBindings?.includes(name);
   return wasReadable ? { ...bound, wasReadable } : bound;
 }
 
 /** The candidates that are not seen stopped. After a confirmed stop of the bound node, those that the plan leaves out count as down. */
 export function listPossiblyBound(
-  { cluster, definition, facts, options }: PlanRequest,
+  { cluster, definition, clusterRecord, options }: PlanRequest,
   snapshot: ClusterSnapshot,
   name: string,
 ): ClusterNode[] {
   const binding = definition.bindings[name];
-  const fact = facts.bindings[name];
+  const fact = clusterRecord.bindings[name];
   const running = binding ? candidates(cluster, binding).filter((node) => !isStopped(snapshot, node)) : [];
   const isConfirmed = fact?.standing === "confirmed-at-stop" && !options.without.includes(fact.node);
   return isConfirmed && running.every((node) => options.without.includes(node.name)) ? [] : running;
@@ -139,11 +139,11 @@ export function checkCopies(
   return joining ? { ...chosen, refused: [...chosen.refused, joining] } : chosen;
 }
 
-function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { facts, options }: PlanRequest): Outcome {
+function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { clusterRecord, options }: PlanRequest): Outcome {
   const { name, copies, recorded } = evidence;
   const diverged = refuseDiverged(name, copies);
   if (diverged) return refuse(diverged);
-  const fact = facts.bindings[name];
+  const fact = clusterRecord.bindings[name];
   const last = fact && (fact.standing === "confirmed-at-stop" || fact.copies) ? fact.node : null;
   // Only a person gives up the writes of the node that stopped last.
   const isLastLost =
@@ -153,7 +153,7 @@ function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { facts, option
     refuseDefect(evidence, last) !== null;
   const outcome =
     fact && isLastLost && chosen.bound?.node !== last
-      ? { ...accept(shown(fromFact(fact), copies)), refused: behind(name, fact.node, copies) }
+      ? { ...accept(shown(fromRecord(fact), copies)), refused: behind(name, fact.node, copies) }
       : chosen;
   if (!outcome.bound)
     return copies.read.length > 0
@@ -198,7 +198,7 @@ export function byCopies(question: Question): Outcome {
   if (far.is === "decided") return decided(question, advised ?? far.nodes[0] ?? "");
   // What a finished stop recorded stands, unless a copy is more recent.
   if (fact?.standing === "confirmed-at-stop")
-    return { ...accept(shown(fromFact(fact), copies)), refused: behind(name, fact.node, copies) };
+    return { ...accept(shown(fromRecord(fact), copies)), refused: behind(name, fact.node, copies) };
   return refuse(fact ? unconfirmed(name, fact, copies, request.wallMs) : unknownBinding(name, copies));
 }
 
@@ -220,7 +220,7 @@ function decided({ request, name, fact, copies, identity: known }: Question, nod
   if (known && identity && known !== identity) return refuse(anotherDatabase(name, node, identity, known));
   if (fact?.node === node) {
     const standing = fact.standing === "confirmed-at-stop" ? fact.standing : "furthest";
-    return accept(shown({ ...fromFact(fact), identity, standing }, copies, "the copies on the disks agree"));
+    return accept(shown({ ...fromRecord(fact), identity, standing }, copies, "the copies on the disks agree"));
   }
   const bound = shown({ ...unseen, node, identity, standing: "furthest" }, copies);
   if (!fact) return accept(bound);

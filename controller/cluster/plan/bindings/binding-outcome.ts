@@ -1,5 +1,5 @@
 /** The result of resolving a binding in a plan. */
-import type { BindingFact, PlannedBinding, Refusal } from "../plan-types.ts";
+import type { PlannedBinding, RecordedBinding, Refusal } from "../plan-types.ts";
 
 export interface Outcome {
   readonly bound: PlannedBinding | null;
@@ -15,7 +15,7 @@ export const refuse = (refusal: Refusal): Outcome => ({ bound: null, refused: [r
 /** No node is known to be bound. */
 export const unseen = { identity: null, detail: "", by: [], ageMs: null };
 
-export const fromFact = (fact: BindingFact): PlannedBinding => ({
+export const fromRecord = (fact: RecordedBinding): PlannedBinding => ({
   node: fact.node,
   identity: fact.identity,
   detail: fact.detail,
@@ -25,5 +25,5 @@ export const fromFact = (fact: BindingFact): PlannedBinding => ({
 });
 
 /** What is remembered, for the node that a person names. */
-export const remembered = (fact: BindingFact | undefined, node: string) =>
+export const remembered = (fact: RecordedBinding | undefined, node: string) =>
   fact?.node === node ? { identity: fact.identity, detail: fact.detail } : {};

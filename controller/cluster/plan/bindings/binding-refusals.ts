@@ -11,9 +11,9 @@ import {
   findDiverged,
   furthest,
   listExtra,
-} from "../../observations/furthest.ts";
+} from "../../observations/most-advanced.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
-import type { BindingFact, Refusal } from "../plan-types.ts";
+import type { RecordedBinding, Refusal } from "../plan-types.ts";
 import { listCopies } from "./first-copy.ts";
 
 /** `advised`: the node to name, if it is known. */
@@ -63,7 +63,7 @@ export function contradicted(
  */
 export function unconfirmed(
   name: string,
-  fact: BindingFact,
+  fact: RecordedBinding,
   copies: Copies | null,
   wallMs?: number,
   silent: SilentProbe | null = null,
@@ -162,7 +162,7 @@ export function refuseDiverged(name: string, copies: Copies): Refusal | null {
 }
 
 /** After a crash, a disk shows only a lower bound. The copy to prefer then holds the writer's last record, or is the last leader's and ahead. */
-export function findLikelyNewer(copies: Copies, node: string, fact: BindingFact | undefined): Copy | undefined {
+export function findLikelyNewer(copies: Copies, node: string, fact: RecordedBinding | undefined): Copy | undefined {
   const [mine, advised] = [node, advisedOf(copies, fact)].map((one) => copies.read.find((copy) => copy.node === one));
   if (!mine || !advised) return undefined;
   const far = furthest(copies);
@@ -211,7 +211,7 @@ export const anotherDatabase = (name: string, node: string, identity: string, re
 });
 
 /** The node that the copies suggest. Never one with an older copy, and none if an unread copy may be more recent. */
-export function advisedOf(copies: Copies, fact: BindingFact | undefined): string | null {
+export function advisedOf(copies: Copies, fact: RecordedBinding | undefined): string | null {
   const far = furthest(copies);
   if (far.is === "decided") return far.nodes.find((node) => node === fact?.node) ?? far.nodes[0] ?? null;
   const [top] = copies.read;
@@ -230,7 +230,7 @@ function undecidedBy(copies: Copies): string {
     .join("; ");
 }
 
-export const when = ({ atMs }: BindingFact, wallMs: number | undefined) =>
+export const when = ({ atMs }: RecordedBinding, wallMs: number | undefined) =>
   `${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")}Z${ago(atMs, wallMs)}`;
 
 /** Empty if the age is unknown or the clock went backwards. */
@@ -246,7 +246,7 @@ export const notACandidate = (name: string, given: string, able: readonly string
 });
 
 /** `survivor`: the declared node with the newest copy, if that is known. */
-export const refuseUndeclared = (name: string, { node }: BindingFact, survivor = "NODE"): Refusal => ({
+export const refuseUndeclared = (name: string, { node }: RecordedBinding, survivor = "NODE"): Refusal => ({
   rule: `${name}-left-out`,
   message: `${node} was ${name} and is not a declared node, so its copy was not read; one that may lack its last writes would take its place`,
   passesWhen: `the cluster file has ${node} under nodes again (muster apply -f FILE), or, if it is gone for good, --leader names another`,

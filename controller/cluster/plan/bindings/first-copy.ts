@@ -9,7 +9,7 @@ import {
   describeCopies,
   findDiverged,
   listExtra,
-} from "../../observations/furthest.ts";
+} from "../../observations/most-advanced.ts";
 import type { Refusal } from "../plan-types.ts";
 import { findRollback } from "./recorded-copies.ts";
 

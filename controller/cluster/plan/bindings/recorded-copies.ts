@@ -1,5 +1,5 @@
 /** Compares the copies on the disks with what was recorded of them, to find a replaced disk or a restored snapshot. Pure. */
-import { type Copies, type Copy, comparePositions, listExtra } from "../../observations/furthest.ts";
+import { type Copies, type Copy, comparePositions, listExtra } from "../../observations/most-advanced.ts";
 
 /** The record that this copy has fallen behind. Null if it has not, or if nothing was recorded of it. */
 export function findRollback(copy: Copy, recorded: readonly Copy[]): Copy | null {

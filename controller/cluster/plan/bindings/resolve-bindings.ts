@@ -11,9 +11,9 @@ import type { ClusterSnapshot } from "../node-states.ts";
 import { isDeadlineStep, isHostStep, isRestartStep, skipsStartChecks } from "../origin.ts";
 import { type BoundNodes, bindingOf } from "../phases/select.ts";
 import { findProcedureOfPart } from "../phases/turns.ts";
-import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
+import type { Part, PlannedBinding, PlanOptions, PlanRequest, RecordedBinding, Refusal } from "../plan-types.ts";
 import { byCopies, checkCopies, copiesToGoBy, listPossiblyBound, markReadable } from "./binding-by-copies.ts";
-import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
+import { accept, fromRecord, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import { contradicted, notACandidate, refuseUndeclared, silentProbe, unconfirmed } from "./binding-refusals.ts";
 import { type CopyEvidence, findSurvivor, hasPassedRecord, listCopies } from "./first-copy.ts";
 import { isChosenInRun, planStartedCopies, refuseRestart } from "./started-copies.ts";
@@ -66,7 +66,7 @@ function resolveOne(
   if (!binding) return { bound: null, refused: [], notes: [] };
   const able = candidates(cluster, binding);
   const seen = resolveBinding(cluster, definition, name, request.readObservation);
-  const fact = request.facts.bindings[name];
+  const fact = request.clusterRecord.bindings[name];
   if (options.leader !== null && !able.map(nameOf).includes(options.leader))
     return refuse(notACandidate(name, options.leader, able.map(nameOf)));
   if (seen.is === "seen") return seenNow(name, seen, fact, options.leader);
@@ -87,10 +87,10 @@ function resolveOne(
     const isOrdered = running.some((node) => isOutage || !options.without.includes(node.name));
     if (request.probing === "none" || isOrdered) return resolveUnlistedStop(request, name, seen, running.map(nameOf));
     // No node is bound and none will be stopped. A restart that begins here is a start, and needs what a start needs.
-    if (!parts.includes("start")) return fact ? accept(fromFact(fact)) : { bound: null, refused: [], notes: [] };
+    if (!parts.includes("start")) return fact ? accept(fromRecord(fact)) : { bound: null, refused: [], notes: [] };
   }
   if (seen.is !== "unknown") return refuse(contradicted(name, seen, false));
-  if (fact?.standing === "confirmed-at-stop") return accept(fromFact(fact));
+  if (fact?.standing === "confirmed-at-stop") return accept(fromRecord(fact));
   if (!fact) return refuse(contradicted(name, seen, false));
   // Where files show how far a node came, nobody expects a listing of stopped nodes.
   const silent = binding.furthest ? null : silentProbe(binding.probe, able.map(nameOf), request.readObservation);
@@ -112,12 +112,12 @@ function resolveUnlistedStop(
 
 /** Refuses a start if the cluster file lacks the node that was bound last, and nobody has given up its writes. */
 function refuseDropped(
-  { cluster, definition, options, facts, readObservation }: PlanRequest,
+  { cluster, definition, options, clusterRecord, readObservation }: PlanRequest,
   name: string,
   parts: readonly Part[],
   evidence: CopyEvidence | null,
 ): Outcome | null {
-  const fact = facts.bindings[name];
+  const fact = clusterRecord.bindings[name];
   const beginsWithStart = parts[0] === "start" || (evidence !== null && parts.includes("start"));
   if (!fact || !beginsWithStart || !definition.bindings[name]?.furthest) return null;
   if (options.leader !== null || findNode(cluster, fact.node) || cluster.retired?.includes(fact.node)) return null;
@@ -142,7 +142,7 @@ const nameOf = ({ name }: { readonly name: string }) => name;
 function seenNow(
   name: string,
   seen: ObservedBinding & { is: "seen" },
-  fact: BindingFact | undefined,
+  fact: RecordedBinding | undefined,
   given: string | null,
 ): Outcome {
   const { is: _, ...told } = seen;
@@ -195,11 +195,11 @@ function leftOut(
 
 /** For a product whose copies cannot be compared. */
 function warnOfOtherFirst(
-  { definition, facts }: PlanRequest,
+  { definition, clusterRecord }: PlanRequest,
   name: string,
   { node, standing }: PlannedBinding,
 ): string[] {
-  const fact = facts.bindings[name];
+  const fact = clusterRecord.bindings[name];
   if (definition.bindings[name]?.furthest?.afterStart) return [];
   if (standing !== "given" || fact?.standing !== "confirmed-at-stop" || fact.node === node) return [];
   return [`The last writes are lost: ${fact.node} took writes after ${node} had stopped.`];

@@ -3,7 +3,7 @@
  * node, and the run compares the copies. No copy is taken for older unless it was read or a person gives it up by name. Pure.
  */
 import { candidates, type ObservedBinding } from "../../observations/bindings.ts";
-import { copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
+import { copiesOf, describeCopies, furthest } from "../../observations/most-advanced.ts";
 import type { Part, PlannedBinding, PlanRequest, Refusal } from "../plan-types.ts";
 import { type Outcome, unseen } from "./binding-outcome.ts";
 import { behind, refuseDiverged } from "./binding-refusals.ts";
@@ -38,12 +38,12 @@ export function refuseRestart(
 
 /** For a stop or a start while no listing names the bound node. `able`: the candidates. */
 export function planStartedCopies(
-  { cluster, definition, facts, options, readObservation }: PlanRequest,
+  { cluster, definition, clusterRecord, options, readObservation }: PlanRequest,
   name: string,
   parts: readonly Part[],
   able: readonly string[],
 ): Outcome {
-  const fact = facts.bindings[name];
+  const fact = clusterRecord.bindings[name];
   const present = able.filter((node) => !options.without.includes(node));
   const absent = able.filter((node) => !present.includes(node));
   const node = options.leader ?? present.find((one) => one === fact?.node) ?? present[0] ?? able[0] ?? "";

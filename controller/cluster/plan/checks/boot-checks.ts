@@ -48,7 +48,7 @@ function readFindings(reading: Reading): readonly BootFinding[] {
 }
 
 /** A fault refuses where Muster may reboot the host. It warns where the host is left to a person or switched off. */
-export function judgeBootChecks(
+export function evaluateBootChecks(
   request: PlanRequest,
   phases: readonly PlannedPhase[],
 ): { readonly refused: Refusal[]; readonly warnings: string[] } {
@@ -59,7 +59,7 @@ export function judgeBootChecks(
   ]);
   const isWarned = (name: string) =>
     readStepOrigin(options)?.warnsOfBoot && (!options.nodes?.length || options.nodes.includes(name));
-  const findings = (probing === "live" && judgesBoot(request) ? cluster.nodes : [])
+  const findings = (probing === "live" && checksBoot(request) ? cluster.nodes : [])
     .filter(({ name }) => (rebooted.has(name) || isWarned(name)) && !options.without.includes(name))
     .flatMap((node) => listBootFindings(request, node).map((finding) => ({ ...finding, node: node.name })));
   const refused: Refusal[] = [];
@@ -78,7 +78,7 @@ export function judgeBootChecks(
 }
 
 /** A stop with a deadline must not wait for any check. */
-export const judgesBoot = ({
+export const checksBoot = ({
   verb,
   options,
 }: {

@@ -26,8 +26,8 @@ export const refuseDifference = ({ rule, node, message, passesWhen }: Difference
 export const refusesPart = ({ refuses }: Difference, part: Part): boolean =>
   refuses === "all" || (part !== "start" && (refuses === "stops" || part !== "stop"));
 
-export function judgeLayout(
-  { verb, options, probing, facts }: PlanRequest,
+export function evaluateLayout(
+  { verb, options, probing, clusterRecord }: PlanRequest,
   snapshot: ClusterSnapshot,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
@@ -40,7 +40,7 @@ export function judgeLayout(
   const { refusing = [], others = [] } = Object.groupBy(comparison.differences, (difference) =>
     refusesPart(difference, part) && !mustGoAhead ? "refusing" : "others",
   );
-  const undeclared = listUndeclared(snapshot, comparison, facts.undeclared);
+  const undeclared = listUndeclared(snapshot, comparison, clusterRecord.undeclared);
   const isAmong = (differences: readonly Difference[], { name }: ListedMember): boolean =>
     differences.some(({ member }) => member?.name === name);
   const remembered = undeclared.filter((member) => !isAmong(comparison.differences, member));

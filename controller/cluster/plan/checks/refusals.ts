@@ -28,7 +28,7 @@ import { findProcedureOfPart, isStartAction } from "../phases/turns.ts";
 import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { rollCallAbout, rollCallCondition } from "../roll-call.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
-import { isJudgedAfterTask } from "../unfinished/changed-nodes.ts";
+import { isEvaluatedAfterTask } from "../unfinished/changed-nodes.ts";
 import { evaluateRule, readsFileOnly } from "./evaluate-rule.ts";
 import { refuseGatesOfLeftOutPhases, requirementRefusals } from "./requirement-refusals.ts";
 import { isInCapture } from "./rule-scope.ts";
@@ -48,13 +48,13 @@ export function refusals(
   const first = phases[0]?.part;
   if (first === undefined) return [];
   const own = phases.filter((phase) => phase.part === first);
-  const isJudgedNow = createTurnFilter(request, nodes, own);
+  const isEvaluatedNow = createTurnFilter(request, nodes, own);
   const always = [
     ...drainRefusals(request, nodes, phases),
     ...requirementRefusals(
       request,
       snapshot,
-      phases.filter((phase) => phase.part === first || phase.enough).filter(isJudgedNow),
+      phases.filter((phase) => phase.part === first || phase.enough).filter(isEvaluatedNow),
       boundNodes,
     ),
     ...refuseGatesOfLeftOutPhases(request, boundNodes),
@@ -62,10 +62,10 @@ export function refusals(
     ...requirementRefusals(
       { ...request, probing: "none" },
       snapshot,
-      own.filter((phase) => !isJudgedNow(phase)),
+      own.filter((phase) => !isEvaluatedNow(phase)),
       boundNodes,
     ),
-    ...ruleRefusals(request, snapshot, nodes, own, isJudgedNow, boundNodes),
+    ...ruleRefusals(request, snapshot, nodes, own, isEvaluatedNow, boundNodes),
   ];
   if (request.probing === "none") return always;
   const ofStopped = refuseTurnsOfStoppedCluster(request, nodes, own);
@@ -91,7 +91,7 @@ export function refusals(
 
 /** The return to such a cluster has its own refusal. */
 function refuseTurnsOfStoppedCluster(
-  { cluster, definition, verb, facts }: PlanRequest,
+  { cluster, definition, verb, clusterRecord }: PlanRequest,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
 ): Refusal[] {
@@ -104,7 +104,7 @@ function refuseTurnsOfStoppedCluster(
   if (!nodes.some(({ node, isNow }) => isNow === "stopped" && started.has(node))) return [];
   const isNoneSeenRunning = nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
   // After an aborted stop, the last nodes may only be slow to end.
-  const isGoingDown = verb === "roll" && facts.takenDown && nodes.every(({ isNow }) => isNow !== "up");
+  const isGoingDown = verb === "roll" && clusterRecord.isStoppedOnPurpose && nodes.every(({ isNow }) => isNow !== "up");
   if (!isNoneSeenRunning && !isGoingDown) return [];
   const message = `no node of ${cluster.name} is seen ${isNoneSeenRunning ? "running" : "up"}, and only a start knows which node goes first`;
   const passesWhen = `it was started: ${formatVerb("start", cluster.name)}`;
@@ -241,12 +241,13 @@ function wrongWay(
 
 /** Whether nodes return to a cluster that has served without them: no stop has begun since, and the node that must start first of all copies is up, or is waited for. */
 const isRejoin = (request: PlanRequest, phases: readonly PlannedPhase[]): boolean =>
-  (!request.facts.takenDown || request.facts.isFirstBack === true) &&
+  (!request.clusterRecord.isStoppedOnPurpose || request.clusterRecord.isFirstBack === true) &&
   phases.some(
     ({ on, nodes, already }) =>
       on !== "all" &&
       on.is !== undefined &&
-      ((nodes.length === 0 && already.length > 0) || (!request.facts.takenDown && awaitsElection(request, on.is))),
+      ((nodes.length === 0 && already.length > 0) ||
+        (!request.clusterRecord.isStoppedOnPurpose && awaitsElection(request, on.is))),
   );
 
 /** For a start: nodes that already run although an earlier one is not up yet. */
@@ -373,10 +374,10 @@ function ruleRefusals(
   snapshot: ClusterSnapshot,
   nodes: readonly PlannedNode[],
   all: readonly PlannedPhase[],
-  isJudgedNow: (phase: PlannedPhase) => boolean,
+  isEvaluatedNow: (phase: PlannedPhase) => boolean,
   boundNodes: BoundNodes,
 ): Refusal[] {
-  const phases = all.filter(isJudgedNow);
+  const phases = all.filter(isEvaluatedNow);
   const stops = phases.some((phase) => phase.part === "stop");
   const stopped = new Set(nodes.flatMap(({ node, isNow }) => (stops && isNow === "stopped" ? [node] : [])));
   const listActed = (some: readonly PlannedPhase[]): Set<string> =>
@@ -393,7 +394,7 @@ function ruleRefusals(
     .flatMap(([name, rule]) => {
       const acted = readsFileOnly(rule) ? actedEver : actedNow;
       const broken = evaluateRule({ request, snapshot, acted, boundNodes }, name, rule);
-      return broken.filter(({ node }) => readsFileOnly(rule) || !isJudgedAfterTask(request, rule, nodes, node));
+      return broken.filter(({ node }) => readsFileOnly(rule) || !isEvaluatedAfterTask(request, rule, nodes, node));
     })
     .map(({ refusal }) => refusal);
 }

@@ -54,7 +54,7 @@ export function findRefusedLogins(
   });
 }
 
-interface Judged {
+interface Evaluated {
   readonly refused: readonly Refusal[];
   readonly overridden: readonly string[];
 }
@@ -62,22 +62,22 @@ interface Judged {
 /** `isRepetition`: whether a warning or note would only quote the same error again. */
 export function mergeLoginRefusals(
   request: PlanRequest,
-  judged: Judged,
-): Judged & { readonly isRepetition: (text: string) => boolean } {
+  evaluated: Evaluated,
+): Evaluated & { readonly isRepetition: (text: string) => boolean } {
   const logins =
-    judged.refused.length === 0 ? [] : request.cluster.nodes.flatMap((node) => findRefusedLogins(request, node));
+    evaluated.refused.length === 0 ? [] : request.cluster.nodes.flatMap((node) => findRefusedLogins(request, node));
   const findQuoted = (text: string): RefusedLogin | undefined => logins.find(({ reason }) => text.includes(reason));
-  const { caused = [], others = [] } = Object.groupBy(judged.refused, ({ message }) =>
+  const { caused = [], others = [] } = Object.groupBy(evaluated.refused, ({ message }) =>
     findQuoted(message) ? "caused" : "others",
   );
   const first = findQuoted(caused[0]?.message ?? "");
-  if (!first) return { ...judged, isRepetition: () => false };
+  if (!first) return { ...evaluated, isRepetition: () => false };
   const overrides = caused.flatMap(({ override, risk }) => (risk ? [] : (override ?? [])));
   const isOverridable = overrides.length === caused.length;
   if (isOverridable && request.options.overrides.includes(LOGIN_RULE))
     return {
       refused: others,
-      overridden: [...judged.overridden, ...applyOverrides(caused, overrides).overridden],
+      overridden: [...evaluated.overridden, ...applyOverrides(caused, overrides).overridden],
       isRepetition: () => false,
     };
   const listOnce = (texts: readonly string[]): string => listNames([...new Set(texts)]);
@@ -87,5 +87,5 @@ export function mergeLoginRefusals(
     passesWhen: `the login in ${first.place} works. Until then Muster cannot check ${listOnce(caused.map(({ rule }) => rule))}`,
     override: isOverridable ? LOGIN_RULE : null,
   };
-  return { ...judged, refused: [merged, ...others], isRepetition: (text) => findQuoted(text) !== undefined };
+  return { ...evaluated, refused: [merged, ...others], isRepetition: (text) => findQuoted(text) !== undefined };
 }

@@ -26,7 +26,7 @@ import {
 } from "./requirement.ts";
 
 /** A longer list of names would hide the refusal. */
-const MOST_NODES_OFFERED = 24;
+const MAX_NODES_OFFERED = 24;
 
 export function requirementRefusals(
   request: PlanRequest,
@@ -48,7 +48,14 @@ export function requirementRefusals(
     (phase.requires ?? [])
       .filter((name) => !isReachedByRun(request.definition, name) && !request.definition.requirements[name]?.crossedIf)
       // A stop that continues an earlier one asks at the same point as that one did.
-      .filter((name) => !(phase.part === "stop" && request.facts.takenDown && isBrokenByStop(request.definition, name)))
+      .filter(
+        (name) =>
+          !(
+            phase.part === "stop" &&
+            request.clusterRecord.isStoppedOnPurpose &&
+            isBrokenByStop(request.definition, name)
+          ),
+      )
       .flatMap((name) => {
         const isRepair = mayRepair(name, index);
         const step = { phase, boundNodes, isRepair, isBack: (node: string) => (returns.get(node) ?? index) < index };
@@ -70,7 +77,7 @@ function offerOtherNodes({ cluster, verb, options }: PlanRequest, refused: reado
   );
   const isPossible =
     nodes.length > 0 &&
-    nodes.length <= MOST_NODES_OFFERED &&
+    nodes.length <= MAX_NODES_OFFERED &&
     refused.every(({ isPermanent, override }) => !isPermanent || override);
   if (!isPossible) return [...refused];
   const offer = `. To roll only the other nodes: ${formatVerb("roll", cluster.name, { nodes })}`;

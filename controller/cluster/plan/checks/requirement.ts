@@ -76,7 +76,7 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
 }
 
 /** A whole stop goes below a floor with `crossedIf` if that other requirement holds. Once it is below, nothing is left to protect. */
-export function judgeCrossing(
+export function evaluateCrossing(
   question: RequirementInput,
   requirement: RequirementDefinition,
   result: RequirementResult,

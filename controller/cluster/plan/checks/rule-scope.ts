@@ -36,9 +36,9 @@ export function ruleScope(
   // A node that goes down alone comes back as a follower.
   const isRolled = request.verb === "roll" || isRollHalf(request.verb);
   const startsAs = isRolled ? [] : Object.keys(boundNodes).filter((binding) => boundNodes[binding] === node.name);
-  const recorded = Object.values(request.facts.bindings).flatMap((fact) => fact?.copies ?? []);
+  const recorded = Object.values(request.clusterRecord.bindings).flatMap((fact) => fact?.copies ?? []);
   const stoppedAt = recorded.find((copy) => copy.node === node.name)?.by ?? [];
-  const missed = request.facts.missedBootstraps?.find(
+  const missed = request.clusterRecord.missedBootstraps?.find(
     (one) => findRecordedNode(request.cluster, one.node)?.name === node.name,
   );
   const unread = probesOf(request.definition, node).filter((probe) => !(variableOf(probe) in scope));

@@ -11,7 +11,7 @@ import type { ClusterSnapshot } from "../node-states.ts";
 import { select } from "../phases/select.ts";
 import { probesReadBy } from "../required-probes.ts";
 
-const MOST_TEXTS = 10;
+const MAX_TEXTS = 10;
 const LONGEST_TEXT = 1_000;
 
 export interface ShownNote {
@@ -38,7 +38,7 @@ export function readNotes(snapshot: ClusterSnapshot, place: "status" | "summary"
 
 function readNote(snapshot: ClusterSnapshot, name: string, node: ClusterNode, says: string): ShownNote {
   const { result, awaited } = evaluateForDisplay(snapshot, node, says);
-  const texts = result.known && Array.isArray(result.value) ? result.value.slice(0, MOST_TEXTS).map(limitText) : [];
+  const texts = result.known && Array.isArray(result.value) ? result.value.slice(0, MAX_TEXTS).map(limitText) : [];
   return { name, node, texts, unknown: result.known ? null : result.reason, awaited };
 }
 

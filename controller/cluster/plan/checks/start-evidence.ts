@@ -19,7 +19,7 @@ import { probesOn, probesReadBy } from "../required-probes.ts";
 const RULE = "start-evidence";
 
 /** `snapshot` has the baselines that the start will read. A stop is only warned, and one with a deadline is not checked. */
-export function judgeStartEvidence(
+export function evaluateStartEvidence(
   { verb, options, probing }: PlanRequest,
   snapshot: ClusterSnapshot,
   nodes: readonly PlannedNode[],
@@ -30,14 +30,14 @@ export function judgeStartEvidence(
   const states = new Map(nodes.map(({ node, isNow }) => [node, isNow]));
   const isChecked = probing !== "none" && !skipsStartChecks(options) && acted.size > 0;
   const phases = isChecked ? listStartPhases(snapshot, verb) : [];
-  const obstacles = new Map<string, string>();
-  for (const [node, obstacle] of phases.flatMap((phase) => tryPhase(snapshot, phase, states, acted, boundNodes)))
-    if (obstacle && !obstacles.has(node)) obstacles.set(node, obstacle);
-  const refused = [...Map.groupBy(obstacles, ([, obstacle]) => obstacle)].map(([obstacle, same]): Refusal => {
+  const blockers = new Map<string, string>();
+  for (const [node, blocker] of phases.flatMap((phase) => tryPhase(snapshot, phase, states, acted, boundNodes)))
+    if (blocker && !blockers.has(node)) blockers.set(node, blocker);
+  const refused = [...Map.groupBy(blockers, ([, blocker]) => blocker)].map(([blocker, same]): Refusal => {
     const names = same.map(([node]) => node);
     return {
       rule: RULE,
-      message: `Muster could not confirm the next start of ${names.join(", ")}: ${obstacle}`,
+      message: `Muster could not confirm the next start of ${names.join(", ")}: ${blocker}`,
       passesWhen: "that is corrected on the running node",
       override: names.length === 1 ? `${RULE}:${names[0]}` : RULE,
     };
@@ -87,7 +87,7 @@ function tryPhase(
     const healthy = select(cluster, of, boundNodes).filter(({ name }) => states.get(name) === "up");
     const found = healthy.map((node) => [node.name, tryGate(snapshot, node, "up", show)] as const);
     // One node that can show it may be enough.
-    return found.every(([, obstacle]) => obstacle) ? found : [];
+    return found.every(([, blocker]) => blocker) ? found : [];
   });
   return [...ofNodes, ...ofRequirements];
 }

@@ -37,9 +37,9 @@ export function listChecks(
   defined: Definition["checks"] = listDefinedChecks(definition),
 ): StopCheck[] {
   if (skipsStartChecks(options) || verb === "start" || verb === "return") return [];
-  const judgedAs = beginsOutage(options) ? "restart" : verb;
+  const evaluatedAs = beginsOutage(options) ? "restart" : verb;
   const applies = (check: CheckDefinition) =>
-    check.verbs.some((one) => one === judgedAs || (one === "roll" && verb === "drain")) &&
+    check.verbs.some((one) => one === evaluatedAs || (one === "roll" && verb === "drain")) &&
     isEnabledHere(definition, check, cluster.options);
   return Object.entries(defined)
     .filter(([, check]) => applies(check))
@@ -48,7 +48,8 @@ export function listChecks(
       rule: toRule(check),
       interrupts,
       // An undo is to repair what these checks would find.
-      effect: waits !== undefined ? "waits" : interrupts || judgedAs === "stop" || options?.undo ? "warns" : "refuses",
+      effect:
+        waits !== undefined ? "waits" : interrupts || evaluatedAs === "stop" || options?.undo ? "warns" : "refuses",
       waitsMs: timeMs(waits ?? 0, cluster.options),
     }));
 }
@@ -82,7 +83,7 @@ export const takesDown = (
 ): boolean => issuesCommands({ kind }) && isStopAction(definition, action, until);
 
 /** A node that is already stopped is checked only where the others go down too, and depend on its start. */
-export function judgeChecks(
+export function evaluateChecks(
   input: Omit<RuleInput, "acted">,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],

@@ -10,7 +10,7 @@ import { evaluateForDisplay } from "./shown-notes.ts";
 type Tolerance = { readonly spare: number } | { readonly whyUnknown: string };
 
 /** `healthy`: the nodes of the group that were seen up. The snapshot's `down` names every node of the cluster that was not. */
-export function judgeTolerance(
+export function evaluateTolerance(
   snapshot: ClusterSnapshot,
   { takesOver, spare, toldBy }: ToleranceDefinition,
   healthy: readonly ClusterNode[],

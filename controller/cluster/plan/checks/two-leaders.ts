@@ -123,7 +123,7 @@ function chooseKeptGroup(
 export const mayIgnoreRivals = (verb: string, options: PlanOptions | null): boolean =>
   verb === "stop" && Boolean(isUnattendedRequest(options) || isDeadlineStep(options));
 
-export function refuseTwoLeaders({ verb, options, facts }: PlanRequest, snapshot: ClusterSnapshot): Refusal[] {
+export function refuseTwoLeaders({ verb, options, clusterRecord }: PlanRequest, snapshot: ClusterSnapshot): Refusal[] {
   const writers = mayIgnoreRivals(verb, options) ? [] : listRivalWriters(snapshot);
-  return writers.length > 0 ? [describeRivals(snapshot, writers, Object.values(facts.bindings)[0]?.node)] : [];
+  return writers.length > 0 ? [describeRivals(snapshot, writers, Object.values(clusterRecord.bindings)[0]?.node)] : [];
 }

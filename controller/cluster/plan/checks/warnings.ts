@@ -37,10 +37,10 @@ export function planWarnings(
   ];
 }
 
-function warnOfLostRuns({ cluster, facts }: PlanRequest): string[] {
-  if (facts.lastLostRun === undefined) return [];
+function warnOfLostRuns({ cluster, clusterRecord }: PlanRequest): string[] {
+  if (clusterRecord.lastLostRun === undefined) return [];
   return [
-    `The hosts took part in run ${cluster.name}.${facts.lastLostRun}, which is missing from the journal. If it was a stop, check by hand that whatever it disabled is enabled again after the next start. If it was a drain, check that the work on its host has ended. If it ran a task, check that every node has had it.`,
+    `The hosts took part in run ${cluster.name}.${clusterRecord.lastLostRun}, which is missing from the journal. If it was a stop, check by hand that whatever it disabled is enabled again after the next start. If it was a drain, check that the work on its host has ended. If it ran a task, check that every node has had it.`,
   ];
 }
 

@@ -80,14 +80,15 @@ export function buildDrainPhases(
 /** What prepares a stop needs a node that serves. It is not repeated on one that is stopped, or half started after a finished drain. */
 function selectDrainSteps(
   snapshot: ClusterSnapshot,
-  { cluster, definition, facts }: PlanRequest,
+  { cluster, definition, clusterRecord }: PlanRequest,
   phases: readonly PhaseDefinition[],
   node: ClusterNode,
 ): readonly PhaseDefinition[] {
   const stops = phases.filter((phase) => stopsNode(definition, phase));
   const { isNow } = nodeStateNow(snapshot, node);
   if (stops.length === 0 || isNow === "stopped") return stops;
-  if (isNow === "up" || !findHostDrain({ cluster, facts }, node.host)?.clusters[cluster.name]?.down) return phases;
+  if (isNow === "up" || !findHostDrain({ cluster, clusterRecord }, node.host)?.clusters[cluster.name]?.down)
+    return phases;
   return phases.filter((phase) => stops.includes(phase) || showsUndone(snapshot, phase, node));
 }
 
@@ -96,15 +97,17 @@ const showsUndone = (snapshot: ClusterSnapshot, phase: PhaseDefinition, node: Cl
 
 function selectReturnSteps(
   snapshot: ClusterSnapshot,
-  { cluster, definition, facts, probing }: PlanRequest,
+  { cluster, definition, clusterRecord, probing }: PlanRequest,
   phases: readonly PhaseDefinition[],
   node: ClusterNode,
 ): readonly PhaseDefinition[] {
   const isNow = probing === "none" ? "stopped" : nodeStateNow(snapshot, node).isNow;
   const start = phases.findIndex((phase) => startsNode(definition, phase));
-  const isBack = isNow === "up" && !findHostDrain({ cluster, facts }, node.host)?.clusters[cluster.name];
+  const isBack = isNow === "up" && !findHostDrain({ cluster, clusterRecord }, node.host)?.clusters[cluster.name];
   return phases.flatMap((phase, index) => {
-    const pays = facts.debts.some((debt) => debt.node === node.name && debt.paidBy === goalOf(definition, phase));
+    const pays = clusterRecord.debts.some(
+      (debt) => debt.node === node.name && debt.paidBy === goalOf(definition, phase),
+    );
     // What a roll does between stop and start must not hit a node that has started by itself.
     if (index < start && isNow !== "stopped" && !pays) return [];
     // An action without a goal would run again at every repetition.

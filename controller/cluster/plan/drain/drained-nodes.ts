@@ -8,14 +8,14 @@ import { isDeadlineStep } from "../origin.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { DrainedHost, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
-import { findWantedTool } from "../tasks/wanted-tasks.ts";
+import { findRequestedTool } from "../tasks/requested-tasks.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 import { canDrain, isRollHalf } from "./roll-halves.ts";
 
 /** The job of `muster patch`. While its order is open that keeps others away; afterwards anybody may take over. */
 export const PATCH_JOB = "patch";
 
-type DrainRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "facts">;
+type DrainRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "clusterRecord">;
 
 const listNamed = ({ cluster, options }: DrainRequest): ClusterNode[] =>
   cluster.nodes.filter(({ name }) => options.nodes?.includes(name));
@@ -57,8 +57,11 @@ export function listDrainedLeftOut(request: PlanRequest): string[] {
 }
 
 /** A patch is done with that host, which stays drained only for stopped clusters, such as one in the patch's outage. */
-export function hasPatchReturned({ cluster, options }: DrainRequest, { job, verb, clusters }: DrainedHost): boolean {
-  if (options.job !== PATCH_JOB || job !== PATCH_JOB || verb !== "return") return false;
+export function hasPatchReturned(
+  { cluster, options }: DrainRequest,
+  { job: jobId, verb, clusters }: DrainedHost,
+): boolean {
+  if (options.job !== PATCH_JOB || jobId !== PATCH_JOB || verb !== "return") return false;
   return Object.entries(clusters).every(([name, { stopped }]) => name !== cluster.name && stopped);
 }
 
@@ -70,11 +73,12 @@ export function staysStopped(request: PlanRequest, snapshot: ClusterSnapshot): b
   const named = listNamed(request);
   if (verb === "drain") return named.every(isStopped);
   const wasRunning = named.some(({ host }) => findHostDrain(request, host)?.clusters[cluster.name]?.stopped === false);
-  const isAway = (node: ClusterNode) =>
+  const isUnavailable = (node: ClusterNode) =>
     !named.includes(node) && (options.without.includes(node.name) || findHostDrain(request, node.host) !== undefined);
   // A product without a roll can only be started as a whole.
   return (
-    !(wasRunning && canDrain(request.definition)) && cluster.nodes.every((node) => isStopped(node) || isAway(node))
+    !(wasRunning && canDrain(request.definition)) &&
+    cluster.nodes.every((node) => isStopped(node) || isUnavailable(node))
   );
 }
 
@@ -108,11 +112,11 @@ export function warnOfDrains(request: PlanRequest, snapshot: ClusterSnapshot): s
   return [...warnings, `${cluster.name} is stopped and stays so. To start it: ${formatVerb("start", cluster.name)}`];
 }
 
-export const describeDrain = ({ host, who, job, reason }: DrainedHost): string =>
-  `${host} was drained by ${who}${job && ` for the job ${job}`}${reason && ` (${reason})`}`;
+export const describeDrain = ({ host, who, job: jobId, reason }: DrainedHost): string =>
+  `${host} was drained by ${who}${jobId && ` for the job ${jobId}`}${reason && ` (${reason})`}`;
 
-export const returnCommand = ({ host, job }: Pick<DrainedHost, "host" | "job">): string =>
-  formatVerb("return", [], { hosts: [host], job: job === PATCH_JOB ? "" : job });
+export const returnCommand = ({ host, job: jobId }: Pick<DrainedHost, "host" | "job">): string =>
+  formatVerb("return", [], { hosts: [host], job: jobId === PATCH_JOB ? "" : jobId });
 
 const listDrains = (request: DrainRequest, nodes: readonly ClusterNode[]): DrainedHost[] => [
   ...new Set(nodes.flatMap(({ host }) => findDrain(request, host) ?? [])),
@@ -121,7 +125,7 @@ const listDrains = (request: DrainRequest, nodes: readonly ClusterNode[]): Drain
 /** Leaving the node out silently could start an older copy first, so a person chooses. */
 function refuseStarts(request: PlanRequest, acted: ReadonlySet<string>): Refusal[] {
   // A tool starts every node, whatever the plan leaves out.
-  const tool = findWantedTool(request);
+  const tool = findRequestedTool(request);
   return request.cluster.nodes.flatMap(({ name, host }) => {
     const drain = (tool || acted.has(name)) && findDrain(request, host);
     if (!drain) return [];
@@ -138,7 +142,7 @@ function refuseStarts(request: PlanRequest, acted: ReadonlySet<string>): Refusal
 /** Otherwise the first job to finish would return a host that the second is about to reboot. */
 export function refuseOtherJobs(request: DrainRequest): Refusal[] {
   return listDrains(request, listNamed(request))
-    .filter(({ job }) => job !== PATCH_JOB && job !== (request.options.job ?? ""))
+    .filter(({ job: jobId }) => jobId !== PATCH_JOB && jobId !== (request.options.job ?? ""))
     .map((drain) => ({
       rule: "drained-by-other",
       message: describeDrain(drain),

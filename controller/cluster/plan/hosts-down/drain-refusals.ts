@@ -15,13 +15,13 @@ const OF_MUSTERS_OWN_WORK: readonly string[] = [
 ];
 
 export function listDrainRefusals(known: Omit<StopRequest, "verb">, hosts: ReadonlySet<string>): Refusal[] {
-  const { cluster, definition, facts, probing } = known;
+  const { cluster, definition, clusterRecord, probing } = known;
   if (probing === "none") return [];
   const nodes = cluster.nodes.flatMap(({ name, host }) => (hosts.has(host) ? name : []));
   const options = { overrides: [], without: [], leader: null, nodes, origin: { is: "host-step" } } as const;
   const request: PlanRequest = { ...known, verb: "drain", options };
   // One plan of such a cluster would hold up every other call.
-  if (isLarge(cluster)) return refuseTwoLeaders(request, { ...known, baseline: facts.baseline });
+  if (isLarge(cluster)) return refuseTwoLeaders(request, { ...known, baseline: clusterRecord.baseline });
   // The checks are about the next start, and `findStopRefusals` judges the definition's rules for hosts that go down together.
   const ignored = [
     ...OF_MUSTERS_OWN_WORK,

@@ -34,7 +34,7 @@ export interface HostEvidence {
   readonly commands: readonly string[];
 }
 
-export interface PowerObstacle {
+export interface PowerBlocker {
   readonly host: string;
   readonly rule:
     | "not-stopped"
@@ -53,10 +53,10 @@ export interface PowerObstacle {
 }
 
 /** Empty if the host may lose power: every node on it was seen stopped, no work goes on there, and its agent finds no other server. */
-export function judgeHostPower(evidence: HostEvidence): PowerObstacle[] {
+export function evaluateHostPower(evidence: HostEvidence): PowerBlocker[] {
   const { host, nodes, servers, unread } = evidence;
   const unstopped = nodes.filter(({ state }) => state !== "stopped");
-  const ofNodes = unstopped.flatMap(({ cluster, state }): PowerObstacle[] => {
+  const ofNodes = unstopped.flatMap(({ cluster, state }): PowerBlocker[] => {
     if (state === "to-be-stopped") return [];
     const what = state === "unknown" ? `${cluster} was not seen stopped` : `${cluster} runs`;
     return [{ host, rule: "not-stopped", cluster, what, remedy: formatVerb("stop", cluster) }];
@@ -65,11 +65,11 @@ export function judgeHostPower(evidence: HostEvidence): PowerObstacle[] {
   const explained = new Set(unstopped.flatMap(({ products }) => products));
   const ofServers = servers.found
     .filter(({ products }) => !products.some((product) => explained.has(product)))
-    .map(({ program, unit, pid }): PowerObstacle => {
+    .map(({ program, unit, pid }): PowerBlocker => {
       const remedy = unit ? `systemctl stop ${sanitize(unit)}` : `stop the process ${pid} with its own tool`;
       return { host, rule: "undeclared-server", cluster: "", what: `an undeclared ${sanitize(program)} runs`, remedy };
     });
-  const unsearched: PowerObstacle = {
+  const unsearched: PowerBlocker = {
     host,
     rule: "host-unsearched",
     cluster: "",
@@ -82,7 +82,7 @@ export function judgeHostPower(evidence: HostEvidence): PowerObstacle[] {
     ...ofServers,
     ...(servers.error !== "" && ofNodes.length === 0 ? [unsearched] : []),
     ...unread.map(
-      (cluster): PowerObstacle => ({
+      (cluster): PowerBlocker => ({
         host,
         rule: "cluster-unread",
         cluster,
@@ -97,12 +97,12 @@ export function listOngoingWork({
   host,
   unfinished,
   commands,
-}: Pick<HostEvidence, "host" | "unfinished" | "commands">): PowerObstacle[] {
+}: Pick<HostEvidence, "host" | "unfinished" | "commands">): PowerBlocker[] {
   // A host that was told to go down needs no protection from a power-off.
   const recorded = unfinished.flatMap((one) =>
     one.kind === "command" && one.command.boot === undefined ? one.command.id : [],
   );
-  const running = [...new Set([...recorded, ...commands])].flatMap((id): PowerObstacle[] => {
+  const running = [...new Set([...recorded, ...commands])].flatMap((id): PowerBlocker[] => {
     const [job = "", , , action = ""] = sanitize(id).split("/");
     if (action === "power-off") return [];
     return [
@@ -115,7 +115,7 @@ export function listOngoingWork({
       },
     ];
   });
-  const open = unfinished.flatMap((one): PowerObstacle[] => {
+  const open = unfinished.flatMap((one): PowerBlocker[] => {
     if (one.kind !== "open-work" || one.work.isIdle) return [];
     return [
       {
@@ -131,7 +131,7 @@ export function listOngoingWork({
 }
 
 /** No stop of its cluster has reached such a member. */
-export const describeUndeclaredMember = (cluster: string, { name, host = name }: ListedMember): PowerObstacle => ({
+export const describeUndeclaredMember = (cluster: string, { name, host = name }: ListedMember): PowerBlocker => ({
   host: sanitize(splitEntry(host).host),
   rule: UNDECLARED_NODE,
   cluster,
@@ -140,7 +140,7 @@ export const describeUndeclaredMember = (cluster: string, { name, host = name }:
 });
 
 /** After a stop by which autostart or the UPS only clears the way. */
-export const describeComingStart = (cluster: string, host: string): PowerObstacle => ({
+export const describeComingStart = (cluster: string, host: string): PowerBlocker => ({
   host,
   rule: "run-open",
   cluster,
@@ -148,13 +148,13 @@ export const describeComingStart = (cluster: string, host: string): PowerObstacl
   remedy: `muster status ${cluster}`,
 });
 
-export const describeObstacle = ({ what, host }: PowerObstacle): string => `${what} on ${host}`;
+export const describeBlocker = ({ what, host }: PowerBlocker): string => `${what} on ${host}`;
 
 const MAX_CAUSES_SHOWN = 5;
 
 /** "Do not power off: pg-store runs on pg-1, pg-2 (muster stop pg-store)" */
-export function warnOfObstacles(obstacles: readonly PowerObstacle[]): string {
-  const causes = [...Map.groupBy(obstacles, ({ what, remedy }) => `${what} ${remedy}`).values()].map(
+export function warnOfBlockers(blockers: readonly PowerBlocker[]): string {
+  const causes = [...Map.groupBy(blockers, ({ what, remedy }) => `${what} ${remedy}`).values()].map(
     (same) => `${same[0]?.what} on ${listNames([...new Set(same.map(({ host }) => host))])} (${same[0]?.remedy})`,
   );
   const more = causes.length > MAX_CAUSES_SHOWN ? [`${causes.length - MAX_CAUSES_SHOWN} more causes`] : [];

@@ -32,12 +32,12 @@ export function findStopRefusals(
   hosts: ReadonlySet<string>,
   drainedHosts: ReadonlySet<string>,
 ): StopFindings {
-  const { cluster, definition, readObservation, probing, facts, verb } = request;
+  const { cluster, definition, readObservation, probing, clusterRecord, verb } = request;
   const snapshot: ClusterSnapshot = {
     cluster,
     definition,
     readObservation,
-    baseline: facts.baseline,
+    baseline: clusterRecord.baseline,
     forgiving: probing === "capture",
   };
   const isStopped = (node: ClusterNode) =>

@@ -49,14 +49,14 @@ export function addGivenValues(
 
 /** What a phase will restore on a node: what earlier runs have switched off, and what this plan will. */
 function listOwed(
-  { definition, facts }: PlanRequest,
+  { definition, clusterRecord }: PlanRequest,
   phases: readonly PlannedPhase[],
   { owing }: PlannedPhase,
   node: string,
 ): string[] {
   if (owing === undefined) return [];
   const prefix = `${owing}: `;
-  const owed = facts.debts.filter((debt) => debt.node === node && debt.what.startsWith(prefix));
+  const owed = clusterRecord.debts.filter((debt) => debt.node === node && debt.what.startsWith(prefix));
   const planned = phases.filter(({ action }) => definition.actions[action]?.owes?.what === owing);
   return [
     ...new Set([

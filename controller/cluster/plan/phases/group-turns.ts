@@ -68,7 +68,7 @@ export function buildGroupPhases(
 }
 
 /** What a plan with `--by-group` must say. */
-export function judgeGroups(
+export function evaluateGroups(
   request: PlanRequest,
   phases: readonly PlannedPhase[],
 ): { readonly refused: Refusal[]; readonly warnings: string[] } {

@@ -6,7 +6,7 @@ import type { PlannedNode, PlannedPhase, PlanRequest } from "../plan-types.ts";
 
 /** For example, servers no longer list their queries once the storage under them has stopped. */
 export function omitPassedChecks(
-  { facts }: PlanRequest,
+  { clusterRecord }: PlanRequest,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
 ): { phases: PlannedPhase[]; warnings: string[] } {
@@ -17,7 +17,7 @@ export function omitPassedChecks(
       .some(({ part, nodes, already }) => part === "stop" && nodes.length === 0 && already.length > 0);
   const passed = phases.filter(
     (phase, index) =>
-      facts.takenDown &&
+      clusterRecord.isStoppedOnPurpose &&
       phase.part === "stop" &&
       !issuesCommands(phase) &&
       phase.held &&

@@ -78,7 +78,7 @@ function membersOf(
   boundNodes: BoundNodes,
   first: boolean,
 ): string[] {
-  const owed = new Set(request.facts.debts.flatMap((debt) => (isDebtOf(debt, phase.owing) ? [debt.node] : [])));
+  const owed = new Set(request.clusterRecord.debts.flatMap((debt) => (isDebtOf(debt, phase.owing) ? [debt.node] : [])));
   if (!first) for (const name of mayOwe(snapshot, request, phase, boundNodes)) owed.add(name);
   return selectNow(snapshot, request, phase, boundNodes).filter((name) => phase.owing === undefined || owed.has(name));
 }

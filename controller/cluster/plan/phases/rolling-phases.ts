@@ -35,8 +35,8 @@ export function buildRollingPhases(
   };
   const whole = phases.filter(checksWholeCluster);
   const own = phases.filter((phase) => !checksWholeCluster(phase));
-  const away = [...request.options.without, ...listDrainedNodes(request)];
-  const all = snapshot.cluster.nodes.map((node) => node.name).filter((name) => !away.includes(name));
+  const unavailable = [...request.options.without, ...listDrainedNodes(request)];
+  const all = snapshot.cluster.nodes.map((node) => node.name).filter((name) => !unavailable.includes(name));
   const readState = (node: ClusterNode) => nodeStateNow(snapshot, node).isNow;
   const unsorted = groupIntoTurns(snapshot, request, each, rolled.filter(isTaken));
   const turns = sortTurns(unsorted, ({ nodes }) => nodes, { each, boundNodes, readState, onTrial });
@@ -135,7 +135,7 @@ export function buildNodePhases(
 ): PlannedPhase[] {
   let begun = false;
   const planned: PlannedPhase[] = [];
-  const owed: Pick<Debt, "what">[] = request.facts.debts.filter((debt) => debt.node === node.name);
+  const owed: Pick<Debt, "what">[] = request.clusterRecord.debts.filter((debt) => debt.node === node.name);
   for (const phase of phases) {
     if (!select(snapshot.cluster, phase.on, boundNodes).some((one) => one.name === node.name)) continue;
     if (phase.owing !== undefined && !owed.some((debt) => isDebtOf(debt, phase.owing))) continue;

@@ -11,7 +11,7 @@ import { probesOn } from "../required-probes.ts";
 import { partsOf } from "./phases.ts";
 import { type BoundNodes, select } from "./select.ts";
 
-interface Judgement {
+interface Assessment {
   readonly warnings: string[];
   readonly refused: Refusal[];
 }
@@ -20,11 +20,15 @@ interface Judgement {
  * A node that fails to answer must not prevent a stop, so that is only a warning. If its answer has not arrived, the next plan may well get
  * it. A phase that switches something off is then not given up, unless the stop is in a hurry.
  */
-export function judgeUncheckedPhases(snapshot: ClusterSnapshot, request: PlanRequest, bound: BoundNodes): Judgement {
+export function evaluateUncheckedPhases(
+  snapshot: ClusterSnapshot,
+  request: PlanRequest,
+  bound: BoundNodes,
+): Assessment {
   const { definition, cluster } = snapshot;
   const { verb, options, probing } = request;
-  const judgement: Judgement = { warnings: [], refused: [] };
-  if (probing === "none") return judgement;
+  const assessment: Assessment = { warnings: [], refused: [] };
+  if (probing === "none") return assessment;
   const phases = partsOf(definition, verb).flatMap((part) => {
     const procedure = definition.procedures[part];
     return procedure && "phases" in procedure ? procedure.phases : [];
@@ -39,12 +43,12 @@ export function judgeUncheckedPhases(snapshot: ClusterSnapshot, request: PlanReq
     const [first] = answers;
     if (!first || answers.some(({ holds }) => holds !== "unknown")) continue;
     const question = `whether ${definition.conditions[firstWith]?.says}`;
-    judgement.warnings.push(
+    assessment.warnings.push(
       `The phase "${phase.phase}" is left out: it is unknown ${question}. ${first.node.name}: ${first.evidence.join(", ")}`,
     );
     const awaited = answers.find(({ node }) => isAwaited(snapshot, node, firstWith));
     if (awaited && probing === "live" && !isHurried(options) && definition.actions[phase.do]?.owes)
-      judgement.refused.push({
+      assessment.refused.push({
         rule: "unseen",
         message: `unknown ${question}: ${awaited.evidence.join("; ")}`,
         passesWhen: "it can be checked",
@@ -52,7 +56,7 @@ export function judgeUncheckedPhases(snapshot: ClusterSnapshot, request: PlanReq
         risk: `leaves out the phase "${phase.phase}"`,
       });
   }
-  return judgement;
+  return assessment;
 }
 
 /** The node is up, and a probe of the condition has not ended. */

@@ -49,17 +49,17 @@ export type ProxyState =
   | { readonly known: true; readonly servers: readonly ProxyServer[] }
   | { readonly known: false; readonly reason: string };
 
-export type ProxyObstacles =
+export type ProxyBlockers =
   | { readonly known: true; readonly listed: readonly ProxyObstacle[] }
   /** `wasAsked`: false if its definition has no such check. */
   | { readonly known: false; readonly reason: string; readonly wasAsked: boolean };
 
-export const NO_OBSTACLES: ProxyObstacles = { known: true, listed: [] };
+export const NO_BLOCKERS: ProxyBlockers = { known: true, listed: [] };
 
 export interface ObservedProxy extends ProxyTarget {
   /** Null if it was not asked. */
   readonly state: ProxyState | null;
-  readonly obstacles?: ProxyObstacles;
+  readonly obstacles?: ProxyBlockers;
 }
 
 function evaluateProbes(
@@ -73,14 +73,14 @@ function evaluateProbes(
   return evaluate(source, nodeScope({ cluster, definition, node, readObservation: read, baseline: {} }, readings));
 }
 
-const obstaclesSchema = z.array(obstacleSchema).max(LIMITS.listedRows);
+const blockersSchema = z.array(obstacleSchema).max(LIMITS.listedRows);
 
-export function readObstacles(target: ProxyTarget, read: ObservationReader): ProxyObstacles {
+export function readBlockers(target: ProxyTarget, read: ObservationReader): ProxyBlockers {
   const source = target.definition.proxy?.obstacles;
   const title = `the definition of ${target.proxy.product} that the agent on ${target.proxy.host} has`;
   if (source === undefined) return { known: false, wasAsked: false, reason: `${title} has no such check` };
-  const result = evaluateProbes(target, source, target.obstacleProbes, read);
-  const listed = result.known && obstaclesSchema.safeParse(result.value).data;
+  const result = evaluateProbes(target, source, target.blockerProbes, read);
+  const listed = result.known && blockersSchema.safeParse(result.value).data;
   if (listed) return { known: true, listed };
   return {
     known: false,

@@ -9,8 +9,8 @@ import { isAuxiliary } from "../phase-kinds.ts";
 import { isHandOver } from "../phases/turns.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
-import { type Judgement, judgeDrains, judgeRoutes, listSuccessors, type Switchover } from "./judge-proxy.ts";
-import { isFixedRoute, listPausable, NO_OBSTACLES, type ObservedProxy, type ProxyServer } from "./proxy-state.ts";
+import { type Assessment, evaluateDrains, evaluateRoutes, listSuccessors, type Switchover } from "./evaluate-proxy.ts";
+import { isFixedRoute, listPausable, NO_BLOCKERS, type ObservedProxy, type ProxyServer } from "./proxy-state.ts";
 import type { PlannedProxy, ProxyDuty } from "./proxy-types.ts";
 
 export const PROXY_RULE = "proxy-unusable";
@@ -25,8 +25,8 @@ interface ProxySteps {
   readonly pausesPooler: boolean;
 }
 
-interface JudgedProxy extends ObservedProxy {
-  readonly judgements: readonly Judgement[];
+interface EvaluatedProxy extends ObservedProxy {
+  readonly judgements: readonly Assessment[];
   /** The backends that the run leaves alone. */
   readonly skips: readonly string[];
 }
@@ -54,20 +54,20 @@ export function planProxySteps(
   const interrupting = phases.find((_, index) => duties[index]?.interrupts);
   const switchover = interrupting && describeSwitchover(request, interrupting, leader);
   const drains = duties.some((duty) => duty.drains);
-  const judged = observed.map((one) => judgeProxy(one, drains, switchover));
+  const evaluated = observed.map((one) => evaluateProxy(one, drains, switchover));
   // The lead may move to any node before its turn.
   const turn = leader === undefined ? undefined : phases.find((phase) => phase.turn !== undefined);
   const possible = switchover ?? (turn && describeSwitchover(request, turn, leader));
   const planned = phases.map((phase, index): PlannedPhase => {
     const duty = duties[index] ?? {};
-    const steps = describeSteps(judged, duty, phase);
+    const steps = describeSteps(evaluated, duty, phase);
     const hasDuty = steps.length > 0 || observed.some((one) => isConcerned(one, duty));
     return hasDuty ? { ...phase, proxies: { ...duty, steps } } : phase;
   });
-  const needed = planned.some(({ proxies }) => proxies?.drains || proxies?.interrupts) ? judged : [];
+  const needed = planned.some(({ proxies }) => proxies?.drains || proxies?.interrupts) ? evaluated : [];
   return {
     phases: planned,
-    proxies: observed.map((one) => recordProxy(judgeProxy(one, drains, possible), isOptional(one))),
+    proxies: observed.map((one) => recordProxy(evaluateProxy(one, drains, possible), isOptional(one))),
     refused: needed.flatMap((one) => (isOptional(one) ? [] : refuseUnusable(one))),
     warnings: needed.flatMap((one) => [
       ...one.judgements.flatMap(({ message, passesWhen }) => (passesWhen && !isOptional(one) ? [] : `${message}.`)),
@@ -81,25 +81,25 @@ export function planProxySteps(
 }
 
 function describeSwitchover(request: PlanRequest, { part, given }: PlannedPhase, leader = ""): Switchover {
-  const { cluster, definition, readObservation, facts } = request;
+  const { cluster, definition, readObservation, clusterRecord } = request;
   const [binding] = Object.values(definition.bindings);
   if (part !== "roll" || !binding) return { cluster, leader, successors: [] };
-  const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
+  const snapshot = { cluster, definition, readObservation, baseline: clusterRecord.baseline };
   const able = candidates(cluster, binding).flatMap((node) =>
     nodeStateNow(snapshot, node).isNow === "up" ? node.name : [],
   );
   return { cluster, leader, successors: listSuccessors(cluster, able, leader, given?.[leader]?.[0]?.values) };
 }
 
-function judgeProxy(observed: ObservedProxy, drains: boolean, switchover: Switchover | undefined): JudgedProxy {
-  const { proxy, state, obstacles = NO_OBSTACLES } = observed;
+function evaluateProxy(observed: ObservedProxy, drains: boolean, switchover: Switchover | undefined): EvaluatedProxy {
+  const { proxy, state, obstacles: blockers = NO_BLOCKERS } = observed;
   if (!state?.known) return { ...observed, judgements: [], skips: [] };
-  const seen = { proxy, servers: state.servers, obstacles };
-  const judgements = [...(drains ? judgeDrains(seen) : []), ...(switchover ? judgeRoutes(seen, switchover) : [])];
+  const seen = { proxy, servers: state.servers, obstacles: blockers };
+  const judgements = [...(drains ? evaluateDrains(seen) : []), ...(switchover ? evaluateRoutes(seen, switchover) : [])];
   return { ...observed, judgements, skips: judgements.flatMap(({ backend, isSkipped }) => (isSkipped ? backend : [])) };
 }
 
-const recordProxy = ({ proxy, definition, state, skips }: JudgedProxy, isOptional: boolean): PlannedProxy => ({
+const recordProxy = ({ proxy, definition, state, skips }: EvaluatedProxy, isOptional: boolean): PlannedProxy => ({
   name: proxy.name,
   digest: definition.digest,
   isOptional,
@@ -155,7 +155,7 @@ const canPause = ({ proxy, definition, state }: ObservedProxy): boolean =>
   (!state?.known || listPausable(state.servers).length > 0);
 
 function describeSteps(
-  observed: readonly JudgedProxy[],
+  observed: readonly EvaluatedProxy[],
   { drains, interrupts, routes }: Duty,
   phase: PlannedPhase,
 ): string[] {
@@ -193,7 +193,7 @@ function describeSteps(
   return steps.flatMap(([some, describe]) => (some.length > 0 ? [describe()] : []));
 }
 
-function refuseUnusable({ proxy, state, judgements }: JudgedProxy): Refusal[] {
+function refuseUnusable({ proxy, state, judgements }: EvaluatedProxy): Refusal[] {
   const refuse = (message: string, passesWhen: string): Refusal[] => [
     { rule: PROXY_RULE, message, passesWhen, override: `${PROXY_RULE}:${proxy.name}`, risk: PROXY_RISK },
   ];
@@ -216,8 +216,8 @@ function refuseUnusable({ proxy, state, judgements }: JudgedProxy): Refusal[] {
 const UNDONE_BY_CHECK = ", but a health check that other nodes pass too will undo that, and writes may then fail";
 
 function warnOfProxy(
-  { proxy, state, skips }: JudgedProxy,
-  { cluster, facts }: PlanRequest,
+  { proxy, state, skips }: EvaluatedProxy,
+  { cluster, clusterRecord }: PlanRequest,
   phases: readonly PlannedPhase[],
   leader: string | undefined,
 ): string[] {
@@ -228,7 +228,7 @@ function warnOfProxy(
     ? state.servers.filter((one) => one.forLeader)
     : [];
   const isOwed = ({ id }: ProxyServer): boolean =>
-    facts.debts.some((debt) => debt.proxy?.name === proxy.name && debt.proxy.server === id);
+    clusterRecord.debts.some((debt) => debt.proxy?.name === proxy.name && debt.proxy.server === id);
   const unowed = state.servers.filter((one) => one.drained && one.node !== null && !isOwed(one));
   return [
     ...unowed.map(({ id }) => `${id} is drained in ${proxy.name}, but not by Muster, which will leave it drained.`),

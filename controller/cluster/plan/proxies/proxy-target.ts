@@ -11,7 +11,7 @@ export interface ProxyTarget {
   readonly node: ClusterNode;
   /** Those that show its servers. */
   readonly probes: readonly string[];
-  readonly obstacleProbes: readonly string[];
+  readonly blockerProbes: readonly string[];
   readonly drainWithinMs: number;
   readonly pauseLimitMs: number;
 }
@@ -36,7 +36,7 @@ function createProxyTarget(served: Cluster, proxy: ClusterProxy, definition: Def
   }).filter(([option]) => option in definition.options);
   const options = { ...Object.fromEntries([...defaults, ...given]), ...proxy.options };
   const stated = Object.keys(proxy.options);
-  const { servers = "[]", obstacles = "[]", drainWithin = 0, pauseLimit = 0 } = definition.proxy ?? {};
+  const { servers = "[]", obstacles: blockers = "[]", drainWithin = 0, pauseLimit = 0 } = definition.proxy ?? {};
   return {
     ...{ proxy, definition, node },
     cluster: {
@@ -49,7 +49,7 @@ function createProxyTarget(served: Cluster, proxy: ClusterProxy, definition: Def
       fileDigest: "",
     },
     probes: probesReadBy(definition, node, [servers]),
-    obstacleProbes: probesReadBy(definition, node, [obstacles]),
+    blockerProbes: probesReadBy(definition, node, [blockers]),
     drainWithinMs: timeMs(drainWithin, options),
     pauseLimitMs: timeMs(pauseLimit, options),
   };

@@ -7,12 +7,12 @@ import { noObservations } from "../../observations/observation-reader.ts";
 import { findPendingRestart } from "../pending-restart.ts";
 import { partsOf } from "../phases/phases.ts";
 import type { Plan, PlannedPhase, PlanRequest } from "../plan-types.ts";
-import { noFacts } from "../plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../plan-types.ts";
 import { resolveRollout, warnOfUnseenCrashes } from "./rollout.ts";
 import { listNodesOnTrial, TRIAL_FAILED } from "./trials.ts";
 
 /** Each costs a plan. A roll that refuses these has a reason that concerns the whole cluster. */
-const MOST_CANDIDATES = 5;
+const MAX_CANDIDATES = 5;
 
 type Planner = (request: PlanRequest) => Plan;
 
@@ -42,10 +42,10 @@ export function addCanary(request: PlanRequest, restart: Plan, makePlan: Planner
     );
   }
   if (onTrial.length > 0) return restart;
-  const obstacle = candidates ? found.obstacle : `${definition.title} has no rolling restart`;
+  const blocker = candidates ? found.blocker : `${definition.title} has no rolling restart`;
   // With every node stopped, there is no service to protect.
   if (restart.nodes.every(({ isNow }) => isNow === "stopped") || !canSpareNode(request, makePlan))
-    return warn(`NO CANARY: ${obstacle}. Every node is stopped, in the usual order, before any start is tried.`);
+    return warn(`NO CANARY: ${blocker}. Every node is stopped, in the usual order, before any start is tried.`);
   if (request.probing === "none")
     return warn("A canary goes first, and is not shown: the controller chooses it by the nodes' roles and health.");
   const passesWhen =
@@ -55,7 +55,7 @@ export function addCanary(request: PlanRequest, restart: Plan, makePlan: Planner
     refused: [
       {
         rule: "no-canary",
-        message: `one node should restart first as a canary, but ${obstacle}`,
+        message: `one node should restart first as a canary, but ${blocker}`,
         passesWhen,
         override: null,
       },
@@ -67,14 +67,14 @@ function findCanary(
   request: PlanRequest,
   candidates: readonly string[],
   makePlan: Planner,
-): { readonly node: string; readonly roll: Plan } | { readonly obstacle: string } {
-  let obstacle = "no node can be spared";
-  for (const node of candidates.slice(0, MOST_CANDIDATES)) {
+): { readonly node: string; readonly roll: Plan } | { readonly blocker: string } {
+  let blocker = "no node can be spared";
+  for (const node of candidates.slice(0, MAX_CANDIDATES)) {
     const roll = makePlan({ ...request, verb: "roll", options: { ...request.options, nodes: [node] } });
-    if (roll.refused[0]) obstacle = `no node can be spared (${roll.refused[0].message})`;
+    if (roll.refused[0]) blocker = `no node can be spared (${roll.refused[0].message})`;
     else if (!isBound(roll, node) && roll.phases.some(({ turn }) => turn === node)) return { node, roll };
   }
-  return { obstacle };
+  return { blocker };
 }
 
 /** By the cluster file alone, whatever the nodes' health. */
@@ -91,7 +91,7 @@ export function canSpareNode(
     definition,
     options,
     verb: "stop",
-    facts: noFacts,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
     readObservation: noObservations,
     probing: "none",
   } as const;
@@ -103,8 +103,8 @@ const isBound = ({ bindings }: Plan, name: string): boolean =>
 
 /** A node with a pending change first. Then one like the leader, or of the most common role: an arbiter would prove little. */
 function listCandidates(request: PlanRequest, restart: Plan): string[] {
-  const { cluster, definition, options, probing, facts } = request;
-  const snapshot = { ...request, baseline: facts.baseline };
+  const { cluster, definition, options, probing, clusterRecord } = request;
+  const snapshot = { ...request, baseline: clusterRecord.baseline };
   const byRoles = Map.groupBy(cluster.nodes, ({ roles }) => roles.join());
   const ranked = restart.nodes
     .filter(({ node, isNow }) => (isNow === "up" || probing === "none") && !options.without.includes(node))
@@ -126,7 +126,7 @@ function listCandidates(request: PlanRequest, restart: Plan): string[] {
 
 /** If a person goes on after a failed canary, the start must restore what its turn has switched off. Null if the turn changes no later phase. */
 function planAfterCanary(request: PlanRequest, roll: Plan, node: string, makePlan: Planner): Plan["phases"] | null {
-  const { definition, facts } = request;
+  const { definition, clusterRecord } = request;
   const owed = roll.phases.flatMap(({ action }) => definition.actions[action]?.owes ?? []);
   const debts = owed.map(({ what, paidBy }) => ({ node, what, paidBy, was: "", run: "", atMs: 0 }));
   const restartedFirst = roll.nodes.find(
@@ -134,7 +134,11 @@ function planAfterCanary(request: PlanRequest, roll: Plan, node: string, makePla
   )?.node;
   return debts.length === 0 && !restartedFirst
     ? null
-    : makePlan({ ...request, restartedFirst, facts: { ...facts, debts: [...facts.debts, ...debts] } }).phases;
+    : makePlan({
+        ...request,
+        restartedFirst,
+        clusterRecord: { ...clusterRecord, debts: [...clusterRecord.debts, ...debts] },
+      }).phases;
 }
 
 const countStarts = (phases: Plan["phases"]): number => phases.filter(({ part }) => part === "start").length;

@@ -62,7 +62,7 @@ export function planRollout(request: PlanRequest, snapshot: ClusterSnapshot): Pl
   const planned = { soakMs, checks, ...(isTrial && { isTrial }) };
   if (!isOfPatch && !hasTasks(options)) return isTrial || checks.length > 0 ? planned : undefined;
   // For a node that an earlier job has left down.
-  const last = new Map(Object.entries(listLastReleases(request.facts.versionChanges)));
+  const last = new Map(Object.entries(listLastReleases(request.clusterRecord.versionChanges)));
   const found = listGuardedNodes(request).flatMap((node) => {
     const release = readRelease(snapshot, node) ?? last.get(node.name);
     return release ? [[node.name, release] as const] : [];

@@ -9,7 +9,7 @@ import type { Trial, Trials } from "./rollout-types.ts";
 
 export const TRIAL_FAILED = "trial-failed";
 
-type TrialRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "facts">;
+type TrialRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "clusterRecord">;
 
 export const isOpen = (trial: Trial | undefined): boolean => trial?.is === "failed" || trial?.is === "on-trial";
 
@@ -18,11 +18,11 @@ export const isChange = (verb: Verb, options: Partial<PlanOptions> | null): bool
   !isUnattendedRequest(options) && (describeVerb(verb).isChange || (verb === "stop" && beginsOutage(options)));
 
 /** The failed and the unfinished trials. Their nodes must pass before any other goes down. */
-export function listOpenTrials({ cluster, verb, options, facts }: TrialRequest): Trials {
+export function listOpenTrials({ cluster, verb, options, clusterRecord }: TrialRequest): Trials {
   if (!isChange(verb, options) && verb !== "return") return {};
   // An undo takes the failed change away from every node that it restarts.
   if (verb === "restart" && options.undo && !options.canary) return {};
-  return listTrials({ cluster, facts });
+  return listTrials({ cluster, clusterRecord });
 }
 
 export const isWaivedBy = (words: readonly string[], node: string): boolean =>

@@ -5,8 +5,8 @@ import type { PhaseDefinition, RuleDefinition } from "../../../../shared/definit
 import { escapePlaceholders } from "../../../../shared/definition/template.ts";
 import { withOptions } from "../../../../shared/definition/with-options.ts";
 import { candidates } from "../../observations/bindings.ts";
-import { probesOfCopies } from "../../observations/furthest.ts";
 import { listTellers } from "../../observations/layout/compare-layout.ts";
+import { probesOfCopies } from "../../observations/most-advanced.ts";
 import { ruleNodes } from "../checks/evaluate-rule.ts";
 import { listChecks } from "../checks/stop-checks.ts";
 import { appliesTo, procedureOf } from "../drain/roll-halves.ts";
@@ -37,8 +37,8 @@ export function beginWork(input: RunbookInput): HandWork[] {
   const on = (list: (input: RunbookInput, node: ClusterNode) => Check[]) =>
     nodes.map((node) => ({ node: node.name, checks: list(input, node) }));
   const rules = listRules(input, acted);
-  const ofRules = rules.flatMap(({ name, rule, nodes: judged }) =>
-    judged.map((node) => ({ node: node.name, checks: checkRule(input, name, rule, node) })),
+  const ofRules = rules.flatMap(({ name, rule, nodes: evaluated }) =>
+    evaluated.map((node) => ({ node: node.name, checks: checkRule(input, name, rule, node) })),
   );
   const down = on(checkDown);
   const lead = down.some(({ checks }) => checks.length > 0) ? [say(MUST_BE_DOWN)] : [];

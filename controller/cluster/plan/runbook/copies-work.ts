@@ -1,7 +1,7 @@
 /** For a start: how to compare the copies of the data before the first node is started. Pure. */
 import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { candidates } from "../../observations/bindings.ts";
-import { probesOfCopies } from "../../observations/furthest.ts";
+import { probesOfCopies } from "../../observations/most-advanced.ts";
 import { partsOf } from "../phases/phases.ts";
 import { askProbe } from "./probe-lines.ts";
 import { grouped, type HandWork, type RunbookInput, say, see } from "./runbook-steps.ts";

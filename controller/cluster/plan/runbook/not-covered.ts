@@ -8,13 +8,13 @@ import { type HandWork, type RunbookInput, say } from "./runbook-steps.ts";
 
 const OWN_RECORDS = "its own records: drained hosts, held units, unfinished changes, and clusters that need this one";
 
-interface JudgedRule {
+interface EvaluatedRule {
   readonly name: string;
   readonly rule: RuleDefinition;
   readonly nodes: readonly ClusterNode[];
 }
 
-export function describeNotCovered({ definition, plan }: RunbookInput, rules: readonly JudgedRule[]): HandWork {
+export function describeNotCovered({ definition, plan }: RunbookInput, rules: readonly EvaluatedRule[]): HandWork {
   const anyNode = { roles: Object.keys(definition.roles) };
   const describe = (sources: readonly string[], byHand: RuleDefinition["byHand"], otherwise: string): string[] => {
     if (typeof byHand === "object") return [byHand.notCovered ?? []].flat();

@@ -18,12 +18,12 @@ import { typedCommand } from "./typed-command.ts";
 
 /** `request`: what the plan was made from. Its observations fill in values that a person would have to find. */
 export function runbookWork(plan: Plan, request: PlanRequest): (phase: PlannedPhase) => HandWork[] {
-  const { cluster, definition, readObservation, facts } = request;
+  const { cluster, definition, readObservation, clusterRecord } = request;
   const input = {
     plan,
     request,
     definition,
-    snapshot: { cluster, definition, readObservation, baseline: facts.baseline },
+    snapshot: { cluster, definition, readObservation, baseline: clusterRecord.baseline },
   };
   return (phase) => finishStep(input, handWork(input, phase));
 }
@@ -62,7 +62,7 @@ function serialWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
     node: node.name,
     lines: [...actLines(input, phase, node), ...(phase.enough ? [] : goalLines(input, phase, node))],
   }));
-  return [...grouped(cluster, "in turn", work), ...heldWork(input, phase), ...enoughWork(input, phase)];
+  return [...grouped(cluster, "in turn", work), ...blockedWork(input, phase), ...enoughWork(input, phase)];
 }
 
 function parallelWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
@@ -111,7 +111,7 @@ function goalLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode):
 // What a person does while a command waits for other work to end. Pure.
 
 /** Runs on a node that can report the holders and is not itself held. */
-function heldWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
+function blockedWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   const { held, nodes } = phase;
   if (!held || nodes.length === 0) return [];
   const { snapshot, request } = input;

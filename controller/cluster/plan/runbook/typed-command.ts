@@ -23,7 +23,7 @@ import { findNodeOptions, ROLL_CALL_PROBE } from "../../observations/node-evalua
 import { type ClusterSnapshot, readNow } from "../node-states.ts";
 import { findTask } from "../phase-kinds.ts";
 import type { PlannedPhase } from "../plan-types.ts";
-import { findTaskCommand } from "../tasks/wanted-tasks.ts";
+import { findTaskCommand } from "../tasks/requested-tasks.ts";
 import type { HandLine, RunbookInput } from "./runbook-steps.ts";
 
 export interface TypedCommand extends CommandEnvironment {

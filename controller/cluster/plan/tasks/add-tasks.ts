@@ -20,18 +20,18 @@ import {
 } from "../unfinished/changes.ts";
 import { refuseChangedUndos, UNDO_CHANGED } from "../unfinished/job-fit.ts";
 import { describeOverlap, overlapTasks } from "./parallel-tasks.ts";
-import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
-import type { AskHost, PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
-import { describeHolds, markHeldNodes } from "./unit-holds.ts";
 import {
   findRequestedJob,
+  findRequestedTool,
   findTaskCommand,
-  findWantedTool,
   isTaskNode,
+  listRequestedTasks,
   listTaskNodes,
-  listWantedTasks,
   type TaskRequest,
-} from "./wanted-tasks.ts";
+} from "./requested-tasks.ts";
+import { findHookPoint, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
+import type { AskHost, PlannedTask, RequestedTask, TaskCommand } from "./task-types.ts";
+import { describeHolds, markHeldNodes } from "./unit-holds.ts";
 
 export const FOR_OTHER_CLUSTERS = "task-of-other-cluster";
 export const NOTHING_TO_UNDO = "nothing-to-undo";
@@ -44,12 +44,12 @@ const refuse = (rule: string, message: string, passesWhen: string): Refusal => (
 });
 
 /** A task that runs once may be on any host. An order and an undo know theirs. */
-export function listCandidates({ cluster, options, facts }: TaskRequest, task: WantedTask): ClusterNode[] {
+export function listCandidates({ cluster, options, clusterRecord }: TaskRequest, task: RequestedTask): ClusterNode[] {
   const approved = readStepOrigin(options)?.taskJob?.approved.find(({ name }) => name === task.name);
   const job = findRequestedJob(options);
   return cluster.nodes
     .filter(({ name }) => !options.without.includes(name) && (!approved || findTaskCommand(approved, name)))
-    .filter(({ name }) => !hasHadTask(facts.changes, job, task, name));
+    .filter(({ name }) => !hasHadTask(clusterRecord.changes, job, task, name));
 }
 
 export function addTasks(
@@ -59,12 +59,12 @@ export function addTasks(
   findUsualMs: (phase: PlannedPhase) => number | null = () => null,
 ): Plan {
   const { definition, verb, options } = request;
-  const resolved = listWantedTasks(request).map((wanted) => resolveTask(request, plan, wanted, ask));
+  const resolved = listRequestedTasks(request).map((wanted) => resolveTask(request, plan, wanted, ask));
   const tasks = resolved.flatMap(({ task }) => task ?? []);
   const tool = tasks.find(({ moment, commands }) => moment === "byTask" && commands.length > 0);
   const isDue = (task: PlannedTask): boolean =>
     isOfVerb(task, verb, Boolean(options.resumes)) &&
-    (!task.isOnce || findMoment(task) !== "after" || (readStepOrigin(options)?.taskJob?.isLast ?? true));
+    (!task.isOnce || findHookPoint(task) !== "after" || (readStepOrigin(options)?.taskJob?.isLast ?? true));
   const inserted = insertTasks(
     definition,
     verb,
@@ -84,7 +84,7 @@ export function addTasks(
   );
   const ofHolds = describeHolds(request, tasks.filter(isDue), ask);
   // The plan has judged the undos by heartbeats, which may be missing or late.
-  const isJudged =
+  const isEvaluated =
     plan.refused.some(({ rule }) => rule === UNDO_CHANGED) ||
     overridesOf(plan).some(({ rule, wasNeeded }) => wasNeeded && rule === UNDO_CHANGED);
   const findDigest = ({ change, node }: NodeChange): string | undefined =>
@@ -92,7 +92,7 @@ export function addTasks(
       tasks.find(({ name }) => name === change.task),
       node,
     )?.digest;
-  const ofUndo = applyOverrides(isJudged ? [] : refuseChangedUndos(request, findDigest), options.overrides);
+  const ofUndo = applyOverrides(isEvaluated ? [] : refuseChangedUndos(request, findDigest), options.overrides);
   return {
     ...plan,
     ...(ofTool && { outageWarning: ofTool, proxies: [], rollCall: [] }),
@@ -124,7 +124,10 @@ export function addTasks(
 }
 
 /** The part of the record that a run needs: its own job, and the last time that each node had one of its tasks. */
-function selectChanges({ options, facts: { changes = [] } }: TaskRequest, tasks: readonly PlannedTask[]): TaskChanges {
+function selectChanges(
+  { options, clusterRecord: { changes = [] } }: TaskRequest,
+  tasks: readonly PlannedTask[],
+): TaskChanges {
   const last = new Set(
     tasks.flatMap(({ name }) => [...findLastAttempts(changes, name).values()].map(({ change }) => change)),
   );
@@ -134,7 +137,7 @@ function selectChanges({ options, facts: { changes = [] } }: TaskRequest, tasks:
 function resolveTask(
   request: TaskRequest,
   plan: Plan,
-  wanted: WantedTask,
+  wanted: RequestedTask,
   ask: AskHost,
 ): { task?: PlannedTask; refused: Refusal[] } {
   const { name, moment, isUndo } = wanted;
@@ -147,7 +150,7 @@ function resolveTask(
   const approved = readStepOrigin(request.options)?.taskJob?.approved.find((one) => one.name === name);
   // Once it has run, no host is asked about it any more.
   const job = findRequestedJob(request.options);
-  const hasRunOnce = request.facts.changes?.some(
+  const hasRunOnce = request.clusterRecord.changes?.some(
     (one) => one.job === job && one.task === name && one.scope === "cluster",
   );
   const isOnce =
@@ -189,7 +192,7 @@ function resolveTask(
     };
     return { nodes: same.map(({ node }) => node.name), argv, user, digest, withinMs, hasUndo, undoDigest, ...traits };
   });
-  const precedesTool = isUndo && findWantedTool(request) !== undefined;
+  const precedesTool = isUndo && findRequestedTool(request) !== undefined;
   return { task: { name, moment, isUndo, isOnce, commands, ...(precedesTool && { precedesTool }) }, refused };
 }
 
@@ -205,9 +208,9 @@ function refuseUnplaced(
   if (listPhaseNodes(phases).size === 0) return [];
   return tasks.flatMap((task) => {
     const placed = listPhaseNodes(phases.filter((phase) => findTask(phase)?.name === task.name));
-    const isForOutage = task === tool || (task.isOnce && findMoment(task) === "whileDown");
+    const isForOutage = task === tool || (task.isOnce && findHookPoint(task) === "whileDown");
     if (isForOutage && rollout?.canary) return refuseCanary(nameTask(task));
-    const hasNoStop = tool && (verb !== "restart" || findMoment(task) === "whileDown");
+    const hasNoStop = tool && (verb !== "restart" || findHookPoint(task) === "whileDown");
     if (!hasNoStop && listTaskNodes(task).every((node) => placed.has(node))) return [];
     const lacks = task.isOnce ? "all nodes are stopped" : "Muster keeps each node stopped";
     return refuse(
@@ -221,7 +224,7 @@ function refuseUnplaced(
 /** Some settings, such as a time zone, must be the same on all nodes. */
 function warnOfCanary({ rollout }: Plan, tasks: readonly PlannedTask[]): string[] {
   return tasks
-    .filter((task) => rollout?.canary && task.isOnce && findMoment(task) === "before")
+    .filter((task) => rollout?.canary && task.isOnce && findHookPoint(task) === "before")
     .map(
       (task) =>
         `The ${nameTask(task)} is for the whole cluster, but ${rollout?.canary} restarts first and serves beside nodes without the change. If all must load it together, add --no-canary.`,
@@ -237,10 +240,12 @@ function describeCommands(task: PlannedTask): string[] {
   });
 }
 
-function warnOfEarlierRuns({ options, facts }: TaskRequest, tasks: readonly PlannedTask[]): string[] {
+function warnOfEarlierRuns({ options, clusterRecord }: TaskRequest, tasks: readonly PlannedTask[]): string[] {
   if (options.undo) {
-    const lasting = listApplied(facts.changes, options.undo).filter(({ attempt }) => !attempt.hasUndo);
-    const leftOut = listUndoable(facts.changes, options.undo).filter(({ node }) => options.without.includes(node));
+    const lasting = listApplied(clusterRecord.changes, options.undo).filter(({ attempt }) => !attempt.hasUndo);
+    const leftOut = listUndoable(clusterRecord.changes, options.undo).filter(({ node }) =>
+      options.without.includes(node),
+    );
     const warn = (attempts: typeof lasting, why: string): string[] =>
       [...Map.groupBy(attempts, ({ change }) => change.task)].map(
         ([name, same]) => `The task ${name} ${why}, and stays on ${listNames(same.map(({ node }) => node))}.`,
@@ -248,7 +253,7 @@ function warnOfEarlierRuns({ options, facts }: TaskRequest, tasks: readonly Plan
     return [...warn(lasting, "has no undo"), ...warn(leftOut, "is not undone on nodes that are left out")];
   }
   return tasks.flatMap((task) => {
-    const again = [...findLastAttempts(facts.changes, task.name).values()].filter(
+    const again = [...findLastAttempts(clusterRecord.changes, task.name).values()].filter(
       ({ node, attempt }) => isApplied(attempt) && findTaskCommand(task, node),
     );
     return [...Map.groupBy(again, ({ change }) => change.job)].flatMap(([job, ofJob]) =>

@@ -4,9 +4,9 @@ import type { Definition } from "../../../../shared/definition/schema.ts";
 import { partsOf } from "../phases/phases.ts";
 import type { PlannedNode, PlanOptions } from "../plan-types.ts";
 import { listUndoable } from "../unfinished/changes.ts";
-import { type ClusterFacts, listHostDrains } from "../unfinished/unfinished.ts";
+import { listHostDrains, type RecordedCluster } from "../unfinished/unfinished.ts";
 
-export interface PresentCluster extends ClusterFacts {
+export interface PresentCluster extends RecordedCluster {
   readonly definition: Definition;
   readonly nodes: readonly Pick<PlannedNode, "node" | "isNow">[];
 }
@@ -18,17 +18,17 @@ export interface UndoRequest {
 
 /** The requests that could undo it, best first: in turns while the cluster serves, otherwise by a restart. */
 export function listUndoRequests(
-  { cluster, definition, facts, nodes }: PresentCluster,
+  { cluster, definition, clusterRecord, nodes }: PresentCluster,
   job: string,
 ): [UndoRequest, ...UndoRequest[]] {
-  const undoable = listUndoable(facts.changes, job);
+  const undoable = listUndoable(clusterRecord.changes, job);
   const changes = [...new Set(undoable.map(({ change }) => change))];
   const up = nodes.flatMap(({ node, isNow }) => (isNow === "up" ? node : []));
   const leftOut = new Set(changes.flatMap(({ without }) => without));
-  const away = nodes.flatMap(({ node }) => (leftOut.has(node) && !up.includes(node) ? node : []));
+  const unavailable = nodes.flatMap(({ node }) => (leftOut.has(node) && !up.includes(node) ? node : []));
   // An earlier undo may have left out the only nodes that still have the change.
-  const isOnlyAway = undoable.every(({ node }) => away.includes(node));
-  const without = away.filter((name) => !(isOnlyAway && undoable.some(({ node }) => node === name)));
+  const isOnlyUnavailable = undoable.every(({ node }) => unavailable.includes(node));
+  const without = unavailable.filter((name) => !(isOnlyUnavailable && undoable.some(({ node }) => node === name)));
   const options = { overrides: [], leader: null, without, undo: job };
   const restart = { verb: "restart", options } as const;
   const needsOutage = changes.some(
@@ -37,9 +37,9 @@ export function listUndoRequests(
   if (needsOutage || up.length === 0 || partsOf(definition, "roll")[0] !== "roll") return [restart];
   // Only a patch returns the hosts that a patch has drained.
   const inTurns = { verb: changes.some(({ during }) => during === "drains") ? "patch" : "roll", options } as const;
-  const isHalfStarted = facts.takenDown && up.length + without.length < nodes.length;
+  const isHalfStarted = clusterRecord.isStoppedOnPurpose && up.length + without.length < nodes.length;
   if (isHalfStarted) return [inTurns, restart];
   // A patch takes whole hosts, which a neighbour may not spare without an outage.
-  const mayRoll = inTurns.verb === "patch" && listHostDrains({ cluster, facts }).length === 0;
+  const mayRoll = inTurns.verb === "patch" && listHostDrains({ cluster, clusterRecord }).length === 0;
   return mayRoll ? [inTurns, { verb: "roll", options }] : [inTurns];
 }

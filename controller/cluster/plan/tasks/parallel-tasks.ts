@@ -6,8 +6,8 @@ import { describeSaving } from "../describe-saving.ts";
 import { isHostStep } from "../origin.ts";
 import type { PlannedPhase, TaskPhase } from "../plan-types.ts";
 import { resolveRollout } from "../rollout/rollout.ts";
-import { findMoment } from "./task-phases.ts";
-import { narrowTask, type TaskRequest } from "./wanted-tasks.ts";
+import { narrowTask, type TaskRequest } from "./requested-tasks.ts";
+import { findHookPoint } from "./task-phases.ts";
 
 /** In a turn, the other nodes serve. */
 const mayOverlap = ({ part, nodes }: TaskPhase): boolean => part !== "roll" && nodes.length > 1;
@@ -53,9 +53,9 @@ export function describeOverlap(
     const { task, nodes } = phase;
     const rounds = listRounds(request, phase, phases);
     if (rounds.length === nodes.length || parallel === 1) return [];
-    const most = Math.max(...rounds.map(({ length }) => length));
-    if (parallel) return `The ${nameTask(task)} runs on up to ${Math.min(parallel, most)} hosts at once.`;
-    if (findMoment(task) !== "whileDown" || request.verb !== "restart" || isHostStep(request.options)) return [];
+    const max = Math.max(...rounds.map(({ length }) => length));
+    if (parallel) return `The ${nameTask(task)} runs on up to ${Math.min(parallel, max)} hosts at once.`;
+    if (findHookPoint(task) !== "whileDown" || request.verb !== "restart" || isHostStep(request.options)) return [];
     return describeSaving(nameTask(task), rounds, findUsualMs(phase));
   });
 }

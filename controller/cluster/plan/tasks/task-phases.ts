@@ -1,6 +1,6 @@
 /** Puts the phases of tasks between those of a procedure. Pure. */
 import type { Definition } from "../../../../shared/definition/schema.ts";
-import { formatTaskAction, nameTask, type TaskMoment } from "../../../../shared/tasks.ts";
+import { formatTaskAction, type HookPoint, nameTask } from "../../../../shared/tasks.ts";
 import { capitalize } from "../../../../shared/text.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import { takesDown } from "../checks/stop-checks.ts";
@@ -8,10 +8,10 @@ import { isRollHalf } from "../drain/roll-halves.ts";
 import { goalOf } from "../node-states.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedPhase, TaskPhase } from "../plan-types.ts";
+import { listTaskNodes, narrowTask } from "./requested-tasks.ts";
 import type { PlannedTask } from "./task-types.ts";
-import { listTaskNodes, narrowTask } from "./wanted-tasks.ts";
 
-const WHY: Readonly<Record<TaskMoment, string>> = {
+const WHY: Readonly<Record<HookPoint, string>> = {
   before: "if it fails, the stop does not begin",
   whileDown: "the node is seen stopped before and after it",
   byTask: "it restarts the nodes in an order of its own",
@@ -21,7 +21,7 @@ const BACK_WITHIN_MS = 15 * 60_000;
 const PLAIN = { on: "all", mode: "serial", staggerMs: 0, already: [], remembers: null } as const;
 
 /** An undo comes before the start that loads its result. */
-export function findMoment({ moment, isUndo, isOnce, precedesTool }: PlannedTask): TaskMoment {
+export function findHookPoint({ moment, isUndo, isOnce, precedesTool }: PlannedTask): HookPoint {
   if (!isUndo || moment === "whileDown" || moment === "byTask") return moment;
   return moment === "after" || isOnce || precedesTool ? "before" : "whileDown";
 }
@@ -39,7 +39,7 @@ interface Slot {
 
 /** A drain or stop has only the first half of a change, and a return or start only the second. A start that resumes also catches up on stopped nodes. */
 export function isOfVerb(task: PlannedTask, verb: Verb, isResuming = false): boolean {
-  const moment = findMoment(task);
+  const moment = findHookPoint(task);
   if (verb === "start" && moment === "whileDown") return isResuming;
   return !(moment === "after" ? ["drain", "stop"] : ["return", "start"]).includes(verb);
 }
@@ -51,7 +51,7 @@ export function insertTasks(
   tasks: readonly PlannedTask[],
 ): PlannedPhase[] {
   const inserted = tasks.flatMap((task) => {
-    const moment = findMoment(task);
+    const moment = findHookPoint(task);
     if (moment === "byTask") return [];
     const isOuter = moment === "whileDown" ? verb === "start" : task.isOnce;
     const slots = isOuter ? findOuterSlot(phases, moment) : findSlots(definition, phases, moment, task.isOnce);
@@ -83,7 +83,7 @@ export function insertTasks(
   return [...phases.flatMap((phase, index) => [...listBefore(index), phase]), ...listBefore(phases.length)];
 }
 
-function findOuterSlot(phases: readonly PlannedPhase[], moment: TaskMoment): Slot[] {
+function findOuterSlot(phases: readonly PlannedPhase[], moment: HookPoint): Slot[] {
   const first = phases.findIndex((phase) => issuesCommands(phase) || phase.turn !== undefined);
   const beside = moment === "after" ? phases.at(-1) : phases[first];
   if (!beside || first < 0) return [];
@@ -99,7 +99,7 @@ function findOuterSlot(phases: readonly PlannedPhase[], moment: TaskMoment): Slo
 function findSlots(
   definition: Definition,
   phases: readonly PlannedPhase[],
-  moment: TaskMoment,
+  moment: HookPoint,
   isOnce: boolean,
 ): Slot[] {
   const own = [...phases.entries()].filter(
@@ -131,7 +131,7 @@ function buildTaskPhase(task: PlannedTask, { part, turn, group, isCanary }: Slot
     kind: "task",
     nodes: listTaskNodes(task),
     until: null,
-    gate: { condition: "the command ends without an error", why: WHY[findMoment(task)], source: "" },
+    gate: { condition: "the command ends without an error", why: WHY[findHookPoint(task)], source: "" },
     withinMs: Math.max(...task.commands.map(({ withinMs }) => withinMs)),
     task,
   };

@@ -1,14 +1,14 @@
 /** What plans, runs and facts record about tasks. */
 
-import type { TaskAction, TaskMoment } from "../../../../shared/tasks.ts";
+import type { HookPoint, TaskAction } from "../../../../shared/tasks.ts";
 import type { HostTask } from "../../../../shared/wire/generated/muster/agent/v1/HostTask.ts";
 
-export interface WantedTask extends TaskAction {
+export interface RequestedTask extends TaskAction {
   /** Of an undo: that of its task. */
-  readonly moment: TaskMoment;
+  readonly moment: HookPoint;
 }
 
-export interface PlannedTask extends WantedTask {
+export interface PlannedTask extends RequestedTask {
   /** Of an undo beside that of a vendor's tool. Muster holds no node stopped then. */
   readonly precedesTool?: true;
   readonly isOnce: boolean;
@@ -33,7 +33,7 @@ export interface TaskCommand {
 
 /** What an order tells each of its runs. */
 export interface TaskJob {
-  readonly order: string;
+  readonly job: string;
   /** As the order's plan has shown them. */
   readonly approved: readonly PlannedTask[];
   /** No other run of this cluster follows. */

@@ -6,9 +6,9 @@ import { listNames } from "../../../../shared/document/nearest.ts";
 import { formatTaskAction, nameTask } from "../../../../shared/tasks.ts";
 import { type Override, parseOverride } from "../checks/overrides.ts";
 import type { PlannedPhase } from "../plan-types.ts";
-import { findMoment } from "./task-phases.ts";
+import { findTaskCommand, listTaskNodes, type TaskRequest } from "./requested-tasks.ts";
+import { findHookPoint } from "./task-phases.ts";
 import type { AskHost, PlannedTask } from "./task-types.ts";
-import { findTaskCommand, listTaskNodes, type TaskRequest } from "./wanted-tasks.ts";
 
 /** The rule of the pause, and its override. */
 export const TASK_STARTED_NODE = "task-started-node";
@@ -23,7 +23,7 @@ export function markHeldNodes(request: TaskRequest, phases: readonly PlannedPhas
   return phases.map((phase) => {
     if (phase.kind !== "task") return phase;
     const { task, nodes } = phase;
-    if (!task.isOnce || findMoment(task) !== "whileDown") return phase;
+    if (!task.isOnce || findHookPoint(task) !== "whileDown") return phase;
     const others = request.cluster.nodes.flatMap(({ name }) => (nodes.includes(name) ? [] : name));
     return { ...phase, holds: others.filter((name) => whyNotHeld(request, task, name, ask) === null) };
   });
@@ -36,7 +36,7 @@ export function describeHolds(
 ): { readonly notes: string[]; readonly warnings: string[] } {
   const notes: string[] = [];
   const warnings: string[] = [];
-  for (const task of tasks.filter((one) => findMoment(one) === "whileDown")) {
+  for (const task of tasks.filter((one) => findHookPoint(one) === "whileDown")) {
     const nodes = task.isOnce ? request.cluster.nodes.map(({ name }) => name) : listTaskNodes(task);
     // An offline plan has asked no host.
     if (task.commands.some(({ digest }) => digest === "")) continue;

@@ -7,7 +7,7 @@ import { listUnshownParts, readIdentity } from "../checks/identity.ts";
 import { PATCH_JOB } from "../drain/drained-nodes.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import type { Plan, PlannedNode, PlanOptions, PlanRequest } from "../plan-types.ts";
-import { findRequestedJob, isTaskNode, listWantedTasks } from "../tasks/wanted-tasks.ts";
+import { findRequestedJob, isTaskNode, listRequestedTasks } from "../tasks/requested-tasks.ts";
 import { hasHadTask } from "./changes.ts";
 
 export const mayChangeNodes = (options: Partial<PlanOptions>): boolean =>
@@ -15,7 +15,7 @@ export const mayChangeNodes = (options: Partial<PlanOptions>): boolean =>
 
 export function recordChangedNodes(
   snapshot: ClusterSnapshot,
-  { options, facts: { changedNodes = {} } }: PlanRequest,
+  { options, clusterRecord: { changedNodes = {} } }: PlanRequest,
 ): Pick<Plan, "identities" | "changedNodes"> {
   const earlier = Object.keys(changedNodes).length > 0 ? { changedNodes } : {};
   if (!mayChangeNodes(options)) return earlier;
@@ -44,7 +44,7 @@ export function isStartRule({ verbs, about }: RuleDefinition, isOutage: boolean)
  * Whether a broken rule is left to the run, because a task or an undo comes first and may repair the fault. A rule that also guards the stop
  * still refuses for a node that runs. `node`: null if the rule compares all nodes.
  */
-export function isJudgedAfterTask(
+export function isEvaluatedAfterTask(
   request: PlanRequest,
   rule: RuleDefinition,
   nodes: readonly PlannedNode[],
@@ -56,17 +56,17 @@ export function isJudgedAfterTask(
   return nodes.some(
     (one) =>
       (node ?? one.node) === one.node &&
-      (mayRun || (one.isNow === "stopped" && Object.hasOwn(request.facts.changedNodes ?? {}, one.node))) &&
+      (mayRun || (one.isNow === "stopped" && Object.hasOwn(request.clusterRecord.changedNodes ?? {}, one.node))) &&
       getsTaskFirst(request, one.node),
   );
 }
 
 export function getsTaskFirst(request: PlanRequest, node: string): boolean {
-  const { verb, options, facts } = request;
+  const { verb, options, clusterRecord } = request;
   if (verb === "return" || (verb === "start" && !options.resumes) || !isTaskNode(options, node)) return false;
-  return listWantedTasks(request).some(
+  return listRequestedTasks(request).some(
     (task) =>
       (task.isUndo ? task.moment !== "byTask" : task.moment === "whileDown") &&
-      !hasHadTask(facts.changes, findRequestedJob(options), task, node),
+      !hasHadTask(clusterRecord.changes, findRequestedJob(options), task, node),
   );
 }

@@ -1,7 +1,7 @@
 /** The record of changes: what tasks and patches have begun, and what became of it. An entry is written before its command is sent. Pure. */
 
 import type { IdentityPart } from "../../../../shared/definition/schema/identity-schema.ts";
-import type { TaskAction, TaskMoment } from "../../../../shared/tasks.ts";
+import type { HookPoint, TaskAction } from "../../../../shared/tasks.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import { numberOf } from "../../../journal/chain.ts";
 import type { RecordedNode } from "./rivalry.ts";
@@ -11,7 +11,7 @@ export interface TaskChange {
   /** The run or order that asked for it. */
   readonly job: string;
   readonly task: string;
-  readonly moment: TaskMoment;
+  readonly moment: HookPoint;
   /** `cluster`: it runs on one node, and may change all. */
   readonly scope: "node" | "cluster";
   /** The last run that has worked on the job, and whether that was its undo. */
@@ -158,20 +158,20 @@ export const isApplied = ({ isUndo, result, repairedBy }: Attempt): boolean =>
   !(isUndo && result === "done") && repairedBy === undefined;
 
 /** What a job has left on nodes. */
-export const listApplied = (changes: TaskChanges = [], job = ""): NodeChange[] =>
-  listAttempts(changes.filter((change) => change.job === job)).filter(({ attempt }) => isApplied(attempt));
+export const listApplied = (changes: TaskChanges = [], jobId = ""): NodeChange[] =>
+  listAttempts(changes.filter((change) => change.job === jobId)).filter(({ attempt }) => isApplied(attempt));
 
-export const listUndoable = (changes: TaskChanges = [], job = ""): NodeChange[] =>
-  listApplied(changes, job).filter(({ attempt }) => attempt.hasUndo);
+export const listUndoable = (changes: TaskChanges = [], jobId = ""): NodeChange[] =>
+  listApplied(changes, jobId).filter(({ attempt }) => attempt.hasUndo);
 
 /** Whether the job needs no further command for this task, or its undo, on the node. */
 export function hasHadTask(
   changes: TaskChanges | undefined,
-  job: string | undefined,
+  jobId: string | undefined,
   { name, isUndo }: TaskAction,
   node: string,
 ): boolean {
-  const change = changes?.find((one) => one.job === job && one.task === name);
+  const change = changes?.find((one) => one.job === jobId && one.task === name);
   const own = findAttempt(change, node);
   if (isUndo) return !own?.hasUndo || !isApplied(own);
   const attempts = change?.scope === "cluster" ? Object.values(change.attempts) : [own];

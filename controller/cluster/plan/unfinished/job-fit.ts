@@ -9,9 +9,9 @@ import { readStepOrigin } from "../origin.ts";
 import { groupNodes, readRelease } from "../pending-restart.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import type { Release } from "../rollout/rollout-types.ts";
+import { isTaskNode, listRequestedTasks, type TaskRequest } from "../tasks/requested-tasks.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
-import type { WantedTask } from "../tasks/task-types.ts";
-import { isTaskNode, listWantedTasks, type TaskRequest } from "../tasks/wanted-tasks.ts";
+import type { RequestedTask } from "../tasks/task-types.ts";
 import {
   findAttempt,
   hasHadTask,
@@ -53,7 +53,11 @@ export interface JobFit {
   readonly notes: readonly string[];
 }
 
-export function judgeJobFit(planned: PlanRequest, snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): JobFit {
+export function evaluateJobFit(
+  planned: PlanRequest,
+  snapshot: ClusterSnapshot,
+  phases: readonly PlannedPhase[],
+): JobFit {
   const { undo, resumes } = planned.options;
   // The resume of an order was judged with its plan.
   const job = undo || (readStepOrigin(planned.options)?.taskJob ? undefined : resumes);
@@ -61,8 +65,8 @@ export function judgeJobFit(planned: PlanRequest, snapshot: ClusterSnapshot, pha
   const found = planned.cluster.nodes.map((node) => [node.name, readRelease(snapshot, node)] as const);
   const releases = Object.fromEntries(found.flatMap(([node, release]) => (release ? [[node, release]] : [])));
   const request = { ...planned, releases, acted: listPhaseNodes(phases) };
-  const own = listAttempts(request.facts.changes).filter(({ change }) => change.job === job);
-  const runsTask = listWantedTasks(request).length > 0;
+  const own = listAttempts(request.clusterRecord.changes).filter(({ change }) => change.job === job);
+  const runsTask = listRequestedTasks(request).length > 0;
   return {
     refused: [
       ...(undo ? refuseUndo(request, job) : refuseResume(request, job, own)),
@@ -75,10 +79,10 @@ export function judgeJobFit(planned: PlanRequest, snapshot: ClusterSnapshot, pha
 
 /** `findDigest`: of the undo that the node would get now. Undefined or empty if there is none, or that is not known. */
 export function refuseChangedUndos(
-  { facts, options }: TaskRequest,
+  { clusterRecord, options }: TaskRequest,
   findDigest: (undone: NodeChange) => string | undefined,
 ): Refusal[] {
-  const edited = listUndoable(facts.changes, options.undo).filter((one) => {
+  const edited = listUndoable(clusterRecord.changes, options.undo).filter((one) => {
     const { undoDigest } = one.attempt;
     return !options.without.includes(one.node) && undoDigest !== "" && (findDigest(one) || undoDigest) !== undoDigest;
   });
@@ -93,10 +97,10 @@ export function refuseChangedUndos(
 
 /** Only for advice, which asks no host. A plan quotes the host's own answer. */
 function refuseMissingTasks(request: JobRequest): Refusal[] {
-  const { cluster, facts, probing } = request;
-  const isMissing = (task: WantedTask): boolean =>
-    cluster.nodes.every(({ host }) => findTaskDigest(facts, host, task) === "");
-  return (probing === "capture" ? listWantedTasks(request).filter(isMissing) : []).map((task) => ({
+  const { cluster, clusterRecord, probing } = request;
+  const isMissing = (task: RequestedTask): boolean =>
+    cluster.nodes.every(({ host }) => findTaskDigest(clusterRecord, host, task) === "");
+  return (probing === "capture" ? listRequestedTasks(request).filter(isMissing) : []).map((task) => ({
     rule: "task-unusable",
     message: `agent.yaml no longer has the ${nameTask(task)}`,
     passesWhen: "agent.yaml has it again",
@@ -105,7 +109,7 @@ function refuseMissingTasks(request: JobRequest): Refusal[] {
 }
 
 function refuseUndo(request: JobRequest, job: string): Refusal[] {
-  const { changes = [], versionChanges } = request.facts;
+  const { changes = [], versionChanges } = request.clusterRecord;
   const planned = listUndoable(changes, job).filter(
     ({ change, node }) => change.scope === "cluster" || request.acted.has(node),
   );
@@ -122,7 +126,7 @@ function refuseUndo(request: JobRequest, job: string): Refusal[] {
     }),
     ...refuseDoubted(request, job, [...new Set(planned.map(({ node }) => node))]),
     ...refuseChangedUndos(request, ({ change, attempt }) =>
-      findTaskDigest(request.facts, attempt.host, { name: change.task, isUndo: true }),
+      findTaskDigest(request.clusterRecord, attempt.host, { name: change.task, isUndo: true }),
     ),
     ...refuseIf(upgraded.length > 0, "series-changed", {
       message: `${job} has changed the release series: ${describeSteps(upgraded)}`,
@@ -134,9 +138,9 @@ function refuseUndo(request: JobRequest, job: string): Refusal[] {
 
 /** A start that runs no task is never refused here. */
 function refuseResume(request: JobRequest, job: string, own: readonly NodeChange[]): Refusal[] {
-  const { definition, verb, options, facts, acted } = request;
-  const { changes = [], versionChanges } = facts;
-  const tasks = listWantedTasks(request);
+  const { definition, verb, options, clusterRecord, acted } = request;
+  const { changes = [], versionChanges } = clusterRecord;
+  const tasks = listRequestedTasks(request);
   const due = [...acted].filter(
     (node) => isTaskNode(options, node) && tasks.some((task) => !hasHadTask(changes, job, task, node)),
   );
@@ -171,10 +175,11 @@ function refuseResume(request: JobRequest, job: string, own: readonly NodeChange
 }
 
 /** `nodes`: those that would get a task or an undo. An accepted job can still be undone on the nodes that are known to have it. */
-function refuseDoubted({ facts, options }: JobRequest, job: string, nodes: readonly string[]): Refusal[] {
-  const own = facts.changes?.filter((change) => change.job === job) ?? [];
+function refuseDoubted({ clusterRecord, options }: JobRequest, job: string, nodes: readonly string[]): Refusal[] {
+  const own = clusterRecord.changes?.filter((change) => change.job === job) ?? [];
   // A job whose first task the journal has lost has no record.
-  const doubt = own.length === 0 && facts.hasForgottenRuns ? "lost-runs" : own.find((change) => change.doubt)?.doubt;
+  const doubt =
+    own.length === 0 && clusterRecord.hasForgottenRuns ? "lost-runs" : own.find((change) => change.doubt)?.doubt;
   const cause =
     doubt === "accepted"
       ? `${job} was accepted as finished`
@@ -187,10 +192,14 @@ function refuseDoubted({ facts, options }: JobRequest, job: string, nodes: reado
 }
 
 /** The task has failed, and its nodes now run another version than Muster last saw. Somebody else has finished the work. */
-function refuseUpgradeByHand({ facts, releases }: JobRequest, job: string, own: readonly NodeChange[]): Refusal[] {
-  const last = listLastReleases(facts.versionChanges);
+function refuseUpgradeByHand(
+  { clusterRecord, releases }: JobRequest,
+  job: string,
+  own: readonly NodeChange[],
+): Refusal[] {
+  const last = listLastReleases(clusterRecord.versionChanges);
   const isAwaited = (node: string): boolean =>
-    facts.versionChanges?.some((one) => one.node === node && !one.now) ?? false;
+    clusterRecord.versionChanges?.some((one) => one.node === node && !one.now) ?? false;
   const steps = own.flatMap(({ node, attempt }) => {
     const [was, now] = [last[node]?.version ?? attempt.versionBefore, releases[node]?.version];
     const hasMoved = isUnresolved(attempt) && was && now && was !== now && !isAwaited(node);
@@ -205,7 +214,7 @@ function refuseUpgradeByHand({ facts, releases }: JobRequest, job: string, own: 
 
 function warnOfRepeats(request: JobRequest, own: readonly NodeChange[]): string[] {
   const { wallMs } = request;
-  const wanted = listWantedTasks(request).map(({ name }) => name);
+  const wanted = listRequestedTasks(request).map(({ name }) => name);
   const repeated = own.filter(({ change, attempt }) => attempt.outdated && wanted.includes(change.task));
   return [...Map.groupBy(repeated, ({ change }) => change).entries()].map(([change, same]) => {
     const nodes = listNames(same.map(({ node }) => node));

@@ -2,7 +2,7 @@
 
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import { formatTaskAction, type TaskAction } from "../../../../shared/tasks.ts";
-import type { Facts } from "../plan-types.ts";
+import type { ClusterRecord } from "../plan-types.ts";
 import { type Attempt, findAttempt, isUnresolved, type NodeChange, readRunNumber, type TaskChange } from "./changes.ts";
 import { dropPending, mapAttempts } from "./update-changes.ts";
 
@@ -12,14 +12,14 @@ const PREPARES_FOR_MS = 12 * 3_600_000;
 const NO_UNDO_THEN = "none";
 
 /** Undefined if the host's agent does not tell. Empty if its agent.yaml lacks that task or undo. */
-export function findTaskDigest({ taskDigests }: Facts, host: string, task: TaskAction): string | undefined {
+export function findTaskDigest({ taskDigests }: ClusterRecord, host: string, task: TaskAction): string | undefined {
   const digests = taskDigests?.get(host);
   return digests && (digests[formatTaskAction(task)] ?? "");
 }
 
 /** Marks the attempts that a resume must repeat, in the last job and in the unfinished ones. A node with another command is owed the task. */
-export function reviseChanges(facts: Facts, wallMs: number): Facts {
-  const { changes = [], openJobs = [] } = facts;
+export function reviseChanges(clusterRecord: ClusterRecord, wallMs: number): ClusterRecord {
+  const { changes = [], openJobs = [] } = clusterRecord;
   const unfinished = new Set(changes.flatMap((change) => (isUnfinished(change) ? change.job : [])));
   const revised = changes.flatMap((change) => {
     if (!unfinished.has(change.job) && change.job !== changes.at(-1)?.job) return change;
@@ -28,13 +28,13 @@ export function reviseChanges(facts: Facts, wallMs: number): Facts {
     const atMs = Math.min(wallMs, ...open.map(({ startedAtMs = 0 }) => startedAtMs));
     const marked = mapAttempts([change], (found) => {
       const isCurrent = open.some(({ runsBefore = 0 }) => readRunNumber(found.attempt) > runsBefore);
-      const outdated = isCurrent ? undefined : judgeAttempt(facts, found, atMs, unfinished.has(change.job));
-      const attempt = addLateUndo(facts, found);
+      const outdated = isCurrent ? undefined : evaluateAttempt(clusterRecord, found, atMs, unfinished.has(change.job));
+      const attempt = addLateUndo(clusterRecord, found);
       return outdated ? { ...attempt, outdated } : attempt;
     });
     return marked.map((one) => (one === change ? one : addOwedNodes(one)));
   });
-  return revised.every((change, i) => change === changes[i]) ? facts : { ...facts, changes: revised };
+  return revised.every((change, i) => change === changes[i]) ? clusterRecord : { ...clusterRecord, changes: revised };
 }
 
 const isUnfinished = memoizeLast(
@@ -47,36 +47,37 @@ function addOwedNodes(change: TaskChange): TaskChange {
   return { ...change, pending: [...new Set([...change.pending, ...owed])] };
 }
 
-function judgeAttempt(
-  facts: Facts,
+function evaluateAttempt(
+  clusterRecord: ClusterRecord,
   { change, node, attempt }: NodeChange,
   atMs: number,
   isJobUnfinished: boolean,
 ): Attempt["outdated"] {
   const ageMs = atMs - attempt.atMs;
   if (attempt.result !== "done" || attempt.isUndo || attempt.digest === "") return undefined;
-  const digest = findTaskDigest(facts, attempt.host, { name: change.task, isUndo: false });
+  const digest = findTaskDigest(clusterRecord, attempt.host, { name: change.task, isUndo: false });
   if (isJobUnfinished && digest && digest !== attempt.digest && change.moment !== "before") return "task-changed";
   if (change.moment !== "before" || ageMs < PREPARES_FOR_MS) return undefined;
-  const isUsed = facts.changes?.some(
+  const isUsed = clusterRecord.changes?.some(
     (other) => other.job === change.job && other !== change && findAttempt(other, node),
   );
   return change.scope === "cluster" || !isUsed ? "task-too-old" : undefined;
 }
 
-function addLateUndo(facts: Facts, { change, attempt }: NodeChange): Attempt {
-  if (attempt.hasUndo || !findTaskDigest(facts, attempt.host, { name: change.task, isUndo: true })) return attempt;
+function addLateUndo(clusterRecord: ClusterRecord, { change, attempt }: NodeChange): Attempt {
+  if (attempt.hasUndo || !findTaskDigest(clusterRecord, attempt.host, { name: change.task, isUndo: true }))
+    return attempt;
   return { ...attempt, hasUndo: true, undoDigest: NO_UNDO_THEN };
 }
 
 /** By the override of that name, a person lets the earlier run of a task count. */
-export function waiveOutdated(facts: Facts, overrides: readonly string[]): Facts {
+export function waiveOutdated(clusterRecord: ClusterRecord, overrides: readonly string[]): ClusterRecord {
   const isWaived = (attempt: Attempt | undefined): boolean => overrides.includes(attempt?.outdated ?? "");
-  if (!facts.changes?.some(({ attempts }) => Object.values(attempts).some(isWaived))) return facts;
-  const settled = dropPending(facts.changes, (change, node) => isWaived(findAttempt(change, node)));
+  if (!clusterRecord.changes?.some(({ attempts }) => Object.values(attempts).some(isWaived))) return clusterRecord;
+  const settled = dropPending(clusterRecord.changes, (change, node) => isWaived(findAttempt(change, node)));
   const changes = mapAttempts(settled, ({ attempt }) => {
     const { outdated: _, ...counted } = attempt;
     return isWaived(attempt) ? counted : attempt;
   });
-  return { ...facts, changes };
+  return { ...clusterRecord, changes };
 }

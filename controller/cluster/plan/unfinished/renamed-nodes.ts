@@ -1,12 +1,12 @@
 /** What is remembered about a node belongs to its server. This moves it along when a cluster file gives that server another name. Pure. */
 
 import { type Cluster, type ClusterNode, findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
-import type { Facts } from "../plan-types.ts";
+import type { ClusterRecord } from "../plan-types.ts";
 import type { FormerNodes, Renaming } from "./changes.ts";
 import { isInPlace, type RecordedNode, recordNode } from "./rivalry.ts";
 
 /** As many as the largest cluster file has. */
-const MOST_FORMER = 5_000;
+const MAX_FORMER = 5_000;
 
 /** `earlier`: missing for a new or a removed cluster. The place of a node counts before its name. */
 export function matchNodes(
@@ -35,26 +35,27 @@ export function matchNodes(
     renamed: Object.fromEntries(
       known.flatMap((node) => (nameNow(node) === node.name ? [] : [[node.name, nameNow(node)]])),
     ),
-    former: { product: next.product, nodes: left.slice(0, MOST_FORMER) },
+    former: { product: next.product, nodes: left.slice(0, MAX_FORMER) },
   };
 }
 
 export const listRemovedNodes = ({ product, nodes }: Cluster, former: FormerNodes | undefined): FormerNodes => ({
   product,
-  nodes: [...nodes.map(recordNode), ...(former?.product === product ? former.nodes : [])].slice(0, MOST_FORMER),
+  nodes: [...nodes.map(recordNode), ...(former?.product === product ? former.nodes : [])].slice(0, MAX_FORMER),
 });
 
 export const readNewName = (renaming: Renaming, node: string): string =>
   (Object.hasOwn(renaming, node) && renaming[node]) || node;
 
 /** Applies the renames that are waiting for the end of a run. */
-export function applyRenames(facts: Facts): Facts {
-  const { renames, ...rest } = facts;
-  return renames ? renames.reduce(renameNodes, rest) : facts;
+export function applyRenames(clusterRecord: ClusterRecord): ClusterRecord {
+  const { renames, ...rest } = clusterRecord;
+  return renames ? renames.reduce(renameNodes, rest) : clusterRecord;
 }
 
-function renameNodes(facts: Facts, renaming: Renaming): Facts {
-  const { bindings, baseline, debts, limits, trials, changes, versionChanges, changedNodes, ranWithout } = facts;
+function renameNodes(clusterRecord: ClusterRecord, renaming: Renaming): ClusterRecord {
+  const { bindings, baseline, debts, limits, trials, changes, versionChanges, changedNodes, ranWithout } =
+    clusterRecord;
   const name = (node: string): string => readNewName(renaming, node);
   const rename = <Entry extends { readonly node: string }>(entry: Entry): Entry => ({
     ...entry,
@@ -78,7 +79,7 @@ function renameNodes(facts: Facts, renaming: Renaming): Facts {
     attempts: renameKeys(change.attempts),
   }));
   return {
-    ...facts,
+    ...clusterRecord,
     bindings: Object.fromEntries(bound),
     baseline: renameKeys(baseline),
     debts: debts.map(rename),

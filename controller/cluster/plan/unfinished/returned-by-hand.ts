@@ -5,13 +5,13 @@ import { ruleNodes } from "../checks/evaluate-rule.ts";
 import { listRecordChecks } from "../checks/identity.ts";
 import { evaluateCheck, toRule } from "../checks/stop-checks.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
-import type { Facts } from "../plan-types.ts";
+import type { ClusterRecord } from "../plan-types.ts";
 import type { ChangedNode } from "./changes.ts";
 
 /** The server must show the identity that is on record, and pass the check that it has failed. What is unknown does not pass. */
 export function isBackAsItself(
   seen: ClusterSnapshot,
-  facts: Facts,
+  clusterRecord: ClusterRecord,
   node: string,
   { identity, finding, isAccepted }: ChangedNode,
 ): boolean {
@@ -19,7 +19,15 @@ export function isBackAsItself(
   const { cluster, definition, readObservation } = seen;
   const snapshot = { ...seen, baseline: { ...seen.baseline, [node]: { ...seen.baseline[node], identity } } };
   const options = { overrides: [], without: [], leader: null };
-  const request = { cluster, definition, readObservation, facts, verb: "start", options, probing: "live" } as const;
+  const request = {
+    cluster,
+    definition,
+    readObservation,
+    clusterRecord,
+    verb: "start",
+    options,
+    probing: "live",
+  } as const;
   const input = { request, snapshot, acted: new Set([node]), boundNodes: {} };
   const listBroken = (name: string, rule: RuleDefinition) =>
     evaluateCheck(input, { name, rule: { ...rule, about: "acted", unknown: "refuse" } });

@@ -3,7 +3,7 @@
 import { type Cluster, findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import type { Debt } from "../debt.ts";
-import type { DrainedHost, Facts } from "../plan-types.ts";
+import type { ClusterRecord, DrainedHost } from "../plan-types.ts";
 import type { Trial, Trials } from "../rollout/rollout-types.ts";
 import {
   type ChangedNode,
@@ -56,9 +56,9 @@ export interface ClosedChange {
 
 interface Effects {
   /** Neither autostart nor the UPS starts its nodes. */
-  readonly holdsStart: boolean;
+  readonly blocksStart: boolean;
   /** A person's plan that would start or restart its nodes is refused. */
-  readonly holdsChange: boolean;
+  readonly blocksChange: boolean;
   readonly forbidsPowerOff: boolean;
   /** Once no run or order attends to it. */
   readonly raisesAlarm: boolean;
@@ -66,22 +66,22 @@ interface Effects {
 
 // biome-ignore format: a table
 const EFFECTS: Readonly<Record<UnfinishedKind, Effects>> = {
-  "open-work":    { holdsStart: false, holdsChange: false, forbidsPowerOff: true,  raisesAlarm: false },
-  command:        { holdsStart: false, holdsChange: true,  forbidsPowerOff: true,  raisesAlarm: true },
-  "half-changed": { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
-  "half-patched": { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
-  "failed-check": { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
-  "mixed-outage": { holdsStart: true,  holdsChange: false, forbidsPowerOff: false, raisesAlarm: false },
-  incomplete:     { holdsStart: false, holdsChange: false, forbidsPowerOff: false, raisesAlarm: true },
-  drain:          { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
-  trial:          { holdsStart: false, holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
-  debt:           { holdsStart: false, holdsChange: false, forbidsPowerOff: false, raisesAlarm: true },
-  "two-leaders":  { holdsStart: true,  holdsChange: true,  forbidsPowerOff: false, raisesAlarm: true },
+  "open-work":    { blocksStart: false, blocksChange: false, forbidsPowerOff: true,  raisesAlarm: false },
+  command:        { blocksStart: false, blocksChange: true,  forbidsPowerOff: true,  raisesAlarm: true },
+  "half-changed": { blocksStart: true,  blocksChange: true,  forbidsPowerOff: false, raisesAlarm: true },
+  "half-patched": { blocksStart: true,  blocksChange: true,  forbidsPowerOff: false, raisesAlarm: true },
+  "failed-check": { blocksStart: true,  blocksChange: true,  forbidsPowerOff: false, raisesAlarm: true },
+  "mixed-outage": { blocksStart: true,  blocksChange: false, forbidsPowerOff: false, raisesAlarm: false },
+  incomplete:     { blocksStart: false, blocksChange: false, forbidsPowerOff: false, raisesAlarm: true },
+  drain:          { blocksStart: true,  blocksChange: true,  forbidsPowerOff: false, raisesAlarm: true },
+  trial:          { blocksStart: false, blocksChange: true,  forbidsPowerOff: false, raisesAlarm: true },
+  debt:           { blocksStart: false, blocksChange: false, forbidsPowerOff: false, raisesAlarm: true },
+  "two-leaders":  { blocksStart: true,  blocksChange: true,  forbidsPowerOff: false, raisesAlarm: true },
 };
 
-export interface ClusterFacts {
+export interface RecordedCluster {
   readonly cluster: Cluster;
-  readonly facts: Facts;
+  readonly clusterRecord: ClusterRecord;
 }
 
 interface Question<Kind extends UnfinishedKind> {
@@ -92,31 +92,31 @@ interface Question<Kind extends UnfinishedKind> {
 }
 
 export function listUnfinished<Kind extends UnfinishedKind = UnfinishedKind>(
-  { cluster, facts }: ClusterFacts,
+  { cluster, clusterRecord }: RecordedCluster,
   { kind, effect, node, host }: Question<Kind> = {},
 ): Unfinished<Kind>[] {
-  const { all, byNode } = indexUnfinished(facts, cluster);
+  const { all, byNode } = indexUnfinished(clusterRecord, cluster);
   const named = host === undefined ? node && [node] : nameNodesOn(cluster, host);
   const found = named ? [...new Set(named.flatMap((name) => byNode.get(name) ?? []))] : all;
   const isOfKind = (one: Unfinished): one is Unfinished & Unfinished<Kind> => (kind ?? one.kind) === one.kind;
   return found.filter(isOfKind).filter((one) => !effect || EFFECTS[one.kind][effect]);
 }
 
-export const findHostDrain = (known: ClusterFacts, host: string): DrainedHost | undefined =>
+export const findHostDrain = (known: RecordedCluster, host: string): DrainedHost | undefined =>
   listUnfinished(known, { kind: "drain", host })[0]?.drain;
 
-export const listHostDrains = (known: ClusterFacts): DrainedHost[] =>
+export const listHostDrains = (known: RecordedCluster): DrainedHost[] =>
   listUnfinished(known, { kind: "drain" }).map(({ drain }) => drain);
 
-export const findRivalry = (known: ClusterFacts): Unfinished<"two-leaders"> | undefined =>
-  known.facts.rivalry && listUnfinished(known, { kind: "two-leaders" })[0];
+export const findRivalry = (known: RecordedCluster): Unfinished<"two-leaders"> | undefined =>
+  known.clusterRecord.rivalry && listUnfinished(known, { kind: "two-leaders" })[0];
 
-export const listTrials = (known: ClusterFacts): Trials =>
+export const listTrials = (known: RecordedCluster): Trials =>
   Object.fromEntries(listUnfinished(known, { kind: "trial" }).map(({ node, trial }) => [node, trial]));
 
 /** The change that keeps Muster from starting the node by itself. A drain does not count, because its order can release it. */
-export const findStartHold = (known: ClusterFacts, node: string): Unfinished | undefined =>
-  listUnfinished(known, { effect: "holdsStart", node }).find(({ kind }) => kind !== "drain");
+export const findStartBlocker = (known: RecordedCluster, node: string): Unfinished | undefined =>
+  listUnfinished(known, { effect: "blocksStart", node }).find(({ kind }) => kind !== "drain");
 
 export const isUnfinishedChange = (
   one: Unfinished,
@@ -128,20 +128,20 @@ export const isAcceptable = (one: Unfinished): boolean =>
   isUnfinishedChange(one) || one.kind === "failed-check" || one.kind === "two-leaders";
 
 /** Whether an open run or order is still doing or undoing this job. */
-export const isAttended = (known: ClusterFacts, job: string): boolean =>
+export const isAttended = (known: RecordedCluster, job: string): boolean =>
   listUnfinished(known, { kind: "open-work" }).some((one) => one.job === job || one.work.id === job);
 
 /** As if this run or order had ended. */
-export const omitOpenWork = (facts: Facts, id: string): Facts => ({
-  ...facts,
-  openJobs: facts.openJobs?.filter((work) => work.id !== id) ?? [],
+export const omitOpenWork = (clusterRecord: ClusterRecord, id: string): ClusterRecord => ({
+  ...clusterRecord,
+  openJobs: clusterRecord.openJobs?.filter((work) => work.id !== id) ?? [],
 });
 
 const nameNodesOn = (cluster: Cluster, host: string): string[] => listNodesOn(cluster, host).map(({ name }) => name);
 
-const indexUnfinished = memoizeLast((facts: Facts, cluster: Cluster) => {
+const indexUnfinished = memoizeLast((clusterRecord: ClusterRecord, cluster: Cluster) => {
   // What concerns only nodes that have left the cluster file holds nothing. A debt is still owed, and a rival still has its writes.
-  const all = collectUnfinished(facts, cluster)
+  const all = collectUnfinished(clusterRecord, cluster)
     .map((one) => ({ ...one, nodes: one.nodes.filter((node) => findNode(cluster, node)) }))
     .filter(({ kind, nodes }) => nodes.length > 0 || kind === "debt" || kind === "two-leaders");
   const byNode = new Map<string, Unfinished[]>();
@@ -149,8 +149,8 @@ const indexUnfinished = memoizeLast((facts: Facts, cluster: Cluster) => {
   return { all, byNode };
 });
 
-function collectUnfinished(facts: Facts, cluster: Cluster): Unfinished[] {
-  const { openJobs = [], commands = [], changes = [], patches = [], drained, trials = {}, debts } = facts;
+function collectUnfinished(clusterRecord: ClusterRecord, cluster: Cluster): Unfinished[] {
+  const { openJobs = [], commands = [], changes = [], patches = [], drained, trials = {}, debts } = clusterRecord;
   const everyNode = cluster.nodes.map(({ name }) => name);
   const listReached = ({ id, host, target }: RunningCommand): readonly string[] => {
     if (!target) return nameNodesOn(cluster, host);
@@ -164,11 +164,11 @@ function collectUnfinished(facts: Facts, cluster: Cluster): Unfinished[] {
     ...commands.map(
       (command): Unfinished => ({ kind: "command", job: command.job, nodes: listReached(command), command }),
     ),
-    ...changes.flatMap((change) => judgeChange(change, changes, everyNode)),
+    ...changes.flatMap((change) => evaluateChange(change, changes, everyNode)),
     ...patches.map(
       (patch): Unfinished => ({ kind: "half-patched", job: patch.job, nodes: nameNodesOn(cluster, patch.host), patch }),
     ),
-    ...Object.entries(facts.changedNodes ?? {}).flatMap(([node, { job, finding }]): Unfinished[] =>
+    ...Object.entries(clusterRecord.changedNodes ?? {}).flatMap(([node, { job, finding }]): Unfinished[] =>
       finding ? [{ kind: "failed-check", job, nodes: [node], node, finding }] : [],
     ),
     ...[...(drained?.values() ?? [])].map(
@@ -178,12 +178,12 @@ function collectUnfinished(facts: Facts, cluster: Cluster): Unfinished[] {
       ([node, trial]): Unfinished => ({ kind: "trial", job: trial.run, nodes: [node], node, trial }),
     ),
     ...debts.map((debt): Unfinished => ({ kind: "debt", job: debt.run, nodes: [debt.node], debt })),
-    ...(facts.rivalry ? [judgeRivals(facts.rivalry, cluster)] : []),
+    ...(clusterRecord.rivalry ? [evaluateRivals(clusterRecord.rivalry, cluster)] : []),
   ];
 }
 
 /** No job has begun it, so a person closes it by the name of its kind. */
-function judgeRivals(rivalry: Rivalry, cluster: Cluster): Unfinished {
+function evaluateRivals(rivalry: Rivalry, cluster: Cluster): Unfinished {
   const sides = nameSides(cluster, rivalry);
   return { kind: "two-leaders", job: "two-leaders", nodes: sides.rivals.flat(), atMs: rivalry.atMs, ...sides };
 }
@@ -192,7 +192,7 @@ const listUnresolvedAttempts = memoizeLast((change: TaskChange): NodeChange[] =>
   listAttempts([change]).filter(({ attempt }) => isUnresolved(attempt)),
 );
 
-function judgeChange(change: TaskChange, changes: TaskChanges, everyNode: readonly string[]): Unfinished[] {
+function evaluateChange(change: TaskChange, changes: TaskChanges, everyNode: readonly string[]): Unfinished[] {
   const { job, scope, during } = change;
   const unresolved = listUnresolvedAttempts(change);
   if (unresolved.length + change.pending.length === 0 || listApplied(changes, job).length === 0) return [];

@@ -1,6 +1,6 @@
 /** How the record of a cluster's tasks changes. Only a seen success, an undo or a named person closes an entry. Pure. */
 
-import type { TaskAction, TaskMoment } from "../../../../shared/tasks.ts";
+import type { HookPoint, TaskAction } from "../../../../shared/tasks.ts";
 import { numberOf } from "../../../journal/chain.ts";
 import {
   type Attempt,
@@ -191,7 +191,7 @@ const UNKNOWN_ATTEMPT = {
 interface LegacyCell {
   readonly job: string;
   readonly is: "done" | "failed" | "undone" | "undo-failed";
-  readonly moment: TaskMoment;
+  readonly moment: HookPoint;
   readonly isOnce: boolean;
   readonly hasUndo: boolean;
 }

@@ -16,7 +16,7 @@ const ALONE_FOR_MS = 10_000;
 
 type RecordedSides = Sides<RecordedNode>;
 
-export interface RivalSighting {
+export interface SeenRival {
   /** What the record should say. Without rivals, it ends. */
   readonly sides: RecordedSides;
   /** Whether two groups take writes now. Only such a sighting begins a record. */
@@ -30,7 +30,7 @@ export function sightRivals(
   snapshot: ClusterSnapshot,
   known: RecordedSides | undefined,
   isStopping: boolean,
-): RivalSighting | null {
+): SeenRival | null {
   const writers = listRivalWriters(snapshot);
   if (writers.length > 0)
     return {
@@ -54,7 +54,7 @@ function addWriters(
   return { rivals: sides.filter(({ length }) => length > 0), kept: [] };
 }
 
-function followOneGroup(snapshot: ClusterSnapshot, known: RecordedSides, isStopping: boolean): RivalSighting | null {
+function followOneGroup(snapshot: ClusterSnapshot, known: RecordedSides, isStopping: boolean): SeenRival | null {
   const { cluster, definition } = snapshot;
   if (!definition.writers) return null;
   const { on, group: source } = definition.writers;
@@ -75,7 +75,7 @@ function followOneGroup(snapshot: ClusterSnapshot, known: RecordedSides, isStopp
     sides
       .map((side) => side.filter((one) => !isWriting(one) && !(isIdle(one) && isIn(one, "up"))))
       .filter(({ length }) => length > 0);
-  const atOnce = (sides: RecordedSides): RivalSighting => ({ sides, isLive: false, hasLasted: () => true });
+  const atOnce = (sides: RecordedSides): SeenRival => ({ sides, isLive: false, hasLasted: () => true });
   const group = writers.map(recordNode);
 
   // The lead may move among the nodes that are no rivals.

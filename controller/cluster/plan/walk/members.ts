@@ -10,7 +10,7 @@ import { type Debt, isDebtOf } from "../debt.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, moving } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlannedNode } from "../plan-types.ts";
-import { type ClusterFacts, findHostDrain, listUnfinished } from "../unfinished/unfinished.ts";
+import { findHostDrain, listUnfinished, type RecordedCluster } from "../unfinished/unfinished.ts";
 
 interface Described {
   readonly cluster: Cluster;
@@ -46,7 +46,7 @@ export function readMemberState(
 }
 
 /** A drain, or its turn in a roll, has told the cluster not to count on the node. */
-export function wasReleased(known: ClusterFacts, order: ClusterOrder, name: string): boolean {
+export function wasReleased(known: RecordedCluster, order: ClusterOrder, name: string): boolean {
   const node = findNode(known.cluster, name);
   const release = node && findRelease(order, node);
   if (!node || !release) return false;
@@ -61,8 +61,8 @@ export function wasReleased(known: ClusterFacts, order: ClusterOrder, name: stri
 }
 
 /** Whether the cluster is proven not to count on the node: it was released, or the cluster was seen to run without it. */
-export const hasLeftCluster = (known: ClusterFacts, order: ClusterOrder, name: string): boolean =>
-  known.facts.ranWithout?.includes(name) === true || wasReleased(known, order, name);
+export const hasLeftCluster = (known: RecordedCluster, order: ClusterOrder, name: string): boolean =>
+  known.clusterRecord.ranWithout?.includes(name) === true || wasReleased(known, order, name);
 
 /** Whether a start of the others can lose data while this member stays down. */
 export function isNeededAtStart(order: ClusterOrder, member: Member): boolean {

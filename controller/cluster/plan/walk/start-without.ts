@@ -1,17 +1,17 @@
 /** What the interlock has against a start of all nodes but some, for whoever must know that before there is a plan. Pure. */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
-import { judgeMove, type MemberState, type Verdict } from "../../interlock/interlock.ts";
+import { evaluateMove, type MemberState, type Verdict } from "../../interlock/interlock.ts";
 import type { PlannedNode } from "../plan-types.ts";
-import type { ClusterFacts } from "../unfinished/unfinished.ts";
+import type { RecordedCluster } from "../unfinished/unfinished.ts";
 import { arrangeCluster, hasLeftCluster } from "./members.ts";
 
-interface KnownCluster extends ClusterFacts {
+interface KnownCluster extends RecordedCluster {
   readonly definition: Definition;
   readonly nodes: readonly PlannedNode[];
 }
 
-export function judgeStartWithout(known: KnownCluster, without: readonly string[]): Verdict[] {
+export function evaluateStartWithout(known: KnownCluster, without: readonly string[]): Verdict[] {
   if (without.length === 0) return [];
   const order = arrangeCluster(known);
   const up = new Set(known.nodes.flatMap(({ node, isNow }) => (isNow === "up" ? node : [])));
@@ -24,7 +24,7 @@ export function judgeStartWithout(known: KnownCluster, without: readonly string[
     .flatMap(({ members }) => members)
     .filter(({ name }) => !without.includes(name) && !up.has(name));
   return due.flatMap(({ name }) => {
-    const verdicts = judgeMove(order, states, name, "start");
+    const verdicts = evaluateMove(order, states, name, "start");
     up.add(name);
     return verdicts;
   });

@@ -2,7 +2,7 @@
 
 import type { Cluster } from "../../../../shared/cluster/cluster.ts";
 import { goalOf } from "../../../../shared/definition/goals.ts";
-import { judgeMove, type MemberState, type MemberStates, type Verdict } from "../../interlock/interlock.ts";
+import { evaluateMove, type MemberState, type MemberStates, type Verdict } from "../../interlock/interlock.ts";
 import { type ClusterOrder, findMove } from "../../interlock/order.ts";
 import type { PlannedPhase } from "../plan-types.ts";
 import { bringsUp, type DeadEnd, findUnmetNeed, findUnmetRequirement, type Scene } from "./dead-ends.ts";
@@ -50,7 +50,7 @@ export function walkPlan(start: WalkStart, phases: readonly PlannedPhase[]): Wal
 
   function playCommand(node: string, phase: PlannedPhase): void {
     const move = findMove(order, node, phase.action, phase.until);
-    for (const verdict of move && phase.nodes.includes(node) ? judgeMove(order, states, node, move) : []) {
+    for (const verdict of move && phase.nodes.includes(node) ? evaluateMove(order, states, node, move) : []) {
       const key = `${verdict.move} ${verdict.risk.name} ${verdict.by}`;
       if (!verdicts.has(key)) verdicts.set(key, verdict);
     }

@@ -59,7 +59,7 @@ function listHostmates({ cluster, verb, options }: PlanRequest, acted: ReadonlyS
 }
 
 /** The rules that have refused the plan, or that a person has overridden. */
-export const listJudgedRules = ({ refused, request }: PlanToWalk): string[] => [
+export const listEvaluatedRules = ({ refused, request }: PlanToWalk): string[] => [
   ...refused.map(({ rule }) => rule),
   ...request.options.overrides.map((text) => parseOverride(text, false).rule),
 ];
@@ -100,7 +100,7 @@ function isSettled(plan: PlanToWalk, readState: StateReader, requirement: string
     const isAnswered = plan.nodes.some(({ node, isNow }) => isNow === "up" && phase.nodes.includes(node));
     if (isHurried(options) || isAnswered || phase.nodes.every((node) => readState(node) === "down")) return true;
   }
-  if (!phase.enough?.includes(requirement)) return listJudgedRules(plan).includes(requirement);
+  if (!phase.enough?.includes(requirement)) return listEvaluatedRules(plan).includes(requirement);
   // The override of a requirement before a command does not open a gate of the same name.
   const isOverridden = (node: string): boolean =>
     options.overrides.includes(requirement) || options.overrides.includes(`${requirement}:${node}`);

@@ -4,7 +4,7 @@ import { goalOf } from "../../../../shared/definition/goals.ts";
 import { probeCommand } from "../../../../shared/definition/probe-kind.ts";
 import type { Definition, ProbeDefinition } from "../../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
-import { probesOfCopies } from "../../observations/furthest.ts";
+import { probesOfCopies } from "../../observations/most-advanced.ts";
 import type { ObservationReader, Reading } from "../../observations/observation-reader.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import { probesOn } from "../required-probes.ts";

@@ -11,11 +11,11 @@ import { typeAction, typeTask } from "../../plan/runbook/typed-command.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { GO_AHEAD, getActingNode, isOver, type Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
-import { holdsClients, isResumingAll } from "../proxies/follow-leader.ts";
+import { isResumingAll, pausesClients } from "../proxies/follow-leader.ts";
 import { ProxyTurn } from "../proxies/proxy-turn.ts";
 
 /** The reason counts all nodes of a larger phase. */
-const MOST_SHOWN = 5;
+const MAX_SHOWN = 5;
 
 /** `own`: what an automatic run would do, before its proxies are prepared for it. */
 export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Decision {
@@ -32,7 +32,7 @@ export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Dec
   const canWait = plan.part === "roll" && takesDown(input.definition, plan);
   // Clients wait for these commands, so nobody is asked.
   if (!canWait && !isResumingAll(turn)) return own;
-  if (canWait && holdsClients(turn)) {
+  if (canWait && pausesClients(turn)) {
     // By then the timer on the pooler's host has ended the pause.
     const limitMs = Math.max(...proxies.map(({ pauseLimitMs }) => pauseLimitMs));
     if (input.now - own.timers.sinceMs < limitMs)
@@ -52,9 +52,9 @@ export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Dec
   const reason = `the phase "${plan.name}" waits for your go-ahead to run ${actions} for ${shortList(nodes)}${unasked}`;
   const commands = [
     ...issued
-      .slice(0, MOST_SHOWN)
+      .slice(0, MAX_SHOWN)
       .flatMap(({ id, action, parameters = {} }) => typeCommand(run, input, getActingNode(id), action, parameters)),
-    ...later.flatMap((one) => typePlannedCommands(run, input, one.plan).slice(0, MOST_SHOWN)),
+    ...later.flatMap((one) => typePlannedCommands(run, input, one.plan).slice(0, MAX_SHOWN)),
   ];
   const covers = later.map((one) => run.phases.indexOf(one));
   const event = {

@@ -32,7 +32,7 @@ const IN_TRANSIT_MS = 60_000;
 
 /** `own`: what an automatic run would do. */
 export function decideManual(run: Run, input: DecisionInput, own: Decision): Decision {
-  if (run.life.is !== "running") return own;
+  if (run.status.is !== "running") return own;
   const pending = listPending(run);
   const restart = findRestart(run, input);
   const performed = restart?.event

@@ -35,7 +35,7 @@ export interface ShutGate {
 /** The gates that a manual run waits for. A node that is seen to still need its command has none. */
 function listShutGates(run: Run, input: DecisionInput): ShutGate[] {
   const current = currentPhase(run);
-  if (!run.options?.manual || !current || (run.life.is !== "running" && run.life.is !== "paused")) return [];
+  if (!run.options?.manual || !current || (run.status.is !== "running" && run.status.is !== "paused")) return [];
   const { definition } = input;
   const { plan, steps } = current.phase;
   const condition = plan.until ?? definition.requirements[plan.enough?.[0] ?? ""]?.show;
@@ -96,12 +96,12 @@ export const offerConfirmation = (run: Run, command: IssuedCommand): Choice => (
 });
 
 /** More would hide the other choices. The next ones are offered as these are settled. */
-const MOST_OFFERED = 5;
+const MAX_OFFERED = 5;
 
 export const offerOverruling = (run: Run, input: DecisionInput, isOffered: (gate: ShutGate) => boolean): Choice[] =>
   listShutGates(run, input)
     .filter(isOffered)
-    .slice(0, MOST_OFFERED)
+    .slice(0, MAX_OFFERED)
     .map(({ word, node, condition }) => {
       const { what, state } = spokenState(input.definition, node, condition);
       return {

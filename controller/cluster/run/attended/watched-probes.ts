@@ -32,7 +32,7 @@ function listPreconditionProbes(run: Run, input: DecisionInput, pending: readonl
   if (!phase) return [];
   const nodes = pending.map(({ command }) => command.node);
   // With a floor that no observation has, each precondition requests all that it reads.
-  const blind = { ...run, floor: Number.MAX_SAFE_INTEGER };
+  const blind = { ...run, watermark: Number.MAX_SAFE_INTEGER };
   const at = { ...input, timers: freshTimers };
   const each = definition.actions[phase.plan.action]?.each;
   const ofValues = nodes.flatMap((node) => {
@@ -48,6 +48,6 @@ function listPreconditionProbes(run: Run, input: DecisionInput, pending: readonl
         reading.seen && (reading.ageMs ?? 0) > PRECONDITION_AGE_MS * speed && !isIntrusive(definition.probes[probe])
       );
     });
-    return old.length > 0 ? [{ do: "probe", node, probes: old, floor: run.floor }] : [];
+    return old.length > 0 ? [{ do: "probe", node, probes: old, watermark: run.watermark }] : [];
   });
 }

@@ -6,10 +6,10 @@ import { maxObservationAge } from "./deadlines.ts";
 import type { DecisionInput } from "./decision.ts";
 
 /** `floor` 0 accepts any live observation that is recent enough. */
-export function currentObservations(run: Run, input: DecisionInput, floor = run.floor): ObservationReader {
+export function currentObservations(run: Run, input: DecisionInput, watermark = run.watermark): ObservationReader {
   const maxAgeMs = maxObservationAge(input.speed);
   return freshObservations(input.observations, run.cluster.name, {
-    floor,
+    watermark,
     maxAgeMs,
     now: input.now,
     digest: input.definition.digest,

@@ -2,9 +2,9 @@
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
-import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { PowerBlocker } from "../../plan/hosts-down/host-power.ts";
 import type { Loss } from "../../plan/neighbour-types.ts";
-import type { Facts } from "../../plan/plan-types.ts";
+import type { ClusterRecord } from "../../plan/plan-types.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import type { Run } from "../model/run.ts";
 import type { RunEventBody } from "../model/run-events.ts";
@@ -20,15 +20,15 @@ export interface DecisionInput {
   /** Since when conditions hold and waits last. Not in the journal: starts from zero after a crash. */
   readonly timers: Timers;
   /** What the journal remembers of the cluster now. It may have learnt of two leaders since the plan. */
-  readonly facts?: Facts | undefined;
+  readonly clusterRecord?: ClusterRecord | undefined;
   /** Those that the plan uses. */
   readonly proxies?: readonly ProxyTarget[];
   /** The last answer of each of the site's checks. */
   readonly siteAnswers?: ReadonlyMap<string, TimedSiteAnswer>;
   /** What speaks against a power-off of the run's hosts, and the run's floor when that was asked. */
-  readonly hostPower?: { readonly floor: number; readonly obstacles: readonly PowerObstacle[] } | undefined;
+  readonly hostPower?: { readonly watermark: number; readonly blockers: readonly PowerBlocker[] } | undefined;
   /** Compares the other clusters that the run may hurt with their baselines. `floor`: null if the newest observations are enough. */
-  readonly inspectNeighbours?: ((run: Run, floor: number | null) => NeighbourReport) | undefined;
+  readonly inspectNeighbours?: ((run: Run, watermark: number | null) => NeighbourReport) | undefined;
 }
 
 export interface NeighbourReport {
@@ -48,7 +48,7 @@ export interface SiteAnswer {
 
 export interface TimedSiteAnswer extends SiteAnswer {
   /** The run's floor when it was asked, and the monotonic time at which it arrived. */
-  readonly floor: number;
+  readonly watermark: number;
   readonly atMs: number;
 }
 
@@ -64,7 +64,7 @@ export type Effect =
       readonly do: "probe";
       readonly node: string;
       readonly probes: readonly string[];
-      readonly floor: number;
+      readonly watermark: number;
       /** They must run once more at this monotonic time, even if nothing changes. */
       readonly confirmAtMs?: number;
       /** Only these of them can end the wait, so the others need not be repeated quickly. Default: all. */
@@ -75,13 +75,18 @@ export type Effect =
       readonly cluster: string;
       readonly node: string;
       readonly probes: readonly string[];
-      readonly floor: number;
+      readonly watermark: number;
     }
   | { readonly do: "ask-site"; readonly check: string }
   | { readonly do: "check-host-power" }
   /** Ask the agent for the outcome of a command. */
   | { readonly do: "settle"; readonly node: string; readonly id: string }
-  | { readonly do: "probe-proxy"; readonly proxy: string; readonly probes: readonly string[]; readonly floor: number }
+  | {
+      readonly do: "probe-proxy";
+      readonly proxy: string;
+      readonly probes: readonly string[];
+      readonly watermark: number;
+    }
   /** Ask for the outcome of a proxy's command, unless it is being delivered. */
   | { readonly do: "settle-proxy"; readonly proxy: string; readonly id: string };
 

@@ -25,7 +25,7 @@ export interface Timers {
   /** When the phase issued its last command, in monotonic milliseconds. For the stagger. */
   readonly issuedMs: number | null;
   /** How long each precondition has held back the next command. */
-  readonly holds?: Holds | undefined;
+  readonly waits?: Waits | undefined;
   /** By requirement and node: since when it has not held while a step waits. */
   readonly missing: ReadonlyMap<string, number>;
   /** By check and node: since when it holds up the next command. */
@@ -48,7 +48,7 @@ export interface Timers {
 /** How far the checks before a stop have come in a large cluster. */
 interface CheckedNodes {
   /** The run's floor at that time. */
-  readonly floor: number;
+  readonly watermark: number;
   readonly count: number;
   /** Running work on a later node has delayed the stop since they passed. */
   readonly isOutdated: boolean;
@@ -176,10 +176,10 @@ export type PreconditionName =
   | "copies"
   | "leader";
 
-export interface Holds {
+export interface Waits {
   readonly running: PreconditionName | null;
   /** Monotonic milliseconds up to which `heldMs` has counted. */
   readonly atMs: number;
   /** By precondition, and by what it waits for. */
-  readonly heldMs: { readonly [Name in PreconditionName]?: ReadonlyMap<string, number> };
+  readonly waitedMs: { readonly [Name in PreconditionName]?: ReadonlyMap<string, number> };
 }

@@ -21,12 +21,12 @@ export function containErrors(decider: typeof decide, report: (error: unknown) =
   };
 }
 
-function decideAfterError({ life, open }: Run, input: DecisionInput, reason: string): Decision {
-  if (life.is === "running") return pause(input, "internal-error", reason, null);
+function decideAfterError({ status, open }: Run, input: DecisionInput, reason: string): Decision {
+  if (status.is === "running") return pause(input, "internal-error", reason, null);
   const { timers } = input;
-  if (life.is !== "aborting" || (open.size > 0 && !life.leavesCommands))
+  if (status.is !== "aborting" || (open.size > 0 && !status.leavesCommands))
     return { sentence: `${reason}.`, timers, effects: [] };
-  const verdict = `Aborted by ${life.who}, without a summary: ${reason}`;
-  const event = { type: "run-ended", how: "aborted", verdict, keepsWanted: true } as const;
+  const verdict = `Aborted by ${status.who}, without a summary: ${reason}`;
+  const event = { type: "run-ended", how: "aborted", verdict, keepsDesiredState: true } as const;
   return { sentence: verdict, timers, effects: [{ do: "append", event }] };
 }

@@ -24,7 +24,7 @@ import { pauseIfRebooted } from "./phase/rebooted-hosts.ts";
 import { findLostDebt } from "./step/issue-command.ts";
 
 /** An agent that restarts is back well within this time. After it, a person should check the host. */
-const SETTLE_WITHIN_MS = 60_000;
+const RESOLVE_WITHIN_MS = 60_000;
 
 export function decide(run: Run, input: DecisionInput): Decision {
   const wrappers = WRAPPERS.filter(({ appliesTo }) => appliesTo(run));
@@ -32,17 +32,17 @@ export function decide(run: Run, input: DecisionInput): Decision {
 }
 
 function decideNext(run: Run, input: DecisionInput): Decision {
-  if (run.life.is === "ended") return rest(input, run.life.verdict);
+  if (run.status.is === "ended") return rest(input, run.status.verdict);
   // Paused by a controller that died right after, or by a takeover.
-  if (run.life.is === "paused" && run.onPause === "abort" && !isCausedBy(run.life, "person"))
-    return abortInstead(run.life.reason, { sentence: "", timers: input.timers, effects: [] });
-  const awaited = run.life.is === "aborting" && run.life.leavesCommands ? [] : [...run.open.values()];
+  if (run.status.is === "paused" && run.onPause === "abort" && !isCausedBy(run.status, "person"))
+    return abortInstead(run.status.reason, { sentence: "", timers: input.timers, effects: [] });
+  const awaited = run.status.is === "aborting" && run.status.leavesCommands ? [] : [...run.open.values()];
   const unsettled = awaited.filter((command) => command.unsettled);
   if (unsettled.length > 0) {
     const ids = unsettled.map((command) => command.id);
     const sentence = `Asking for the result of ${shortList(ids)} before anything else.${adviseOnAbort(run, input)}`;
-    const timers = watching(input.timers, `settle/${run.floor}/${ids.join(",")}`, input.now);
-    if (run.life.is === "running" && input.now - timers.sinceMs > scaledDeadline(SETTLE_WITHIN_MS, input.speed)) {
+    const timers = watching(input.timers, `settle/${run.watermark}/${ids.join(",")}`, input.now);
+    if (run.status.is === "running" && input.now - timers.sinceMs > scaledDeadline(RESOLVE_WITHIN_MS, input.speed)) {
       const [first] = unsettled;
       return pause(
         { ...input, timers },
@@ -53,9 +53,9 @@ function decideNext(run: Run, input: DecisionInput): Decision {
     }
     return { sentence, timers, effects: unsettled.map((c) => ({ do: "settle", node: getActingNode(c.id), id: c.id })) };
   }
-  if (run.life.is === "paused")
-    return rest(input, `Paused: ${run.life.reason}. Nothing new is started.${stillRunning(run)}`);
-  if (run.life.is === "aborting") {
+  if (run.status.is === "paused")
+    return rest(input, `Paused: ${run.status.reason}. Nothing new is started.${stillRunning(run)}`);
+  if (run.status.is === "aborting") {
     if (awaited.length > 0)
       return rest(input, `Aborting: waiting for running commands.${stillRunning(run)}${adviseOnAbort(run, input)}`);
     const event = findLostDebt(run, input);

@@ -17,7 +17,7 @@ import { readOutcome } from "./restart-outcome.ts";
 import { readSummaryNotes } from "./summary-notes.ts";
 
 /** An order judges its hosts itself, after its last step. */
-const judgesPower = ({ phases, order }: Run): boolean => !order && phases.at(-1)?.plan.part === "stop";
+const checksPower = ({ phases, parentJob }: Run): boolean => !parentJob && phases.at(-1)?.plan.part === "stop";
 
 export function finishRun(run: Run, input: DecisionInput): Decision {
   const own = finishOwnCluster(run, input);
@@ -28,7 +28,7 @@ export function finishRun(run: Run, input: DecisionInput): Decision {
 }
 
 function finishOwnCluster(run: Run, input: DecisionInput): Decision {
-  if (judgesPower(run) && input.hostPower?.floor !== run.floor)
+  if (checksPower(run) && input.hostPower?.watermark !== run.watermark)
     return {
       sentence: "Checking what else runs on its hosts.",
       timers: input.timers,
@@ -57,7 +57,7 @@ export function endRun(
     return holds === "unknown" ? null : holds === "yes";
   };
   const leaders = how === "done" && run.plan.verb === "roll" ? describeLeaders(run, input) : [];
-  const powerObstacles = how === "done" && judgesPower(run) ? input.hostPower?.obstacles : undefined;
+  const powerObstacles = how === "done" && checksPower(run) ? input.hostPower?.blockers : undefined;
   const lostCommands = how === "aborted" ? listLostCommands(run, input) : [];
   const losses = listLosses(run, input, how);
   const rows = [
@@ -77,7 +77,7 @@ export function endRun(
     ...(limits.length > 0 && { limits }),
     ...(losses.length > 0 && { losses }),
     ...(lostCommands.length > 0 && { lostCommands }),
-    ...(how === "aborted" && { keepsWanted: true as const }),
+    ...(how === "aborted" && { keepsDesiredState: true as const }),
   };
   return {
     sentence: verdict,

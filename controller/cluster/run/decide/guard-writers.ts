@@ -15,11 +15,11 @@ import type { Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 
 export const isGuarded = (run: Run): boolean =>
-  run.life.is === "running" && !mayIgnoreRivals(run.plan.verb, run.options) && !isOverridden(run, TWO_LEADERS, null);
+  run.status.is === "running" && !mayIgnoreRivals(run.plan.verb, run.options) && !isOverridden(run, TWO_LEADERS, null);
 
 /** During a hand-over's normal moment the run only holds back its next command and its verdict. After that it pauses. */
 export function guardWriters(run: Run, input: DecisionInput, decided: Decision): Decision {
-  const { cluster, plan, bound, floor } = run;
+  const { cluster, plan, bound, watermark } = run;
   const { definition, observations, now } = input;
   if (!definition.writers) return decided;
   const readObservation = latestObservations(observations, cluster.name, now, definition);
@@ -39,7 +39,7 @@ export function guardWriters(run: Run, input: DecisionInput, decided: Decision):
     } = describeRivals(snapshot, writers, Object.values(bound)[0]?.node);
     return pause(input, TWO_LEADERS, message, null, null, { passesWhen, override, risk });
   }
-  const requests = writers.map(({ node, probes }): Effect => ({ do: "probe", node: node.name, probes, floor }));
+  const requests = writers.map(({ node, probes }): Effect => ({ do: "probe", node: node.name, probes, watermark }));
   if (!decided.effects.some(movesOn))
     return { ...decided, timers: { ...decided.timers, rivalsSinceMs }, effects: [...decided.effects, ...requests] };
   const sentence = `Waiting until only one of ${shortList(writers.map(({ node }) => node.name))} takes writes.`;

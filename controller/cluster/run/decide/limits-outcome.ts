@@ -10,7 +10,7 @@ import type { Run } from "../model/run.ts";
 /** An aborted run waits for no probe, so it names only the lower limits that have been seen already. */
 export function compareLimits(run: Run, input: DecisionInput, how: "done" | "aborted"): LimitsFinding[] {
   const recorded = new Map(Object.entries(run.plan.limits ?? {}));
-  const readObservation = currentObservations(run, input, how === "done" ? run.floor : 0);
+  const readObservation = currentObservations(run, input, how === "done" ? run.watermark : 0);
   const findings = listReturnedNodes(run).flatMap((node) => {
     const before = recorded.get(node.name);
     if (before === undefined) return [];

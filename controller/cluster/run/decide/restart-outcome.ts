@@ -19,7 +19,7 @@ import { listReturnedNodes } from "../model/returned-nodes.ts";
 import type { Run } from "../model/run.ts";
 import { isStopped } from "../nodes/evaluate-node.ts";
 import { checkAfterTool } from "../preconditions/checks-precondition.ts";
-import { findToolNode, judgeTool, readServers } from "../tasks/follow-tool.ts";
+import { evaluateTool, findToolNode, readServers } from "../tasks/follow-tool.ts";
 
 /** The work is done, so a host that does not answer only becomes unknown. */
 const OUTCOME_WITHIN_MS = 15_000;
@@ -43,10 +43,10 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
     const isRead = probes.every((probe) =>
       hasEnded(readObservation(findProbedNode(snapshot, node.name, probe), probe)),
     );
-    return isRead ? [] : [{ do: "probe", node: node.name, probes, floor: run.floor }];
+    return isRead ? [] : [{ do: "probe", node: node.name, probes, watermark: run.watermark }];
   });
   if (isByTask) effects.push(...readServers(run, input).awaited);
-  const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
+  const timers = watching(input.timers, `outcome/${run.watermark}`, input.now);
   const ofServers = limits ? "Checking the resource limits of the servers." : "Checking the versions of the servers.";
   const sentence = versions ? "Checking what still needs a restart." : ofServers;
   if (effects.length > 0 && input.now - timers.sinceMs < scaledDeadline(OUTCOME_WITHIN_MS, input.speed))
@@ -55,7 +55,7 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
     name: node.name,
     ...findPendingRestart(snapshot, node, isStopped(run, input, node.name) ? "stopped" : "up"),
   }));
-  const ofTool = judgeTool(run, input, versions ? found : []);
+  const ofTool = evaluateTool(run, input, versions ? found : []);
   if (!Array.isArray(ofTool)) return ofTool;
   const names = nodes.map(({ name }) => name);
   const unfit = isByTask ? checkAfterTool(run, { ...input, timers }, names) : null;

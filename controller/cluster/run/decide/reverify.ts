@@ -21,7 +21,7 @@ import { hostHasStarted } from "./step/issue-command.ts";
 export const REVERIFY_GAP_MS = 15 * 60_000;
 
 export function reverify(run: Run, input: DecisionInput): Decision {
-  const timers = watching(input.timers, `reverify/${run.floor}`, input.now);
+  const timers = watching(input.timers, `reverify/${run.watermark}`, input.now);
   const at = { ...input, timers };
   // A manual run may wait for hours without an event, and notices by itself what was done by hand.
   if (!run.options?.manual && run.gapMs !== null && (run.gapMs < 0 || run.gapMs >= REVERIFY_GAP_MS))
@@ -37,7 +37,7 @@ export function reverify(run: Run, input: DecisionInput): Decision {
       const evaluation = evaluateNode(run, input, name, goal.condition);
       if (awaitsCurrentNode(run, input, evaluation)) continue;
       const { verdict } = evaluation;
-      const finding = judgeEvaluation(run, input, name, evaluation, isOverdue);
+      const finding = evaluateEvaluation(run, input, name, evaluation, isOverdue);
       if (finding === "awaited") {
         missing.push(name);
         waiting.push(`${name} (${verdict.evidence[0] ?? "not seen"})`);
@@ -67,7 +67,7 @@ export function reverify(run: Run, input: DecisionInput): Decision {
   };
 }
 
-function judgeEvaluation(
+function evaluateEvaluation(
   run: Run,
   input: DecisionInput,
   node: string,

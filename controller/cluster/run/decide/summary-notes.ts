@@ -16,15 +16,15 @@ export function readSummaryNotes(run: Run, input: DecisionInput): string[] | Dec
   if (plan.phases.at(-1)?.part === "stop") return [];
   const readObservation = currentObservations(run, input);
   const snapshot = { cluster, definition: input.definition, readObservation, baseline: plan.baseline };
-  const away = new Set([...plan.without, ...skippedIn(run), ...(plan.drained ?? [])]);
+  const unavailable = new Set([...plan.without, ...skippedIn(run), ...(plan.drained ?? [])]);
   const notes = readNotes(snapshot, "summary").filter(
-    ({ node }) => !away.has(node.name) && !run.deadHosts.has(node.host),
+    ({ node }) => !unavailable.has(node.name) && !run.deadHosts.has(node.host),
   );
   const effects = notes.flatMap(({ node, awaited }): Effect[] =>
-    awaited.length === 0 ? [] : [{ do: "probe", node: node.name, probes: awaited, floor: run.floor }],
+    awaited.length === 0 ? [] : [{ do: "probe", node: node.name, probes: awaited, watermark: run.watermark }],
   );
   // All waits after the last phase share one timer, so none of them restarts another's.
-  const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
+  const timers = watching(input.timers, `outcome/${run.watermark}`, input.now);
   if (effects.length > 0 && input.now - timers.sinceMs < scaledDeadline(NOTES_WITHIN_MS, input.speed))
     return { sentence: "Making the last checks for the summary.", timers, effects };
   return notes.flatMap(({ name, node, texts, unknown }) =>

@@ -9,7 +9,7 @@ import { isAuxiliary } from "../../plan/phase-kinds.ts";
 import type { Plan, PlannedPhase } from "../../plan/plan-types.ts";
 import { currentPhase, type Run } from "../model/run.ts";
 import { countRounds, nameWorks, sumStaggers, type Work } from "./phase-times.ts";
-import type { RunOutline } from "./run-outline.ts";
+import type { RunSummary } from "./summarize-run.ts";
 import { median, RUNS_COUNTED } from "./typical-duration.ts";
 
 export interface Timing {
@@ -32,7 +32,7 @@ export interface Estimate extends Timing {
 export type FindTime = (work: Work) => number | null;
 
 /** The median of the node itself, or else of the others that did such work. */
-export function readHistory(earlier: readonly RunOutline[]): FindTime {
+export function readHistory(earlier: readonly RunSummary[]): FindTime {
   const newestFirst = earlier.toSorted((a, b) => b.startedAtMs - a.startedAtMs).flatMap(({ works = [] }) => works);
   const byWork = Map.groupBy(newestFirst, ([work]) => work);
   const ofAnyNode = new Map<string, number | null>();
@@ -91,7 +91,7 @@ export function findOutage(
 }
 
 /** Null if a person sets the pace. */
-export function estimateRun(plan: Plan, definition: Definition, earlier: readonly RunOutline[]): Estimate | null {
+export function estimateRun(plan: Plan, definition: Definition, earlier: readonly RunSummary[]): Estimate | null {
   if (plan.mode) return null;
   const timed = timePhases(plan, readHistory(earlier));
   const { fromMs, untilMs } = findOutage(definition, timed);
@@ -100,7 +100,7 @@ export function estimateRun(plan: Plan, definition: Definition, earlier: readonl
 }
 
 /** For each phase of the run, how long it usually takes. Null where that is unknown. */
-export function listUsualTimes(run: Run, earlier: readonly RunOutline[]): readonly (number | null)[] {
+export function listUsualTimes(run: Run, earlier: readonly RunSummary[]): readonly (number | null)[] {
   const others = earlier.filter(({ id, works }) => works && id !== run.id);
   if (run.plan.mode || others.length === 0) return [];
   const kept = findKept(run.plan, run.phases.length, others[0]);
@@ -114,7 +114,7 @@ export function listUsualTimes(run: Run, earlier: readonly RunOutline[]): readon
 
 /** Every status asks, and the answer changes only with a new plan for the run's turns, which adds phases. */
 const findKept = memoizeLast(
-  (_plan: Plan, _phases: number, _newest: RunOutline | undefined): { times?: readonly (number | null)[] } => ({}),
+  (_plan: Plan, _phases: number, _newest: RunSummary | undefined): { times?: readonly (number | null)[] } => ({}),
 );
 
 /** Half of all phases take a little longer than the median. Beyond this, earlier runs do not tell when one ends. */
@@ -130,7 +130,7 @@ export function subtractSpent(usualMs: number, spentMs: number): number | null {
 /** Null if the run has ended, is overdue, or has a phase ahead that was never measured. `usual`: from `listUsualTimes`. */
 export function estimateTimeLeft(run: Run, usual: readonly (number | null)[], wallMs: number): number | null {
   const current = currentPhase(run);
-  if (run.life.is === "ended" || run.life.is === "aborting" || !current) return null;
+  if (run.status.is === "ended" || run.status.is === "aborting" || !current) return null;
   const [ofCurrent = null, ...ahead] = usual.slice(current.index);
   if (ofCurrent === null || ahead.includes(null)) return null;
   const sinceMs = run.phases[current.index - 1]?.endedAtMs ?? current.phase.beganAtMs ?? wallMs;

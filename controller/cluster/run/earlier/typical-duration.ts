@@ -4,7 +4,7 @@
  */
 import type { Plan } from "../../plan/plan-types.ts";
 import { sumSoaks } from "../../plan/rollout/soak-phases.ts";
-import { type RunOutline, shapeOf } from "./run-outline.ts";
+import { type RunSummary, shapeOf } from "./summarize-run.ts";
 
 export interface TypicalDuration {
   readonly lowMs: number;
@@ -21,7 +21,7 @@ export interface TypicalDuration {
 export const RUNS_COUNTED = 10;
 
 /** Null without comparable runs. Runs with pauses are ignored, because they measure people. */
-export function typicalDuration(plan: Plan, earlier: readonly RunOutline[]): TypicalDuration | null {
+export function typicalDuration(plan: Plan, earlier: readonly RunSummary[]): TypicalDuration | null {
   const same = comparable(plan, earlier);
   // The first run with a soak takes as long as those without, and its soaks.
   const addedMs = same.length > 0 ? 0 : sumSoaks(plan.phases);
@@ -41,17 +41,17 @@ export function typicalDuration(plan: Plan, earlier: readonly RunOutline[]): Typ
 }
 
 /** Newest first. */
-function comparable(plan: Plan, earlier: readonly RunOutline[]): RunOutline[] {
+function comparable(plan: Plan, earlier: readonly RunSummary[]): RunSummary[] {
   if (plan.mode) return [];
   const shape = shapeOf(plan);
   return earlier
-    .filter((run) => run.life.is === "ended" && run.life.how === "done" && run.pauses === 0)
+    .filter((run) => run.status.is === "ended" && run.status.how === "done" && run.pauses === 0)
     .filter((run) => run.shape === shape)
     .toSorted((a, b) => b.startedAtMs - a.startedAtMs)
     .slice(0, RUNS_COUNTED);
 }
 
-const spanOf = (run: RunOutline) => run.lastAtMs - run.startedAtMs;
+const spanOf = (run: RunSummary) => run.lastAtMs - run.startedAtMs;
 
 export function median(values: readonly number[]): number | null {
   return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? null;

@@ -4,7 +4,7 @@ import { inTwoUnits } from "../../../../shared/duration-text.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import { formatArgv } from "../../../../shared/text.ts";
 import { getActingNode } from "../model/run.ts";
-import type { Holder, RunEvent } from "../model/run-events.ts";
+import type { BlockingWork, RunEvent } from "../model/run-events.ts";
 import type { LogEntry } from "./log-entry.ts";
 
 type Issued = Extract<RunEvent, { type: "command-issued" }>;
@@ -22,7 +22,7 @@ export function commandEntry(
   issued: Pick<Issued, "id" | "action" | "remedy" | "atMs"> & { readonly node?: string },
   end: Pick<CommandEnded, "ended" | "tail" | "atMs"> | undefined,
   invoked: Invoked | null,
-  listed: Holder | undefined,
+  listed: BlockingWork | undefined,
 ): Pick<LogEntry, "says" | "command" | "held"> {
   const { id, node, action, remedy } = issued;
   const acting = getActingNode(id);

@@ -13,7 +13,7 @@ import { evaluateNode } from "../nodes/evaluate-node.ts";
  */
 export function waitsForDatabase(run: Run, input: DecisionInput, { effects, timers }: Decision): boolean {
   const plan = currentPhase(run)?.phase.plan;
-  if (!plan || run.life.is !== "running") return false;
+  if (!plan || run.status.is !== "running") return false;
   const isPrescribed = [...timers.steps.keys()].some((node) => {
     const steady = timers.steady.get(node);
     if (!steady) return false;

@@ -3,7 +3,7 @@
  * fields. Scripts rely on them, so they may only be extended.
  */
 import type { GivenApproval } from "../../approvals/approval.ts";
-import type { Holder } from "../model/run-events.ts";
+import type { BlockingWork } from "../model/run-events.ts";
 
 export const ENTRY_TYPES = [
   "requested",
@@ -59,7 +59,7 @@ export interface LogEntry {
   readonly accepted?: readonly string[];
   readonly command?: LoggedCommand;
   /** What held up a node, such as queries. */
-  readonly held?: readonly Holder[];
+  readonly held?: readonly BlockingWork[];
   /** Of a run: the number of its event in the journal, from 1, and of the last event that it tells of. */
   readonly n?: number;
   readonly last?: number;

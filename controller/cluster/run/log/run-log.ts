@@ -10,7 +10,7 @@ import { issuesCommands } from "../../plan/phase-kinds.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import { repeatHostRequest, repeatRunRequest } from "../../plan/repeat-request.ts";
 import { hostsOfHalf } from "../model/related-requests.ts";
-import type { Holder, ManualEvent, RunEvent } from "../model/run-events.ts";
+import type { BlockingWork, ManualEvent, RunEvent } from "../model/run-events.ts";
 import { describeNewPlan, readWholePlan } from "../model/run-turns.ts";
 import { commandEntry, type Invoked } from "./command-entry.ts";
 import { approvedEntry, because, type EntryType, type LogEntry } from "./log-entry.ts";
@@ -28,7 +28,7 @@ export function runLog(
   const past = {
     plan: readWholePlan(first.plan, events),
     ended: endings(events),
-    held: holders(events),
+    held: blockingWork(events),
     events,
     invoked,
   };
@@ -44,7 +44,7 @@ export function runLog(
 interface Past {
   readonly plan: Plan;
   readonly ended: ReadonlyMap<string, Ending>;
-  readonly held: ReadonlyMap<string, Holder>;
+  readonly held: ReadonlyMap<string, BlockingWork>;
   readonly events: readonly RunEvent[];
   readonly invoked: (command: EventOf<"command-issued">) => Invoked | null;
 }
@@ -73,7 +73,7 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
       return { type: "replanned", says: describeNewPlan(event) };
     case "held-listed":
       if (event.held.length === 0) return null;
-      return { ...at(past, event, "held", `may be blocked by ${holdersText(event.held)}`), held: event.held };
+      return { ...at(past, event, "held", `may be blocked by ${joinBlockingWork(event.held)}`), held: event.held };
     case "step-already":
       return at(
         past,
@@ -192,19 +192,19 @@ function requested({
   reason,
   ticket,
   options,
-  order,
+  parentJob,
   approval,
   onPause,
 }: EventOf<"run-created">): EntryContent {
   const given = options ?? { overrides: [], without: plan.without, leader: null };
-  const request = halfOf({ plan, order })
+  const request = halfOf({ plan, order: parentJob })
     ? repeatHostRequest(plan.verb, hostsOfHalf({ cluster, options: given }), given)
     : repeatRunRequest(plan.verb, plan.cluster, given);
-  const command = `${formatChange(request)}${onPause === "abort" && !order ? " --on-pause abort" : ""}`;
+  const command = `${formatChange(request)}${onPause === "abort" && !parentJob ? " --on-pause abort" : ""}`;
   const { text, ...approved } = approvedEntry(approval);
   const says = [
     `asked for ${command}${because(reason, ticket)}`,
-    ...(order ? [`step ${order.step + 1} of ${order.id}`] : []),
+    ...(parentJob ? [`step ${parentJob.step + 1} of ${parentJob.id}`] : []),
     // The command of a resume names none of the options that it continues with.
     ...(given.resumes ? [`with ${formatOptions(request.options)}`] : []),
     ...text,
@@ -243,7 +243,7 @@ export function phaseName({ phases }: Plan, index: number): string {
 
 const named = ({ node, detail }: { readonly node: string; readonly detail: string }) =>
   [node, detail].filter((part) => part !== "").join(", ");
-const holdersText = (held: readonly Holder[]) => held.map(({ says }) => says).join("; ");
+const joinBlockingWork = (held: readonly BlockingWork[]) => held.map(({ says }) => says).join("; ");
 
 const endings = (events: readonly RunEvent[]) =>
   new Map(events.flatMap((event) => (isEnding(event) ? [[event.id, event]] : [])));
@@ -260,7 +260,7 @@ function describeChangeCheck({ moment, nodes, findings, unchecked }: EventOf<"ch
   ].join("; ");
 }
 
-const holders = (events: readonly RunEvent[]) =>
+const blockingWork = (events: readonly RunEvent[]) =>
   new Map(
     events.flatMap((event) => (event.type === "held-listed" ? event.held.map((one) => [one.id, one] as const) : [])),
   );

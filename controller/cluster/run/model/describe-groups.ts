@@ -3,12 +3,12 @@ import { groupNodes } from "../../plan/pending-restart.ts";
 import { shortList } from "./truncate-evidence.ts";
 
 /** Different reasons or changes that a summary names. */
-const MOST_GROUPS = 4;
+const MAX_GROUPS = 4;
 
 export function describeGroups(title: string, entries: Parameters<typeof groupNodes>[0]): string[] {
   const groups = groupNodes(entries);
-  const named = groups.slice(0, MOST_GROUPS).map(([names, text]) => `${shortList(names)} (${text})`);
-  const others = groups.slice(MOST_GROUPS).flatMap(([names]) => names);
+  const named = groups.slice(0, MAX_GROUPS).map(([names, text]) => `${shortList(names)} (${text})`);
+  const others = groups.slice(MAX_GROUPS).flatMap(([names]) => names);
   return groups.length === 0
     ? []
     : [`${title}: ${[...named, ...(others.length > 0 ? [shortList(others)] : [])].join(", ")}`];

@@ -2,7 +2,7 @@
 
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import { findTask } from "../../plan/phase-kinds.ts";
-import { findMoment } from "../../plan/tasks/task-phases.ts";
+import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import type { ChangedNode } from "../../plan/unfinished/changes.ts";
 import { nameJob } from "./evolve-changes.ts";
 import type { Run } from "./run.ts";
@@ -38,7 +38,7 @@ const listPlannedNodes = ({ plan }: Run): string[] =>
 
 function listReachedNodes(run: Run, { phase, node }: IssuedCommand): string[] {
   const task = findTask(run.phases[phase]?.plan);
-  if (!task || findMoment(task) === "after") return [];
+  if (!task || findHookPoint(task) === "after") return [];
   return task.isOnce ? listPlannedNodes(run) : [node];
 }
 

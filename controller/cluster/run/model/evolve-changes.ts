@@ -5,9 +5,9 @@ import { numberOf } from "../../../journal/chain.ts";
 import { isStanding } from "../../approvals/approval.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { readStepOrigin } from "../../plan/origin.ts";
-import { findMoment } from "../../plan/tasks/task-phases.ts";
+import { findTaskCommand, listTaskNodes } from "../../plan/tasks/requested-tasks.ts";
+import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
-import { findTaskCommand, listTaskNodes } from "../../plan/tasks/wanted-tasks.ts";
 import {
   type ChangeResult,
   hasHadTask,
@@ -15,7 +15,7 @@ import {
   type TaskChange,
   type TaskChanges,
 } from "../../plan/unfinished/changes.ts";
-import { TASK_UNFINISHED } from "../../plan/unfinished/judge-unfinished.ts";
+import { TASK_UNFINISHED } from "../../plan/unfinished/evaluate-unfinished.ts";
 import {
   acceptAttempts,
   beginAttempt,
@@ -30,10 +30,10 @@ import type { Ended, IssuedCommand, RunEvent } from "./run-events.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
 /** The run or order whose work this run does, continues or undoes. */
-export const nameJob = ({ id, order, options }: Pick<Run, "id" | "order" | "options">): string =>
-  options?.undo || options?.resumes || (order?.id ?? id);
+export const nameJob = ({ id, parentJob, options }: Pick<Run, "id" | "parentJob" | "options">): string =>
+  options?.undo || options?.resumes || (parentJob?.id ?? id);
 
-export function judgeEnding(ended: Ended): ChangeEnding {
+export function evaluateEnding(ended: Ended): ChangeEnding {
   if (ended.outcome === "void" || ended.outcome === "refused") return "never-began";
   if (ended.outcome === "unknown") return "unknown";
   return ended.outcome === "exited" && ended.code === 0 ? "done" : "failed";
@@ -43,14 +43,14 @@ export function judgeEnding(ended: Ended): ChangeEnding {
 export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): TaskChanges {
   if (event.type === "run-created") return applyAcceptances(changes, run);
   if (!run.plan.tasks) return changes;
-  const job = nameJob(run);
+  const jobId = nameJob(run);
   switch (event.type) {
     case "command-issued":
       return recordCommand(changes, run, event, "open");
     case "command-shown":
       return recordCommand(changes, run, event.command, "unknown");
     case "command-ended":
-      return endAttempt(changes, event.id, judgeEnding(event.ended));
+      return endAttempt(changes, event.id, evaluateEnding(event.ended));
     case "command-performed":
       return endAttempt(changes, event.id, "done");
     case "run-ended":
@@ -61,7 +61,7 @@ export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): 
       );
     case "skipped": {
       // A node that is down stays held: the skip does not say that its data are whole.
-      const isSkipped = (change: TaskChange, node: string): boolean => change.job === job && node === event.node;
+      const isSkipped = (change: TaskChange, node: string): boolean => change.job === jobId && node === event.node;
       const accepted = acceptAttempts(
         changes,
         event.who,
@@ -77,7 +77,7 @@ export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): 
 function applyAcceptances(changes: TaskChanges, run: Run): TaskChanges {
   const { plan, overrides, approval, who } = run;
   const accepted = acceptAttempts(changes, who, ({ change, node, attempt }) => {
-    if (run.order && !run.options?.undo && change.job === nameJob(run)) return false;
+    if (run.parentJob && !run.options?.undo && change.job === nameJob(run)) return false;
     if (attempt.wasDown && overrides.some((one) => one.rule === TASK_UNFINISHED && (one.node ?? node) === node))
       return true;
     return change.isLegacy === true && plan.nodes.some((one) => one.node === node && one.isNow === "up");
@@ -96,15 +96,15 @@ function recordCommand(
   const planned = run.phases[phase]?.plan;
   if (planned?.kind !== "task") return changes;
   const { task, part } = planned;
-  const job = nameJob(run);
+  const jobId = nameJob(run);
   const { digest = "", undoDigest = "", hasUndo = false } = findTaskCommand(task, node) ?? {};
   const opened = changes.some((change) => change.run === run.id) ? changes : openJob(changes, run);
-  const isInOutage = part === "stop" && findMoment(task) === "whileDown";
+  const isInOutage = part === "stop" && findHookPoint(task) === "whileDown";
   const placed = opened.map(
     (change): TaskChange =>
-      isInOutage && change.job === job && change.task === task.name ? { ...change, during: "outage" } : change,
+      isInOutage && change.job === jobId && change.task === task.name ? { ...change, during: "outage" } : change,
   );
-  return beginAttempt(placed, job, task.name, node, {
+  return beginAttempt(placed, jobId, task.name, node, {
     command: id,
     host: nodeNamed(cluster, node).host,
     atMs: run.lastAtMs,
@@ -120,7 +120,7 @@ function recordCommand(
 }
 
 function runsWhileDown({ plan }: Run, task: PlannedTask, name: string): boolean {
-  const moment = findMoment(task);
+  const moment = findHookPoint(task);
   if (moment !== "before") return moment !== "after";
   const inScope = plan.nodes.filter(({ node }) => (task.isOnce ? !plan.without.includes(node) : node === name));
   return inScope.every(({ isNow }) => isNow === "stopped");
@@ -129,28 +129,28 @@ function runsWhileDown({ plan }: Run, task: PlannedTask, name: string): boolean 
 /** At a run's first task, every task of its plan goes on record, with the nodes that it is to reach. */
 function openJob(known: TaskChanges, run: Run): TaskChanges {
   const { plan, options } = run;
-  const job = nameJob(run);
-  const { nodes: ofOrder, skipped = [] } = readStepOrigin(options)?.taskJob ?? {};
+  const jobId = nameJob(run);
+  const { nodes: ofJob, skipped = [] } = readStepOrigin(options)?.taskJob ?? {};
   const leftOut = [...skipped, ...skippedIn(run)];
   const isLegacy = plan.changes === undefined;
-  let changes = options?.undo ? giveUpJob(known, job, run.who) : known;
+  let changes = options?.undo ? giveUpJob(known, jobId, run.who) : known;
   for (const task of plan.tasks ?? []) {
     const wanted = task.isOnce
       ? listTaskNodes(task)
-      : (ofOrder ?? listTaskNodes(task)).filter((node) => !leftOut.includes(node));
+      : (ofJob ?? listTaskNodes(task)).filter((node) => !leftOut.includes(node));
     // A start that resumes may reach only some of the nodes that the job still owes the task.
     const earlier =
       plan.verb === "start" && options?.resumes
-        ? known.find((one) => one.job === job && one.task === task.name)
+        ? known.find((one) => one.job === jobId && one.task === task.name)
         : undefined;
     const owed = new Set([
       ...(earlier?.pending ?? []),
       ...listUndeclaredOwed(known, run, task),
-      ...wanted.filter((node) => !hasHadTask(known, job, task, node)),
+      ...wanted.filter((node) => !hasHadTask(known, jobId, task, node)),
       ...listOutdatedNodes(run, task),
     ]);
     changes = openChange(changes, {
-      job,
+      job: jobId,
       task: task.name,
       moment: task.moment,
       scope: task.isOnce ? "cluster" : "node",
@@ -173,18 +173,18 @@ function listOutdatedNodes(run: Run, task: PlannedTask): string[] {
 
 /** Nodes that the job still owes the task, or its undo, and that the cluster file lacks. They count again once it has them. */
 function listUndeclaredOwed(known: TaskChanges, run: Run, task: PlannedTask): string[] {
-  const job = nameJob(run);
-  const change = known.find((one) => one.job === job && one.task === task.name);
+  const jobId = nameJob(run);
+  const change = known.find((one) => one.job === jobId && one.task === task.name);
   const nodes = task.isUndo ? Object.keys(change?.attempts ?? {}) : (change?.pending ?? []);
-  return nodes.filter((node) => !findNode(run.cluster, node) && !hasHadTask(known, job, task, node));
+  return nodes.filter((node) => !findNode(run.cluster, node) && !hasHadTask(known, jobId, task, node));
 }
 
 /** Whoever undoes a job no longer wants the rest of it, and has read which tasks have no undo. */
-function giveUpJob(changes: TaskChanges, job: string, who: string): TaskChanges {
+function giveUpJob(changes: TaskChanges, jobId: string, who: string): TaskChanges {
   const accepted = acceptAttempts(
     changes,
     who,
-    ({ change, attempt }) => change.job === job && !attempt.hasUndo && !attempt.wasDown,
+    ({ change, attempt }) => change.job === jobId && !attempt.hasUndo && !attempt.wasDown,
   );
-  return dropPending(accepted, (change) => change.job === job);
+  return dropPending(accepted, (change) => change.job === jobId);
 }

@@ -36,7 +36,7 @@ function stepIssued(run: Run, event: Issued, edit: EditMap): Run {
     open: edit(run.open).set(id, event.boot === undefined ? open : { ...open, boot: event.boot }),
     waited: { issuedAtMs: event.atMs, beforeMs: 0, asked: false },
     achieved,
-    skipsJudgedFor: run.phases[phase]?.plan.part,
+    skipsEvaluatedFor: run.phases[phase]?.plan.part,
     issued: edit(run.issued).set(node, { action, atMs: event.atMs }),
     marks: event.marks ? edit(run.marks).set(node, event.marks) : run.marks,
     debts: unconfirmDebts(run.debts, event),
@@ -74,7 +74,7 @@ export function commandEnded(run: Run, event: Extract<RunEvent, { type: "command
   if (command.remedy) {
     const ended = (remedy: Remedy) => (remedy.command === event.id ? { ...remedy, ended: event.ended } : remedy);
     const phases = withPhase(run, command.phase, (p) => ({ ...p, remedies: p.remedies.map(ended) }));
-    return { ...run, phases, open, floor: event.token };
+    return { ...run, phases, open, watermark: event.token };
   }
   const phase = run.phases[command.phase];
   const before = phase?.steps.get(command.node);
@@ -90,7 +90,7 @@ export function commandEnded(run: Run, event: Extract<RunEvent, { type: "command
         ? { is: "ahead", attempt: attempt + 1, item: item + 1 }
         : { is: "ended", attempt, command: event.id, ended: event.ended, tail: event.tail, ...itemOf(before) };
   const debts = wentWell ? confirmDebts(run.debts, command.node, command.action) : run.debts;
-  return { ...withStep(run, command.phase, command.node, step, edit), open, debts, floor: event.token };
+  return { ...withStep(run, command.phase, command.node, step, edit), open, debts, watermark: event.token };
 }
 
 function confirmDebts(debts: Run["debts"], node: string, action: string): Run["debts"] {

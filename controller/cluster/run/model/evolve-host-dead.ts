@@ -5,7 +5,7 @@
 
 import { itemOf } from "./evolve-command.ts";
 import { describePause } from "./pause-reasons.ts";
-import { getActingNode, isOver, type Life, type OpenCommand, type Run, type Step } from "./run.ts";
+import { getActingNode, isOver, type OpenCommand, type Run, type RunStatus, type Step } from "./run.ts";
 import type { Ended, RunEvent } from "./run-events.ts";
 import { withPhase, withStep } from "./update-run.ts";
 
@@ -26,9 +26,9 @@ export function hostDead(run: Run, event: HostDead): Run {
     // As if it had been planned as down: counts as down in quorums, and gets no probes.
     plan: { ...run.plan, without },
     deadHosts: new Map(run.deadHosts).set(host, { who, reason, atMs }),
-    floor: token,
+    watermark: token,
   };
-  return { ...next, life: lifeWithout(next, host, nodes) };
+  return { ...next, status: statusWithout(next, host, nodes) };
 }
 
 export const isOnDeadHost = (run: Run, node: string): boolean =>
@@ -73,12 +73,12 @@ function closedAs(run: Run, command: OpenCommand, ended: Ended): Run {
   return withStep(run, phase, node, step);
 }
 
-function lifeWithout(run: Run, host: string, nodes: readonly string[]): Life {
-  const { life } = run;
-  if (life.is !== "paused" || !describePause(life.rule).awaitsHost) return life;
-  if (life.node !== null && !nodes.includes(life.node)) return life;
+function statusWithout(run: Run, host: string, nodes: readonly string[]): RunStatus {
+  const { status } = run;
+  if (status.is !== "paused" || !describePause(status.rule).awaitsHost) return status;
+  if (status.node !== null && !nodes.includes(status.node)) return status;
   const reason = saysDead(run, host);
-  return { ...life, rule: "host-dead", reason, node: plannedOnDeadHost(run)?.node ?? null };
+  return { ...status, rule: "host-dead", reason, node: plannedOnDeadHost(run)?.node ?? null };
 }
 
 const nodesOn = (run: Run, host: string): string[] =>

@@ -74,7 +74,7 @@ export const listPending = ({ manual, phases }: Run): ShownCommand[] =>
 
 /** The commands that the person is asked to run now. */
 export const listShown = (run: Run): ShownCommand[] =>
-  run.life.is === "running" ? listPending(run).filter(({ isWithdrawn }) => !isWithdrawn) : [];
+  run.status.is === "running" ? listPending(run).filter(({ isWithdrawn }) => !isWithdrawn) : [];
 
 /** Whether a person has vouched for this node, and no command has changed it since. With `condition`: for that state. */
 export const isVouchedFor = ({ manual, phases }: Run, name: string, condition?: string): boolean =>

@@ -32,10 +32,10 @@ export function evolveProxies(run: Run, event: Extract<RunEvent, { type: `prox${
       const proxies = { ...work, commands, floors: { ...work.floors, [own.proxy]: token } };
       // The next try comes seconds later, so the nodes are checked again.
       const hasFailed = own.action === "pause" && !(ended.outcome === "exited" && ended.code === 0);
-      return { ...run, proxies, floor: hasFailed ? token : run.floor };
+      return { ...run, proxies, watermark: hasFailed ? token : run.watermark };
     }
     case "proxies-drained":
-      return { ...run, floor: event.token, proxies: { ...work, drained: [...work.drained, ...event.nodes] } };
+      return { ...run, watermark: event.token, proxies: { ...work, drained: [...work.drained, ...event.nodes] } };
     case "proxies-routed":
       return { ...run, proxies: { ...work, routed: event.phase } };
   }

@@ -28,8 +28,8 @@ export function resumed(run: Run, event: EventOf<"resumed">): Run {
 
 /** Only the answer to its own question is a go-ahead. */
 function clearPhase(run: Run): Run {
-  if (run.life.is !== "paused" || !isCausedBy(run.life, "step")) return run;
-  const cleared = [currentPhase(run)?.index ?? 0, ...(run.life.covers ?? [])];
+  if (run.status.is !== "paused" || !isCausedBy(run.status, "step")) return run;
+  const cleared = [currentPhase(run)?.index ?? 0, ...(run.status.covers ?? [])];
   return {
     ...run,
     phases: run.phases.map((phase, at) => (cleared.includes(at) ? { ...phase, isCleared: true } : phase)),
@@ -71,13 +71,13 @@ export function skipped(run: Run, event: EventOf<"skipped">): Run {
     if (steps.has(node)) steps.set(node, { is: "skipped", reason, who });
     return { ...phase, plan, steps, skips: new Map(phase.skips).set(node, { who, reason }) };
   });
-  return reverifying({ ...run, achieved, phases, skipsJudgedFor: undefined }, event.token);
+  return reverifying({ ...run, achieved, phases, skipsEvaluatedFor: undefined }, event.token);
 }
 
 export const reverifying = (run: Run, token: number): Run => ({
   ...run,
-  life: { is: "running" },
-  floor: token,
+  status: { is: "running" },
+  watermark: token,
   reverify: true,
   gapMs: null,
   seenInstead: null,
@@ -96,12 +96,14 @@ function chosen(run: Run, accepted: readonly string[]): Run {
 }
 
 /** The rule of a pause can be waived by its own name, also where the pause offers a narrower override. */
-const listOwnOverrides = ({ life }: Run): string[] =>
-  life.is === "paused" && life.refusal?.override === MOVES_DATA ? [life.rule, `${life.rule}:${life.node}`] : [];
+const listOwnOverrides = ({ status }: Run): string[] =>
+  status.is === "paused" && status.refusal?.override === MOVES_DATA
+    ? [status.rule, `${status.rule}:${status.node}`]
+    : [];
 
 /** The requirements and rules that a resume may waive now, as they are typed. */
 export function listWaivable(run: Run): ReadonlySet<string> {
-  const override = run.life.is === "paused" ? run.life.refusal?.override : undefined;
+  const override = run.status.is === "paused" ? run.status.refusal?.override : undefined;
   return new Set([
     ...run.phases.flatMap((phase) => phase.plan.waivable ?? []),
     ...(override ? [override, parseOverride(override, true).rule] : []),

@@ -42,13 +42,13 @@ export function noteSoak(
     ...own,
     soak: { ...own.soak, healthyMs, setbacks: (own.soak?.setbacks ?? 0) + (setback ? 1 : 0) },
   }));
-  return { ...run, phases, floor: token, instances: { ...run.instances, ...instances } };
+  return { ...run, phases, watermark: token, instances: { ...run.instances, ...instances } };
 }
 
 /** After a repair, a soak begins again with whichever server runs then, unless the person cuts it short. Other nodes stay watched. */
 export function resumeRollout(run: Run, who: string, accept: readonly string[]): Run {
   const { phase, index = 0 } = findSoak(run) ?? {};
-  const isRepair = run.life.is === "paused" && describePause(run.life.rule).resets === "soak";
+  const isRepair = run.status.is === "paused" && describePause(run.status.rule).resets === "soak";
   const soak = accept.includes(SOAK) ? { healthyMs: 0, setbacks: 0, cutBy: who } : undefined;
   if (!phase || !(isRepair || soak)) return run;
   const repaired = Object.fromEntries(isRepair ? phase.plan.nodes.map((node) => [node, {}]) : []);
@@ -70,7 +70,7 @@ export function rememberRollout(run: Run): RolloutMemory {
     soaked: listSoaked(run),
     instances,
     releases:
-      plan.verb === "return" && run.life.is === "ended" && run.life.how === "done"
+      plan.verb === "return" && run.status.is === "ended" && run.status.how === "done"
         ? {}
         : (plan.rollout?.releases ?? {}),
     acceptedSeries: [...new Set([...(readStepOrigin(options)?.earlierTurns?.acceptedSeries ?? []), ...newSeries])],

@@ -67,7 +67,7 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
         waited: waitedUntil(run, event.atMs),
         epoch: event.epoch,
         wasTakenOver: true,
-        floor: event.token,
+        watermark: event.token,
         reverify: true,
         gapMs: worse(run.gapMs, event.atMs - run.lastAtMs),
         open: mapValues(run.open, (command) => ({ ...command, unsettled: true })),
@@ -150,7 +150,7 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
     case "paused":
       return {
         ...next,
-        life: {
+        status: {
           is: "paused",
           rule: event.rule,
           reason: event.reason,
@@ -177,13 +177,13 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
     case "host-dead":
       return hostDead(next, event);
     case "abort-asked": {
-      if (event.leavesCommands && run.life.is === "aborting")
-        return { ...next, life: { ...run.life, leavesCommands: true }, floor: event.token };
-      const pause = run.life.is === "paused" && { pause: run.life };
+      if (event.leavesCommands && run.status.is === "aborting")
+        return { ...next, status: { ...run.status, leavesCommands: true }, watermark: event.token };
+      const pause = run.status.is === "paused" && { pause: run.status };
       return {
         ...next,
-        life: { is: "aborting", who: event.who, reason: event.reason, atMs: event.atMs, ...pause },
-        floor: event.token,
+        status: { is: "aborting", who: event.who, reason: event.reason, atMs: event.atMs, ...pause },
+        watermark: event.token,
       };
     }
     case "run-ended":
@@ -208,7 +208,7 @@ function endPhase(run: Run, event: Extract<RunEvent, { type: "phase-ended" }>): 
   const endsTurn = run.phases[event.phase]?.plan.turn !== run.phases[event.phase + 1]?.plan.turn;
   return {
     ...run,
-    floor: event.token,
+    watermark: event.token,
     ...(run.replans && endsTurn && { replans: 0 }),
     ...(event.instances && { instances: { ...run.instances, ...event.instances } }),
     remembered: recordCopies(run, event),
@@ -280,14 +280,14 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     bound,
     options: event.options ?? null,
     ...(earlierTurns && { instances: earlierTurns.instances }),
-    order: event.order ?? null,
+    parentJob: event.parentJob ?? null,
     ...(event.key === undefined ? {} : { key: event.key }),
     approval: event.approval ?? null,
     overrides: overridesOf(plan),
     trials: beginTrials(plan, who),
     ...(plan.tasks && { changes: readPlannedChanges(plan) }),
     ...(plan.changedNodes && { changedNodes: plan.changedNodes }),
-    life: { is: "running" },
+    status: { is: "running" },
     phases: plan.phases.map(createPhase),
     open: new Map(),
     waited: { issuedAtMs: null, beforeMs: 0, asked: false },
@@ -298,7 +298,7 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     remembered: {},
     debts: event.owed ?? [],
     deadHosts: new Map(),
-    floor: token,
+    watermark: token,
     reverify: false,
     gapMs: null,
     pauses: 0,
@@ -315,7 +315,7 @@ function endRun(run: Run, event: Extract<RunEvent, { type: "run-ended" }>): Run 
     ...run,
     ...(event.series && { newSeries: event.series }),
     ...(event.rows && { verdictRows: event.rows }),
-    life: { is: "ended", how, verdict, atMs, ...findings },
+    status: { is: "ended", how, verdict, atMs, ...findings },
   };
 }
 

@@ -34,7 +34,7 @@ export function createOutageFilter(run: Run, definition: Definition): (node: Pla
   const taken = run.plan.verb === "roll" ? [] : run.issued.keys();
   const inTurn = new Set([...(hasBegun ? (turn?.nodes ?? current.plan.nodes) : []), ...taken]);
   // A turn affects other nodes that keep running, such as its donor, or the replicas after a hand-over.
-  const isAtWork = hasBegun && (run.life.is !== "paused" || isCausedBy(run.life, "step"));
+  const isAtWork = hasBegun && (run.status.is !== "paused" || isCausedBy(run.status, "step"));
   return ({ node, isNow }) =>
     (inTurn.has(node) && !leftOut.has(node)) || (isAtWork && (isNow === "partial" || isNow === "unknown"));
 }

@@ -10,7 +10,7 @@ export type LimitsFinding = { readonly nodes: readonly string[] } & (
 );
 
 /** Of one node. A server with many programs usually has the same change in all. */
-const MOST_CHANGES = 6;
+const MAX_CHANGES = 6;
 const KIB = 1024;
 
 /** "max open files of server and its supervisor fell from 1024000 to 1024" */
@@ -23,8 +23,8 @@ export function describeLowered(lowered: readonly LoweredLimit[]): string {
     const change = `from ${formatLimit(resource, before)} to ${formatLimit(resource, after)}`;
     return [`max ${RESOURCES[resource].title} of ${names} fell ${change}`];
   });
-  const more = changes.length > MOST_CHANGES ? [`and ${changes.length - MOST_CHANGES} more`] : [];
-  return [...changes.slice(0, MOST_CHANGES), ...more].join("; ");
+  const more = changes.length > MAX_CHANGES ? [`and ${changes.length - MAX_CHANGES} more`] : [];
+  return [...changes.slice(0, MAX_CHANGES), ...more].join("; ");
 }
 
 /** Sizes have the unit of limits.conf and of `ulimit`. */

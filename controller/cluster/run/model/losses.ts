@@ -5,9 +5,9 @@ import type { RunEvent } from "./run-events.ts";
 
 export const NEIGHBOUR_DOWN = "neighbour-down";
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 /** A whole neighbour may fall at once, and an event has a limit. */
-export const MOST_LOSSES = 1_000;
+export const MAX_LOSSES = 1_000;
 
 export const nameLoss = ({ cluster, node }: Loss): string => `${cluster}/${node ?? ""}`;
 
@@ -15,21 +15,21 @@ export const nameLoss = ({ cluster, node }: Loss): string => `${cluster}/${node 
 export const mergeLosses = (...lists: readonly (readonly Loss[] | undefined)[]): Loss[] =>
   [...new Map(lists.flatMap((list = []) => list.map((loss) => [nameLoss(loss), loss] as const))).values()].slice(
     0,
-    MOST_LOSSES,
+    MAX_LOSSES,
   );
 
 /** An override at the pause accepts the losses that it named, and no later ones. */
 export function evolveLosses(before: Run, run: Run, event: RunEvent): Run {
   if (event.type === "paused" && event.losses) return { ...run, losses: mergeLosses(run.losses, event.losses) };
-  const { life } = before;
-  if (event.type !== "resumed" || life.is !== "paused" || !life.losses) return run;
+  const { status } = before;
+  if (event.type !== "resumed" || status.is !== "paused" || !status.losses) return run;
   if (!event.accept.some((rule) => rule === NEIGHBOUR_DOWN)) return run;
-  return { ...run, acceptedLosses: [...(run.acceptedLosses ?? []), ...life.losses] };
+  return { ...run, acceptedLosses: [...(run.acceptedLosses ?? []), ...status.losses] };
 }
 
 /** The clusters whose losses a person has answered, by accepting them or by ending the run. */
-export function listAnsweredClusters({ life, losses, acceptedLosses }: Run): string[] {
-  const answered = life.is !== "ended" ? [] : life.how === "aborted" ? losses : acceptedLosses;
+export function listAnsweredClusters({ status, losses, acceptedLosses }: Run): string[] {
+  const answered = status.is !== "ended" ? [] : status.how === "aborted" ? losses : acceptedLosses;
   return [...new Set(answered?.map(({ cluster }) => cluster))];
 }
 
@@ -41,21 +41,21 @@ const STATES: Readonly<Record<Loss["is"], string>> = {
 };
 
 export function describeLosses(losses: readonly Loss[]): string {
-  const named = losses.slice(0, MOST_NAMED).map(({ cluster, node, is, evidence }) => {
+  const named = losses.slice(0, MAX_NAMED).map(({ cluster, node, is, evidence }) => {
     const why = is === "stopped" || evidence === "" ? "" : ` (${evidence})`;
     return `${node === null ? cluster : `${node} of ${cluster}`} ${STATES[is]}${why}`;
   });
-  return [...named, ...(losses.length > MOST_NAMED ? [`and ${losses.length - MOST_NAMED} more`] : [])].join("; ");
+  return [...named, ...(losses.length > MAX_NAMED ? [`and ${losses.length - MAX_NAMED} more`] : [])].join("; ");
 }
 
 /** For a verdict. It stays true if the clusters recover. */
 export function summarizeLosses(losses: readonly Loss[]): string[] {
   const parts = [...Map.groupBy(losses, ({ cluster }) => cluster)].map(([cluster, own]) => {
     const nodes = own.flatMap(({ node }) => node ?? []);
-    const more = nodes.length > MOST_NAMED ? ` and ${nodes.length - MOST_NAMED} more nodes` : "";
-    const lost = nodes.length > 0 ? [`lost ${nodes.slice(0, MOST_NAMED).join(", ")}${more}`] : [];
+    const more = nodes.length > MAX_NAMED ? ` and ${nodes.length - MAX_NAMED} more nodes` : "";
+    const lost = nodes.length > 0 ? [`lost ${nodes.slice(0, MAX_NAMED).join(", ")}${more}`] : [];
     return `${cluster} ${[...lost, ...(nodes.length < own.length ? ["stopped serving"] : [])].join(", and ")}`;
   });
-  const rest = parts.length > MOST_NAMED ? `; so did ${parts.length - MOST_NAMED} more clusters` : "";
-  return parts.length > 0 ? [`UNPLANNED: during this job ${parts.slice(0, MOST_NAMED).join("; ")}${rest}`] : [];
+  const rest = parts.length > MAX_NAMED ? `; so did ${parts.length - MAX_NAMED} more clusters` : "";
+  return parts.length > 0 ? [`UNPLANNED: during this job ${parts.slice(0, MAX_NAMED).join("; ")}${rest}`] : [];
 }

@@ -3,9 +3,9 @@
  * so the database itself would let them join with different rows. Pure.
  */
 
-import { comparePositions } from "../../observations/furthest.ts";
+import { comparePositions } from "../../observations/most-advanced.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
-import type { Facts, MissedBootstrap } from "../../plan/plan-types.ts";
+import type { ClusterRecord, MissedBootstrap } from "../../plan/plan-types.ts";
 import { findRecordedNode, recordNode } from "../../plan/unfinished/rivalry.ts";
 import { isOverridden } from "./is-overridden.ts";
 import { listReturnedNodes } from "./returned-nodes.ts";
@@ -19,24 +19,26 @@ const BOOTSTRAP_MARK = "founds";
 /** If a person has overridden one of these rules of the binding, the plan's copy of the first node may not be the one on its disk. */
 const DEFECTS: readonly string[] = ["unread", "empty", "outdated", "foreign"];
 
-export function trackMissedBootstraps(facts: Facts, run: Run, event: RunEvent): Facts {
+export function trackMissedBootstraps(clusterRecord: ClusterRecord, run: Run, event: RunEvent): ClusterRecord {
   switch (event.type) {
     case "run-created":
-      return forget(facts, run, (name) => run.plan.nodes.some(({ node, isNow }) => node === name && isNow === "up"));
+      return forget(clusterRecord, run, (name) =>
+        run.plan.nodes.some(({ node, isNow }) => node === name && isNow === "up"),
+      );
     case "command-issued":
-      return recordBootstrap(facts, run, event);
+      return recordBootstrap(clusterRecord, run, event);
     case "command-shown":
-      return recordBootstrap(facts, run, event.command);
+      return recordBootstrap(clusterRecord, run, event.command);
     case "run-ended":
-      return event.how === "done" ? forget(facts, run, (name) => hasBroughtBack(run, name)) : facts;
+      return event.how === "done" ? forget(clusterRecord, run, (name) => hasBroughtBack(run, name)) : clusterRecord;
     default:
-      return facts;
+      return clusterRecord;
   }
 }
 
 /** A node that misses several bootstraps has left the common history at the first. */
-function recordBootstrap(facts: Facts, run: Run, { node: first, marks }: IssuedCommand): Facts {
-  if (!marks?.[BOOTSTRAP_MARK]) return facts;
+function recordBootstrap(clusterRecord: ClusterRecord, run: Run, { node: first, marks }: IssuedCommand): ClusterRecord {
+  if (!marks?.[BOOTSTRAP_MARK]) return clusterRecord;
   const [binding = "", { copies = [] } = {}] = Object.entries(run.plan.bindings)[0] ?? [];
   const findPosition = (node: string): readonly number[] | undefined => copies.find((one) => one.node === node)?.by;
   const isDoubted = DEFECTS.some((defect) => isOverridden(run, `${binding}-${defect}`, first));
@@ -45,15 +47,15 @@ function recordBootstrap(facts: Facts, run: Run, { node: first, marks }: IssuedC
     const position = findPosition(node);
     return copies.length === 0 || (position !== undefined && comparePositions(position, at) <= 0);
   };
-  const away = [...run.plan.without, ...skippedIn(run)];
-  const earlier = (facts.missedBootstraps ?? []).filter(
+  const unavailable = [...run.plan.without, ...skippedIn(run)];
+  const earlier = (clusterRecord.missedBootstraps ?? []).filter(
     ({ node }) => findRecordedNode(run.cluster, node)?.name !== first,
   );
   const known = earlier.map(({ node }) => findRecordedNode(run.cluster, node)?.name);
   const added = run.cluster.nodes
-    .filter(({ name }) => name !== first && !known.includes(name) && (away.includes(name) || !isCompared(name)))
+    .filter(({ name }) => name !== first && !known.includes(name) && (unavailable.includes(name) || !isCompared(name)))
     .map((node): MissedBootstrap => ({ node: recordNode(node), at }));
-  return withRecord(facts, [...earlier, ...added]);
+  return withRecord(clusterRecord, [...earlier, ...added]);
 }
 
 const hasBroughtBack = (run: Run, name: string): boolean =>
@@ -61,14 +63,16 @@ const hasBroughtBack = (run: Run, name: string): boolean =>
   run.phases.some(({ plan, steps }) => issuesCommands(plan) && steps.get(name)?.is === "seen");
 
 /** A node that has left the cluster file stays on record, in case it returns. */
-function forget(facts: Facts, { cluster }: Run, hasJoined: (name: string) => boolean): Facts {
-  if (!facts.missedBootstraps) return facts;
-  const open = facts.missedBootstraps.filter(({ node }) => {
+function forget(clusterRecord: ClusterRecord, { cluster }: Run, hasJoined: (name: string) => boolean): ClusterRecord {
+  if (!clusterRecord.missedBootstraps) return clusterRecord;
+  const open = clusterRecord.missedBootstraps.filter(({ node }) => {
     const declared = findRecordedNode(cluster, node);
     return !declared || !hasJoined(declared.name);
   });
-  return open.length === facts.missedBootstraps.length ? facts : withRecord(facts, open);
+  return open.length === clusterRecord.missedBootstraps.length ? clusterRecord : withRecord(clusterRecord, open);
 }
 
-const withRecord = ({ missedBootstraps: _, ...facts }: Facts, missedBootstraps: readonly MissedBootstrap[]): Facts =>
-  missedBootstraps.length > 0 ? { ...facts, missedBootstraps } : facts;
+const withRecord = (
+  { missedBootstraps: _, ...clusterRecord }: ClusterRecord,
+  missedBootstraps: readonly MissedBootstrap[],
+): ClusterRecord => (missedBootstraps.length > 0 ? { ...clusterRecord, missedBootstraps } : clusterRecord);

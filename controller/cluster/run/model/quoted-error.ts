@@ -26,8 +26,8 @@ interface QuotedError {
 
 /** The error that a pause quotes, for screens that show it first. Null if the run is not paused, or quotes none. */
 export function findQuotedError(run: Run): QuotedError | null {
-  if (run.life.is !== "paused" || run.life.node === null) return null;
-  const { node, reason, excerpts = [] } = run.life;
+  if (run.status.is !== "paused" || run.status.node === null) return null;
+  const { node, reason, excerpts = [] } = run.status;
   const step = currentPhase(run)?.phase.steps.get(node);
   const place = step?.is === "ended" ? nameCommandPlace({ node, command: step.command }) : node;
   const printed = findPrintedError(step);

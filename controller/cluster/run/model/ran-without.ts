@@ -1,34 +1,40 @@
 /** The record of the nodes that a cluster no longer counts on. A node enters it only on proof, and leaves it at any sign of life. Pure. */
 
 import { isStanding } from "../../approvals/approval.ts";
-import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
+import type { ClusterRecord, PlannedNode } from "../../plan/plan-types.ts";
 import { currentPhase, type Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 
-export function updateRanWithout(facts: Facts, gone: readonly string[], back: readonly string[] = []): Facts {
-  const { ranWithout: before = [], ...rest } = facts;
+export function updateRanWithout(
+  clusterRecord: ClusterRecord,
+  gone: readonly string[],
+  back: readonly string[] = [],
+): ClusterRecord {
+  const { ranWithout: before = [], ...rest } = clusterRecord;
   const ranWithout = [...new Set([...before, ...gone])].filter((node) => !back.includes(node));
-  if (ranWithout.length === before.length && ranWithout.every((node) => before.includes(node))) return facts;
+  if (ranWithout.length === before.length && ranWithout.every((node) => before.includes(node))) return clusterRecord;
   return ranWithout.length > 0 ? { ...rest, ranWithout } : rest;
 }
 
 /** A person who starts the cluster without a node has accepted what that costs, so later starts need not ask again. */
-export function trackRanWithout(facts: Facts, run: Run, event: RunEvent): Facts {
+export function trackRanWithout(clusterRecord: ClusterRecord, run: Run, event: RunEvent): ClusterRecord {
   switch (event.type) {
     case "run-created": {
       const { nodes, without, phases } = run.plan;
       const leftOut = phases.some(({ part }) => part === "start") && !isStanding(run.approval) ? without : [];
       const running = nodes.filter(isSeenRunning).map(({ node }) => node);
-      return updateRanWithout(facts, [...listMissedByRunningCluster(nodes), ...leftOut], running);
+      return updateRanWithout(clusterRecord, [...listMissedByRunningCluster(nodes), ...leftOut], running);
     }
     case "skipped":
-      return currentPhase(run)?.phase.plan.part === "start" ? updateRanWithout(facts, [event.node]) : facts;
+      return currentPhase(run)?.phase.plan.part === "start"
+        ? updateRanWithout(clusterRecord, [event.node])
+        : clusterRecord;
     case "command-issued":
-      return facts.ranWithout ? updateRanWithout(facts, [], [event.node]) : facts;
+      return clusterRecord.ranWithout ? updateRanWithout(clusterRecord, [], [event.node]) : clusterRecord;
     case "command-shown":
-      return facts.ranWithout ? updateRanWithout(facts, [], [event.command.node]) : facts;
+      return clusterRecord.ranWithout ? updateRanWithout(clusterRecord, [], [event.command.node]) : clusterRecord;
     default:
-      return facts;
+      return clusterRecord;
   }
 }
 

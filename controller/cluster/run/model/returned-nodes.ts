@@ -7,6 +7,6 @@ export function listReturnedNodes(run: Run): ClusterNode[] {
   const { verb, without, drained = [] } = run.plan;
   if (verb === "stop" || verb === "drain") return [];
   // A host counts as drained until its return has ended.
-  const away = new Set([...without, ...skippedIn(run), ...(verb === "return" ? [] : drained)]);
-  return run.cluster.nodes.filter(({ name, host }) => !away.has(name) && !run.deadHosts.has(host));
+  const unavailable = new Set([...without, ...skippedIn(run), ...(verb === "return" ? [] : drained)]);
+  return run.cluster.nodes.filter(({ name, host }) => !unavailable.has(name) && !run.deadHosts.has(host));
 }

@@ -9,9 +9,9 @@ import type { ProxyAction } from "../../../../shared/definition/schema/proxy-sch
 import type { Excerpt } from "../../../../shared/parsers/error-lines.ts";
 import type { RawOutput } from "../../../../shared/state/observation.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
-import type { Copy } from "../../observations/furthest.ts";
+import type { Copy } from "../../observations/most-advanced.ts";
 import type { Debt } from "../../plan/debt.ts";
-import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { PowerBlocker } from "../../plan/hosts-down/host-power.ts";
 import type { Loss } from "../../plan/neighbour-types.ts";
 import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import type { Instance } from "../../plan/rollout/rollout-types.ts";
@@ -21,13 +21,13 @@ import type { PauseRule } from "./pause-reasons.ts";
 import type { VerdictRow } from "./verdict-rows.ts";
 
 /** Part of `run-created` if the run is a step of an order. */
-export interface OfOrder {
+export interface ParentJob {
   readonly id: string;
   readonly step: number;
 }
 
 /** Something that holds up a node, such as a query, as the product reports it. */
-export interface Holder {
+export interface BlockingWork {
   readonly id: string;
   readonly says: string;
 }
@@ -147,7 +147,7 @@ export type RunEventBody =
       /** Debts of earlier runs. This run pays them if it can. */
       readonly owed?: readonly Debt[];
       /** The step of an order that this run belongs to. */
-      readonly order?: OfOrder;
+      readonly parentJob?: ParentJob;
       /** Chosen by the caller: the same request again starts nothing. */
       readonly key?: string;
       /** Set if the cluster needs a second person. */
@@ -202,7 +202,12 @@ export type RunEventBody =
       readonly token: number;
     }
   /** What ran right before a node's command and may hold it up, as another node reported it. */
-  | { readonly type: "held-listed"; readonly phase: number; readonly node: string; readonly held: readonly Holder[] }
+  | {
+      readonly type: "held-listed";
+      readonly phase: number;
+      readonly node: string;
+      readonly held: readonly BlockingWork[];
+    }
   | { readonly type: "step-already"; readonly phase: number; readonly node: string; readonly evidence: string }
   | IssuedCommand
   | ManualEvent
@@ -354,11 +359,11 @@ export type RunEventBody =
       /** The same in parts. Missing in older logs. */
       readonly rows?: readonly VerdictRow[];
       /** Of an aborted run: its nodes are still wanted up. Missing in older logs, and after a restore. */
-      readonly keepsWanted?: true;
+      readonly keepsDesiredState?: true;
       /** Of an aborted run: tasks that hosts have begun, and of which the journal has no event. Their results are asked for next. */
       readonly lostCommands?: readonly LostCommand[];
       /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
-      readonly powerObstacles?: readonly PowerObstacle[];
+      readonly powerObstacles?: readonly PowerBlocker[];
       /** What other clusters have lost during the run. Missing if there is nothing. */
       readonly losses?: readonly Loss[];
       /** What the verdict says about resource limits. Missing if it says nothing. */

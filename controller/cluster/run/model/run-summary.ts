@@ -8,7 +8,7 @@ import { isVerified } from "../../../../shared/wire/step-states.ts";
 import { isStanding } from "../../approvals/approval.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
-import { type PowerObstacle, SAFE_TO_POWER_OFF, warnOfObstacles } from "../../plan/hosts-down/host-power.ts";
+import { type PowerBlocker, SAFE_TO_POWER_OFF, warnOfBlockers } from "../../plan/hosts-down/host-power.ts";
 import { isAuxiliary, issuesCommands, runsAction } from "../../plan/phase-kinds.ts";
 import { isHandOver } from "../../plan/phases/turns.ts";
 import { listPending } from "./evolve-manual.ts";
@@ -33,7 +33,7 @@ export function summaryOf(
   how: "done" | "failed" | "aborted",
   shows: Shows = () => null,
   leaders: readonly string[] = [],
-  powerObstacles?: readonly PowerObstacle[],
+  powerObstacles?: readonly PowerBlocker[],
 ): VerdictRow[] {
   const hasStopped = run.phases.at(-1)?.plan.part === "stop";
   const opening =
@@ -62,10 +62,10 @@ function describeUnchecked({ uncheckedAfterChange: unchecked = [] }: Run): strin
 }
 
 function summarizeUnfinished(run: Run, definition: Definition, how: "failed" | "aborted", shows: Shows): VerdictRow[] {
-  const { life, plan } = run;
-  const isInterrupted = life.is === "aborting" && life.who === AUTOSTART_ACTOR && !isStanding(run.approval);
+  const { status, plan } = run;
+  const isInterrupted = status.is === "aborting" && status.who === AUTOSTART_ACTOR && !isStanding(run.approval);
   const headline = isInterrupted
-    ? `Interrupted: ${life.reason}`
+    ? `Interrupted: ${status.reason}`
     : `${how === "aborted" ? "Aborted" : "Failed"}: ${nameCulprit(run) || `the ${plan.verb} is unfinished`}`;
   // After a reboot, what the run had seen no longer holds.
   const nodes = isInterrupted ? [] : [stands(run, definition, shows)];
@@ -117,7 +117,7 @@ export const listUnverified = (run: Run, { skipped, unverified } = count(run)): 
 
 /** Of a run that has ended: the nodes that it did not see where it was to bring them. */
 export function listUnreached(run: Run): string[] {
-  if (run.life.is !== "ended") return [];
+  if (run.status.is !== "ended") return [];
   const isOwn = (node: string): boolean => !halfOf(run) || run.options?.nodes?.includes(node) === true;
   const left = run.phases.flatMap(({ state, plan, steps }) =>
     state === "done" ? [] : plan.nodes.filter((node) => !isVerified({ state: steps.get(node)?.is ?? "" })),
@@ -138,21 +138,21 @@ function reached(run: Run): string {
 }
 
 /** `obstacles`: undefined if the hosts were not judged. */
-function summarizeStop(run: Run, obstacles: readonly PowerObstacle[] | undefined): string {
+function summarizeStop(run: Run, blockers: readonly PowerBlocker[] | undefined): string {
   const counts = count(run);
   const left = listUnverified(run, counts);
-  const others = obstacles?.filter(({ rule, cluster }) => rule !== "not-stopped" || cluster !== run.cluster.name) ?? [];
-  const warning = others.length > 0 ? `. ${warnOfObstacles(others)}` : "";
+  const others = blockers?.filter(({ rule, cluster }) => rule !== "not-stopped" || cluster !== run.cluster.name) ?? [];
+  const warning = others.length > 0 ? `. ${warnOfBlockers(others)}` : "";
   if (left.length > 0)
     return `NOT VERIFIED on ${left.join(", ")}: check there before you power off; ${hosts(run, counts.reached)} were seen stopped, ${timeOf(run)}${warning}`;
   if (warning) return `Stopped, ${timeOf(run)}${warning}`;
   const where = `on ${hosts(run, counts.reached)}, ${timeOf(run)}`;
-  return obstacles?.length === 0 ? `${SAFE_TO_POWER_OFF}: ${goal(run)} ${where}` : `Stopped ${where}`;
+  return blockers?.length === 0 ? `${SAFE_TO_POWER_OFF}: ${goal(run)} ${where}` : `Stopped ${where}`;
 }
 
 /** The pause that the abort answered, if a node's command or its server caused it. */
-function findFailure(run: Run): Extract<Run["life"], { is: "paused" }> | undefined {
-  const pause = run.life.is === "aborting" ? run.life.pause : undefined;
+function findFailure(run: Run): Extract<Run["status"], { is: "paused" }> | undefined {
+  const pause = run.status.is === "aborting" ? run.status.pause : undefined;
   return pause?.node && isCausedBy(pause, "node") ? pause : undefined;
 }
 
@@ -160,7 +160,7 @@ function findFailure(run: Run): Extract<Run["life"], { is: "paused" }> | undefin
 function nameCulprit(run: Run): string {
   const pause = findFailure(run);
   if (!pause) return "";
-  const quote = findQuotedError({ ...run, life: pause })?.quote ?? "";
+  const quote = findQuotedError({ ...run, status: pause })?.quote ?? "";
   const cause = pause.reason.split(". ")[0]?.replace(`${pause.node} needs help: `, "");
   // The reason of a task's failure names its node.
   return `${currentPhase(run)?.phase.plan.kind === "task" ? "" : `${pause.node} failed: `}${cause}${quote}`;

@@ -2,7 +2,7 @@
 
 import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { findTask } from "../../plan/phase-kinds.ts";
-import { findMoment } from "../../plan/tasks/task-phases.ts";
+import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
 import { TASK_STARTED_NODE } from "../../plan/tasks/unit-holds.ts";
 import { findLastAttempts, hasHadTask, isUnresolved, listApplied } from "../../plan/unfinished/changes.ts";
@@ -34,7 +34,7 @@ export function mayCloseByHand(run: Run): boolean {
   const steps = [...(currentPhase(run)?.phase.steps.values() ?? [])];
   const mayStillRun =
     run.open.size > 0 || steps.some((step) => step.is === "ended" && step.ended.outcome === "unknown");
-  return run.life.is === "paused" && !run.order && !mayStillRun && hasUnansweredTask(run);
+  return run.status.is === "paused" && !run.parentJob && !mayStillRun && hasUnansweredTask(run);
 }
 
 /** Of a pause in the phase of a task. */
@@ -42,10 +42,10 @@ export const isAboutRunningNode = (rule: PauseRule): boolean => rule === TASK_ST
 
 /** Whether `retry` stops the node again: the run has paused because it runs while a task needs it down. */
 export function mayStopAgain(run: Run, node: string): boolean {
-  const { life } = run;
+  const { status } = run;
   const planned = currentPhase(run)?.phase.plan;
-  if (life.is !== "paused" || life.node !== node || !isAboutRunningNode(life.rule)) return false;
-  if (planned?.kind !== "task" || findMoment(planned.task) !== "whileDown") return false;
+  if (status.is !== "paused" || status.node !== node || !isAboutRunningNode(status.rule)) return false;
+  if (planned?.kind !== "task" || findHookPoint(planned.task) !== "whileDown") return false;
   if (run.open.size > 0 || hasUnansweredTask(run)) return false;
   const { turn } = planned;
   if (turn === undefined) return run.achieved.get(node)?.part === "stop";

@@ -63,7 +63,7 @@ export function applyNewPlan(run: Run, event: Extract<RunEvent, { type: "turns-r
       ...run.phases.map((phase) => (phase.state === "done" ? keep(phase) : retirePhase(phase))),
       ...added.map(createPhase),
     ],
-    floor: event.token,
+    watermark: event.token,
     ...(run.toStopAgain && { toStopAgain: undefined }),
     ...(run.toStartAgain && { toStartAgain: undefined }),
     ...(repeated && {

@@ -4,10 +4,10 @@ import type { Cluster } from "../../../../shared/cluster/cluster.ts";
 import type { ProxyAction } from "../../../../shared/definition/schema/proxy-schema.ts";
 import type { Excerpt } from "../../../../shared/parsers/error-lines.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
-import type { Copy } from "../../observations/furthest.ts";
+import type { Copy } from "../../observations/most-advanced.ts";
 import type { Override } from "../../plan/checks/overrides.ts";
 import type { Debt } from "../../plan/debt.ts";
-import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { PowerBlocker } from "../../plan/hosts-down/host-power.ts";
 import type { Loss } from "../../plan/neighbour-types.ts";
 import type { BoundNodes } from "../../plan/phases/select.ts";
 import type { Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
@@ -16,10 +16,10 @@ import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { ChangedNodes, TaskChanges } from "../../plan/unfinished/changes.ts";
 import type { LimitsFinding } from "./limits-report.ts";
 import type { PauseRule } from "./pause-reasons.ts";
-import type { Ended, Holder, ManualEvent, OfOrder, RefusedNow, UncheckedRule } from "./run-events.ts";
+import type { BlockingWork, Ended, ManualEvent, ParentJob, RefusedNow, UncheckedRule } from "./run-events.ts";
 import type { VerdictRow } from "./verdict-rows.ts";
 
-export type Life =
+export type RunStatus =
   | { readonly is: "running" }
   | {
       readonly is: "paused";
@@ -41,7 +41,7 @@ export type Life =
       /** A stop with a deadline needs the cluster, so the run ends without waiting for its commands. */
       readonly leavesCommands?: true;
       /** The pause that the abort answered. */
-      readonly pause?: Extract<Life, { is: "paused" }>;
+      readonly pause?: Extract<RunStatus, { is: "paused" }>;
     }
   | {
       readonly is: "ended";
@@ -49,7 +49,7 @@ export type Life =
       readonly verdict: string;
       readonly limits?: readonly LimitsFinding[];
       readonly losses?: readonly Loss[];
-      readonly powerObstacles?: readonly PowerObstacle[];
+      readonly powerObstacles?: readonly PowerBlocker[];
       readonly atMs: number;
     };
 
@@ -86,7 +86,7 @@ export interface RunPhase {
   /** By node: the values to repeat its command for, if the action has any. Read when the phase began. */
   readonly values: Readonly<Record<string, readonly string[]>>;
   /** By node: what ran right before its command and may hold it up. Nothing else is ever ended for its sake. */
-  readonly held: ReadonlyMap<string, readonly Holder[]>;
+  readonly held: ReadonlyMap<string, readonly BlockingWork[]>;
   /** Commands that ended holders, oldest first. */
   readonly remedies: readonly Remedy[];
   /** The copies of the data when it began, if it is the first to record them. */
@@ -232,13 +232,13 @@ export interface Run {
   /** The options of the run, null in older logs. */
   readonly options: PlanOptions | null;
   /** The order that this run is a step of. */
-  readonly order: OfOrder | null;
+  readonly parentJob: ParentJob | null;
   /** Of the request that started it, if its caller chose one. */
   readonly key?: string;
   /** Null if the cluster needs no second person. */
   readonly approval: GivenApproval | null;
   readonly epoch: number;
-  readonly life: Life;
+  readonly status: RunStatus;
   readonly phases: readonly RunPhase[];
   readonly open: ReadonlyMap<string, OpenCommand>;
   readonly waited: Waited;
@@ -285,16 +285,16 @@ export interface Run {
   /** Missing until a manual run has asked something of a person. */
   readonly manual?: ManualWork;
   /** The part of the last command since the last skip. The rules about left-out nodes have passed for that part. */
-  readonly skipsJudgedFor?: PlannedPhase["part"] | undefined;
+  readonly skipsEvaluatedFor?: PlannedPhase["part"] | undefined;
   /** The losses of other clusters for which it has paused, and those of them that a person has accepted. */
   readonly losses?: readonly Loss[];
   readonly acceptedLosses?: readonly Loss[];
   /** By host: who declared it dead, and why. */
   readonly deadHosts: ReadonlyMap<string, DeadHost>;
   /** Observations must carry at least this token to count. */
-  readonly floor: number;
+  readonly watermark: number;
   /** An earlier floor, if only the ends of phases have raised it since. Not in the journal. */
-  readonly resultFloor?: number | undefined;
+  readonly resultWatermark?: number | undefined;
   /** Nothing is done before every node of the plan was probed again. */
   readonly reverify: boolean;
   /**

@@ -5,9 +5,9 @@ import { shortenText, splitItems } from "../../../../shared/shorten-text.ts";
 import { formatCount } from "../../../../shared/text.ts";
 
 /** More items than this are counted. */
-const MOST_ITEMS = 3;
+const MAX_ITEMS = 3;
 /** Nobody reads a longer sentence. */
-const MOST_CHARACTERS = 160;
+const MAX_CHARACTERS = 160;
 
 /** "a RUNNING, b RUNNING, c RUNNING, d STOPPING" becomes "3 RUNNING, 1 STOPPING"; other long lists keep their first items. */
 export const truncateEvidence = memoizeLast((evidence: readonly string[]): string => {
@@ -15,15 +15,15 @@ export const truncateEvidence = memoizeLast((evidence: readonly string[]): strin
     .filter((part) => part !== "")
     .map(shortened)
     .join(", ");
-  return shortenText(text, MOST_CHARACTERS);
+  return shortenText(text, MAX_CHARACTERS);
 });
 
 function shortened(part: string): string {
   const items = splitItems(part);
-  if (items.length <= MOST_ITEMS) return part;
+  if (items.length <= MAX_ITEMS) return part;
   const states = items.flatMap((item) => STATE.exec(item)?.[1] ?? []);
   if (states.length === items.length) return counted(states);
-  return `${items.slice(0, MOST_ITEMS).join(", ")} and ${items.length - MOST_ITEMS} more`;
+  return `${items.slice(0, MAX_ITEMS).join(", ")} and ${items.length - MAX_ITEMS} more`;
 }
 
 /** One word and its state, as service managers print them. */
@@ -39,18 +39,18 @@ function counted(states: readonly string[]): string {
 }
 
 /** More names than this are counted. Where each matters, it has a line of its own next to the sentence. */
-const MOST_LISTED = 12;
+const MAX_LISTED = 12;
 /** How many of them are named then. */
 const FIRST_LISTED = 2;
 
 /** "a, b, c"; of many only the first: "a, b and 998 others". */
 export function shortList(names: readonly string[], separator = ", "): string {
-  if (names.length <= MOST_LISTED) return names.join(separator);
+  if (names.length <= MAX_LISTED) return names.join(separator);
   return `${names.slice(0, FIRST_LISTED).join(separator)} and ${names.length - FIRST_LISTED} others`;
 }
 
 /** "a", "a and b", "a, b and c"; of many only the first. */
 export function listed(names: readonly string[]): string {
-  if (names.length > MOST_LISTED) return shortList(names);
+  if (names.length > MAX_LISTED) return shortList(names);
   return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }

@@ -7,8 +7,8 @@ import { currentPhase, type Run, type RunPhase } from "./run.ts";
 
 /** That start with the hooks before it, if the run has paused for this node at a later check. Otherwise empty. */
 export function listStartToRepeat(run: Run, node: string): RunPhase[] {
-  const { life } = run;
-  const isPausedForNode = life.is === "paused" && life.node === node && isCausedBy(life, "node");
+  const { status } = run;
+  const isPausedForNode = status.is === "paused" && status.node === node && isCausedBy(status, "node");
   return isPausedForNode && run.open.size === 0 && !isOnDeadHost(run, node) ? listUnverifiedStart(run, node) : [];
 }
 

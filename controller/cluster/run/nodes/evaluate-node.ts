@@ -37,7 +37,7 @@ export function evaluateNode(
   input: DecisionInput,
   name: string,
   conditionName: string | null,
-  floor = run.floor,
+  watermark = run.watermark,
 ): NodeEvaluation {
   const node = findNode(run.cluster, name);
   const condition = conditionName === null ? rollCallCondition : input.definition.conditions[conditionName];
@@ -49,9 +49,9 @@ export function evaluateNode(
       ? { ...left, ...rollCallAbout(input.definition, actionsOf(run.plan).get(name) ?? []) }
       : left;
   return {
-    ...evaluateOnNode({ ...conditionInput(run, input, node, floor), about }, condition, probes),
+    ...evaluateOnNode({ ...conditionInput(run, input, node, watermark), about }, condition, probes),
     condition,
-    probeRequest: { do: "probe", node: name, probes, floor: run.floor },
+    probeRequest: { do: "probe", node: name, probes, watermark: run.watermark },
   };
 }
 
@@ -120,14 +120,14 @@ export function readExpression(
   input: DecisionInput,
   name: string,
   expression: string,
-  floor = run.floor,
+  watermark = run.watermark,
   about: Readonly<Record<string, unknown>> = {},
   each?: string,
 ): ExpressionReading {
   const node = findNode(run.cluster, name);
   if (!node) return { known: false, reason: `there is no node ${name}`, probeRequest: null };
   const fields = each === undefined ? aboutNode(run, name) : { ...aboutNode(run, name), each };
-  const question = { ...conditionInput(run, input, node, floor), about: fields };
+  const question = { ...conditionInput(run, input, node, watermark), about: fields };
   const probes = probesReadBy(input.definition, node, [expression]);
   const readings = probes.map((probe) => ({
     probe,
@@ -140,7 +140,7 @@ export function readExpression(
   });
   if (result.known) return result;
   const unanswered = readings.filter(({ reading }) => !hasEnded(reading));
-  const probeRequest: Effect = { do: "probe", node: name, probes, floor };
+  const probeRequest: Effect = { do: "probe", node: name, probes, watermark };
   const why = readings.find(({ reading }) => !reading.seen)?.reading;
   const reason = why && !why.seen && result.absent !== undefined ? why.reason : result.reason;
   return { known: false, reason, probeRequest: unanswered.length > 0 ? probeRequest : null };
@@ -154,12 +154,12 @@ export function underway(run: Run, input: DecisionInput, name: string, phase: Pl
   return holds === "hopeless" ? "no" : holds;
 }
 
-function conditionInput(run: Run, input: DecisionInput, node: ClusterNode, floor: number): ConditionInput {
+function conditionInput(run: Run, input: DecisionInput, node: ClusterNode, watermark: number): ConditionInput {
   return {
     cluster: run.cluster,
     definition: input.definition,
     node,
-    readObservation: currentObservations(run, input, floor),
+    readObservation: currentObservations(run, input, watermark),
     baseline: run.plan.baseline[node.name] ?? {},
     marks: readMarks(run, node.name),
   };

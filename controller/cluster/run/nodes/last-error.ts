@@ -13,7 +13,7 @@ import { findPrintedError, quoteCommand, quoteLog } from "../model/quoted-error.
 import { getActingNode, type Run, type Step } from "../model/run.ts";
 import { readExpression } from "./evaluate-node.ts";
 import { listSources, quoteSources, requestLogs } from "./logged-errors.ts";
-import { describeHoldUp, describeProcesses } from "./stalled-wait.ts";
+import { describeDelay, describeProcesses } from "./stalled-wait.ts";
 
 /** Reading a log takes well under a second. A dead agent must not delay the question to a person. */
 const AWAITED_MS = 10_000;
@@ -55,7 +55,7 @@ function lastError(
   const isRead = readings.every((one) => (one.seen ? (one.ageMs ?? 0) < waitedMs : hasEnded(one)));
   const advised = advice === undefined ? null : readExpression(run, input, name, advice);
   const probeRequests: Effect[] = [
-    ...(isRead ? [] : [{ do: "probe", node: name, probes, floor: run.floor } as const]),
+    ...(isRead ? [] : [{ do: "probe", node: name, probes, watermark: run.watermark } as const]),
     ...(advised?.known === false && advised.probeRequest ? [advised.probeRequest] : []),
   ];
   if (waitedMs < SOURCES_AWAITED_MS * input.speed)
@@ -75,7 +75,7 @@ function lastError(
     logged ? quoteLog(logged) : printed && quoteCommand(printed),
     !logged && unread[0] ? `Note: ${unread[0]}` : "",
     rule === "deadline" || rule === "stalled" ? describeProcesses(run, input, name) : "",
-    describeHoldUp(run, input, name) || (advised?.known ? String(advised.value ?? "").trim() : ""),
+    describeDelay(run, input, name) || (advised?.known ? String(advised.value ?? "").trim() : ""),
   ];
   return {
     is: "known",

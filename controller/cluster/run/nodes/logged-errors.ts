@@ -14,8 +14,8 @@ import { isStopped } from "./evaluate-node.ts";
 export const QUOTED_AFTER_MS = 15_000;
 const RENEWED_AFTER_MS = 5_000;
 /** Without a leader, any other node may be the donor. */
-const MOST_PEERS = 4;
-const MOST_OF_NODE = 2;
+const MAX_PEERS = 4;
+const MAX_OF_NODE = 2;
 
 /** The nodes from which this one gets its data while it rejoins. */
 export function listSources(run: Run, input: DecisionInput, node: string): string[] {
@@ -25,7 +25,7 @@ export function listSources(run: Run, input: DecisionInput, node: string): strin
   const single = run.cluster.nodes.flatMap(({ name, roles }) =>
     roles.some((role) => input.definition.roles[role]?.max === 1) ? name : [],
   );
-  const peers = run.cluster.nodes.length <= MOST_PEERS + 1 ? run.cluster.nodes.map(({ name }) => name) : [];
+  const peers = run.cluster.nodes.length <= MAX_PEERS + 1 ? run.cluster.nodes.map(({ name }) => name) : [];
   return [...new Set([...bound, ...single, ...peers])].filter(
     (name) => name !== node && !run.plan.without.includes(name) && !isStopped(run, input, name),
   );
@@ -47,7 +47,7 @@ export function requestLogs(
       const reading = read(node, probe);
       return reading.seen ? (reading.ageMs ?? 0) > withinMs : !hasEnded(reading);
     });
-    return probes.length > 0 ? [{ do: "probe", node, probes, floor: run.floor }] : [];
+    return probes.length > 0 ? [{ do: "probe", node, probes, watermark: run.watermark }] : [];
   });
 }
 
@@ -75,7 +75,7 @@ export function quoteErrors(run: Run, input: DecisionInput, node: string): strin
     .filter(({ command }) => command?.startsWith(`${run.id}/`) ?? true)
     .flatMap(({ counted }) => counted);
   return [
-    ...own.slice(0, MOST_OF_NODE).map(({ text, count }) => `${node} logged${formatTimes(count)}: ${text}`),
+    ...own.slice(0, MAX_OF_NODE).map(({ text, count }) => `${node} logged${formatTimes(count)}: ${text}`),
     ...quoteSources(run, input, node).map((one) => `${one.node} logged ${one.source}: ${one.lines.join(" ")}`),
   ];
 }

@@ -21,18 +21,18 @@ export interface InstanceReading {
   readonly probeRequest: Effect;
 }
 
-export function readInstance(run: Run, input: DecisionInput, node: string, floor = run.floor): InstanceReading {
+export function readInstance(run: Run, input: DecisionInput, node: string, watermark = run.watermark): InstanceReading {
   const { definition } = input;
   const declared = nodeNamed(run.cluster, node);
   const units = listInstanceUnits(definition, declared);
-  const read = currentObservations(run, input, floor);
+  const read = currentObservations(run, input, watermark);
   const instance: Record<string, string> = {};
   for (const probe of units) {
     const reading = read(node, probe);
     const pid = reading.seen && (reading.value as UnitShown).mainPid;
     if (pid) instance[probe] = `pid ${pid}`;
   }
-  const own = definition.instance ? readExpression(run, input, node, definition.instance, floor) : null;
+  const own = definition.instance ? readExpression(run, input, node, definition.instance, watermark) : null;
   for (const [i, part] of (own?.known ? [own.value].flat() : []).entries())
     if (part !== "")
       instance[i === 0 ? OF_DEFINITION : `${OF_DEFINITION} process ${i}`] = truncateEvidence([String(part)]);
@@ -42,7 +42,7 @@ export function readInstance(run: Run, input: DecisionInput, node: string, floor
   return {
     instance,
     isAnswered: probes.every((probe) => hasEnded(read(node, probe))),
-    probeRequest: { do: "probe", node, probes, floor: run.floor },
+    probeRequest: { do: "probe", node, probes, watermark: run.watermark },
   };
 }
 

@@ -44,14 +44,14 @@ export function describeProcesses(run: Run, input: DecisionInput, node: string):
 }
 
 /** What holds up the node's step and how a person can end that, in sentences. Empty if its processes show no such cause. */
-export function describeHoldUp(run: Run, input: DecisionInput, node: string): string {
+export function describeDelay(run: Run, input: DecisionInput, node: string): string {
   const activity = readActivity(run, input, node);
   if (!activity) return "";
   const suspended = activity.processes.filter(({ state }) => state === "stopped").map(({ pid }) => pid);
   if (suspended.length > 0)
     return `A process of ${node} is suspended. If nobody is debugging it, continue it on that host: kill -CONT ${suspended.join(" ")}`;
-  const { heldUp } = input.definition.conditions[currentPhase(run)?.phase.plan.until ?? ""] ?? {};
-  const advice = heldUp === undefined ? null : readExpression(run, input, node, heldUp, 0);
+  const { heldUp: blocked } = input.definition.conditions[currentPhase(run)?.phase.plan.until ?? ""] ?? {};
+  const advice = blocked === undefined ? null : readExpression(run, input, node, blocked, 0);
   return advice?.known ? String(advice.value) : "";
 }
 
@@ -72,7 +72,7 @@ function readActivity(run: Run, input: DecisionInput, node: string): (NodeActivi
   const step = currentPhase(run)?.phase.steps.get(node);
   const own = step && "command" in step && step.command && getActingNode(step.command) === node ? step.command : null;
   for (const probe of listProbes(run, input, node)) {
-    const reading = currentObservations(run, input, own === null ? run.floor : 0)(node, probe);
+    const reading = currentObservations(run, input, own === null ? run.watermark : 0)(node, probe);
     if (!reading.seen) continue;
     const { activity, command } = reading.value as ErrorsValue;
     if (activity && activity.count > 0 && (own === null || command === own))

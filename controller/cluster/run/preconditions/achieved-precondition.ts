@@ -9,11 +9,11 @@ import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { isSeenFalse, spokenState } from "../../plan/node-states.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import { isHandOver, isStartAction } from "../../plan/phases/turns.ts";
-import { findMoment } from "../../plan/tasks/task-phases.ts";
+import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { findSoak } from "../model/evolve-rollout.ts";
 import { type Achieved, currentPhase, type Run, type RunPhase } from "../model/run.ts";
 import { findTurn, hasIssued, mayRestartAtOnce } from "../model/run-turns.ts";
@@ -28,11 +28,11 @@ export const KEY_NODE_MAX_AGE_MS = 5_000;
 /** Null if the next command may run. */
 export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const keyNodes = listKeyNodes(run, input, phase);
-  const heldMs = countHeldMs(input, "achieved");
-  const isOverdue = heldMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed);
-  const mayStillArrive = heldMs <= scaledDeadline(phase.plan.withinMs ?? REVERIFY_WITHIN_MS, input.speed);
+  const waitedMs = countWaitedMs(input, "achieved");
+  const isOverdue = waitedMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed);
+  const mayStillArrive = waitedMs <= scaledDeadline(phase.plan.withinMs ?? REVERIFY_WITHIN_MS, input.speed);
   // A quick answer must outlast the wait for a slow one.
-  const keyMaxAgeMs = KEY_NODE_MAX_AGE_MS * input.speed + heldMs;
+  const keyMaxAgeMs = KEY_NODE_MAX_AGE_MS * input.speed + waitedMs;
   const waiting: string[] = [];
   let missing: string | null = null;
   const probeRequests: Effect[] = [];
@@ -41,7 +41,7 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
     condition,
     isKey: keyNodes.includes(node),
   }));
-  const required = readKeyRequirements(run, input, phase, run.floor).flatMap(({ nodes, condition }) =>
+  const required = readKeyRequirements(run, input, phase, run.watermark).flatMap(({ nodes, condition }) =>
     nodes.map((node) => ({ node, condition, isKey: true })),
   );
   for (const { node, condition, isKey } of [
@@ -49,7 +49,7 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
     ...required,
     ...listOwnEarlierGoals(run, input.definition, phase),
   ]) {
-    const evaluation = evaluateNode(run, input, node, condition, isKey ? run.floor : 0);
+    const evaluation = evaluateNode(run, input, node, condition, isKey ? run.watermark : 0);
     const { holds } = evaluation.verdict;
     const isOld = isKey && holds === "yes" && (evaluation.ageMs ?? 0) > keyMaxAgeMs;
     if ((holds === "yes" && !isOld) || awaitsCurrentNode(run, input, evaluation)) continue;
@@ -64,7 +64,7 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
     probeRequests.push(evaluation.probeRequest);
   }
   if (waiting.length === 0) return null;
-  const timers = holdBack(input, "achieved");
+  const timers = keepWaiting(input, "achieved");
   if (isOverdue && missing !== null) {
     const reason = `not seen any more, so nothing further is stopped or started: ${shortList(waiting, "; ")}`;
     return pause({ ...input, timers }, "unseen", reason, missing);
@@ -197,7 +197,7 @@ export function mustLast(run: Run, definition: Definition, { phase }: Achieved):
     plan &&
     takesDown(definition, plan) &&
     findTurn(run, run.phases[phase])?.phases.some(
-      (one) => one.plan.kind === "task" && findMoment(one.plan.task) === "whileDown" && hasIssued(one),
+      (one) => one.plan.kind === "task" && findHookPoint(one.plan.task) === "whileDown" && hasIssued(one),
     );
   if (isBeforeTask) return false;
   return !plan || !(isHandOver(definition, plan) || mayRestartAtOnce(run, definition, phase));

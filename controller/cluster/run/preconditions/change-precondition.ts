@@ -11,13 +11,13 @@ import { listRecordChecks, MOVES_DATA, type RecordCheck } from "../../plan/check
 import { evaluateCheck, listChecks, takesDown, toRule } from "../../plan/checks/stop-checks.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
-import type { BindingFact, Refusal } from "../../plan/plan-types.ts";
+import type { RecordedBinding, Refusal } from "../../plan/plan-types.ts";
 import { isStartRule } from "../../plan/unfinished/changed-nodes.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
 import { watching } from "../base/timers.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
 import { currentPhase, isOver, type Run, type RunPhase } from "../model/run.ts";
@@ -77,9 +77,9 @@ export function checkChangedNodes(
       .map(({ name, rule }) => ({ name, rule: { ...rule, about: "acted" as const }, nodes })),
     ...askIdentity(listRecordChecks(definition, "next"), verb, nodes),
   ];
-  const waitedMs = countHeldMs(input, "change");
-  const at = { ...input, timers: holdBack(input, "change") };
-  return judgeNodes(run, at, { moment: "before-start", phase, nodes, questions, waitedMs });
+  const waitedMs = countWaitedMs(input, "change");
+  const at = { ...input, timers: keepWaiting(input, "change") };
+  return evaluateNodes(run, at, { moment: "before-start", phase, nodes, questions, waitedMs });
 }
 
 function listNodesToStart({ phases }: Run): string[] {
@@ -105,9 +105,9 @@ export function confirmIdentities(run: Run, input: DecisionInput): Decision | nu
   const nodes = returned.map(({ node }) => node);
   const verb = first.start.plan.part === "roll" ? "roll" : "restart";
   const questions = askIdentity(listRecordChecks(definition, "is"), verb, nodes);
-  const timers = watching(input.timers, `identity/${run.floor}`, input.now);
+  const timers = watching(input.timers, `identity/${run.watermark}`, input.now);
   const waitedMs = input.now - timers.sinceMs;
-  return judgeNodes(
+  return evaluateNodes(
     run,
     { ...input, timers },
     { moment: "after-start", phase: first.start, nodes, questions, waitedMs },
@@ -133,7 +133,7 @@ const askIdentity = (checks: readonly RecordCheck[], verb: Verb, nodes: readonly
     .filter(([, { verbs }]) => verbs.includes(verb))
     .map(([name, check, part]) => ({ name, rule: toRule(check), nodes, isOfFolder: part === "data" }));
 
-function judgeNodes(run: Run, input: DecisionInput, occasion: Occasion): Decision {
+function evaluateNodes(run: Run, input: DecisionInput, occasion: Occasion): Decision {
   const { moment, nodes, questions, waitedMs } = occasion;
   const { definition, timers, speed } = input;
   const base = buildRuleInput(run, input, occasion.phase);
@@ -144,7 +144,7 @@ function judgeNodes(run: Run, input: DecisionInput, occasion: Occasion): Decisio
   const needed = asked.flatMap(({ about, rule }) => neededProbes(about, rule, () => false));
   const requests = [...Map.groupBy(needed, ({ node }) => node)].flatMap(([node, same]): Effect[] => {
     const probes = [...new Set(same.flatMap((one) => one.probes))].filter((probe) => isAwaited(node, probe));
-    return probes.length > 0 ? [{ do: "probe", node, probes, floor: run.floor }] : [];
+    return probes.length > 0 ? [{ do: "probe", node, probes, watermark: run.watermark }] : [];
   });
   if (requests.length > 0)
     return { sentence: `Checking ${shortList(nodes)} after the change.`, timers, effects: requests };
@@ -191,14 +191,14 @@ function buildRuleInput(run: Run, input: DecisionInput, phase: RunPhase): RuleIn
     node,
     { ...run.plan.baseline[node], identity },
   ]);
-  const bindings = Object.entries(run.plan.bindings).map(([binding, planned]): [string, BindingFact] => [
+  const bindings = Object.entries(run.plan.bindings).map(([binding, planned]): [string, RecordedBinding] => [
     binding,
     { ...planned, atMs: 0, ...run.remembered[binding], binding, standing: "seen", run: run.id },
   ]);
-  const facts = { ...plain.request.facts, bindings: Object.fromEntries(bindings) };
+  const clusterRecord = { ...plain.request.clusterRecord, bindings: Object.fromEntries(bindings) };
   return {
     ...plain,
-    request: { ...plain.request, facts, verb: phase.plan.part === "start" ? "start" : plain.request.verb },
+    request: { ...plain.request, clusterRecord, verb: phase.plan.part === "start" ? "start" : plain.request.verb },
     snapshot: { ...plain.snapshot, baseline: { ...run.plan.baseline, ...Object.fromEntries(withIdentity) } },
   };
 }

@@ -17,8 +17,8 @@ import {
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import { maxObservationAge, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
+import { keepWaiting } from "../base/waits.ts";
 import { findRulingVerb } from "../model/evolve-rollout.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
@@ -52,8 +52,8 @@ export function checkBeforeStop(
   }).filter(({ effect }) => effect !== "warns");
   const guarded = checks.length === 0 ? [] : listGuardedNodes(run, input, phase, acted);
   if (guarded.length === 0) return null;
-  const fromStart = { floor: run.floor, count: 0, isOutdated: false };
-  let checked = input.timers.checked?.floor === run.floor ? input.timers.checked : fromStart;
+  const fromStart = { watermark: run.watermark, count: 0, isOutdated: false };
+  let checked = input.timers.checked?.watermark === run.watermark ? input.timers.checked : fromStart;
   let { timers } = input;
   for (;;) {
     const end = checked.count + CHECKED_AT_ONCE;
@@ -101,7 +101,7 @@ function checkNodes(
     const { probes, withinMs, readObservation } = findSources(check, node);
     const open = probes.filter((probe) => !hasEnded(readObservation(node.name, probe)));
     const waits = open.length > 0 && countMs(`${key}/asked`) <= withinMs;
-    return waits ? [{ do: "probe", node: node.name, probes: open, floor: run.floor }] : [];
+    return waits ? [{ do: "probe", node: node.name, probes: open, watermark: run.watermark }] : [];
   });
   const holding = [...input.timers.checks].filter(([key]) => !key.endsWith("/asked"));
   if (awaited.length > 0 && holding.length === 0) return awaitAnswers(input, since, awaited);
@@ -121,7 +121,7 @@ function checkNodes(
     const broken = findBroken(readObservation);
     if (!broken) continue;
     const { message, passesWhen, override } = broken.refusal;
-    const request = { do: "probe", node: node.name, probes, floor: run.floor } as const;
+    const request = { do: "probe", node: node.name, probes, watermark: run.watermark } as const;
     const open = probes.filter((probe) => !hasEnded(readObservation(node.name, probe)));
     // Work that was seen running holds the stop until it is seen to have ended.
     const holds = check.effect === "waits" && (broken.known || input.timers.checks.has(key));
@@ -134,7 +134,7 @@ function checkNodes(
   }
   if (held[0]) {
     const checks = new Map([...since].filter(([key]) => !key.endsWith("/asked")));
-    const timers = { ...holdBack(input, "checks", []), checks };
+    const timers = { ...keepWaiting(input, "checks", []), checks };
     return {
       sentence: `Before the stop: ${held[0].says}.`,
       timers,
@@ -165,7 +165,12 @@ function createSourceFinder(
     const probes = listCheckProbes(definition, node, [check]);
     const takesMs = probes.reduce((sum, probe) => sum + (definition.probes[probe]?.within ?? 0), 0);
     // A quick answer must outlast the wait for a slow one.
-    const demand = { floor: run.floor, maxAgeMs: maxObservationAge(speed) + takesMs, now, digest: definition.digest };
+    const demand = {
+      watermark: run.watermark,
+      maxAgeMs: maxObservationAge(speed) + takesMs,
+      now,
+      digest: definition.digest,
+    };
     const readObservation = freshObservations(observations, run.cluster.name, demand);
     const sources = { probes, withinMs: scaledDeadline(takesMs + ANSWER_WITHIN_MS, speed), readObservation };
     found.set(key, sources);
@@ -180,13 +185,13 @@ function awaitAnswers(
 ): Decision {
   if (unanswered.length === 0) return { sentence: "", timers: { ...input.timers, checks: since }, effects: [] };
   const sentence = `Repeating the checks on ${shortList([...new Set(unanswered.map(({ node }) => node))])} before the next stop.`;
-  return { sentence, timers: { ...holdBack(input, "checks", []), checks: since }, effects: unanswered };
+  return { sentence, timers: { ...keepWaiting(input, "checks", []), checks: since }, effects: unanswered };
 }
 
 /** What was requested after the last command had ended or a person had answered, even if phases have ended since. */
 function readRecent(run: Run, { observations, now, definition }: DecisionInput): ObservationReader {
-  const floor = run.resultFloor ?? run.floor;
-  const demand = { floor, maxAgeMs: PASS_GOOD_MS, now, digest: definition.digest };
+  const watermark = run.resultWatermark ?? run.watermark;
+  const demand = { watermark, maxAgeMs: PASS_GOOD_MS, now, digest: definition.digest };
   return freshObservations(observations, run.cluster.name, demand);
 }
 
@@ -203,7 +208,7 @@ export function listChecksAhead(run: Run, input: DecisionInput, index: number): 
   if (!own || takesDown(definition, own) || (own.turn === next.turn && !takesDown(definition, next))) return [];
   const checks = listChecks({ cluster: run.cluster, definition, verb: findRulingVerb(run), options: run.options });
   const read = freshObservations(input.observations, run.cluster.name, {
-    floor: run.floor,
+    watermark: run.watermark,
     maxAgeMs: Number.POSITIVE_INFINITY,
     now: input.now,
   });
@@ -213,7 +218,7 @@ export function listChecksAhead(run: Run, input: DecisionInput, index: number): 
     checks.filter(({ interrupts, effect }) => !interrupts && effect !== "warns"),
   );
   const missing = probes.filter((probe) => definition.probes[probe]?.verbs && !hasEnded(read(node.name, probe)));
-  return missing.length > 0 ? [{ do: "probe", node: node.name, probes: missing, floor: run.floor }] : [];
+  return missing.length > 0 ? [{ do: "probe", node: node.name, probes: missing, watermark: run.watermark }] : [];
 }
 
 function listGuardedNodes(

@@ -7,8 +7,8 @@ import { isAuxiliary } from "../../plan/phase-kinds.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { listed } from "../model/truncate-evidence.ts";
@@ -32,10 +32,10 @@ export function checkClusterRuns(run: Run, input: DecisionInput, phase: RunPhase
   const others = run.plan.nodes.flatMap(({ node, isNow }) =>
     isNow === "stopped" || isNow === "unknown" || phase.steps.has(node) ? [] : node,
   );
-  const evaluate = (node: string, floor?: number) => evaluateNode(run, input, node, stopped, floor);
+  const evaluate = (node: string, watermark?: number) => evaluateNode(run, input, node, stopped, watermark);
   if (others.length === 0 || others.some((node) => isSeenFalse(evaluate(node)))) return null;
   const unknown = others.filter((node) => evaluate(node).verdict.holds === "unknown");
-  if (unknown.length === 0 || countHeldMs(input, "cluster-runs") > scaledDeadline(REVERIFY_WITHIN_MS, input.speed)) {
+  if (unknown.length === 0 || countWaitedMs(input, "cluster-runs") > scaledDeadline(REVERIFY_WITHIN_MS, input.speed)) {
     const reason = `no other node is seen running, so ${listed([...phase.steps.keys()])} would start alone`;
     const passesWhen = `another node runs; to start the cluster in its own order, abort and run ${formatVerb("start", run.cluster.name)}`;
     return pause(input, "cluster-down", reason, null, null, { passesWhen, override: null });
@@ -47,7 +47,7 @@ export function checkClusterRuns(run: Run, input: DecisionInput, phase: RunPhase
     .toArray();
   return {
     sentence: "Before the next command: checking that the cluster still runs.",
-    timers: holdBack(input, "cluster-runs"),
+    timers: keepWaiting(input, "cluster-runs"),
     effects: (likely.length > 0 ? likely : unknown).map((node) => evaluate(node).probeRequest),
   };
 }

@@ -4,7 +4,14 @@
  */
 
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
-import { betterThan, type Copies, type Copy, copiesOf, furthest, probesOfCopies } from "../../observations/furthest.ts";
+import {
+  betterThan,
+  type Copies,
+  type Copy,
+  copiesOf,
+  furthest,
+  probesOfCopies,
+} from "../../observations/most-advanced.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { refuseDiverged, refuseMixed, refuseRunning } from "../../plan/bindings/binding-refusals.ts";
 import { type CopyEvidence, listCopies, refuseDefect, refuseNeeded } from "../../plan/bindings/first-copy.ts";
@@ -14,12 +21,12 @@ import { listPendingProbes, refusePending } from "../../plan/intrusive-probes.ts
 import { goalOf } from "../../plan/node-states.ts";
 import { isAuxiliary } from "../../plan/phase-kinds.ts";
 import type { Refusal } from "../../plan/plan-types.ts";
-import { listRivalsLeftOut, omitCopies } from "../../plan/unfinished/judge-rivalry.ts";
+import { listRivalsLeftOut, omitCopies } from "../../plan/unfinished/evaluate-rivalry.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause, type SeenInstead } from "../base/pause-run.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { describeBound } from "../model/bound-node.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
@@ -64,10 +71,10 @@ export function chooseStartedCopy(
   const evidence = gatherEvidence(run, input, binding);
   if (!evidence) throw new TypeError(`the binding ${binding} compares no copies`);
   const waiting = evidence.copies.unread.filter(({ is }) => is === "unread").map(({ node }) => node);
-  if (waiting.length > 0 && countHeldMs(input, "copies") <= scaledDeadline(COPIES_WITHIN_MS, input.speed))
+  if (waiting.length > 0 && countWaitedMs(input, "copies") <= scaledDeadline(COPIES_WITHIN_MS, input.speed))
     return {
       sentence: `Comparing the copies, right before ${phase.plan.name}: waiting for ${shortList(waiting)}.`,
-      timers: holdBack(input, "copies"),
+      timers: keepWaiting(input, "copies"),
       effects: requestCopies(run, input, binding, waiting, "start"),
     };
   // In a restart, --leader names the node that stops last.
@@ -97,7 +104,7 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   if (!evidence) return null;
   const recovering = awaitIntrusive(run, input, phase);
   if (recovering) return recovering;
-  const doubted = running ? null : checkSpared(run, input, evidence);
+  const doubted = running ? null : checkExcludedRunning(run, input, evidence);
   if (doubted) return doubted;
   const found = running
     ? refuseRunning(binding, expected.node, evidence.copies, (node) => isStopped(run, input, node))
@@ -109,12 +116,12 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   const awaited = listAwaited(evidence.copies);
   const withinMs = awaited.length > 0 ? COPIES_WITHIN_MS : RETRY_WITHIN_MS;
   const waiting = [...new Set([...awaited, ...failed.map(({ node }) => node)])];
-  if (waiting.length > 0 && countHeldMs(input, "copies") <= scaledDeadline(withinMs, input.speed)) {
+  if (waiting.length > 0 && countWaitedMs(input, "copies") <= scaledDeadline(withinMs, input.speed)) {
     const why = failed.flatMap(({ look, reason }) => (look ? [] : [` (${reason})`])).join("");
     const sentence = `Checking again which copy is the newest, right before ${phase.plan.name}: waiting for ${shortList(waiting)}${why}.`;
     return {
       sentence,
-      timers: holdBack(input, "copies"),
+      timers: keepWaiting(input, "copies"),
       effects: requestCopies(run, input, binding, waiting, "start"),
     };
   }
@@ -127,19 +134,19 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
 }
 
 /** Null if every node that the plan could do without is still stopped, with a copy that is no newer. */
-function checkSpared(run: Run, input: DecisionInput, evidence: CopyEvidence): Decision | null {
+function checkExcludedRunning(run: Run, input: DecisionInput, evidence: CopyEvidence): Decision | null {
   const { name, copies } = evidence;
   const doubted = (run.plan.bindings[name]?.spared ?? []).filter(
     (node) => !copies.spared?.some((copy) => copy.node === node) && !isWaived(run, refuseNeeded(evidence, node)),
   );
   const [first] = doubted;
   if (first === undefined) return null;
-  if (countHeldMs(input, "copies") > scaledDeadline(COPIES_WITHIN_MS, input.speed))
+  if (countWaitedMs(input, "copies") > scaledDeadline(COPIES_WITHIN_MS, input.speed))
     return pauseFor(input, refuseNeeded(evidence, first), first);
   const unread = copies.unread.flatMap(({ node, is }) => (is === "unread" || doubted.includes(node) ? node : []));
   return {
     sentence: `Checking again that the start can do without ${shortList(doubted)}. ${listCopies(copies)}.`,
-    timers: holdBack(input, "copies"),
+    timers: keepWaiting(input, "copies"),
     effects: [
       ...doubted.map((node) => evaluateNode(run, input, node, goalOf(input.definition, "stop")).probeRequest),
       ...requestCopies(run, input, name, unread, "start"),
@@ -158,8 +165,8 @@ function awaitIntrusive(run: Run, input: DecisionInput, phase: RunPhase): Decisi
   const nodes = pending.map(({ node }) => node);
   return {
     sentence: `Waiting for ${shortList(nodes)}, right before ${phase.plan.name} (${first.reason}).`,
-    timers: holdBack(input, "copies", []),
-    effects: pending.map(({ node, probe }) => ({ do: "probe", node, probes: [probe], floor: run.floor })),
+    timers: keepWaiting(input, "copies", []),
+    effects: pending.map(({ node, probe }) => ({ do: "probe", node, probes: [probe], watermark: run.watermark })),
   };
 }
 
@@ -206,8 +213,8 @@ export function readCopies(run: Run, input: DecisionInput, binding: string, part
   const stopped = run.plan.bindings[binding]?.spared?.filter((node) => isStopped(run, input, node));
   const { cluster, plan } = run;
   const copies = copiesOf(cluster, input.definition, binding, read, [...plan.without, ...skippedIn(run)], stopped);
-  if (!copies || !input.facts || isReadAfterStart(input, binding)) return copies;
-  return omitCopies(copies, listRivalsLeftOut({ cluster, facts: input.facts }, plan.without));
+  if (!copies || !input.clusterRecord || isReadAfterStart(input, binding)) return copies;
+  return omitCopies(copies, listRivalsLeftOut({ cluster, clusterRecord: input.clusterRecord }, plan.without));
 }
 
 export function requestCopies(
@@ -219,7 +226,7 @@ export function requestCopies(
 ): Effect[] {
   const declared = input.definition.bindings[binding]?.furthest;
   const probes = (declared ? probesOfCopies(input.definition, declared) : []).filter((p) => isAsked(input, p, part));
-  return nodes.map((node) => ({ do: "probe", node, probes, floor: run.floor }));
+  return nodes.map((node) => ({ do: "probe", node, probes, watermark: run.watermark }));
 }
 
 export const listAwaited = (copies: Copies | null): string[] =>

@@ -10,8 +10,8 @@ import { probesReadBy } from "../../plan/required-probes.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
 import type { Run, RunPhase } from "../model/run.ts";
@@ -56,9 +56,9 @@ export function checkLayout(run: Run, input: DecisionInput, { plan }: RunPhase):
   if (!difference && hasListing) return null;
   // A person may have undone the difference before resuming, so only new observations pause the run.
   const effects = requests.filter(({ node, probes }) => !probes.every((probe) => hasEnded(readFresh(node, probe))));
-  if (effects.length > 0 && countHeldMs(input, "layout") <= scaledDeadline(ANSWER_WITHIN_MS, input.speed)) {
+  if (effects.length > 0 && countWaitedMs(input, "layout") <= scaledDeadline(ANSWER_WITHIN_MS, input.speed)) {
     const sentence = `Before the next command: comparing the cluster file with ${definition.title}, waiting for ${effects[0]?.node}.`;
-    return { sentence, timers: holdBack(input, "layout"), effects, objects: difference !== undefined };
+    return { sentence, timers: keepWaiting(input, "layout"), effects, objects: difference !== undefined };
   }
   if (!difference) return null;
   const { rule, message, passesWhen, override } = refuseDifference(difference);
@@ -72,10 +72,12 @@ export function checkLayout(run: Run, input: DecisionInput, { plan }: RunPhase):
 function listRequests(run: Run, definition: Definition, confirms: boolean): (Effect & { do: "probe" })[] {
   const { members = "true", roles = "true", options = {} } = definition.layout ?? {};
   const tellers = listTellers(run.cluster, definition);
-  const away = new Set([...run.plan.without, ...skippedIn(run), ...(run.plan.drained ?? [])]);
+  const unavailable = new Set([...run.plan.without, ...skippedIn(run), ...(run.plan.drained ?? [])]);
   return (confirms ? run.cluster.nodes : tellers).flatMap((node) => {
     const ofTeller = tellers.includes(node) ? [members, ...(confirms ? Object.values(options) : [])] : [];
     const probes = probesReadBy(definition, node, [...ofTeller, ...(confirms ? [roles, "row"] : [])]);
-    return probes.length === 0 || away.has(node.name) ? [] : { do: "probe", node: node.name, probes, floor: run.floor };
+    return probes.length === 0 || unavailable.has(node.name)
+      ? []
+      : { do: "probe", node: node.name, probes, watermark: run.watermark };
   });
 }

@@ -12,13 +12,13 @@ import { issuesCommands } from "../../plan/phase-kinds.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, NeighbourReport } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { watching } from "../base/timers.ts";
-import { describeLosses, MOST_LOSSES, mergeLosses, NEIGHBOUR_DOWN, nameLoss } from "../model/losses.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
+import { describeLosses, MAX_LOSSES, mergeLosses, NEIGHBOUR_DOWN, nameLoss } from "../model/losses.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { findTurn, hasIssued } from "../model/run-turns.ts";
 import { shortList } from "../model/truncate-evidence.ts";
-import { holdsClients } from "../proxies/follow-leader.ts";
+import { pausesClients } from "../proxies/follow-leader.ts";
 import { ProxyTurn } from "../proxies/proxy-turn.ts";
 import { precedesStopInRoll } from "../turns/check-turn.ts";
 
@@ -51,24 +51,24 @@ export function checkNeighbours(
 ): Decision | null {
   // Any other command only ends work that holds up a stop which has begun.
   if (!nodes.some((node) => phase.steps.get(node)?.is === "ahead")) return null;
-  const { losses, probeRequests: effects, isComplete } = inspect(run, input, run.floor);
-  const heldMs = countHeldMs(input, "neighbours");
-  const hasAnswers = isComplete || heldMs > scaledDeadline(ANSWERS_WITHIN_MS, input.speed);
+  const { losses, probeRequests: effects, isComplete } = inspect(run, input, run.watermark);
+  const waitedMs = countWaitedMs(input, "neighbours");
+  const hasAnswers = isComplete || waitedMs > scaledDeadline(ANSWERS_WITHIN_MS, input.speed);
   if (losses.length === 0 && hasAnswers) return null;
-  if (input.proxies?.length && holdsClients(new ProxyTurn(run, input, input.proxies))) return null;
-  const isOverdue = heldMs > scaledDeadline(RECOVERS_WITHIN_MS, input.speed);
+  if (input.proxies?.length && pausesClients(new ProxyTurn(run, input, input.proxies))) return null;
+  const isOverdue = waitedMs > scaledDeadline(RECOVERS_WITHIN_MS, input.speed);
   if (isOverdue || (hasAnswers && losses.some(({ is }) => is === "stopped"))) return pauseForLosses(input, losses);
   const objects = losses.length > 0 && (hasAnswers || losses.some(({ is }) => is !== "unknown"));
   const sentence = objects
     ? `Before ${phase.plan.name}: ${describeLosses(losses)}. The run pauses if that lasts a minute.`
     : `Checking ${shortList([...new Set(effects.map(({ cluster }) => cluster))])}, which this job may affect, before ${phase.plan.name}.`;
-  return { sentence, timers: holdBack(input, "neighbours"), effects, objects };
+  return { sentence, timers: keepWaiting(input, "neighbours"), effects, objects };
 }
 
-function inspect(run: Run, input: DecisionInput, floor: number | null): NeighbourReport {
-  const report = input.inspectNeighbours?.(run, floor) ?? { losses: [], probeRequests: [], isComplete: true };
+function inspect(run: Run, input: DecisionInput, watermark: number | null): NeighbourReport {
+  const report = input.inspectNeighbours?.(run, watermark) ?? { losses: [], probeRequests: [], isComplete: true };
   const accepted = new Set(run.acceptedLosses?.map(nameLoss));
-  return { ...report, losses: report.losses.filter((loss) => !accepted.has(nameLoss(loss))).slice(0, MOST_LOSSES) };
+  return { ...report, losses: report.losses.filter((loss) => !accepted.has(nameLoss(loss))).slice(0, MAX_LOSSES) };
 }
 
 function pauseForLosses(input: DecisionInput, losses: readonly Loss[]): Decision {
@@ -92,8 +92,8 @@ function pauseForLosses(input: DecisionInput, losses: readonly Loss[]): Decision
 }
 
 /** Why the abort comes first; null if checking again may be enough. An open run keeps Muster from starting a cluster that needs its own. */
-export function explainAbort({ cluster, issued, life }: Run): string | null {
-  const stopped = life.is === "paused" ? (life.losses ?? []).filter(({ is }) => is === "stopped") : [];
+export function explainAbort({ cluster, issued, status }: Run): string | null {
+  const stopped = status.is === "paused" ? (status.losses ?? []).filter(({ is }) => is === "stopped") : [];
   if (stopped.length === 0) return null;
   const hosts = new Set(issued.keys().map((node) => findNode(cluster, node)?.host));
   return stopped.some(({ host }) => hosts.has(host ?? ""))
@@ -112,10 +112,10 @@ function awaitsLastCheck(run: Run): boolean {
 /** Null once the neighbours have been checked after the last step, which may have hurt them too. */
 export function checkNeighboursAtEnd(run: Run, input: DecisionInput): Decision | null {
   if (!awaitsLastCheck(run)) return null;
-  const { losses, probeRequests: effects, isComplete } = inspect(run, input, run.floor);
+  const { losses, probeRequests: effects, isComplete } = inspect(run, input, run.watermark);
   if (isComplete && losses.every(({ is }) => is === "stopped")) return null;
   // All waits after the last phase share one timer.
-  const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
+  const timers = watching(input.timers, `outcome/${run.watermark}`, input.now);
   if (input.now - timers.sinceMs > scaledDeadline(VERDICT_WITHIN_MS, input.speed)) return null;
   return { sentence: "Checking the other clusters that this job may have affected.", timers, effects };
 }
@@ -123,7 +123,7 @@ export function checkNeighboursAtEnd(run: Run, input: DecisionInput): Decision |
 /** For its verdict. Without a last check, only what is beyond doubt in the newest observations counts. */
 export function listLosses(run: Run, input: DecisionInput, how: "done" | "aborted"): Loss[] {
   const isChecked = how === "done" && awaitsLastCheck(run);
-  const { losses } = inspect(run, input, isChecked ? run.floor : null);
+  const { losses } = inspect(run, input, isChecked ? run.watermark : null);
   return mergeLosses(
     run.losses,
     losses.filter(({ is }) => is === "stopped" || (isChecked && is !== "unknown")),

@@ -2,7 +2,13 @@
 
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { goalOf } from "../../../../shared/definition/goals.ts";
-import { isRunning, judgeMove, listAwaitedTiers, type MemberStates, type Verdict } from "../../interlock/interlock.ts";
+import {
+  evaluateMove,
+  isRunning,
+  listAwaitedTiers,
+  type MemberStates,
+  type Verdict,
+} from "../../interlock/interlock.ts";
 import { type ClusterOrder, findMove, type Move } from "../../interlock/order.ts";
 import { type Circumstance, chooseResponse } from "../../interlock/responses.ts";
 import { listRisksOfOvertaking, SECOND_CLUSTER } from "../../interlock/risks.ts";
@@ -10,12 +16,12 @@ import { agentPresence } from "../../observations/agent-presence.ts";
 import { UNDECLARED_NODE } from "../../observations/layout/differences.ts";
 import { hasEnded } from "../../observations/observation-reader.ts";
 import { isHurried } from "../../plan/origin.ts";
-import { coversRisk, OUT_OF_ORDER } from "../../plan/walk/judge-order.ts";
+import { coversRisk, OUT_OF_ORDER } from "../../plan/walk/evaluate-order.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { isOnDeadHost } from "../model/evolve-host-dead.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
@@ -41,26 +47,27 @@ export function checkOrder(run: Run, input: DecisionInput, phase: RunPhase, node
     move === "stop" && isStartedInTurn(run, order, phase, node) ? { node, move: "start" as const } : [],
   );
   const ofReturns = returns
-    .flatMap(({ node, move }) => judgeMove(order, states, node, move))
+    .flatMap(({ node, move }) => evaluateMove(order, states, node, move))
     .filter(
       ({ by, risk }) => risk.losesData && risk.name !== SECOND_CLUSTER && !isStartedInTurn(run, order, phase, by),
     );
-  const ofMoves = [...moves.flatMap(({ node, move }) => judgeMove(order, states, node, move)), ...ofReturns];
+  const ofMoves = [...moves.flatMap(({ node, move }) => evaluateMove(order, states, node, move)), ...ofReturns];
   const stale = new Map([
     ...[...moves, ...returns].flatMap(({ node, move }) => listStaleMembers(run, input, order, states, node, move)),
-    ...(ofMoves.some((one) => holdsRun(run, input, one)) ? listUnseenRoles(run, input, order, states) : []),
+    ...(ofMoves.some((one) => blocksRun(run, input, one)) ? listUnseenRoles(run, input, order, states) : []),
   ]);
-  if (stale.size > 0 && countHeldMs(input, "order") <= scaledDeadline(REVERIFY_WITHIN_MS, input.speed)) {
+  if (stale.size > 0 && countWaitedMs(input, "order") <= scaledDeadline(REVERIFY_WITHIN_MS, input.speed)) {
     const sentence = `Before the next command: checking the nodes that must go first, waiting for ${shortList([...stale.keys()])}.`;
-    return { sentence, timers: holdBack(input, "order"), effects: [...stale.values()] };
+    return { sentence, timers: keepWaiting(input, "order"), effects: [...stale.values()] };
   }
   // A stop does not go on until it reaches a node that it took for down, and that runs again.
-  const hasRisen = (name: string): boolean => !wasToldOf(run, name) && isRunning(states.readState(name));
-  const ahead = phase.plan.part === "stop" && run.plan.without.some(hasRisen) ? walkRun(run, input).verdicts : [];
+  const hasStartedSince = (name: string): boolean => !wasToldOf(run, name) && isRunning(states.readState(name));
+  const ahead =
+    phase.plan.part === "stop" && run.plan.without.some(hasStartedSince) ? walkRun(run, input).verdicts : [];
   const verdict = [
     ...ofMoves,
-    ...ahead.filter(({ move, by }) => move === "stop" && hasRisen(by) && run.plan.without.includes(by)),
-  ].find((one) => holdsRun(run, input, one));
+    ...ahead.filter(({ move, by }) => move === "stop" && hasStartedSince(by) && run.plan.without.includes(by)),
+  ].find((one) => blocksRun(run, input, one));
   if (!verdict) return null;
   const { by, move, risk } = verdict;
   const isRunningOn = move === "stop" || risk.name === SECOND_CLUSTER;
@@ -77,7 +84,7 @@ const isStartedInTurn = (run: Run, order: ClusterOrder, phase: RunPhase, node: s
   ) ?? false;
 
 /** Whether the run must pause: the verdict needs an override that nobody has given, or has a cost that nobody was told. */
-export function holdsRun(run: Run, { definition }: Pick<DecisionInput, "definition">, verdict: Verdict): boolean {
+export function blocksRun(run: Run, { definition }: Pick<DecisionInput, "definition">, verdict: Verdict): boolean {
   const { node, move, by, risk } = verdict;
   const circumstance = nameCircumstance(run, verdict);
   const response = chooseResponse(verdict, circumstance);
@@ -125,7 +132,7 @@ function listStaleMembers(
       const by = member.name;
       if (!mover || hasAchieved(run, order, by, move)) return [];
       const mayHold = listRisksOfOvertaking(order, member, mover, move).some(
-        (risk) => risk.losesData && holdsRun(run, input, { is: "blocked", node, move, by, risk }),
+        (risk) => risk.losesData && blocksRun(run, input, { is: "blocked", node, move, by, risk }),
       );
       return mayHold ? requestProbe(run, input, by, gate) : [];
     }),

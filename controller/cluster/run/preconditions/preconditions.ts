@@ -1,10 +1,10 @@
 /** Everything that must hold right before a command. The list is checked in every decision until the command is issued. Pure. */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
-import { findMoment } from "../../plan/tasks/task-phases.ts";
+import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { releaseHold } from "../base/holds.ts";
 import type { PreconditionName, Timers } from "../base/timers.ts";
+import { endWait } from "../base/waits.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { checkTrials } from "../rollout/done-nodes.ts";
 import { beginsTurn, checkSite } from "../rollout/site-checks.ts";
@@ -72,7 +72,7 @@ const PRECONDITIONS: readonly Precondition[] = [
 ];
 
 export function listPreconditions(run: Run, definition: Definition, phase: RunPhase): Precondition[] {
-  const moment = phase.plan.kind === "task" ? findMoment(phase.plan.task) : null;
+  const moment = phase.plan.kind === "task" ? findHookPoint(phase.plan.task) : null;
   // Such a task stops and starts nothing, and the rules of a stop cannot be read on stopped nodes.
   if (moment === "whileDown" || moment === "after") return PRECONDITIONS.filter(({ name }) => name === "achieved");
   return PRECONDITIONS.filter(({ appliesTo }) => appliesTo(run, definition, phase));
@@ -96,9 +96,9 @@ export function checkPreconditions(
     const decision = check(run, { ...input, timers }, phase, nodes);
     if (decision && !hasPassed(decision)) return { held: decision, timers: decision.timers };
     timers = decision?.timers ?? timers;
-    if (!timers.holds?.heldMs[name]?.size) continue;
+    if (!timers.waits?.waitedMs[name]?.size) continue;
     // One that passes only because its time is up keeps its clock. Otherwise it would begin to wait again.
-    const released = releaseHold({ ...input, timers }, name);
+    const released = endWait({ ...input, timers }, name);
     if (hasPassed(check(run, { ...input, timers: released }, phase, nodes))) timers = released;
   }
   return { held: null, timers };

@@ -5,8 +5,8 @@
 
 import { timeMs } from "../../../../shared/definition/duration.ts";
 import {
+  evaluateCrossing,
   evaluateRequirement,
-  judgeCrossing,
   listGoingTogether,
   type RequirementResult,
 } from "../../plan/checks/requirement.ts";
@@ -15,9 +15,9 @@ import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
 import type { Timers } from "../base/timers.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { isVouchedFor } from "../model/evolve-manual.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
@@ -71,7 +71,7 @@ export function observedRequirement(run: Run, input: DecisionInput, name: string
   // A gate still waits for every node that the run itself starts.
   const isForLeftOut = self === null && plan.overrides?.includes(name);
   const asked = { ...question, relaxed: isForLeftOut ? ("for-left-out" as const) : isOverridden(run, name, null) };
-  return { ...judgeCrossing(asked, requirement, evaluateRequirement(asked, requirement)), probeRequests };
+  return { ...evaluateCrossing(asked, requirement, evaluateRequirement(asked, requirement)), probeRequests };
 }
 
 /** Checked before each command. Null if it may run. */
@@ -89,11 +89,11 @@ export function checkRequirements(
     nodes,
     needs,
     () => true,
-    (key) => countHeldMs(input, "requirements", key),
+    (key) => countWaitedMs(input, "requirements", key),
   );
   if (pauses) return pauses;
   if (missing.length === 0) return null;
-  const timers = holdBack(input, "requirements", keys);
+  const timers = keepWaiting(input, "requirements", keys);
   return { sentence: `Before the next command: ${missing[0]}.`, timers, effects: probeRequests, objects };
 }
 
@@ -112,7 +112,12 @@ interface KeyRequirement {
 }
 
 /** Those of a roll's command, by the newest observations that carry `floor`. */
-export function readKeyRequirements(run: Run, input: DecisionInput, phase: RunPhase, floor: number): KeyRequirement[] {
+export function readKeyRequirements(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  watermark: number,
+): KeyRequirement[] {
   const [self] = phase.steps.keys();
   if (phase.plan.part !== "roll" || self === undefined) return [];
   const { requirements } = input.definition;
@@ -121,7 +126,7 @@ export function readKeyRequirements(run: Run, input: DecisionInput, phase: RunPh
   );
   return [...majorities, ...listLeaderRequirements(run, input, phase)]
     .filter((rule) => !isWaived(run, input, rule, self))
-    .map((rule) => readSupport({ ...run, floor }, input, rule, self));
+    .map((rule) => readSupport({ ...run, watermark }, input, rule, self));
 }
 
 function readSupport(run: Run, input: DecisionInput, rule: string, self: string): KeyRequirement {
@@ -144,7 +149,7 @@ function selectFirstProbes(
   all: readonly Effect[],
 ): readonly Effect[] {
   if (input.definition.requirements[rule]?.enough !== 1) return all;
-  const [last] = observedRequirement({ ...run, floor: 0 }, input, rule, self).showing;
+  const [last] = observedRequirement({ ...run, watermark: 0 }, input, rule, self).showing;
   return last === undefined ? all : all.filter((effect) => effect.do === "probe" && effect.node === last);
 }
 

@@ -3,8 +3,8 @@
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { TWO_LEADERS } from "../../plan/checks/two-leaders.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
-import { findMoment } from "../../plan/tasks/task-phases.ts";
-import { refuseRivalStart } from "../../plan/unfinished/judge-rivalry.ts";
+import { findHookPoint } from "../../plan/tasks/task-phases.ts";
+import { refuseRivalStart } from "../../plan/unfinished/evaluate-rivalry.ts";
 import { findRivalry } from "../../plan/unfinished/unfinished.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { pause } from "../base/pause-run.ts";
@@ -12,7 +12,7 @@ import { isOverridden } from "../model/is-overridden.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 
 export const mayStartNodes = (_run: Run, definition: Definition, { plan }: RunPhase): boolean =>
-  plan.kind === "task" ? findMoment(plan.task) === "byTask" : isStartAction(definition, plan.action, plan.until);
+  plan.kind === "task" ? findHookPoint(plan.task) === "byTask" : isStartAction(definition, plan.action, plan.until);
 
 export function checkRivals(
   run: Run,
@@ -20,7 +20,7 @@ export function checkRivals(
   phase: RunPhase,
   nodes: readonly string[],
 ): Decision | null {
-  const one = input.facts && findRivalry({ cluster: run.cluster, facts: input.facts });
+  const one = input.clusterRecord && findRivalry({ cluster: run.cluster, clusterRecord: input.clusterRecord });
   const reached = one?.nodes.filter((node) => phase.plan.kind === "task" || nodes.includes(node));
   const node = reached?.find((name) => !isOverridden(run, TWO_LEADERS, name));
   if (!one || node === undefined) return null;

@@ -11,8 +11,8 @@ import { bindingOf } from "../../plan/phases/select.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { ROLES_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { differs } from "../model/bound-node.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
 import type { Run, RunPhase } from "../model/run.ts";
@@ -52,8 +52,8 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
   const stands =
     isFirst || seen.is === "seen" || seen.is === "unknown" || isLedFromOutside(run.plan.verb, run.options, seen);
   if (waiting.length === 0 && stands) return null;
-  const timers = holdBack(input, "roles");
-  if (countHeldMs(input, "roles") > scaledDeadline(ROLES_WITHIN_MS, input.speed)) {
+  const timers = keepWaiting(input, "roles");
+  if (countWaitedMs(input, "roles") > scaledDeadline(ROLES_WITHIN_MS, input.speed)) {
     if (stands) return null;
     return pause(
       { ...input, timers },
@@ -67,7 +67,7 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
     sentence: `Checking again who is ${binding}, before the next command of ${phase.plan.name}: waiting for ${shortList(probed.map((n) => n.name))}.`,
     timers,
     effects: probed.map(
-      ({ name }): Effect => ({ do: "probe", node: name, probes: [declared.probe], floor: run.floor }),
+      ({ name }): Effect => ({ do: "probe", node: name, probes: [declared.probe], watermark: run.watermark }),
     ),
   };
 }
@@ -88,7 +88,7 @@ export function renewListings(run: Run, input: DecisionInput, { plan }: RunPhase
   if (reporters.some(isNew)) return null;
   return {
     sentence: `Checking again who is ${binding}, because the next command has had to wait.`,
-    timers: holdBack(input, "leader", []),
-    effects: reporters.map((node): Effect => ({ do: "probe", node, probes: [probe], floor: run.floor })),
+    timers: keepWaiting(input, "leader", []),
+    effects: reporters.map((node): Effect => ({ do: "probe", node, probes: [probe], watermark: run.watermark })),
   };
 }

@@ -11,7 +11,7 @@ import { type RuleInput, ruleNodes } from "../../plan/checks/evaluate-rule.ts";
 import { appliesTo } from "../../plan/drain/roll-halves.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import { select } from "../../plan/phases/select.ts";
-import { noFacts } from "../../plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
@@ -23,11 +23,11 @@ import { skippedIn } from "../model/skipped-nodes.ts";
 import { isStopped } from "../nodes/evaluate-node.ts";
 
 /** In a restart, a rule about stops does not apply to the start. */
-export function appliesNow({ plan, order }: Run, phase: RunPhase, rule: RuleDefinition): boolean {
+export function appliesNow({ plan, parentJob }: Run, phase: RunPhase, rule: RuleDefinition): boolean {
   if (phase.plan.isCanary) return rule.verbs.includes("roll");
   const parts = new Set(plan.phases.flatMap(({ part, isCanary }) => (isCanary ? [] : part)));
   const about = rule.verbs.filter((verb) => parts.has(verb as typeof phase.plan.part));
-  const applies = order ? appliesTo(rule, plan.verb) : rule.verbs.includes(plan.verb);
+  const applies = parentJob ? appliesTo(rule, plan.verb) : rule.verbs.includes(plan.verb);
   return applies && (parts.size === 1 || about.length === 0 || about.includes(phase.plan.part));
 }
 
@@ -50,7 +50,7 @@ export function ruleInput(
       readObservation,
       verb: findRulingVerb(run),
       probing: "live",
-      facts: noFacts,
+      clusterRecord: EMPTY_CLUSTER_RECORD,
       options: { overrides: [], without, leader: null },
     },
     snapshot: { cluster, definition, readObservation, baseline: plan.baseline },

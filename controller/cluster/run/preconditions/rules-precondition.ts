@@ -9,15 +9,15 @@ import { type BrokenRule, evaluateRule } from "../../plan/checks/evaluate-rule.t
 import { bindingOf } from "../../plan/phases/select.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { readPauseRule } from "../model/pause-reasons.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { findTurn, hasIssued, listRunTurns } from "../model/run-turns.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { appliesNow, type NeededProbes, neededProbes, ruleInput, silencedByStop } from "./rule-input.ts";
-import { judgeSkips } from "./skips-precondition.ts";
+import { evaluateSkips } from "./skips-precondition.ts";
 
 /**
  * Long enough for a listing that times out once and is requested again, and for a replica to catch up with a burst of
@@ -37,14 +37,14 @@ export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Dec
 }
 
 function checkSkips(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
-  const refusals = judgeSkips(run, input, phase);
+  const refusals = evaluateSkips(run, input, phase);
   const [first] = refusals;
   if (!first) return null;
   const probes = refusals.flatMap(({ awaits }) => awaits);
-  if (probes.length === 0 || countHeldMs(input, "rules") > scaledDeadline(RULES_WITHIN_MS, input.speed))
+  if (probes.length === 0 || countWaitedMs(input, "rules") > scaledDeadline(RULES_WITHIN_MS, input.speed))
     return refuse(input, first.rule, { node: first.node, refusal: first });
   const says = `checking whether the cluster can do without ${first.node}, waiting for ${namesOf(probes)}`;
-  const timers = holdBack(input, "rules");
+  const timers = keepWaiting(input, "rules");
   return { sentence: `Before the next command: ${says}.`, timers, effects: asked(run, [{ says, probes }]) };
 }
 
@@ -64,8 +64,8 @@ function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision
     phase,
     rules.map(([, rule]) => rule),
   );
-  const at = { ...input, timers: holdBack(input, "rules") };
-  const overdue = countHeldMs(input, "rules") > scaledDeadline(RULES_WITHIN_MS, input.speed);
+  const at = { ...input, timers: keepWaiting(input, "rules") };
+  const overdue = countWaitedMs(input, "rules") > scaledDeadline(RULES_WITHIN_MS, input.speed);
   const waiting: Waiting[] = [];
   for (const [name, rule] of rules) {
     const isWaived = (node: string | null): boolean => rule.overridable && isOverridden(run, name, node);
@@ -109,7 +109,7 @@ function refuse(input: DecisionInput, rule: string, { node, refusal }: Pick<Brok
 
 const asked = (run: Run, waiting: readonly Waiting[]): Effect[] =>
   waiting.flatMap(({ probes: looks }) =>
-    looks.map(({ node, probes }) => ({ do: "probe", node, probes, floor: run.floor })),
+    looks.map(({ node, probes }) => ({ do: "probe", node, probes, watermark: run.watermark })),
   );
 
 const namesOf = (needed: readonly NeededProbes[]) => shortList([...new Set(needed.map(({ node }) => node))]);

@@ -29,7 +29,7 @@ export interface SkipRefusal extends Refusal {
 }
 
 /** What speaks against the next command of this phase, and has not been accepted. What cannot be accepted comes first. */
-export function judgeSkips(run: Run, input: DecisionInput, phase: RunPhase): SkipRefusal[] {
+export function evaluateSkips(run: Run, input: DecisionInput, phase: RunPhase): SkipRefusal[] {
   const skipped = skippedIn(run);
   if (skipped.length === 0) return [];
   return [
@@ -144,7 +144,7 @@ const describeQuestion = (run: Run, definition: Definition, name: string, self: 
 /** As in a plan, they are evaluated once for a stop or a start: its own commands change what they read. */
 function refuseByRules(run: Run, input: DecisionInput, phase: RunPhase): SkipRefusal[] {
   const { part } = phase.plan;
-  if (run.skipsJudgedFor === part) return [];
+  if (run.skipsEvaluatedFor === part) return [];
   const applies = (rule: RuleDefinition): boolean =>
     rule.about === "left-out" && (appliesNow(run, phase, rule) || (part !== "roll" && rule.verbs.includes(part)));
   const skipped = skippedIn(run);

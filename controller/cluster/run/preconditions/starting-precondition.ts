@@ -1,7 +1,7 @@
 /** A roll lets a server finish a start before it stops it, as after a crash. MariaDB never ends if it is stopped while it joins. Pure. */
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
 
@@ -15,12 +15,12 @@ export function awaitOwnStart(
   nodes: readonly string[],
 ): Decision | null {
   const starting = input.definition.standing?.goingUp;
-  if (!starting || countHeldMs(input, "starting") > scaledDeadline(STARTS_WITHIN_MS, input.speed)) return null;
+  if (!starting || countWaitedMs(input, "starting") > scaledDeadline(STARTS_WITHIN_MS, input.speed)) return null;
   for (const node of nodes) {
     const { verdict, probeRequest } = evaluateNode(run, input, node, starting);
     if (verdict.holds !== "yes") continue;
     const sentence = `${node} is starting by itself: waiting for that to end before its turn.`;
-    return { sentence, timers: holdBack(input, "starting"), effects: [probeRequest], objects: true };
+    return { sentence, timers: keepWaiting(input, "starting"), effects: [probeRequest], objects: true };
   }
   return null;
 }

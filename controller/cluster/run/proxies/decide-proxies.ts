@@ -12,7 +12,7 @@ import { recheckProxies } from "./recheck-proxies.ts";
 
 /** `own`: what the run would do without proxies. */
 export function decideProxies(run: Run, input: DecisionInput, own: Decision): Decision {
-  if (!input.proxies?.length || run.life.is === "ended") return own;
+  if (!input.proxies?.length || run.status.is === "ended") return own;
   const events = own.effects.flatMap((effect) => (effect.do === "append" ? [effect.event] : []));
   const issued = events.flatMap((event) => (event.type === "command-issued" && !event.remedy ? [event] : []));
   const phase = issued[0]?.phase ?? -1;
@@ -26,7 +26,7 @@ export function decideProxies(run: Run, input: DecisionInput, own: Decision): De
 
   const isRouting = followLeader(turn, ends || (mayWait && part === "roll"));
   // A paused run only frees the clients that wait.
-  const isRestoring = run.life.is !== "paused" && restoreNodes(turn);
+  const isRestoring = run.status.is !== "paused" && restoreNodes(turn);
   const waits =
     mayWait &&
     (turn.hasEvents ||

@@ -30,7 +30,7 @@ export function drainNodes(turn: ProxyTurn, phase: number, nodes: readonly strin
 
 function drainIn(turn: ProxyTurn, target: ProxyTarget, phase: number, nodes: readonly string[]): boolean {
   const { name } = target.proxy;
-  const state = turn.observe(target, turn.run.floor);
+  const state = turn.observe(target, turn.run.watermark);
   if (!state.known) return turn.holdsUp(target, state);
   const balanced = state.servers.filter(({ forLeader, backend }) => !forLeader && !turn.isSkipped(target, backend));
   const isGoing = ({ node }: ProxyServer): boolean => node !== null && nodes.includes(node);
@@ -159,7 +159,7 @@ function findStanding(turn: ProxyTurn, node: string): Standing {
   if (!run.cluster.nodes.some(({ name }) => name === node)) return "down";
   const current = currentPhase(run)?.phase;
   const step = current && issuesCommands(current.plan) ? current.steps.get(node) : undefined;
-  const isAtWork = run.life.is === "aborting" ? step?.is === "open" : step !== undefined && !isOver(step);
+  const isAtWork = run.status.is === "aborting" ? step?.is === "open" : step !== undefined && !isOver(step);
   if (isAtWork || run.achieved.get(node)?.condition === goalOf(input.definition, "stop")) return "going";
   const { verdict, probeRequest } = evaluateNode(run, input, node, goalOf(input.definition, "start"));
   turn.effects.push(probeRequest);

@@ -1,7 +1,7 @@
 /** Pauses the poolers before the leader is interrupted; then points every proxy at the leader, and resumes them. Pure. */
 import { candidates, resolveBinding } from "../../observations/bindings.ts";
 import { goalOf } from "../../plan/node-states.ts";
-import { explainNoServer } from "../../plan/proxies/judge-proxy.ts";
+import { explainNoServer } from "../../plan/proxies/evaluate-proxy.ts";
 import { joinBackends, joinIds, listPausable, type ProxyServer } from "../../plan/proxies/proxy-state.ts";
 import { PROXY_RULE } from "../../plan/proxies/proxy-steps.ts";
 import { findRouteAddress, type ProxyTarget } from "../../plan/proxies/proxy-target.ts";
@@ -32,10 +32,10 @@ export const findLeaderNode = (run: Run): string | undefined => Object.values(ru
 
 /** Clients wait from then on, so nothing else may hold up the leader's command. */
 export const isPausing = (turn: ProxyTurn): boolean =>
-  turn.targets.some((target) => turn.listTries(target, "pause").length > 0 && findHoldingPause(turn, target));
+  turn.targets.some((target) => turn.listTries(target, "pause").length > 0 && findOpenPause(turn, target));
 
 /** Whether a pause of this run may still keep clients waiting. */
-export const holdsClients = (turn: ProxyTurn): boolean =>
+export const pausesClients = (turn: ProxyTurn): boolean =>
   turn.targets.some((target) => {
     const last = turn.listCommands(target, "pause", "resume").at(-1);
     return last !== undefined && (last.action === "pause" || !hasSucceeded(last));
@@ -53,11 +53,11 @@ export function pausePoolers(turn: ProxyTurn): boolean {
   const due: { target: ProxyTarget; backends: string }[] = [];
   const waits = poolers.map((target) => {
     const { name } = target.proxy;
-    if (judgePause(turn, target) === "holds") return false;
+    if (evaluatePause(turn, target) === "holds") return false;
     const state = turn.observe(target);
     if (!state.known) return turn.holdsUp(target, state);
     const running = listPausable(state.servers).filter(({ paused }) => !paused);
-    if (running.length === 0 && !findHoldingPause(turn, target)) return false;
+    if (running.length === 0 && !findOpenPause(turn, target)) return false;
     if (running.length === 0) return turn.giveUp(target, `${name} could not be resumed`, "it is resumed");
     const tries = turn.listTries(target, "pause");
     if (tries.length >= TRIES || (tries.length > 0 && turn.isOptional(target))) {
@@ -94,7 +94,7 @@ export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
   if (!step || phase <= turn.work.routed) return endUnusedPauses(turn);
   const ofLeader = turn.targets.filter(({ proxy }) => proxy.leaderBackends.length > 0);
   const resumeAll = (): boolean => ofLeader.map((target) => resume(turn, target)).includes(true);
-  if (run.life.is === "paused" && run.life.rule === PROXY_RULE) {
+  if (run.status.is === "paused" && run.status.rule === PROXY_RULE) {
     // The tries of the route are kept for when a person has mended it.
     resumeAll();
     return true;
@@ -102,7 +102,7 @@ export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
   // Their state is kept fresh, so that nothing is asked once clients only wait for Muster.
   for (const target of ofLeader) turn.observe(target);
   const leader = findWritingLeader(turn, old, step);
-  const limitMs = run.life.is === "aborting" ? OPTIONAL_WITHIN_MS : LEADER_WITHIN_MS;
+  const limitMs = run.status.is === "aborting" ? OPTIONAL_WITHIN_MS : LEADER_WITHIN_MS;
   if (leader === null && !(isIdle && turn.hasWaited(`leader/${phase}`, limitMs))) {
     if (isIdle) turn.says.push("Waiting for a leader that takes writes, to point the proxies at it.");
     return true;
@@ -111,7 +111,7 @@ export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
   if (routes.includes("pending") || resumeAll()) return true;
   const failed = routes.filter((route) => typeof route === "object").find(({ target }) => !turn.isOptional(target));
   // A route that has failed stays due, so the run cannot end as done without it.
-  if (failed && run.life.is !== "aborting") turn.giveUp(failed.target, failed.reason, "it leads to the leader");
+  if (failed && run.status.is !== "aborting") turn.giveUp(failed.target, failed.reason, "it leads to the leader");
   else turn.append({ type: "proxies-routed", phase, leader });
   return true;
 }
@@ -131,7 +131,7 @@ function findWritingLeader(turn: ProxyTurn, old: string, step: Step): string | n
   const able = candidates(run.cluster, binding).filter((one) => !isDown(one.name) && (mayBeOld || one.name !== old));
   if (able.length === 0) return null;
   for (const { name: node } of able)
-    turn.effects.push({ do: "probe", node, probes: [binding.probe], floor: run.floor });
+    turn.effects.push({ do: "probe", node, probes: [binding.probe], watermark: run.watermark });
   const read = currentObservations(run, input);
   const unasked = { seen: false, why: "not-looked", reason: "" } as const;
   const seen = resolveBinding(run.cluster, definition, name, (node, probe) =>
@@ -191,35 +191,35 @@ function routeServers(
     return missing ? fail(missing) : "settled";
   }
   const address = findRouteAddress(turn.run.cluster, target.proxy, leader);
-  const paused = findHoldingPause(turn, target)?.parameters.backends ?? "";
+  const paused = findOpenPause(turn, target)?.parameters.backends ?? "";
   const values = { from: joinIds(from), to: joinIds(to), backends: joinBackends([...from, ...to]), address, paused };
   if (turn.issue(target, "route", values, `Pointing ${name} at ${leader}.`)) return "pending";
   return fail(describeResult(turn.listCommands(target, "route").at(-1)));
 }
 
 /** The answer to a pause is its proof: a pooler shows itself paused before its transactions have ended. */
-function judgePause(turn: ProxyTurn, target: ProxyTarget): "open" | "holds" | "unusable" {
-  const { epoch, life } = turn.run;
+function evaluatePause(turn: ProxyTurn, target: ProxyTarget): "open" | "holds" | "unusable" {
+  const { epoch, status } = turn.run;
   const last = turn.listCommands(target, "pause", "resume").at(-1);
   if (!last) return "unusable";
   const isOld = turn.hasWaited(`issued/${last.id}`, Math.min(UNUSED_PAUSE_MS, target.pauseLimitMs / 3));
   if (!last.ended) return "open";
   const holds = last.action === "pause" && hasSucceeded(last) && last.epoch === epoch && !isOld;
-  return holds && life.is === "running" ? "holds" : "unusable";
+  return holds && status.is === "running" ? "holds" : "unusable";
 }
 
 /** A pause is ended if the leader's command cannot follow at once, and with it those of all other poolers. */
 function endUnusedPauses(turn: ProxyTurn): boolean {
   const { run } = turn;
-  const isUnused = (target: ProxyTarget): boolean => judgePause(turn, target) === "unusable";
-  const holding = turn.targets.filter((target) => findHoldingPause(turn, target));
-  if (!holding.some((target) => isUnused(target) && !(turn.isOptional(target) && run.life.is === "running")))
+  const isUnused = (target: ProxyTarget): boolean => evaluatePause(turn, target) === "unusable";
+  const holding = turn.targets.filter((target) => findOpenPause(turn, target));
+  if (!holding.some((target) => isUnused(target) && !(turn.isOptional(target) && run.status.is === "running")))
     return holding.some((target) => isUnused(target) && resume(turn, target));
   return holding.map((target) => resume(turn, target)).includes(true);
 }
 
 /** The run's last pause of this proxy, until a resume has succeeded. Its host's timer may have ended it, and must then be stopped. */
-function findHoldingPause(turn: ProxyTurn, target: ProxyTarget): ProxyCommand | undefined {
+function findOpenPause(turn: ProxyTurn, target: ProxyTarget): ProxyCommand | undefined {
   const commands = turn.listCommands(target, "pause", "resume");
   const paused = commands.findLast(({ action }) => action === "pause");
   const last = commands.at(-1);
@@ -235,7 +235,7 @@ function findHoldingPause(turn: ProxyTurn, target: ProxyTarget): ProxyCommand | 
 
 /** Whether the pause is still to be ended. If it cannot be, the timer on the proxy's host does it. */
 function resume(turn: ProxyTurn, target: ProxyTarget): boolean {
-  const { backends } = findHoldingPause(turn, target)?.parameters ?? {};
+  const { backends } = findOpenPause(turn, target)?.parameters ?? {};
   if (backends === undefined) return false;
   const last = turn.listCommands(target, "pause", "resume").at(-1);
   const state = turn.observe(target);

@@ -3,7 +3,7 @@ import type { ProxyAction } from "../../../../shared/definition/schema/proxy-sch
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
 import type { Debt } from "../../plan/debt.ts";
-import { type ProxyObstacles, type ProxyState, readObstacles, readProxyState } from "../../plan/proxies/proxy-state.ts";
+import { type ProxyBlockers, type ProxyState, readBlockers, readProxyState } from "../../plan/proxies/proxy-state.ts";
 import { PROXY_RISK, PROXY_RULE } from "../../plan/proxies/proxy-steps.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import type { PlannedProxy } from "../../plan/proxies/proxy-types.ts";
@@ -82,7 +82,7 @@ export class ProxyTurn {
     const last = this.listCommands(target).at(-1);
     let state: ProxyState = { known: false, reason: `${last?.action ?? "a command"} has no result yet` };
     if (!this.#busy.has(name)) {
-      const least = Math.max(floor, this.work.floors[name] ?? this.run.floor);
+      const least = Math.max(floor, this.work.floors[name] ?? this.run.watermark);
       state = readProxyState(target, this.run.cluster, this.#request(target, target.probes, least));
     }
     if (state.known) this.waits.delete(`${this.run.pauses}/unseen/${name}`);
@@ -90,14 +90,14 @@ export class ProxyTurn {
     return state;
   }
 
-  observeObstacles = (target: ProxyTarget): ProxyObstacles =>
-    readObstacles(target, this.#request(target, target.obstacleProbes, this.run.floor));
+  observeBlockers = (target: ProxyTarget): ProxyBlockers =>
+    readBlockers(target, this.#request(target, target.blockerProbes, this.run.watermark));
 
   #request({ proxy, cluster, definition }: ProxyTarget, probes: readonly string[], floor: number): ObservationReader {
     const { observations, now, speed } = this.input;
     // A request needs a token that this controller gave.
-    this.effects.push({ do: "probe-proxy", proxy: proxy.name, probes, floor: Math.max(floor, this.run.floor) });
-    const demand = { floor, maxAgeMs: maxObservationAge(speed), now, digest: definition.digest };
+    this.effects.push({ do: "probe-proxy", proxy: proxy.name, probes, watermark: Math.max(floor, this.run.watermark) });
+    const demand = { watermark: floor, maxAgeMs: maxObservationAge(speed), now, digest: definition.digest };
     return freshObservations(observations, cluster.name, demand);
   }
 
@@ -161,7 +161,7 @@ export class ProxyTurn {
 
   /** Pauses the run, unless it may go on without this proxy. Returns whether it does. */
   giveUp(target: ProxyTarget, reason: string, passesWhen: string): boolean {
-    if (this.isOptional(target) || this.run.life.is !== "running") return false;
+    if (this.isOptional(target) || this.run.status.is !== "running") return false;
     if (this.hasEvents) return true;
     const refusal = { passesWhen, override: `${PROXY_RULE}:${target.proxy.name}`, risk: PROXY_RISK };
     const { effects, sentence } = pause(this.input, PROXY_RULE, reason, null, null, refusal);

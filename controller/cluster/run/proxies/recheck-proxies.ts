@@ -1,8 +1,8 @@
 /** Right before the leader is interrupted, checks that what the plan has proved about the proxies is still true. Pure. */
 import { candidates } from "../../observations/bindings.ts";
 import { goalOf } from "../../plan/node-states.ts";
-import { judgeRoutes, listSuccessors, type Switchover } from "../../plan/proxies/judge-proxy.ts";
-import { isPooled, NO_OBSTACLES } from "../../plan/proxies/proxy-state.ts";
+import { evaluateRoutes, listSuccessors, type Switchover } from "../../plan/proxies/evaluate-proxy.ts";
+import { isPooled, NO_BLOCKERS } from "../../plan/proxies/proxy-state.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { findLeaderNode } from "./follow-leader.ts";
 import { NEEDED_WITHIN_MS, OPTIONAL_WITHIN_MS, type ProxyTurn } from "./proxy-turn.ts";
@@ -30,7 +30,7 @@ function listAble({ run, input: { definition } }: ProxyTurn): string[] {
 
 function recheck(turn: ProxyTurn, target: ProxyTarget, switchover: Switchover): boolean {
   const { proxy } = target;
-  const state = turn.observe(target, turn.run.floor);
+  const state = turn.observe(target, turn.run.watermark);
   if (!state.known) return turn.holdsUp(target, state);
   const { servers } = state;
   const { pauses = [] } = turn.findPlanned(target) ?? {};
@@ -41,12 +41,18 @@ function recheck(turn: ProxyTurn, target: ProxyTarget, switchover: Switchover): 
   }
   if (switchover.successors.length === 0) return false;
   const isRouted = servers.some((one) => one.forLeader && one.node !== null);
-  const obstacles = isRouted ? turn.observeObstacles(target) : NO_OBSTACLES;
+  const blockers = isRouted ? turn.observeBlockers(target) : NO_BLOCKERS;
   const limitMs = servers.some(isPooled) ? NEEDED_WITHIN_MS : OPTIONAL_WITHIN_MS;
-  if (!obstacles.known && obstacles.wasAsked && !turn.hasWaited(`obstacles/${proxy.name}/${turn.run.floor}`, limitMs)) {
-    turn.says.push(`Checking that ${proxy.name} can be pointed at the next leader: ${obstacles.reason}.`);
+  if (
+    !blockers.known &&
+    blockers.wasAsked &&
+    !turn.hasWaited(`obstacles/${proxy.name}/${turn.run.watermark}`, limitMs)
+  ) {
+    turn.says.push(`Checking that ${proxy.name} can be pointed at the next leader: ${blockers.reason}.`);
     return true;
   }
-  const fatal = judgeRoutes({ proxy, servers, obstacles }, switchover).find(({ passesWhen }) => passesWhen);
+  const fatal = evaluateRoutes({ proxy, servers, obstacles: blockers }, switchover).find(
+    ({ passesWhen }) => passesWhen,
+  );
   return fatal?.passesWhen !== undefined && turn.giveUp(target, fatal.message, fatal.passesWhen);
 }

@@ -63,7 +63,7 @@ function compareNodes(run: Run, input: DecisionInput, nodes: readonly ClusterNod
   const snapshot = { cluster, definition, readObservation: currentObservations(run, input), baseline: plan.baseline };
   const returned = nodes.filter(({ name }) => Object.hasOwn(before, name) && !isStopped(run, input, name));
   const found = returned.map((node) => ({ node, was: before[node.name], now: readRelease(snapshot, node) }));
-  const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
+  const timers = watching(input.timers, `outcome/${run.watermark}`, input.now);
   if (
     found.some(({ now }) => now === null) &&
     input.now - timers.sinceMs < scaledDeadline(READ_WITHIN_MS, input.speed)
@@ -74,7 +74,7 @@ function compareNodes(run: Run, input: DecisionInput, nodes: readonly ClusterNod
         do: "probe",
         node: node.name,
         probes: listRunningProbes(definition, node),
-        floor: run.floor,
+        watermark: run.watermark,
       }),
     );
     return { sentence: "Checking which version has come back.", timers, effects };

@@ -20,10 +20,10 @@ import { evaluateNode } from "../nodes/evaluate-node.ts";
 import { pauseWithError } from "../nodes/last-error.ts";
 import { readInstance } from "../nodes/read-instance.ts";
 import { checkDoneNodes, describeCrash } from "./done-nodes.ts";
-import { announcePause, judgeSite, pauseForSite } from "./site-checks.ts";
+import { announcePause, evaluateSite, pauseForSite } from "./site-checks.ts";
 
 const UNHEALTHY_FOR_MS = 15_000;
-const MOST_SETBACKS = 2;
+const MAX_SETBACKS = 2;
 /** A takeover repeats at most this much of a short soak, or a twentieth of a long one. */
 const NOTED_EVERY_MS = 30_000;
 /** In real time. A longer gap between two decisions is a stall of the controller. */
@@ -55,7 +55,7 @@ export function decideSoak(
       { rule: SOAK_FAILED, reason: `during its soak, ${reason}`, sinceMs: input.now },
     );
   for (const node of nodes) {
-    const crash = input.timers.errorsAwaited.get(node)?.reason ?? describeCrash(run, input, node, run.floor);
+    const crash = input.timers.errorsAwaited.get(node)?.reason ?? describeCrash(run, input, node, run.watermark);
     if (crash !== null) return fail(node, crash);
   }
   return (
@@ -94,7 +94,7 @@ function countTime(
     evaluateNode(run, input, node, until).probeRequest,
     readInstance(run, input, node).probeRequest,
   ]);
-  const waiting = { sentence, timers, effects: [...requests, ...judgeSite(run, input).requests] };
+  const waiting = { sentence, timers, effects: [...requests, ...evaluateSite(run, input).requests] };
 
   if (trouble) {
     const countMs = ({ concern }: Trouble): number => now - (soak.troubledSinceMs.get(concern) ?? now);
@@ -105,7 +105,7 @@ function countTime(
         ? { ...waiting, sentence: `${sentence} The time does not count: ${trouble.says}.` }
         : waiting;
     if (!noted || (input.timers.soak?.healthyMs ?? noted.healthyMs) === 0) return waiting;
-    if (noted.setbacks >= MOST_SETBACKS)
+    if (noted.setbacks >= MAX_SETBACKS)
       return trouble.pause(`${trouble.says}, after ${noted.setbacks} earlier failures`);
     return append({ type: "soak-noted", phase: index, healthyMs: 0, setback: trouble.says });
   }
@@ -175,7 +175,7 @@ function listTroubles(
     const isSeen = evaluation.verdict.holds === "yes" && readInstance(run, input, node).isAnswered;
     return isSeen ? [] : [describeUnknown(node, `${node} is not seen (${evidence})`)];
   });
-  const { failed, unanswered } = judgeSite(run, input);
+  const { failed, unanswered } = evaluateSite(run, input);
   if (soak?.cutBy === undefined) {
     if (failed)
       troubles.push({

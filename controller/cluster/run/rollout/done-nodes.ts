@@ -43,7 +43,7 @@ export function recordInstances(
 
 function listDoneNodes(run: Run): string[] {
   if (hasBegunOutage(run)) return [];
-  const away = new Set([
+  const unavailable = new Set([
     ...Object.entries(run.trials).flatMap(([node, trial]) =>
       trial.is === "failed" || (trial.is === "waived" && !trial.wasSoaked) ? node : [],
     ),
@@ -51,15 +51,15 @@ function listDoneNodes(run: Run): string[] {
     ...run.plan.without,
     ...(findTurn(run, currentPhase(run)?.phase)?.nodes ?? []),
   ]);
-  return Object.keys(run.instances ?? {}).filter((node) => !away.has(node) && findNode(run.cluster, node));
+  return Object.keys(run.instances ?? {}).filter((node) => !unavailable.has(node) && findNode(run.cluster, node));
 }
 
 /** Null unless the node was seen to stop or to restart since its turn. */
-export function describeCrash(run: Run, input: DecisionInput, node: string, floor: number): string | null {
+export function describeCrash(run: Run, input: DecisionInput, node: string, watermark: number): string | null {
   const stopped = goalOf(input.definition, "stop");
-  const verdict = stopped === null ? null : evaluateNode(run, input, node, stopped, floor).verdict;
+  const verdict = stopped === null ? null : evaluateNode(run, input, node, stopped, watermark).verdict;
   if (verdict?.holds === "yes") return `${node} has stopped without a command (${truncateEvidence(verdict.evidence)})`;
-  const restarts = listRestarts(run.instances?.[node] ?? {}, readInstance(run, input, node, floor).instance);
+  const restarts = listRestarts(run.instances?.[node] ?? {}, readInstance(run, input, node, watermark).instance);
   return restarts.length === 0 ? null : `${node} has restarted without a command (${restarts.join("; ")})`;
 }
 
@@ -91,7 +91,7 @@ export function checkDoneNodesAtEnd(run: Run, input: DecisionInput): Decision | 
         listUnresolved(run).find((node) => run.trials[node]?.run === run.id),
       )
     );
-  const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
+  const timers = watching(input.timers, `outcome/${run.watermark}`, input.now);
   if (input.now - timers.sinceMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed))
     return pause(
       input,

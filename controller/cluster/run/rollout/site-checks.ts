@@ -3,14 +3,14 @@
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { inTwoUnits } from "../../../../shared/duration-text.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdBack } from "../base/holds.ts";
 import { pause } from "../base/pause-run.ts";
+import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import { listUnresolved } from "../model/evolve-trials.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { findTurn, hasIssued } from "../model/run-turns.ts";
 import { listed } from "../model/truncate-evidence.ts";
-import { holdsClients } from "../proxies/follow-leader.ts";
+import { pausesClients } from "../proxies/follow-leader.ts";
 import { ProxyTurn } from "../proxies/proxy-turn.ts";
 import { precedesChange } from "../turns/check-turn.ts";
 
@@ -30,13 +30,14 @@ interface SiteVerdict {
   readonly requests: readonly Effect[];
 }
 
-export function judgeSite(run: Run, { siteAnswers, now, speed }: DecisionInput): SiteVerdict {
+export function evaluateSite(run: Run, { siteAnswers, now, speed }: DecisionInput): SiteVerdict {
   const names = (run.plan.rollout?.checks ?? []).filter((name) => !isOverridden(run, SITE_CHECK_RULE, name));
   const failed: FailedCheck[] = [];
   const unanswered: string[] = [];
   for (const name of names) {
     const answer = siteAnswers?.get(name);
-    if (!answer || answer.floor < run.floor || now - answer.atMs > ANSWER_GOOD_MS * speed) unanswered.push(name);
+    if (!answer || answer.watermark < run.watermark || now - answer.atMs > ANSWER_GOOD_MS * speed)
+      unanswered.push(name);
     else if (answer.failure !== null)
       failed.push({ name, says: `the site check ${name} does not pass: ${answer.failure}`, waitsMs: answer.waitsMs });
   }
@@ -57,13 +58,13 @@ export const beginsTurn = (run: Run, definition: Definition, phase: RunPhase): b
   !findTurn(run, phase)?.nodes.every((node) => listUnresolved(run).includes(node));
 
 export function checkSite(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
-  const { failed, unanswered, requests: effects } = judgeSite(run, input);
-  if (effects.length === 0 || (input.proxies?.length && holdsClients(new ProxyTurn(run, input, input.proxies))))
+  const { failed, unanswered, requests: effects } = evaluateSite(run, input);
+  if (effects.length === 0 || (input.proxies?.length && pausesClients(new ProxyTurn(run, input, input.proxies))))
     return null;
   if (!failed && unanswered.length === 0) return null;
-  if (failed && countHeldMs(input, "site") >= failed.waitsMs * input.speed) return pauseForSite(input, failed);
+  if (failed && countWaitedMs(input, "site") >= failed.waitsMs * input.speed) return pauseForSite(input, failed);
   const sentence = `Before ${phase.plan.name}: ${failed ? `${failed.says}. ${announcePause(failed.waitsMs)}` : `asking the site check ${listed(unanswered)}.`}`;
-  return { sentence, timers: holdBack(input, "site"), effects, objects: failed !== undefined };
+  return { sentence, timers: keepWaiting(input, "site"), effects, objects: failed !== undefined };
 }
 
 export const announcePause = (limitMs: number): string => `The run pauses if that lasts ${inTwoUnits(limitMs)}.`;

@@ -2,7 +2,7 @@
 
 import { findTask } from "../../plan/phase-kinds.ts";
 import { askFor, type Choice } from "../base/choice.ts";
-import { judgeEnding, nameJob } from "../model/evolve-changes.ts";
+import { evaluateEnding, nameJob } from "../model/evolve-changes.ts";
 import { currentPhase, type Run } from "../model/run.ts";
 import { mayCloseByHand } from "../model/run-tasks.ts";
 
@@ -11,7 +11,7 @@ export function offerClosing(run: Run): Choice[] {
   const phase = currentPhase(run)?.phase;
   const hasBegun = phase?.steps
     .values()
-    .some((step) => step.is === "ended" && judgeEnding(step.ended) !== "never-began");
+    .some((step) => step.is === "ended" && evaluateEnding(step.ended) !== "never-began");
   if (findTask(phase?.plan)?.moment !== "byTask" || !hasBegun || !mayCloseByHand(run)) return [];
   return [
     {

@@ -64,7 +64,7 @@ export function describeToolProgress(
 }
 
 /** Sentences for the verdict, or a pause if the tool has left a node behind. `found`: each node's version now. */
-export function judgeTool(
+export function evaluateTool(
   run: Run,
   input: DecisionInput,
   found: readonly { readonly name: string; readonly version: string }[],

@@ -5,7 +5,7 @@ import { goalOf } from "../../../../shared/definition/goals.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
-import { findMoment } from "../../plan/tasks/task-phases.ts";
+import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
 import { mayStartServer } from "../../plan/tasks/unit-holds.ts";
 import { listShown } from "../model/evolve-manual.ts";
@@ -41,7 +41,7 @@ function readTask(
   const acting = task.isOnce && !plan.without.includes(node) ? [...steps.keys()] : [node];
   if (!acting.some((name) => hasCommand(steps.get(name)) || isShown(name))) return null;
   if (task.moment === "byTask") return "begun";
-  if (findMoment(task) !== "whileDown") return null;
+  if (findHookPoint(task) !== "whileDown") return null;
   return mayStartServer(task, node, overrides) ? "begun" : "none";
 }
 

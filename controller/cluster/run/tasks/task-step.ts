@@ -5,10 +5,10 @@ import { listNames } from "../../../../shared/document/nearest.ts";
 import { nameTask } from "../../../../shared/tasks.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import { readStepOrigin } from "../../plan/origin.ts";
-import { findMoment } from "../../plan/tasks/task-phases.ts";
+import { findTaskCommand } from "../../plan/tasks/requested-tasks.ts";
+import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
 import { mayStartServer, TASK_STARTED_NODE } from "../../plan/tasks/unit-holds.ts";
-import { findTaskCommand } from "../../plan/tasks/wanted-tasks.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Effect, StepDecision, UnstampedEvent } from "../base/decision.ts";
 import { pause } from "../base/pause-run.ts";
@@ -90,14 +90,14 @@ function awaitHolds(context: Context, task: PlannedTask): StepDecision | null {
 /** A task that starts the server must not find the hold of an earlier one. */
 function chooseHold({ run, node }: Context, task: PlannedTask): { readonly hold?: "yes" | "no" } {
   if (task.moment === "byTask") return { hold: "no" };
-  if (findMoment(task) !== "whileDown") return {};
+  if (findHookPoint(task) !== "whileDown") return {};
   return { hold: mayStartServer(task, node, run.overrides) ? "no" : "yes" };
 }
 
 /** A last task for the whole cluster may finalize an upgrade that the skipped nodes lack. */
 function askIfSkipped({ run, view, node }: Context, task: PlannedTask): StepDecision | null {
   const skipped = [...skippedIn(run), ...(readStepOrigin(run.options)?.taskJob?.skipped ?? [])];
-  if (!task.isOnce || findMoment(task) !== "after" || skipped.length === 0 || isOverridden(run, NODES_SKIPPED, node))
+  if (!task.isOnce || findHookPoint(task) !== "after" || skipped.length === 0 || isOverridden(run, NODES_SKIPPED, node))
     return null;
   const refusal = {
     passesWhen: `${listNames(skipped)} has had the change too`,
@@ -145,7 +145,7 @@ function describeKill({ cluster, overrides }: Run, task: PlannedTask, node: stri
 /** By heartbeats. No pause yet, because an installer may run the server's program for a moment. */
 function warnOfServer({ run, view, node }: Context, task: PlannedTask): string {
   const stopped = goalOf(view.definition, "stop");
-  if (stopped === null || findMoment(task) !== "whileDown" || mayStartServer(task, node, run.overrides)) return "";
+  if (stopped === null || findHookPoint(task) !== "whileDown" || mayStartServer(task, node, run.overrides)) return "";
   const { holds, evidence } = evaluateNode(run, view, node, stopped).verdict;
   return holds === "no" ? ` Meanwhile ${node} is NOT STOPPED: ${truncateEvidence(evidence)}.` : "";
 }
@@ -162,7 +162,7 @@ function endTask(context: Context, task: PlannedTask, step: Step & { is: "ended"
     return toStep(pause(view, rule, reason, node));
   }
   const evidence = `the ${nameTask(task)} ended without an error`;
-  const held = findMoment(task) === "whileDown" ? checkStopped(context, task, true) : null;
+  const held = findHookPoint(task) === "whileDown" ? checkStopped(context, task, true) : null;
   return held ?? append(context, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence });
 }
 
@@ -187,7 +187,7 @@ function checkStopped(context: Context, task: PlannedTask, hasRun: boolean): Ste
   const mayAccept = hasRun && phase.plan.part === "roll";
   if (
     verdict.holds === "yes" ||
-    findMoment(task) !== "whileDown" ||
+    findHookPoint(task) !== "whileDown" ||
     (mayAccept && mayStartServer(task, node, run.overrides))
   )
     return null;

@@ -36,7 +36,7 @@ export function offerUndo(run: Run, input: DecisionInput, versionChanges?: reado
 
 /** The plan of the undo would be refused then. The record learns of a node's release some seconds after its probes. */
 function hasNewSeries(run: Run, input: DecisionInput, versionChanges?: readonly VersionChange[]): boolean {
-  if (run.life.is === "paused" && run.life.rule === VERSION_RULE) return true;
+  if (run.status.is === "paused" && run.status.rule === VERSION_RULE) return true;
   const { cluster, plan } = run;
   const readObservation = latestObservations(input.observations, cluster.name, input.now, input.definition);
   const snapshot = { cluster, definition: input.definition, readObservation, baseline: plan.baseline };

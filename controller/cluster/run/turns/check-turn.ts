@@ -16,9 +16,9 @@ import { isChange } from "../../plan/rollout/trials.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { ROLES_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../base/decision.ts";
-import { countHeldMs, holdTurn } from "../base/holds.ts";
 import type { SeenInstead } from "../base/pause-run.ts";
 import { pause } from "../base/pause-run.ts";
+import { countWaitedMs, delayTurn } from "../base/waits.ts";
 import { describeBound, differs } from "../model/bound-node.ts";
 import { listPending } from "../model/evolve-manual.ts";
 import { hasBegunOutage } from "../model/evolve-trials.ts";
@@ -32,7 +32,7 @@ import { evaluateNode, isStopped } from "../nodes/evaluate-node.ts";
 import { readNodeState, replanTurns, sortRemainingTurns } from "./replan-turns.ts";
 
 /** New plans in a row without a finished turn. */
-const MOST_REPLANS = 3;
+const MAX_REPLANS = 3;
 /** In real time. After this, the answers that have arrived are enough, if that of the turn's own node is among them. */
 const ANSWERS_WITHIN_MS = 5_000;
 /** A node that is unhealthy for a shorter time is probably connecting to a new leader. */
@@ -72,7 +72,7 @@ export function hasLeadMoved(run: Run, input: DecisionInput, phase: RunPhase): b
     if (!needsLeader(run, input, phase, binding)) return false;
     const seen = resolveBinding(run.cluster, input.definition, binding, currentObservations(run, input));
     return (
-      seen.is === "disagreed" || (seen.is === "seen" && judgeLead(run, input, phase, binding, seen.node) === "moved")
+      seen.is === "disagreed" || (seen.is === "seen" && evaluateLead(run, input, phase, binding, seen.node) === "moved")
     );
   });
 }
@@ -89,26 +89,26 @@ function checkLead(run: Run, input: DecisionInput, phase: RunPhase, binding: str
   const [declared, planned] = [input.definition.bindings[binding], run.bound[binding]];
   if (!declared || !planned || !needsLeader(run, input, phase, binding)) return null;
   const read = currentObservations(run, input);
-  const away = [...run.plan.without, ...(run.plan.drained ?? []), ...skippedIn(run)];
+  const unavailable = [...run.plan.without, ...(run.plan.drained ?? []), ...skippedIn(run)];
   const reporters = candidates(run.cluster, declared).flatMap(({ name }) =>
-    away.includes(name) || isStopped(run, input, name) ? [] : name,
+    unavailable.includes(name) || isStopped(run, input, name) ? [] : name,
   );
   const unanswered = reporters.filter((node) => !hasEnded(read(node, declared.probe)));
-  const heldMs = countHeldMs(input, "turn", binding);
+  const waitedMs = countWaitedMs(input, "turn", binding);
   const wait = (rule: PauseRule, why: string, effects: readonly Effect[], objects = false): Decision =>
-    heldMs > scaledDeadline(ROLES_WITHIN_MS + declared.disagreesFor, input.speed)
+    waitedMs > scaledDeadline(ROLES_WITHIN_MS + declared.disagreesFor, input.speed)
       ? pause(input, rule, `the ${binding} is unknown right before ${phase.plan.name}: ${why}`, null)
       : {
           sentence: `Checking who is ${binding}, right before ${phase.plan.name}: ${why}.`,
-          timers: holdTurn(input, binding),
+          timers: delayTurn(input, binding),
           effects,
           objects,
         };
   const ask = (nodes: readonly string[]): Effect[] =>
-    nodes.map((node) => ({ do: "probe", node, probes: [declared.probe], floor: run.floor }));
+    nodes.map((node) => ({ do: "probe", node, probes: [declared.probe], watermark: run.watermark }));
 
   const awaited =
-    heldMs > ANSWERS_WITHIN_MS * input.speed ? unanswered.filter((node) => phase.steps.has(node)) : unanswered;
+    waitedMs > ANSWERS_WITHIN_MS * input.speed ? unanswered.filter((node) => phase.steps.has(node)) : unanswered;
   if (awaited.length > 0)
     return wait(readPauseRule(`${binding}-unknown`), `waiting for ${shortList(awaited)}`, ask(unanswered));
   const seen = resolveBinding(run.cluster, input.definition, binding, read);
@@ -129,7 +129,7 @@ function checkLead(run: Run, input: DecisionInput, phase: RunPhase, binding: str
     const reason = `the ${binding} has other data: planned ${describeBound(planned)}, now ${describeBound(now)}`;
     return pause(input, "roles-changed", reason, seen.node, now);
   }
-  const verdict = judgeLead(run, input, phase, binding, seen.node);
+  const verdict = evaluateLead(run, input, phase, binding, seen.node);
   if (verdict === "as-planned") return null;
   if (verdict !== "moved") return wait(readPauseRule(`${binding}-unknown`), `waiting for ${seen.node}`, [verdict]);
   const reason =
@@ -137,11 +137,11 @@ function checkLead(run: Run, input: DecisionInput, phase: RunPhase, binding: str
       ? `${seen.node} is the ${binding} again after its hand-over`
       : `the ${binding} has moved from ${planned.node} to ${seen.node}`;
   if (phase.plan.isCanary) return pauseCanary(input, phase, reason, now);
-  if ((run.replans ?? 0) < MOST_REPLANS) return replanTurns(run, input, { reason, moved: now });
+  if ((run.replans ?? 0) < MAX_REPLANS) return replanTurns(run, input, { reason, moved: now });
   return pause(
     input,
     "lead-unstable",
-    `${reason}, and the plan has already changed ${MOST_REPLANS} times without a finished turn`,
+    `${reason}, and the plan has already changed ${MAX_REPLANS} times without a finished turn`,
     null,
   );
 }
@@ -153,7 +153,7 @@ function pauseCanary(input: DecisionInput, { steps }: RunPhase, reason: string, 
 }
 
 /** Returns a probe if that is needed to tell. */
-function judgeLead(
+function evaluateLead(
   run: Run,
   input: DecisionInput,
   phase: RunPhase,
@@ -190,7 +190,7 @@ function judgeLead(
 function checkHealth(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const turn = findTurn(run, phase);
   const up = goalOf(input.definition, "start");
-  if (!turn || up === null || halfOf(run) || turn.phases.some(hasIssued) || (run.replans ?? 0) >= MOST_REPLANS)
+  if (!turn || up === null || halfOf(run) || turn.phases.some(hasIssued) || (run.replans ?? 0) >= MAX_REPLANS)
     return null;
   const [returned] = takesDown(input.definition, phase.plan) ? phase.plan.already : [];
   if (returned !== undefined && readNodeState(run, input, returned) === "up")
@@ -198,28 +198,29 @@ function checkHealth(run: Run, input: DecisionInput, phase: RunPhase): Decision 
   if (preparesStoppedNode(run, input, turn, phase))
     return replanTurns(run, input, { reason: `${turn.name} has stopped`, changed: turn.name });
 
-  const findFirst = (floor: number): string | undefined => {
-    const [first] = sortRemainingTurns(run, input, listBoundNodes(run), floor);
-    const isDown = (node: string): boolean => ["stopped", "partial"].includes(readNodeState(run, input, node, floor));
+  const findFirst = (watermark: number): string | undefined => {
+    const [first] = sortRemainingTurns(run, input, listBoundNodes(run), watermark);
+    const isDown = (node: string): boolean =>
+      ["stopped", "partial"].includes(readNodeState(run, input, node, watermark));
     return first?.name === turn.name ? undefined : first?.nodes.find(isDown);
   };
   const suspect = findFirst(0);
-  const heldMs = countHeldMs(input, "turn");
+  const waitedMs = countWaitedMs(input, "turn");
   const limitMs = scaledDeadline(UNHEALTHY_FOR_MS, input.speed);
-  if (suspect === undefined || heldMs > 2 * limitMs) return null;
+  if (suspect === undefined || waitedMs > 2 * limitMs) return null;
   // If the turn's own node is down too, more than one node has failed, and another order would not help.
   const ownStates = turn.nodes.map((node) => readNodeState(run, input, node));
   if (ownStates.some((state) => state !== "up" && state !== "unknown")) return null;
-  const isConfirmed = ownStates.every((state) => state === "up") && findFirst(run.floor) === suspect;
+  const isConfirmed = ownStates.every((state) => state === "up") && findFirst(run.watermark) === suspect;
   const evidence = truncateEvidence(evaluateNode(run, input, suspect, up, 0).verdict.evidence);
   if (isConfirmed && readNodeState(run, input, suspect) === "stopped")
     return replanTurns(run, input, { reason: `${suspect} has stopped` });
-  if (isConfirmed && heldMs > limitMs)
+  if (isConfirmed && waitedMs > limitMs)
     return replanTurns(run, input, { reason: `${suspect} is not healthy (${evidence})` });
   const conditions = [up, goalOf(input.definition, "stop") ?? up];
   return {
     sentence: `${suspect} is not up (${evidence}). Unless it recovers, it goes before ${turn.name}.`,
-    timers: holdTurn(input, ""),
+    timers: delayTurn(input, ""),
     effects: [suspect, ...turn.nodes].flatMap((node) =>
       conditions.map((one) => evaluateNode(run, input, node, one).probeRequest),
     ),

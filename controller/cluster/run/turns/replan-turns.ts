@@ -15,17 +15,17 @@ import { addGivenValues } from "../../plan/phases/given-values.ts";
 import { buildFirstPhases, buildTurnPhases, selectFirstSteps } from "../../plan/phases/rolling-phases.ts";
 import { type BoundNodes, select } from "../../plan/phases/select.ts";
 import { dropPreparations, findStopIndex, isHandOver, type OrderInput, sortTurns } from "../../plan/phases/turns.ts";
-import { noFacts, type PlannedNode, type PlannedPhase, type PlanRequest } from "../../plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type PlannedNode, type PlannedPhase, type PlanRequest } from "../../plan/plan-types.ts";
 import { planProxySteps } from "../../plan/proxies/proxy-steps.ts";
 import { markAsCanary } from "../../plan/rollout/canary.ts";
 import { addSoaks } from "../../plan/rollout/soak-phases.ts";
+import { narrowTask } from "../../plan/tasks/requested-tasks.ts";
 import { insertTasks, isOfVerb } from "../../plan/tasks/task-phases.ts";
-import { narrowTask } from "../../plan/tasks/wanted-tasks.ts";
 import { currentObservations } from "../base/current-observations.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
-import { countHeldMs, holdTurn } from "../base/holds.ts";
 import { pause, type SeenInstead } from "../base/pause-run.ts";
+import { countWaitedMs, delayTurn } from "../base/waits.ts";
 import { findRulingVerb, isInCanary, listSoaked } from "../model/evolve-rollout.ts";
 import { listUnresolved } from "../model/evolve-trials.ts";
 import { currentPhase, listBoundNodes, type Run, type RunPhase } from "../model/run.ts";
@@ -48,7 +48,7 @@ export function replanTurns(run: Run, input: DecisionInput, { reason, moved, cha
   const { definition } = input;
   const { each, phases: written } = readRoll(run, definition);
   const boundNodes = { ...listBoundNodes(run), ...(moved && { [moved.binding]: moved.node }) };
-  const turns = sortRemainingTurns(run, input, boundNodes, run.floor);
+  const turns = sortRemainingTurns(run, input, boundNodes, run.watermark);
   const covered = new Set(select(run.cluster, each.on, boundNodes).map(({ name }) => name));
   const excluded = turns.flatMap(({ nodes }) => nodes).find((node) => !covered.has(node));
   if (excluded !== undefined)
@@ -105,7 +105,12 @@ export const listPhasesAfterTurns = ({ phases }: Run): PlannedPhase[] =>
   phases.slice(phases.findLastIndex(({ plan }) => plan.turn !== undefined) + 1).map(({ plan }) => plan);
 
 /** Without skipped nodes. A turn that has done more than a hand-over is finished first. `floor`: of the observations that count. */
-export function sortRemainingTurns(run: Run, input: DecisionInput, boundNodes: BoundNodes, floor: number): RunTurn[] {
+export function sortRemainingTurns(
+  run: Run,
+  input: DecisionInput,
+  boundNodes: BoundNodes,
+  watermark: number,
+): RunTurn[] {
   const { definition } = input;
   const remaining = listRunTurns(run)
     .filter(({ name, isFinished }) => !isFinished || name === run.repeatedTurn)
@@ -124,14 +129,19 @@ export function sortRemainingTurns(run: Run, input: DecisionInput, boundNodes: B
     each: readRoll(run, definition).each,
     boundNodes,
     onTrial: [...onTrial, ...(remaining.find(({ name }) => name === run.repeatedTurn)?.nodes ?? [])],
-    readState: ({ name }) => readNodeState(run, input, name, floor),
+    readState: ({ name }) => readNodeState(run, input, name, watermark),
   };
   return [...begun, ...sortTurns(waiting, ({ nodes }) => nodes.map((node) => nodeNamed(run.cluster, node)), order)];
 }
 
-export function readNodeState(run: Run, input: DecisionInput, node: string, floor = run.floor): PlannedNode["isNow"] {
+export function readNodeState(
+  run: Run,
+  input: DecisionInput,
+  node: string,
+  watermark = run.watermark,
+): PlannedNode["isNow"] {
   const { cluster, plan } = run;
-  const readObservation = currentObservations(run, input, floor);
+  const readObservation = currentObservations(run, input, watermark);
   return nodeStateNow(
     { cluster, definition: input.definition, readObservation, baseline: plan.baseline },
     nodeNamed(cluster, node),
@@ -156,12 +166,12 @@ function replanFirstPhases(
     .filter(({ verdict }) => verdict.holds === "unknown");
   if (unknown[0]) {
     const why = `the steps before the first turn must be planned for another leader: ${truncateEvidence(unknown[0].verdict.evidence)}`;
-    if (countHeldMs(input, "turn", "first phases") > scaledDeadline(REVERIFY_WITHIN_MS, input.speed))
+    if (countWaitedMs(input, "turn", "first phases") > scaledDeadline(REVERIFY_WITHIN_MS, input.speed))
       return pause(input, "unseen", why, null);
     const effects = unknown.map(({ probeRequest }) => probeRequest);
     return {
       sentence: `Checking the nodes, because ${why}.`,
-      timers: holdTurn(input, "first phases"),
+      timers: delayTurn(input, "first phases"),
       effects,
       objects: true,
     };
@@ -197,7 +207,7 @@ function describeRequest(run: Run, input: DecisionInput): PlanRequest {
     verb: findRulingVerb(run),
     readObservation: currentObservations(run, input),
     probing: "live",
-    facts: { ...noFacts, baseline: plan.baseline, debts },
+    clusterRecord: { ...EMPTY_CLUSTER_RECORD, baseline: plan.baseline, debts },
     options: { overrides: [], leader: null, ...options, without: [...plan.without, ...skippedIn(run)] },
     proxies: (input.proxies ?? []).map((target) => ({ ...target, state: null })),
   };

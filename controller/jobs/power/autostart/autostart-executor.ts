@@ -12,8 +12,8 @@ import {
 } from "../../../cluster/observations/observation-store.ts";
 import { startsLeaderFirst } from "../../../cluster/plan/drain/drained-nodes.ts";
 import { nodeStateNow } from "../../../cluster/plan/node-states.ts";
-import type { Facts, PlanOptions, Refusal } from "../../../cluster/plan/plan-types.ts";
-import { findHostDrain, findStartHold } from "../../../cluster/plan/unfinished/unfinished.ts";
+import type { ClusterRecord, PlanOptions, Refusal } from "../../../cluster/plan/plan-types.ts";
+import { findHostDrain, findStartBlocker } from "../../../cluster/plan/unfinished/unfinished.ts";
 import { AUTOSTART_ACTOR } from "../../../cluster/run/model/run.ts";
 import { WINDOW_RULE } from "../../../cluster/windows/window-rule.ts";
 import type { ExecutorRegistry } from "../../../runtime/execution/executor-registry.ts";
@@ -26,12 +26,12 @@ import {
   isWatched,
   START_OWED,
   selectStartable,
-} from "../../../store/desired-state/wanted-record.ts";
+} from "../../../store/desired-state/desired-state.ts";
 import type { EventStore } from "../../../store/event-store.ts";
-import { INTERRUPTED_RULE, type Order } from "../../../store/jobs/order.ts";
-import { readWanted } from "../../../store/projection.ts";
+import { INTERRUPTED_RULE, type Job } from "../../../store/jobs/job.ts";
+import { readDesiredState } from "../../../store/projection.ts";
 import { refuse } from "../../engine/begin-step.ts";
-import type { OrderApi } from "../../engine/order-api.ts";
+import type { JobApi } from "../../engine/job-api.ts";
 import type { AutostartApi } from "../../engine/services.ts";
 import { startUnattended } from "../start-unattended.ts";
 import type { UpsExecutor } from "../ups/ups-executor.ts";
@@ -40,9 +40,9 @@ import {
   type AutostartDecision,
   decideAutostart,
   decideRecord,
-  holdsItsNodes,
   listAllowances,
   listDoubtedHosts,
+  recordsItsNodes,
   STOPPED_FOR_MS,
   type StartRequest,
 } from "./decide-autostart.ts";
@@ -58,20 +58,20 @@ const LONGEST_PLAN_AGAIN_MS = 60_000;
 /** After this an order gives up a start that is refused or paused, and the cluster is free for a person. A running start goes on. */
 const START_WITHIN_MS = 30_000;
 /** Starts in a row that only put servers back into a proxy. After them, the alarm for the debt stays. */
-const MOST_PROXY_RETRIES = 3;
+const MAX_PROXY_RETRIES = 3;
 
 interface AutostartDependencies extends NodeAssignmentDependencies {
   readonly store: EventStore;
-  readonly orders: OrderApi;
+  readonly jobs: JobApi;
   readonly executors: Pick<ExecutorRegistry, "of">;
   readonly planner: Planner;
-  readonly ups: Pick<UpsExecutor, "findStartObstacle">;
+  readonly ups: Pick<UpsExecutor, "findStartBlocker">;
   readonly observations: ObservationStore;
-  readonly facts: (cluster: string) => Facts;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
   /** The clock of `observations`. */
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
   readonly announce: () => void;
@@ -128,20 +128,20 @@ export class AutostartExecutor implements AutostartApi {
   }
 
   /** Acts until the controller stops. Never rejects. */
-  async attend(): Promise<void> {
-    const { clusters, leadership, technical, signal, log } = this.#dependencies;
+  async runMainLoop(): Promise<void> {
+    const { clusters, leadership, realTime, signal, log } = this.#dependencies;
     while (!signal.aborted) {
       for (const name of this.#memories.keys())
         if (!clusters.known.get(name)?.cluster.autostart) this.#memories.delete(name);
       for (const known of clusters.all()) {
         if (signal.aborted || !leadership.mayIssue()) break;
         const cluster = known.cluster.name;
-        if (known.cluster.autostart || isWatched(readWanted(this.#dependencies.store.state, cluster)))
+        if (known.cluster.autostart || isWatched(readDesiredState(this.#dependencies.store.state, cluster)))
           await this.#turn(cluster).catch((err: unknown) =>
             log.error({ cluster, err }, "autostart failed; trying again"),
           );
       }
-      await technical.sleep(TURN_MS, signal).catch(() => undefined);
+      await realTime.sleep(TURN_MS, signal).catch(() => undefined);
     }
   }
 
@@ -161,7 +161,7 @@ export class AutostartExecutor implements AutostartApi {
     const { state, sentence, due, isStuck, start, interruption } = decideAutostart(view);
     memory.stuckSinceMs = isStuck ? (memory.stuckSinceMs ?? clock.now()) : null;
     if (!start) memory.refusal = null;
-    if (view.run?.life.is === "running" && !view.run.isUnattended) memory.idleStarts = 0;
+    if (view.run?.status.is === "running" && !view.run.isUnattended) memory.idleStarts = 0;
     // Sentences also differ in ages.
     const said = JSON.stringify([
       state,
@@ -184,13 +184,13 @@ export class AutostartExecutor implements AutostartApi {
   }
 
   async #interrupt(name: string, step: Interruption): Promise<void> {
-    const { orders, executors } = this.#dependencies;
+    const { jobs, executors } = this.#dependencies;
     const who = AUTOSTART_ACTOR;
     if (step.do === "release") {
       const hosts = Object.fromEntries(step.nodes.map(({ node, host }) => [node, host]));
-      await this.#write(name, { type: "nodes-released", order: step.id, hosts });
+      await this.#write(name, { type: "nodes-released", job: step.id, hosts });
     } else if (step.do === "abort-run") await executors.of(step.id)?.ask({ do: "abort", who, reason: step.reason });
-    else await orders.request(step.id, { do: "pause", who, reason: step.reason, rule: INTERRUPTED_RULE });
+    else await jobs.request(step.id, { do: "pause", who, reason: step.reason, rule: INTERRUPTED_RULE });
   }
 
   /** An order keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
@@ -208,7 +208,7 @@ export class AutostartExecutor implements AutostartApi {
       const { verb, options, ...planned } = await this.#plan(name, start);
       ({ refused, isStopAhead = false } = planned);
       attempt.isOrdering = refused.length === 0 && memory.attempt === attempt;
-      if (attempt.isOrdering) await this.#order(name, start, verb, options);
+      if (attempt.isOrdering) await this.#startJob(name, start, verb, options);
     } catch (error) {
       refused = [refuse("plan-failed", describeError(error), "the start can be planned")];
     }
@@ -221,9 +221,9 @@ export class AutostartExecutor implements AutostartApi {
 
   /** The next run on the way to this start. */
   async #plan(name: string, start: StartRequest): Promise<NextRun> {
-    const { planner, clusters, facts, store } = this.#dependencies;
-    const recorded = { ...clusters.get(name), facts: facts(name) };
-    const startable = selectStartable(readWanted(store.state, name));
+    const { planner, clusters, readClusterRecord, store } = this.#dependencies;
+    const recorded = { ...clusters.get(name), clusterRecord: readClusterRecord(name) };
+    const startable = selectStartable(readDesiredState(store.state, name));
     // A node on a drained host is only included if its order has released it.
     const released = Object.entries(startable.nodes).filter(
       ([node, { host }]) => findHostDrain(recorded, host) && !start.without.includes(node),
@@ -246,8 +246,8 @@ export class AutostartExecutor implements AutostartApi {
   }
 
   /** Only if the same is decided on what the plan has just observed. */
-  async #order(name: string, planned: StartRequest, verb: "stop" | "start", options: PlanOptions): Promise<void> {
-    const { clusters, leadership, store, orders } = this.#dependencies;
+  async #startJob(name: string, planned: StartRequest, verb: "stop" | "start", options: PlanOptions): Promise<void> {
+    const { clusters, leadership, store, jobs } = this.#dependencies;
     const known = clusters.get(name);
     if (!known.cluster.autostart || !leadership.mayIssue()) return;
     const view = this.#view(known);
@@ -261,7 +261,7 @@ export class AutostartExecutor implements AutostartApi {
     const memory = this.#remember(name);
     memory.idleStarts = due.length === 0 ? memory.idleStarts + 1 : 0;
     await this.#write(name, { type: "autostart-tried", boots: Object.fromEntries(boots), due });
-    await startUnattended(orders, {
+    await startUnattended(jobs, {
       ...{ verb, clusters: [name], who: AUTOSTART_ACTOR, reason },
       options: { ...options, withinMs: START_WITHIN_MS },
       approval: { is: "autostart", who: store.state.files.get(name)?.who ?? "" },
@@ -284,16 +284,15 @@ export class AutostartExecutor implements AutostartApi {
   }
 
   #view(known: KnownCluster): AutostartView {
-    const { store, runs, orders, ups, facts, clock } = this.#dependencies;
+    const { store, runs, jobs, ups, readClusterRecord, clock } = this.#dependencies;
     const { name, needs } = known.cluster;
     const { refusal, stuckSinceMs, idleStarts } = this.#remember(name);
-    const [run, held, own] = [runs.last(name), orders.holding(name), facts(name)];
-    const hasYielded = held?.order.life.is === "paused" && mayYield(held.order);
-    const order = held && !held.rests && !hasYielded ? held.order : null;
-    const isPaused = (one: Order): boolean => one.life.is === "paused" && one.clusters.includes(name) && mayYield(one);
-    const personsOrder =
-      order && mayYield(order) ? order : ([...store.state.orders.open.values()].findLast(isPaused) ?? null);
-    const intents = readWanted(store.state, name);
+    const [run, held, own] = [runs.last(name), jobs.findOccupant(name), readClusterRecord(name)];
+    const hasYielded = held?.job.status.is === "paused" && mayYield(held.job);
+    const job = held && !held.rests && !hasYielded ? held.job : null;
+    const isPaused = (one: Job): boolean => one.status.is === "paused" && one.clusters.includes(name) && mayYield(one);
+    const personsJob = job && mayYield(job) ? job : ([...store.state.jobs.open.values()].findLast(isPaused) ?? null);
+    const intents = readDesiredState(store.state, name);
     const isComing = (needed: string) => ["starting", "waiting"].includes(this.describe(needed)?.state ?? "");
     const { outage } = store.state.ups;
     const [record, lastLostRun] = [selectStartable(intents), own.lastLostRun ?? 0];
@@ -301,21 +300,21 @@ export class AutostartExecutor implements AutostartApi {
       cluster: name,
       intents,
       record,
-      personsOrder,
+      personsJob,
       ranWithout: own.ranWithout ?? [],
-      nodes: this.#viewNodes(known, { run, record, personsOrder }, own),
+      nodes: this.#viewNodes(known, { run, record, personsJob }, own),
       run,
       hasDebts: own.debts.some((debt) => debt.run === run?.id),
-      owesProxy: idleStarts < MOST_PROXY_RETRIES && this.#owesPresentProxy(known, own),
-      order: order && { id: order.id, isOwn: order.approval?.is === "autostart" && order.life.is === "running" },
+      owesProxy: idleStarts < MAX_PROXY_RETRIES && this.#owesPresentProxy(known, own),
+      order: job && { id: job.id, isOwn: job.approval?.is === "autostart" && job.status.is === "running" },
       get power() {
-        return ups.findStartObstacle(name);
+        return ups.findStartBlocker(name);
       },
       isPowerFailing:
         outage !== null && outage.phase !== "starting" && outage.clusters.some(({ cluster }) => cluster === name),
       lostRun: lastLostRun > (record.lostRun ?? 0) ? lastLostRun : null,
       get awaited() {
-        return needs.filter((needed) => runs.openOf(needed)?.life.is === "running" || isComing(needed));
+        return needs.filter((needed) => runs.openOf(needed)?.status.is === "running" || isComing(needed));
       },
       refused: refusal?.refused ?? [],
       isStopAhead: refusal?.isStopAhead ?? false,
@@ -324,7 +323,7 @@ export class AutostartExecutor implements AutostartApi {
     };
   }
 
-  #owesPresentProxy({ cluster }: KnownCluster, { debts }: Facts): boolean {
+  #owesPresentProxy({ cluster }: KnownCluster, { debts }: ClusterRecord): boolean {
     const { observations, clock } = this.#dependencies;
     const owed = cluster.proxies?.filter(({ name }) => debts.some(({ proxy }) => proxy?.name === name)) ?? [];
     return owed.some(({ host }) => agentPresence(observations, host, clock.now()).is === "present");
@@ -332,19 +331,19 @@ export class AutostartExecutor implements AutostartApi {
 
   #viewNodes(
     { cluster, definition }: KnownCluster,
-    { run, record, personsOrder }: Pick<AutostartView, "run" | "record" | "personsOrder">,
-    facts: Facts,
+    { run, record, personsJob }: Pick<AutostartView, "run" | "record" | "personsJob">,
+    clusterRecord: ClusterRecord,
   ): NodeView[] {
-    const { baseline } = facts;
+    const { baseline } = clusterRecord;
     const { observations, clock } = this.#dependencies;
     const [now, { states }] = [clock.now(), this.#remember(cluster.name)];
     // What was seen before a run took nodes down must not show them up.
     const endsUp =
       !run ||
       run.verb === "start" ||
-      (run.life.is === "ended" ? run.verb !== "stop" && run.life.how === "done" : holdsItsNodes(run));
-    const floor = endsUp ? 0 : run.floor;
-    const latest = latestObservations(observations, cluster.name, now, { floor, digest: definition.digest });
+      (run.status.is === "ended" ? run.verb !== "stop" && run.status.how === "done" : recordsItsNodes(run));
+    const watermark = endsUp ? 0 : run.watermark;
+    const latest = latestObservations(observations, cluster.name, now, { watermark, digest: definition.digest });
     const readObservation: ObservationReader = (node, probe) => {
       const seen = observations.observations.get(observationKey(cluster.name, node, probe))?.observation;
       const isOld = seen && seen.boot !== observations.agents.get(seen.host)?.heartbeat.boot;
@@ -353,8 +352,8 @@ export class AutostartExecutor implements AutostartApi {
     return cluster.nodes.map((declared) => {
       const { name: node, host } = declared;
       const presence = agentPresence(observations, host, now);
-      const boot = presence.is === "present" ? presence.sighting.heartbeat.boot : null;
-      const inputs = `${boot} ${floor} ${definition.digest} ${observations.nodes.get(`${cluster.name}/${node}`)?.changes}`;
+      const boot = presence.is === "present" ? presence.lastSeen.heartbeat.boot : null;
+      const inputs = `${boot} ${watermark} ${definition.digest} ${observations.nodes.get(`${cluster.name}/${node}`)?.changes}`;
       let state = states.get(node);
       if (state?.inputs !== inputs || now - state.atMs >= EVALUATE_AGAIN_MS) {
         const seen = boot === null ? null : nodeStateNow({ cluster, definition, readObservation, baseline }, declared);
@@ -365,11 +364,10 @@ export class AutostartExecutor implements AutostartApi {
       }
       const { isNow, firstMs, observedMs } = state;
       const roles = declared.roles.filter((role) => (definition.roles[role]?.min ?? 0) > 0);
-      const drain = findHostDrain({ cluster, facts }, host);
-      const hold = findStartHold({ cluster, facts }, node);
+      const drain = findHostDrain({ cluster, clusterRecord }, host);
+      const hold = findStartBlocker({ cluster, clusterRecord }, node);
       const isHalfChanged = hold !== undefined && isNow !== "up";
-      const isReleasable =
-        !isHalfChanged && personsOrder !== null && mayRelease(personsOrder, cluster.name, host, drain);
+      const isReleasable = !isHalfChanged && personsJob !== null && mayRelease(personsJob, cluster.name, host, drain);
       const isDrained = drain !== undefined && !(isReleasable && record.nodes[node]?.boot === START_OWED);
       return {
         node,
@@ -379,7 +377,7 @@ export class AutostartExecutor implements AutostartApi {
         isNow,
         isDrained: isDrained || isHalfChanged,
         ...(hold && { hold }),
-        isSpared: boot === null && facts.ranWithout?.includes(node) === true && !startsLeaderFirst(definition),
+        isSpared: boot === null && clusterRecord.ranWithout?.includes(node) === true && !startsLeaderFirst(definition),
         isReleasable,
         isReturning: drain?.verb === "return",
         sinceMs: now - firstMs,

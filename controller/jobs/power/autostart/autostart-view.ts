@@ -2,9 +2,9 @@
 
 import type { PlannedNode, Refusal } from "../../../cluster/plan/plan-types.ts";
 import type { Unfinished } from "../../../cluster/plan/unfinished/unfinished.ts";
-import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
-import type { BootRecord, WantedRecord } from "../../../store/desired-state/wanted-record.ts";
-import type { Order } from "../../../store/jobs/order.ts";
+import type { RunSummary } from "../../../cluster/run/earlier/summarize-run.ts";
+import type { BootRecord, DesiredState } from "../../../store/desired-state/desired-state.ts";
+import type { Job } from "../../../store/jobs/job.ts";
 
 export interface NodeView extends Pick<PlannedNode, "node" | "host" | "isNow"> {
   /** Those of its roles that every cluster must have. */
@@ -27,14 +27,14 @@ export interface NodeView extends Pick<PlannedNode, "node" | "host" | "isNow"> {
 
 export interface AutostartView {
   readonly cluster: string;
-  readonly intents: WantedRecord;
+  readonly intents: DesiredState;
   /** The part of `intents` that may be started. */
   readonly record: BootRecord;
   readonly nodes: readonly NodeView[];
   /** The nodes that the cluster is known to have run without. */
   readonly ranWithout: readonly string[];
   /** The open or last run. */
-  readonly run: RunOutline | null;
+  readonly run: RunSummary | null;
   /** That run has switched something off, such as a leaf's attachment, and not restored it. */
   readonly hasDebts: boolean;
   /** A server is still drained in a proxy whose host answers, and a start could try to put it back. */
@@ -42,7 +42,7 @@ export interface AutostartView {
   /** The open order that has the cluster. */
   readonly order: { readonly id: string; readonly isOwn: boolean } | null;
   /** A person's open order that would give way after a reboot. */
-  readonly personsOrder: Order | null;
+  readonly personsJob: Job | null;
   /** What the UPS makes a start wait for. */
   readonly power: string | null;
   /** The UPS is stopping the site, or has stopped it. */

@@ -8,18 +8,18 @@ import { isVerbAmong } from "../../../../shared/verbs.ts";
 import { isRollHalf } from "../../../cluster/plan/drain/roll-halves.ts";
 import type { Plan } from "../../../cluster/plan/plan-types.ts";
 import { describeUnfinished } from "../../../cluster/plan/unfinished/describe-unfinished.ts";
-import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../../cluster/run/earlier/summarize-run.ts";
 import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
 import type { AutostartStatus } from "../../../health/autostart-status.ts";
 import { countTry, readRunNumber } from "../../../store/desired-state/boot-record.ts";
 import {
   type BootEventBody,
-  findHoldingWork,
+  type DesiredNode,
+  findStoppingWork,
   readIntent,
   START_OWED,
-  type WantedNode,
-} from "../../../store/desired-state/wanted-record.ts";
+} from "../../../store/desired-state/desired-state.ts";
 import { OWN_START_MS } from "../../hosts/boot-order.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
 import { decideInterruption, type Interruption } from "./interrupt-work.ts";
@@ -30,10 +30,10 @@ export const STOPPED_FOR_MS = 5_000;
 /** Hosts boot at different speeds, and probes fail right after a boot: no person is asked before this. */
 const PATIENCE_MS = 30_000;
 /** Starts of a node in one boot, and boots in a row after which it is started. */
-const MOST_STARTS = 3;
-const MOST_BOOTS = 5;
+const MAX_STARTS = 3;
+const MAX_BOOTS = 5;
 /** Tries in one boot, with those that ended before the node's turn. Each writes to the journal, and delays the alarm. */
-const MOST_TRIES = 10;
+const MAX_TRIES = 10;
 /** A node that has been up for so long is not on a host that keeps rebooting. */
 const STABLE_AFTER_MS = 600_000;
 /** Times the number of failed starts. */
@@ -53,21 +53,21 @@ export interface AutostartDecision extends AutostartStatus {
 }
 
 /** Whether the record names each node that the run may take down. */
-export const holdsItsNodes = ({ verb, order }: RunOutline): boolean =>
-  isVerbAmong(verb, ["start", "restart", "roll"]) || (order !== null && isRollHalf(verb));
+export const recordsItsNodes = ({ verb, parentJob }: RunSummary): boolean =>
+  isVerbAmong(verb, ["start", "restart", "roll"]) || (parentJob !== null && isRollHalf(verb));
 
 /** Null if the record is up to date. */
 export function decideRecord(view: AutostartView): BootEventBody | null {
   const { record, nodes, run } = view;
   if (view.lostRun !== null) return { type: "nodes-forgotten", lostRun: view.lostRun };
   // A run that holds no node may be about to stop one that is still up.
-  const mayStop = view.isPowerFailing || (run !== null && run.life.is !== "ended" && !holdsItsNodes(run));
+  const mayStop = view.isPowerFailing || (run !== null && run.status.is !== "ended" && !recordsItsNodes(run));
   const stable = nodes.flatMap(({ node, isNow, sinceMs }) =>
     record.nodes[node]?.tries && isNow === "up" && sinceMs >= STABLE_AFTER_MS ? node : [],
   );
   const up = nodes.flatMap(({ node, host, boot, isNow, isDrained }) => {
     const isKnown = record.nodes[node]?.boot === boot && record.nodes[node]?.host === host && !stable.includes(node);
-    const isHeld = isDrained || findHoldingWork(readIntent(view.intents, node)) !== undefined;
+    const isHeld = isDrained || findStoppingWork(readIntent(view.intents, node)) !== undefined;
     return isNow === "up" && boot !== null && !isKnown && !isHeld && !mayStop ? [[node, { host, boot }] as const] : [];
   });
   const byName = new Map(nodes.map((one) => [one.node, one]));
@@ -94,9 +94,9 @@ export function decideRecord(view: AutostartView): BootEventBody | null {
 /** The stopped nodes that nobody means to start, and that the cluster now runs without. A start after the next reboot needs that proof. */
 function listUnrecordedAbsences({ nodes, intents, ranWithout, run }: AutostartView): string[] {
   const steady = nodes.filter(({ seenForMs }) => seenForMs >= STOPPED_FOR_MS);
-  if ((run !== null && run.life.is !== "ended") || lacksRunningRole(nodes, steady)) return [];
+  if ((run !== null && run.status.is !== "ended") || lacksRunningRole(nodes, steady)) return [];
   return steady.flatMap(({ node, isNow }) =>
-    isNow === "stopped" && readIntent(intents, node).wanted !== "up" && !ranWithout.includes(node) ? node : [],
+    isNow === "stopped" && readIntent(intents, node).desired !== "up" && !ranWithout.includes(node) ? node : [],
   );
 }
 
@@ -112,7 +112,7 @@ function lacksRunningRole(nodes: readonly NodeView[], counted = nodes): boolean 
  * just brought it up, and it would not be started after a reboot until the next heartbeat shows that.
  */
 export function listDoubtedHosts({ record, nodes, run, wallMs }: AutostartView): string[] {
-  const hasEnded = run?.life.is === "ended" && Math.abs(wallMs - run.life.atMs) < STOPPED_FOR_MS;
+  const hasEnded = run?.status.is === "ended" && Math.abs(wallMs - run.status.atMs) < STOPPED_FOR_MS;
   return nodes.flatMap(({ node, host, boot, isNow, sinceMs, isDrained }) => {
     const known = record.nodes[node];
     if (!known) return hasEnded && run.verb !== "stop" && boot !== null && !isDrained ? host : [];
@@ -121,7 +121,7 @@ export function listDoubtedHosts({ record, nodes, run, wallMs }: AutostartView):
 }
 
 /** A node that should be running. */
-type Wanted = NodeView & { readonly known: WantedNode };
+type Wanted = NodeView & { readonly known: DesiredNode };
 
 /** What a decision says, with the defaults left out. `waitsFor` stands for a state and a sentence. */
 type Finding = Partial<AutostartDecision> &
@@ -159,15 +159,15 @@ function findOtherWork(
   names: string,
 ): Finding | null {
   const { run, order, record } = view;
-  const open = run?.life.is === "ended" ? null : run;
+  const open = run?.status.is === "ended" ? null : run;
   // The next order aborts it.
-  const isLeftOver = open?.isUnattended && open.life.is === "paused" && !isCausedBy(open.life, "person");
-  if (order?.isOwn && open?.verb === "stop" && open.life.is === "running")
+  const isLeftOver = open?.isUnattended && open.status.is === "paused" && !isCausedBy(open.status, "person");
+  if (order?.isOwn && open?.verb === "stop" && open.status.is === "running")
     return {
       state: "starting",
       sentence: `Muster stops the nodes that run without a leader, and then starts ${view.cluster} in order: ${open.id}`,
     };
-  const isStarting = open?.isUnattended && open.verb === "start" && open.life.is === "running";
+  const isStarting = open?.isUnattended && open.verb === "start" && open.status.is === "running";
   if (isStarting || (order?.isOwn && (!open || isLeftOver)))
     return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? order?.id}` };
   // Its nodes may have come up after all. One more start then finishes the phases that are left.
@@ -192,15 +192,15 @@ function isInterrupted({ run, hasDebts, intents, record }: AutostartView): boole
   if (hasDebts && run?.id === intents.interrupted) return true;
   // A person's abort clears the try.
   const isOwnStart = run?.verb === "start" && run.isUnattended && !run.byUps && record.tried?.due.length;
-  return Boolean(isOwnStart) && run?.life.is === "ended" && run.life.how === "aborted";
+  return Boolean(isOwnStart) && run?.status.is === "ended" && run.status.how === "aborted";
 }
 
 /** A start waits for no proxy, and after a blackout the proxy's host may be the last to boot. */
-function isProxyRetryDue({ owesProxy, run, wallMs, nodes, personsOrder }: AutostartView): boolean {
-  if (!owesProxy || run?.life.is !== "ended" || !isVerbAmong(run.verb, ["start", "restart", "return"])) return false;
-  const isLeftToPerson = run.isManual || run.unverified || personsOrder || nodes.some(({ isDrained }) => isDrained);
+function isProxyRetryDue({ owesProxy, run, wallMs, nodes, personsJob }: AutostartView): boolean {
+  if (!owesProxy || run?.status.is !== "ended" || !isVerbAmong(run.verb, ["start", "restart", "return"])) return false;
+  const isLeftToPerson = run.isManual || run.unverified || personsJob || nodes.some(({ isDrained }) => isDrained);
   if (isLeftToPerson && !run.isUnattended) return false;
-  return run.life.how === "done" && Math.abs(wallMs - run.life.atMs) >= BETWEEN_TRIES_MS;
+  return run.status.how === "done" && Math.abs(wallMs - run.status.atMs) >= BETWEEN_TRIES_MS;
 }
 
 function findWait(
@@ -212,13 +212,13 @@ function findWait(
   const { cluster, run, awaited, wallMs } = view;
   const spent = due.find((one) => explainLimit(one, wallMs) !== null);
   // The first start of a cluster includes a node that keeps failing, so each further try would start that one again.
-  const most = spent && !isServing(view, wanted) ? MOST_STARTS : MOST_TRIES;
-  const left = due.filter((one) => explainLimit(one, wallMs, most) === null);
+  const max = spent && !isServing(view, wanted) ? MAX_STARTS : MAX_TRIES;
+  const left = due.filter((one) => explainLimit(one, wallMs, max) === null);
   if (spent && left.length === 0) {
     const start = formatVerb("start", cluster);
-    const next = run?.life.is === "paused" ? `continue ${run.id}` : `run ${start}`;
+    const next = run?.status.is === "paused" ? `continue ${run.id}` : `run ${start}`;
     const sentence = `Muster no longer tries to start ${names}: ${explainLimit(spent, wallMs)}. Fix the cause, then ${next}`;
-    const hasSucceeded = run?.life.is === "ended" && run.life.how === "done";
+    const hasSucceeded = run?.status.is === "ended" && run.status.how === "done";
     return { state: "blocked", sentence, command: hasSucceeded ? start : `muster why ${run?.id ?? cluster}` };
   }
   if (awaited.length > 0) return { waitsFor: `${listed(awaited)}, which ${cluster} needs` };
@@ -310,12 +310,12 @@ const isServing = ({ nodes }: AutostartView, wanted: readonly Wanted[]): boolean
   wanted.some(({ isNow, boot, known }) => isNow === "partial" && boot === known.boot);
 
 /** Null if the node may be tried once more. */
-function explainLimit({ node, host, boot, known }: Wanted, wallMs: number, mostTries = MOST_TRIES): string | null {
+function explainLimit({ node, host, boot, known }: Wanted, wallMs: number, maxTries = MAX_TRIES): string | null {
   const { count, starts, boots } = countTry(known.tries, boot ?? "", wallMs);
-  if (starts === 0 && boots >= MOST_BOOTS)
-    return `${host} keeps rebooting, and it was started after ${MOST_BOOTS} boots in a row`;
-  if (starts >= MOST_STARTS) return `${starts} starts of ${node} have failed`;
-  return count > mostTries ? `${count - 1 - starts} tries ended before ${node} got a command` : null;
+  if (starts === 0 && boots >= MAX_BOOTS)
+    return `${host} keeps rebooting, and it was started after ${MAX_BOOTS} boots in a row`;
+  if (starts >= MAX_STARTS) return `${starts} starts of ${node} have failed`;
+  return count > maxTries ? `${count - 1 - starts} tries ended before ${node} got a command` : null;
 }
 
 const isResting = ({ boot, known: { tries } }: Wanted, wallMs: number): boolean =>
@@ -328,7 +328,7 @@ const nameHosts = (nodes: readonly NodeView[]): string => listed([...new Set(nod
 
 function describeReady({ nodes, intents, run }: AutostartView, wanted: readonly NodeView[]): string {
   const isInRun = ({ node }: NodeView): boolean =>
-    run !== null && !run.isManual && readIntent(intents, node).heldBy === run.id;
+    run !== null && !run.isManual && readIntent(intents, node).stoppedBy === run.id;
   const held = nodes.filter(({ hold }) => hold);
   if (held[0]?.hold) return `Muster does not start ${nameNodes(held)}, because ${describeUnfinished(held[0].hold)}`;
   const names = new Set([...wanted, ...nodes.filter(isInRun)].map(({ node }) => node));

@@ -5,11 +5,11 @@
 
 import { isUnattendedRequest } from "../../../cluster/plan/origin.ts";
 import type { DrainedHost } from "../../../cluster/plan/plan-types.ts";
-import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../../cluster/run/earlier/summarize-run.ts";
 import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
-import { readIntent } from "../../../store/desired-state/wanted-record.ts";
-import { INTERRUPTED_RULE, type Order } from "../../../store/jobs/order.ts";
+import { readIntent } from "../../../store/desired-state/desired-state.ts";
+import { INTERRUPTED_RULE, type Job } from "../../../store/jobs/job.ts";
 import { OWN_START_MS } from "../../hosts/boot-order.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
 
@@ -19,42 +19,41 @@ export type Interruption =
   | { readonly do: "pause-order" | "abort-run"; readonly id: string; readonly reason: string }
   | { readonly do: "release"; readonly id: string; readonly nodes: readonly NodeView[] };
 
-export const mayYield = ({ verb, options }: Order): boolean =>
+export const mayYield = ({ verb, options }: Job): boolean =>
   YIELDING_VERBS.includes(verb) && !isUnattendedRequest(options);
 
 /** Whether the order could give up a node on this host. Not while its reboot is open or has failed, or after a person's finished drain. */
-export function mayRelease(order: Order, cluster: string, host: string, drain: DrainedHost | undefined): boolean {
-  if (drain && (drain.by !== order.id || (order.verb === "drain" && drain.clusters[cluster]?.down))) return false;
-  return order.steps.every((step) => {
+export function mayRelease(job: Job, cluster: string, host: string, drain: DrainedHost | undefined): boolean {
+  if (drain && (drain.by !== job.id || (job.verb === "drain" && drain.clusters[cluster]?.down))) return false;
+  return job.steps.every((step) => {
     if (step.verb !== "reboot" || step.host !== host || !step.work) return true;
-    return step.work.life.is === "ended" && step.work.life.how === "done";
+    return step.work.status.is === "ended" && step.work.status.how === "done";
   });
 }
 
 /** The next step towards a free cluster. Null if it is free, or the work goes on. `due`: the rebooted nodes that nothing holds. */
 export function decideInterruption(view: AutostartView, due: readonly NodeView[]): Interruption | null {
-  const { personsOrder: order, intents, nodes } = view;
-  const run = view.run?.life.is === "ended" ? null : view.run;
-  const isOfOrder = order !== null && run?.order?.id === order.id;
-  if (run ? run.isUnattended || run.isManual || !(isOfOrder || YIELDING_VERBS.includes(run.verb)) : !order) return null;
+  const { personsJob: job, intents, nodes } = view;
+  const run = view.run?.status.is === "ended" ? null : view.run;
+  const isOfJob = job !== null && run?.parentJob?.id === job.id;
+  if (run ? run.isUnattended || run.isManual || !(isOfJob || YIELDING_VERBS.includes(run.verb)) : !job) return null;
   const isServing = nodes.some(({ isNow }) => isNow === "up");
   const held = nodes.filter((one) => {
     const { node, isDrained, isReturning, isReleasable } = one;
-    const { wanted, heldBy } = readIntent(intents, node);
-    if (wanted !== "up") return false;
+    const { desired, stoppedBy } = readIntent(intents, node);
+    if (desired !== "up") return false;
     // A cluster that serves can do without a drained node, on whose host somebody may be working.
     if (isDrained) return isReleasable && (!isServing || isReturning || (due.length > 0 && isLastOfRole(one, nodes)));
-    return heldBy !== undefined && (heldBy === run?.id || (heldBy === order?.id && isReleasable));
+    return stoppedBy !== undefined && (stoppedBy === run?.id || (stoppedBy === job?.id && isReleasable));
   });
   const cause = findCause(view, run, due.filter(isStayingDown), held);
   if (cause.length === 0 || view.power !== null) return null;
   const reason = `${listed([...new Set(cause.map(({ host }) => host))])} rebooted, and autostart starts ${view.cluster}`;
-  if (order?.life.is === "running")
-    return { do: "pause-order", id: order.id, reason: `${reason}; resume when it is up` };
-  if (run) return run.life.is === "aborting" ? null : { do: "abort-run", id: run.id, reason };
+  if (job?.status.is === "running") return { do: "pause-order", id: job.id, reason: `${reason}; resume when it is up` };
+  if (run) return run.status.is === "aborting" ? null : { do: "abort-run", id: run.id, reason };
   // A drained node that has come up since its release is owed nothing.
-  const owed = held.filter(({ node, isNow }) => isNow !== "up" || readIntent(intents, node).heldBy !== undefined);
-  return order && owed.length > 0 ? { do: "release", id: order.id, nodes: owed } : null;
+  const owed = held.filter(({ node, isNow }) => isNow !== "up" || readIntent(intents, node).stoppedBy !== undefined);
+  return job && owed.length > 0 ? { do: "release", id: job.id, nodes: owed } : null;
 }
 
 /** It runs although its host counts as drained, and no start can do without it. */
@@ -67,35 +66,33 @@ const isStayingDown = ({ isNow, sinceMs }: NodeView): boolean =>
 /** The rebooted nodes for whose sake the work gives way. */
 function findCause(
   view: AutostartView,
-  run: RunOutline | null,
+  run: RunSummary | null,
   due: readonly NodeView[],
   held: readonly NodeView[],
 ): readonly NodeView[] {
-  const { personsOrder: order, intents, nodes, wallMs } = view;
+  const { personsJob: job, intents, nodes, wallMs } = view;
   const hasRebooted = ({ node, boot }: NodeView): boolean =>
     boot !== null && boot !== (readIntent(intents, node).ranIn?.boot ?? boot);
   const rebooted = [...due, ...held.filter((one) => hasRebooted(one) && isStayingDown(one))];
-  const pause = [run?.life, order?.life].find((life) => life?.is === "paused");
-  if (pause?.is === "paused" && (run?.life.is !== "running" || pause.rule === INTERRUPTED_RULE)) {
+  const pause = [run?.status, job?.status].find((status) => status?.is === "paused");
+  if (pause?.is === "paused" && (run?.status.is !== "running" || pause.rule === INTERRUPTED_RULE)) {
     // A person who has paused the work may be rebooting the hosts that it has taken down.
     const isAttended = isCausedBy(pause, "person", "step");
-    const wanted = nodes.filter(({ node }) => readIntent(intents, node).wanted === "up");
+    const wanted = nodes.filter(({ node }) => readIntent(intents, node).desired === "up");
     return !isAttended || due.length > 0 || wanted.every(hasRebooted) ? rebooted : [];
   }
   // Work that is still running gives way only to the loss of the whole cluster, unless a person has begun or resumed it after that.
   const isDown = (one: NodeView): boolean => one.isNow !== "up" && (one.isNow !== "unknown" || hasRebooted(one));
-  const workingMs = wallMs - (order ? Math.max(order.startedAtMs, order.resumedAtMs) : (run?.startedAtMs ?? 0));
-  const isNews = due.some(
-    ({ host, sinceMs }) => (workingMs < 0 || sinceMs < workingMs) && !hasRebootedHost(order, host),
-  );
+  const workingMs = wallMs - (job ? Math.max(job.startedAtMs, job.resumedAtMs) : (run?.startedAtMs ?? 0));
+  const isNews = due.some(({ host, sinceMs }) => (workingMs < 0 || sinceMs < workingMs) && !hasRebootedHost(job, host));
   const isLost = nodes.every(
     (one) => isDown(one) || (one.boot === null && !Object.hasOwn(view.record.nodes, one.node)),
   );
-  return isNews && isLost && order?.verb !== "start" ? rebooted : [];
+  return isNews && isLost && job?.verb !== "start" ? rebooted : [];
 }
 
 /** Whether the order itself has rebooted the host since a person last resumed it. */
-const hasRebootedHost = (order: Order | null, host: string): boolean =>
-  order?.steps.some(
-    (step) => step.verb === "reboot" && step.host === host && (step.work?.startedAtMs ?? -1) >= order.resumedAtMs,
+const hasRebootedHost = (job: Job | null, host: string): boolean =>
+  job?.steps.some(
+    (step) => step.verb === "reboot" && step.host === host && (step.work?.startedAtMs ?? -1) >= job.resumedAtMs,
   ) === true;

@@ -4,20 +4,20 @@ import { listNames } from "../../../../shared/document/nearest.ts";
 import { isVerbAmong, type Verb } from "../../../../shared/verbs.ts";
 import { clusterState } from "../../../cluster/plan/node-states.ts";
 import { describeUnfinished } from "../../../cluster/plan/unfinished/describe-unfinished.ts";
-import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../../cluster/run/earlier/summarize-run.ts";
 import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
 import { numberOf } from "../../../journal/chain.ts";
-import { isByUps, listOpenUpsOrders } from "../../../store/jobs/occupancy.ts";
-import { isRun, listOpenCommands, type Order } from "../../../store/jobs/order.ts";
+import { isRun, type Job, listOpenCommands } from "../../../store/jobs/job.ts";
+import { isByUps, listOpenUpsJobs } from "../../../store/jobs/occupancy.ts";
 import { isArmed, isPowerCut, type Outage, type StoppedCluster, type UpsEventBody } from "../../../store/ups-state.ts";
 import { FIRST_HEARTBEAT_MS } from "../unattended.ts";
-import { type Battery, findRuntimeLeft, findStartObstacle, findStopReason, isMainsBack } from "./judge-battery.ts";
+import { type Battery, findRuntimeLeft, findStartBlocker, findStopReason, isMainsBack } from "./evaluate-battery.ts";
 import type { ClusterView, Site } from "./ups-site.ts";
 
 /** A second order takes what the first did not reach: a battery often outlasts its estimate. */
-const MOST_DEADLINES = 2;
+const MAX_DEADLINES = 2;
 /** Also those that ended early, as at a takeover by a controller whose clock is behind. */
-const MOST_STOP_ORDERS = 5;
+const MAX_STOP_ORDERS = 5;
 /** The deadline if neither the runtime nor the duration is known. */
 export const BLIND_STOP_MS = 600_000;
 /** Even with an empty battery, trying is better than giving up. */
@@ -62,8 +62,8 @@ export function decideUps(site: Site): UpsAction | null {
   if (!outage) return null;
   if (outage.phase === "stopping") return continueStop(site, outage);
   if (outage.phase === "starting") return continueStart(site, outage);
-  if (findStartObstacle(site) !== null) return null;
-  return append({ type: "ups-start-decided", afterOrder: readNumber(site.orders[0]) });
+  if (findStartBlocker(site) !== null) return null;
+  return append({ type: "ups-start-decided", afterJob: readNumber(site.jobs[0]) });
 }
 
 function isStopCurrent({ state: { outage }, clusters }: Site): boolean {
@@ -74,7 +74,7 @@ function isStopCurrent({ state: { outage }, clusters }: Site): boolean {
 }
 
 const recordStop = (site: Site, reason: string): UpsAction =>
-  append({ type: "ups-stop-decided", reason, clusters: listUnrecorded(site), afterOrder: readNumber(site.orders[0]) });
+  append({ type: "ups-stop-decided", reason, clusters: listUnrecorded(site), afterJob: readNumber(site.jobs[0]) });
 
 /** An earlier record stays: by now the UPS itself may have stopped some of the nodes. */
 function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
@@ -91,13 +91,13 @@ function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
       afterRun: readNumber(view.runs[0]),
       without: down.map(({ node }) => node),
       draining: view.nodes.flatMap((one) => (one.isDrained && !down.includes(one) ? one.node : [])),
-      was: view.intent === "stop" || hasOnlyStrayNodes(view) ? "stopping" : isActive(view) ? "running" : "unknown",
+      was: view.intent === "stop" || hasOnlyUnexpectedNodes(view) ? "stopping" : isActive(view) ? "running" : "unknown",
     };
   });
 }
 
 /** A person has stopped the cluster. Some nodes have started since, as at a boot, and none of them serves. */
-function hasOnlyStrayNodes({ nodes, runs, intent }: ClusterView): boolean {
+function hasOnlyUnexpectedNodes({ nodes, runs, intent }: ClusterView): boolean {
   const last = runs.find((run) => isWhole(run) && !(run.byUps && run.verb === "stop"));
   const states = nodes.map(({ isNow }) => isNow);
   const wasStopped = intent === null && isDone(last, "stop") && !last?.isUnattended && !nodes.some((one) => one.isHeld);
@@ -106,14 +106,14 @@ function hasOnlyStrayNodes({ nodes, runs, intent }: ClusterView): boolean {
 
 function continueStop(site: Site, outage: Outage): UpsAction | null {
   const { clusters, power } = site;
-  const open = listOpenUpsOrders(site.orders);
+  const open = listOpenUpsJobs(site.jobs);
   if (isMainsBack(site) && open[0])
     // A host that is shutting down still answers, and would not be powered on.
     return listOpenCommands(open[0]).length > 0 ? null : abort(open[0], "mains power is back");
-  const earlier = open.find((one) => one.verb !== "stop" || (one.life.is === "paused" && !isOfPhase(one, outage)));
+  const earlier = open.find((one) => one.verb !== "stop" || (one.status.is === "paused" && !isOfPhase(one, outage)));
   if (earlier) return abort(earlier, outage.reason);
   if (open.length > 0) return null;
-  const made = site.orders.filter((one) => isOfPhase(one, outage));
+  const made = site.jobs.filter((one) => isOfPhase(one, outage));
   // A stop that has failed is planned again only as the last chance, not at each flap.
   const isLastChance = made.length === 0 && power.reading?.source === "forced";
   const isStuck = ({ runs: [last] }: ClusterView) =>
@@ -121,17 +121,17 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
     last.verb === "stop" &&
     last.startedAtMs >= outage.sinceMs &&
     // Hosts have been powered on since, so what made it fail may be gone.
-    !site.orders.some((one) => isByUps(one) && one.verb === "start" && readNumber(one) > readNumber(last.order)) &&
-    last.life.is !== "running" &&
-    !(last.life.is === "paused" && isCausedBy(last.life, "controller")) &&
+    !site.jobs.some((one) => isByUps(one) && one.verb === "start" && readNumber(one) > readNumber(last.parentJob)) &&
+    last.status.is !== "running" &&
+    !(last.status.is === "paused" && isCausedBy(last.status, "controller")) &&
     !hasEnded(last, "done");
   const left = clusters
     .filter(made.length === 0 ? needsStop : isActive)
     .filter((view) => view.nodes.length > 0 && (isLastChance || !isStuck(view)));
   const overdue = made.filter(({ lastAtMs, deadline }) => lastAtMs >= (deadline?.atMs ?? 0));
-  const mayOrder =
-    overdue.length < MOST_DEADLINES && made.length < MOST_STOP_ORDERS && !made.some((one) => hasEnded(one, "aborted"));
-  if (left.length > 0 && mayOrder && isPowerCut(power.reading?.source)) {
+  const mayStartJob =
+    overdue.length < MAX_DEADLINES && made.length < MAX_STOP_ORDERS && !made.some((one) => hasEnded(one, "aborted"));
+  if (left.length > 0 && mayStartJob && isPowerCut(power.reading?.source)) {
     if (listUnrecorded(site).length > 0) return recordStop(site, outage.reason);
     const names = left.map(({ name }) => name);
     return {
@@ -162,18 +162,18 @@ function accountForStop(clusters: readonly ClusterView[], outage: Outage): UpsEv
     const isFinished = isDone(last, "stop") && last?.stop?.unverified.every((node) => known?.without.includes(node));
     return known?.was === "running" && !(isFinished && readNumber(last) > known.afterRun) ? "fallen" : "stopped";
   });
-  const { running = [], unknown = [], fallen = [], stopped = [] } = groups;
+  const { running = [], unknown = [], fallen: unexpectedlyDown = [], stopped = [] } = groups;
   const exceptions = [
     listUnder("not stopped", running),
     listUnder("not seen stopped on every node", unknown),
-    listUnder("down without a finished stop", fallen),
+    listUnder("down without a finished stop", unexpectedlyDown),
   ];
   return {
     type: "ups-stop-ended",
     verdict: `Stopped: ${joinNames(stopped)}${exceptions.join("")}`,
     stopped: stopped.map(({ name }) => name),
     running: running.map(({ name }) => name),
-    unknown: [...unknown, ...fallen].map(({ name }) => name),
+    unknown: [...unknown, ...unexpectedlyDown].map(({ name }) => name),
   };
 }
 
@@ -188,10 +188,10 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 function continueStart(site: Site, outage: Outage): UpsAction | null {
   // By its runs: an order also lists the clusters that only share a host which it powers on.
   const { start: made = [], stop: stops = [] } = Object.groupBy(
-    site.orders.filter((one) => isOfPhase(one, outage)),
+    site.jobs.filter((one) => isOfPhase(one, outage)),
     ({ verb }) => verb,
   );
-  if (listOpenUpsOrders(stops).length > 0) return null;
+  if (listOpenUpsJobs(stops).length > 0) return null;
   const aborted = new Set([...made, ...stops].flatMap((one) => (hasEnded(one, "aborted") ? one.clusters : [])));
   // A start that could not begin before such a stop is ordered again, unless a person has aborted either.
   const lastStop = readNumber(stops.find((one) => hasEnded(one, "done")));
@@ -204,7 +204,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   const owed = listOwed(site);
   const left = owed.filter((view) => view.nodes.length > 0 && !ordered.has(view.name) && !findLackingNode(view));
   if (left.length > 0) {
-    if (findStartObstacle(site) !== null) return null;
+    if (findStartBlocker(site) !== null) return null;
     const next = chooseNextStart(left);
     const about = { clusters: next.map(({ name }) => name), without: next[0]?.without ?? [] };
     const overrides = next.flatMap(({ draining, without, allowances = [] }) => [
@@ -213,7 +213,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     ]);
     return { do: "start", ...about, overrides, withinMs: START_WITHIN_MS, reason: "mains power is back" };
   }
-  if (listOpenUpsOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
+  if (listOpenUpsJobs(site.jobs).length > 0 || owed.some(({ runs }) => runs[0]?.status.is === "running")) return null;
   const [stop] = owed
     .filter(({ name }) => ordered.has(name) && !aborted.has(name))
     .flatMap((view) => stopSurvivors(view, stops) ?? []);
@@ -233,7 +233,7 @@ function accountForStart(site: Site, outage: Outage): UpsEventBody {
   const owed = listOwed(site);
   const groups = Object.groupBy(owed, ({ runs, nodes, without }) => {
     const last = runs.find(isWhole);
-    if (!isDone(last, "start") || readNumber(last?.order) <= outage.afterOrder) return "failed";
+    if (!isDone(last, "start") || readNumber(last?.parentJob) <= outage.afterJob) return "failed";
     // It may have lost its power again while other clusters were waited for.
     const missing = nodes.filter(({ node, isNow }) => isNow !== "up" && !without.includes(node));
     if (missing.length === 0) return "started";
@@ -274,7 +274,7 @@ function awaitsHeartbeat({ runs, sinceRunMs, nodes, without }: OwedCluster): boo
 /** Once, for nodes that the stop could not reach, and that now refuse the start. The definition refuses it while any node takes writes. */
 function stopSurvivors(
   { name, nodes, runs, lastLeader, without }: OwedCluster,
-  stops: readonly Order[],
+  stops: readonly Job[],
 ): UpsAction | null {
   const last = runs.find(isWhole);
   const hasSurvivors = last?.verb === "stop" && last.unverified?.some((one) => !without.includes(one));
@@ -293,7 +293,7 @@ function findLackingNode({ nodes, without }: OwedCluster): string | undefined {
 }
 
 function abandonOutage(site: Site): UpsAction | null {
-  const [open] = listOpenUpsOrders(site.orders);
+  const [open] = listOpenUpsJobs(site.jobs);
   if (open) return abort(open, "it was disarmed");
   if (site.clusters.some(isStopping)) return null;
   const left = listOwed(site).filter(({ nodes }) => clusterState(nodes) !== "up");
@@ -325,7 +325,7 @@ export function listOwed({ state, clusters }: Site): OwedCluster[] {
 export function listUnstarted({ state: { last }, clusters }: Site): ClusterView[] {
   if (last?.type !== "ups-outage-ended") return [];
   // Work on single nodes or hosts of a stopped cluster starts nothing, and does not say that it is to stay stopped.
-  const isDecisive = ({ verb, startedAtMs, byUps }: RunOutline): boolean =>
+  const isDecisive = ({ verb, startedAtMs, byUps }: RunSummary): boolean =>
     startedAtMs > last.atMs && !byUps && !isVerbAmong(verb, ["return", "drain", "quiesce"]);
   return clusters
     .filter(({ name, runs }) => last.failed.includes(name) && !runs.some(isDecisive))
@@ -341,16 +341,16 @@ const isActive = ({ nodes, runs: [last], intent }: ClusterView): boolean =>
   nodes.some(({ isNow }) => isNow !== "stopped" && isNow !== "unknown") ||
   intent === "start" ||
   intent === "restart" ||
-  (last?.life.is === "running" && last.verb !== "stop" && last.verb !== "drain");
+  (last?.status.is === "running" && last.verb !== "stop" && last.verb !== "drain");
 
 /** Hosts that are silent after a finished stop may be off. */
 const needsStop = (view: ClusterView): boolean =>
   isActive(view) || (clusterState(view.nodes) !== "stopped" && !isDone(view.runs.find(isWhole), "stop"));
 
-function isSeenStopped({ nodes, runs }: ClusterView, { mayHaveBooted, afterOrder }: Outage): boolean {
+function isSeenStopped({ nodes, runs }: ClusterView, { mayHaveBooted, afterJob }: Outage): boolean {
   const last = runs.find(isWhole);
   // A host that has booted since an earlier stop may have started its nodes.
-  const isCurrent = !mayHaveBooted || readNumber(last?.order) > afterOrder;
+  const isCurrent = !mayHaveBooted || readNumber(last?.parentJob) > afterJob;
   const wasSeen = (node: string) => isCurrent && isDone(last, "stop") && !last?.stop?.unverified.includes(node);
   return (
     nodes.length > 0 &&
@@ -358,14 +358,14 @@ function isSeenStopped({ nodes, runs }: ClusterView, { mayHaveBooted, afterOrder
   );
 }
 
-const isStopping = ({ runs: [last] }: ClusterView): boolean => last?.verb === "stop" && last.life.is === "running";
-const isWhole = ({ verb }: RunOutline): boolean => isVerbAmong(verb, ["stop", "start", "restart"]);
-const isDone = (run: RunOutline | undefined, verb: Verb): boolean => run?.verb === verb && hasEnded(run, "done");
-const hasEnded = ({ life }: Order | RunOutline, how: string): boolean => life.is === "ended" && life.how === how;
-const isOfPhase = (order: Order, { afterOrder }: Outage): boolean => isByUps(order) && readNumber(order) > afterOrder;
+const isStopping = ({ runs: [last] }: ClusterView): boolean => last?.verb === "stop" && last.status.is === "running";
+const isWhole = ({ verb }: RunSummary): boolean => isVerbAmong(verb, ["stop", "start", "restart"]);
+const isDone = (run: RunSummary | undefined, verb: Verb): boolean => run?.verb === verb && hasEnded(run, "done");
+const hasEnded = ({ status }: Job | RunSummary, how: string): boolean => status.is === "ended" && status.how === how;
+const isOfPhase = (job: Job, { afterJob }: Outage): boolean => isByUps(job) && readNumber(job) > afterJob;
 const readNumber = (one?: { readonly id: string } | null): number => (one ? (numberOf(one.id).number ?? 0) : 0);
 const append = (event: UpsEventBody): UpsAction => ({ do: "append", event });
-const abort = ({ id }: Order, reason: string): UpsAction => ({ do: "abort", order: id, reason });
+const abort = ({ id }: Job, reason: string): UpsAction => ({ do: "abort", order: id, reason });
 const joinNames = (views: readonly ClusterView[]): string => views.map(({ name }) => name).join(", ") || "nothing";
 const listUnder = (label: string, views: readonly ClusterView[]): string =>
   views.length > 0 ? `; ${label}: ${joinNames(views)}` : "";

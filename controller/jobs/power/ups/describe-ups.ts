@@ -3,10 +3,10 @@
 import { inTwoUnits } from "../../../../shared/duration-text.ts";
 import type { Ups } from "../../../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
-import { listOpenUpsOrders } from "../../../store/jobs/occupancy.ts";
+import { listOpenUpsJobs } from "../../../store/jobs/occupancy.ts";
 import { describeMissingUps, isArmed } from "../../../store/ups-state.ts";
 import { BLIND_STOP_MS, listOwed } from "./decide-ups.ts";
-import { findBatteryFault, findStartObstacle, findStopReason, judgeFit } from "./judge-battery.ts";
+import { evaluateFit, findBatteryFault, findStartBlocker, findStopReason } from "./evaluate-battery.ts";
 import type { Site } from "./ups-site.ts";
 
 /** Beyond the stop's deadline: for noticing the forced shutdown, probing and logging out. */
@@ -33,14 +33,14 @@ export function describeUps(site: DescribedSite): Ups {
     runtimeMs: reading?.runtimeMs ?? -1,
     stopMs: Math.round(stopMs ?? -1),
     reserveMs: config.reserve,
-    fits: judgeFit(site),
+    fits: evaluateFit(site),
     fitSentence: describeFit(site),
     hostsyncSeconds: Math.ceil((deadlineMs + HOSTSYNC_MARGIN_MS) / 60_000) * 60,
     sentence: `${describePower(site)}. ${describeNext(site)}.`,
     clusters: site.clusters.map(({ name }) => name),
     powerOff: config.powerOff,
     toStart: listOwed(site).map(({ name }) => name),
-    orders: listOpenUpsOrders(site.orders).map(({ id }) => id),
+    orders: listOpenUpsJobs(site.jobs).map(({ id }) => id),
   };
 }
 
@@ -59,7 +59,7 @@ export function describeNext(site: Site): string {
     const owed = listed(listOwed(site).map(({ name }) => name));
     return owed ? `Starting ${owed}` : "No cluster is left to start";
   }
-  if (outage) return `${outage.stop?.verdict}. The start waits for ${findStartObstacle(site) ?? "the leader"}`;
+  if (outage) return `${outage.stop?.verdict}. The start waits for ${findStartBlocker(site) ?? "the leader"}`;
   const reason = findStopReason(site);
   const trigger =
     stopMs === null || power.reading?.runtimeMs === null
@@ -80,5 +80,5 @@ export function describeFit(site: DescribedSite): string {
     unknown: "Unknown whether the battery covers",
   };
   const fault = power.isCurrent ? findBatteryFault(power) : null;
-  return `${verdict[judgeFit(site)]} the stop: ${has}, ${needs}, the reserve is ${inTwoUnits(config.reserve)}${fault ? `, but ${fault}` : ""}.`;
+  return `${verdict[evaluateFit(site)]} the stop: ${has}, ${needs}, the reserve is ${inTwoUnits(config.reserve)}${fault ? `, but ${fault}` : ""}.`;
 }

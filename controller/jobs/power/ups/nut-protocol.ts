@@ -39,5 +39,5 @@ const SOURCES = [
   ["BYPASS", "mains"],
 ] as const;
 
-const parseNumber = (text: string | null, most: number): number | null =>
-  text !== null && /^\d+(\.\d*)?$/.test(text.trim()) && Number(text) <= most ? Number(text) : null;
+const parseNumber = (text: string | null, max: number): number | null =>
+  text !== null && /^\d+(\.\d*)?$/.test(text.trim()) && Number(text) <= max ? Number(text) : null;

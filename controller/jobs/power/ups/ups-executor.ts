@@ -14,14 +14,14 @@ import {
   latestObservations,
   type ObservationStore,
 } from "../../../cluster/observations/observation-store.ts";
-import { type PowerObstacle, warnOfObstacles } from "../../../cluster/plan/hosts-down/host-power.ts";
+import { type PowerBlocker, warnOfBlockers } from "../../../cluster/plan/hosts-down/host-power.ts";
 import { clusterState, readStateForStop } from "../../../cluster/plan/node-states.ts";
-import type { Facts } from "../../../cluster/plan/plan-types.ts";
+import type { ClusterRecord } from "../../../cluster/plan/plan-types.ts";
 import { LEADERLESS } from "../../../cluster/plan/run-options.ts";
-import { findHostDrain, findStartHold } from "../../../cluster/plan/unfinished/unfinished.ts";
+import { findHostDrain, findStartBlocker } from "../../../cluster/plan/unfinished/unfinished.ts";
 import { arrangeCluster, hasLeftCluster, isNeededAtStart } from "../../../cluster/plan/walk/members.ts";
 import { allNeedsOf, needsOf } from "../../../cluster/related/needs.ts";
-import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../../cluster/run/earlier/summarize-run.ts";
 import { toAttention } from "../../../health/problem.ts";
 import type { Agents } from "../../../runtime/agents/agents.ts";
 import type { PowerSetup } from "../../../runtime/agents/power-devices.ts";
@@ -30,21 +30,21 @@ import { checkHostPower } from "../../../runtime/planning/check-host-power.ts";
 import type { Planner } from "../../../runtime/planning/planner.ts";
 import type { RunRegistry } from "../../../runtime/run-registry.ts";
 import type { ClusterRegistry } from "../../../store/cluster-registry.ts";
-import { findHoldingWork, readIntent } from "../../../store/desired-state/wanted-record.ts";
+import { findStoppingWork, readIntent } from "../../../store/desired-state/desired-state.ts";
 import type { EventStore } from "../../../store/event-store.ts";
-import { isByUps, listOpenUpsOrders } from "../../../store/jobs/occupancy.ts";
-import type { Order } from "../../../store/jobs/order.ts";
-import { isSettled } from "../../../store/jobs/steps.ts";
-import { readWanted } from "../../../store/projection.ts";
+import type { Job } from "../../../store/jobs/job.ts";
+import { isByUps, listOpenUpsJobs } from "../../../store/jobs/occupancy.ts";
+import { isResolved } from "../../../store/jobs/steps.ts";
+import { readDesiredState } from "../../../store/projection.ts";
 import { describeMissingUps, isArmed, UPS_ACTOR, UPS_LOG, type UpsEventBody } from "../../../store/ups-state.ts";
 import { estimateStop } from "../../clusters/estimate-stop.ts";
-import type { OrderApi } from "../../engine/order-api.ts";
-import type { OrderRegistry } from "../../engine/order-registry.ts";
+import type { JobApi } from "../../engine/job-api.ts";
+import type { JobRegistry } from "../../engine/job-registry.ts";
 import type { UpsApi, UpsSetup } from "../../engine/services.ts";
 import { startUnattended } from "../start-unattended.ts";
 import { decideUps, type UpsAction } from "./decide-ups.ts";
 import { type DescribedSite, describeUps } from "./describe-ups.ts";
-import { findAutostartObstacle } from "./judge-battery.ts";
+import { findAutostartBlocker } from "./evaluate-battery.ts";
 import { NutClient } from "./nut-client.ts";
 import { POLL_MS, UpsMonitor } from "./ups-monitor.ts";
 import { listMissingUpsProblems, listUpsProblems } from "./ups-problems.ts";
@@ -61,18 +61,18 @@ interface UpsExecutorDependencies {
   readonly leadership: Leadership;
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
-  readonly orders: OrderApi;
-  readonly orderRegistry: OrderRegistry;
+  readonly jobs: JobApi;
+  readonly jobRegistry: JobRegistry;
   readonly planner: Planner;
   readonly agents: Agents;
   readonly power: PowerSetup;
   readonly observations: ObservationStore;
-  readonly facts: (cluster: string) => Facts;
-  readonly natsAwaySince: () => number | null;
+  readonly readClusterRecord: (cluster: string) => ClusterRecord;
+  readonly natsUnavailableSince: () => number | null;
   /** The clock of `observations`. */
   readonly clock: Clock;
   /** Real time, as a battery needs it. */
-  readonly technical: Clock;
+  readonly realTime: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
   readonly announce: () => void;
@@ -88,12 +88,12 @@ export class UpsExecutor implements UpsApi {
 
   constructor(dependencies: UpsExecutorDependencies) {
     this.#dependencies = dependencies;
-    const { ups, technical, store } = dependencies;
+    const { ups, realTime, store } = dependencies;
     this.#monitor =
       ups &&
       new UpsMonitor(
         { config: ups.config, port: ups.port ?? new NutClient(ups.config) },
-        technical,
+        realTime,
         () => store.state.ups,
       );
   }
@@ -107,9 +107,9 @@ export class UpsExecutor implements UpsApi {
   }
 
   /** What autostart waits for before it starts this cluster; null if nothing. */
-  findStartObstacle(cluster: string): string | null {
+  findStartBlocker(cluster: string): string | null {
     const site = this.#listNames().includes(cluster) ? this.#readSite() : null;
-    return site && findAutostartObstacle(site, site.state);
+    return site && findAutostartBlocker(site, site.state);
   }
 
   async arm(who: string, reason: string): Promise<void> {
@@ -135,7 +135,7 @@ export class UpsExecutor implements UpsApi {
 
   /** Before orders continue: a stop that the loss of power has interrupted must not go on after the reboot. */
   async takeOver(): Promise<void> {
-    const stops = listOpenUpsOrders(this.#dependencies.orders.all()).filter(({ verb }) => verb === "stop");
+    const stops = listOpenUpsJobs(this.#dependencies.jobs.all()).filter(({ verb }) => verb === "stop");
     if (stops.length === 0) return;
     await this.#monitor?.polled;
     if (this.#monitor?.view.reading?.source !== "mains") return;
@@ -143,9 +143,9 @@ export class UpsExecutor implements UpsApi {
   }
 
   /** Acts until the controller stops. Never rejects. */
-  async attend(): Promise<void> {
-    const { technical, signal, log } = this.#dependencies;
-    this.#changedAt = technical.now();
+  async runMainLoop(): Promise<void> {
+    const { realTime, signal, log } = this.#dependencies;
+    this.#changedAt = realTime.now();
     while (this.#monitor && !signal.aborted) {
       try {
         await this.#turn();
@@ -154,46 +154,46 @@ export class UpsExecutor implements UpsApi {
         this.#failure = describeError(error);
         if (!signal.aborted) log.error({ err: error }, "cannot act on the state of the UPS; trying again");
       }
-      await technical.sleep(this.#failure ? AGAIN_MS : POLL_MS, signal).catch(() => undefined);
+      await realTime.sleep(this.#failure ? AGAIN_MS : POLL_MS, signal).catch(() => undefined);
     }
   }
 
   async #turn(): Promise<void> {
-    const { planner, technical } = this.#dependencies;
+    const { planner, realTime } = this.#dependencies;
     let isProbed = false;
-    let obstacles: readonly PowerObstacle[] | null = null;
+    let blockers: readonly PowerBlocker[] | null = null;
     for (let action = this.#decide(); action; action = this.#decide()) {
       const event = action.do === "append" ? action.event : null;
       if (event && event.type !== "ups-power-changed" && !isProbed) {
         // The event says what runs and what does not.
         const probing = Promise.allSettled(this.#listNames().map((name) => planner.observeNodes(name)));
-        await Promise.race([probing, technical.sleep(PROBE_WITHIN_MS)]);
+        await Promise.race([probing, realTime.sleep(PROBE_WITHIN_MS)]);
         isProbed = true;
       } else if (event?.type !== "ups-stop-ended") await this.#carryOut(action);
-      else if (obstacles === null) obstacles = await this.#checkHosts(event.stopped ?? []);
-      else if (obstacles.length === 0) await this.#write(event);
+      else if (blockers === null) blockers = await this.#checkHosts(event.stopped ?? []);
+      else if (blockers.length === 0) await this.#write(event);
       else
         await this.#write({
           ...event,
-          powerObstacles: obstacles,
-          verdict: `${event.verdict}. ${warnOfObstacles(obstacles)}`,
+          powerObstacles: blockers,
+          verdict: `${event.verdict}. ${warnOfBlockers(blockers)}`,
         });
     }
   }
 
   /** The report already names the clusters that have not stopped. A silent host is off, or has a node that it names. */
-  #checkHosts(stopped: readonly string[]): Promise<PowerObstacle[]> {
-    const { clusters, observations, clock, orderRegistry } = this.#dependencies;
+  #checkHosts(stopped: readonly string[]): Promise<PowerBlocker[]> {
+    const { clusters, observations, clock, jobRegistry } = this.#dependencies;
     const names = this.#listNames();
     const hosts = new Set(
       names.flatMap((name) => clusters.known.get(name)?.cluster.nodes.map(({ host }) => host) ?? []),
     );
     const isOn = (host: string): boolean => {
       const presence = agentPresence(observations, host, clock.now());
-      const switched = orderRegistry.traceHost(host)?.switched;
+      const switched = jobRegistry.traceHost(host)?.switched;
       return (
         presence.is === "present" &&
-        !(switched?.action === "power-off" && switched.boot === presence.sighting.heartbeat.boot)
+        !(switched?.action === "power-off" && switched.boot === presence.lastSeen.heartbeat.boot)
       );
     };
     return checkHostPower(this.#dependencies, {
@@ -216,17 +216,17 @@ export class UpsExecutor implements UpsApi {
   }
 
   async #carryOut(action: UpsAction): Promise<void> {
-    const { orders, store, ups } = this.#dependencies;
+    const { jobs, store, ups } = this.#dependencies;
     if (action.do === "append") return await this.#write(action.event);
     if (action.do === "abort") {
-      await orders.request(action.order, { do: "abort", who: UPS_ACTOR, reason: action.reason });
+      await jobs.request(action.order, { do: "abort", who: UPS_ACTOR, reason: action.reason });
       return;
     }
     const { do: verb, clusters, without, overrides, withinMs, lastLeader, reason } = action;
     const power =
       ups?.config.powerOff &&
       (verb === "stop" ? { powerOff: true, keepOn: this.#listKeptOn(clusters) } : { powerOn: true });
-    await startUnattended(orders, {
+    await startUnattended(jobs, {
       ...{ verb, clusters, reason, who: UPS_ACTOR },
       options: {
         overrides,
@@ -255,8 +255,8 @@ export class UpsExecutor implements UpsApi {
   }
 
   async #write(event: UpsEventBody): Promise<void> {
-    const { store, clock, technical, log, announce } = this.#dependencies;
-    if (event.type === "ups-power-changed") this.#changedAt = technical.now();
+    const { store, clock, realTime, log, announce } = this.#dependencies;
+    if (event.type === "ups-power-changed") this.#changedAt = realTime.now();
     await store.write(UPS_LOG, { atMs: clock.wall(), ...event });
     log.warn({ event }, event.type);
     announce();
@@ -274,7 +274,7 @@ export class UpsExecutor implements UpsApi {
   }
 
   #readSite(): DescribedSite | null {
-    const { ups, store, clusters, runs, orders, natsAwaySince, technical } = this.#dependencies;
+    const { ups, store, clusters, runs, jobs, natsUnavailableSince, realTime } = this.#dependencies;
     if (!ups || !this.#monitor) return null;
     const names = this.#listNames();
     const byCluster = Map.groupBy(runs.all(null), ({ cluster }) => cluster);
@@ -292,32 +292,32 @@ export class UpsExecutor implements UpsApi {
         unmeasured,
       },
       clusters: names.map((name) => this.#viewCluster(name, listRuns(name))),
-      orders: orders.all(),
-      unchangedMs: technical.now() - this.#changedAt,
+      jobs: jobs.all(),
+      unchangedMs: realTime.now() - this.#changedAt,
       hindrances: [
         ...this.#listUnknownClusters(),
         ...names.flatMap((name) => (clusters.known.has(name) ? [] : `${name} is invalid, so it cannot be stopped`)),
-        ...(natsAwaySince() === null ? [] : ["NATS is unreachable, so nothing can be stopped or started"]),
+        ...(natsUnavailableSince() === null ? [] : ["NATS is unreachable, so nothing can be stopped or started"]),
         ...(this.#failure ? [this.#failure] : []),
       ],
     };
   }
 
-  #viewCluster(name: string, runs: readonly RunOutline[]): ClusterView {
-    const held = this.#dependencies.orders.holding(name);
+  #viewCluster(name: string, runs: readonly RunSummary[]): ClusterView {
+    const held = this.#dependencies.jobs.findOccupant(name);
     // The open stop of a paused restart or patch is no wish to keep the cluster down.
-    const hasOpenRun = runs[0]?.order?.id === held?.order.id && runs[0]?.life.is !== "ended";
+    const hasOpenRun = runs[0]?.parentJob?.id === held?.job.id && runs[0]?.status.is !== "ended";
     const work = [
       held &&
-        (held.order.life.is === "running" || hasOpenRun) &&
-        !held.rests && { ...held.order, byUps: isByUps(held.order) },
+        (held.job.status.is === "running" || hasOpenRun) &&
+        !held.rests && { ...held.job, byUps: isByUps(held.job) },
       runs[0],
     ].filter((one) => !!one);
     const { requirements = {}, options = {} } = this.#dependencies.clusters.known.get(name)?.definition ?? {};
     const allowances = Object.entries(requirements).flatMap(([rule, { allBut, overridable }]) =>
       allBut && !overridable ? rule : [],
     );
-    const open = work.find((one) => !one.byUps && one.life.is !== "ended");
+    const open = work.find((one) => !one.byUps && one.status.is !== "ended");
     // The outage of a patch starts its cluster again at any moment.
     const isOutage = open && "steps" in open && open.verb === "patch" && hasStartAhead(open, name);
     const intent = isOutage ? "restart" : (open?.verb ?? null);
@@ -325,7 +325,7 @@ export class UpsExecutor implements UpsApi {
     const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
     const listNeeds = () => this.#listNeeds(name);
     const isStopped = (other: string) => clusterState(this.#viewNodes(other, undefined)) === "stopped";
-    const [bound] = Object.values(this.#dependencies.store.state.facts.get(name)?.bindings ?? {});
+    const [bound] = Object.values(this.#dependencies.store.state.clusterRecords.get(name)?.bindings ?? {});
     return {
       ...{ name, runs, intent, allowances, lastLeader: options[LEADERLESS]?.perRun ? bound?.node : undefined },
       sinceRunMs: Math.abs(this.#dependencies.clock.wall() - (runs[0]?.lastAtMs ?? 0)),
@@ -347,13 +347,13 @@ export class UpsExecutor implements UpsApi {
     return [...allNeedsOf(needs, name)];
   }
 
-  #viewNodes(name: string, last: RunOutline | undefined): ClusterView["nodes"] {
-    const { clusters, observations, clock, facts, orderRegistry, store } = this.#dependencies;
+  #viewNodes(name: string, last: RunSummary | undefined): ClusterView["nodes"] {
+    const { clusters, observations, clock, readClusterRecord, jobRegistry, store } = this.#dependencies;
     const known = clusters.known.get(name);
     if (!known) return [];
     const { cluster, definition } = known;
-    const recorded = { ...known, facts: facts(name) };
-    const { baseline } = recorded.facts;
+    const recorded = { ...known, clusterRecord: readClusterRecord(name) };
+    const { baseline } = recorded.clusterRecord;
     const readObservation = latestObservations(observations, name, clock.now(), definition);
     // Its last observation may still be young enough to be shown.
     const isLost = (node: ClusterNode) => {
@@ -363,10 +363,10 @@ export class UpsExecutor implements UpsApi {
     const hasBootedSinceRun = ({ name: node, host }: ClusterNode): boolean => {
       const presence = agentPresence(observations, host, clock.now());
       const boot = findObservedBoot(observations, name, node);
-      if (presence.is === "never-seen" || !boot || last?.life.is !== "ended") return false;
+      if (presence.is === "never-seen" || !boot || last?.status.is !== "ended") return false;
       // Either a heartbeat or an observation may be the first to show the new boot.
-      if (boot.id !== presence.sighting.heartbeat.boot) return true;
-      return presence.is === "present" && clock.now() - boot.sinceMs < clock.wall() - last.life.atMs;
+      if (boot.id !== presence.lastSeen.heartbeat.boot) return true;
+      return presence.is === "present" && clock.now() - boot.sinceMs < clock.wall() - last.status.atMs;
     };
     const managers = listManagers({ cluster, definition });
     const order = arrangeCluster({ cluster, definition });
@@ -374,26 +374,26 @@ export class UpsExecutor implements UpsApi {
       const isNow = isLost(node)
         ? "unknown"
         : readStateForStop({ cluster, definition, readObservation, baseline }, node);
-      const hold = findStartHold(recorded, node.name);
+      const hold = findStartBlocker(recorded, node.name);
       return {
         node: node.name,
         isNow,
         isDrained: findHostDrain(recorded, node.host) !== undefined,
         ...(hold && { hold }),
-        isHeld: findHoldingWork(readIntent(readWanted(store.state, name), node.name)) !== undefined,
+        isHeld: findStoppingWork(readIntent(readDesiredState(store.state, name), node.name)) !== undefined,
         isNeeded:
           managers.includes(node) || (isNeededAtStart(order, node) && !hasLeftCluster(recorded, order, node.name)),
         // Reads the open orders, and only the account of a stop needs it.
         get isBooting() {
           if (isNow === "unknown" && hasBootedSinceRun(node)) return true;
-          const command = orderRegistry.traceHost(node.host)?.switched;
+          const command = jobRegistry.traceHost(node.host)?.switched;
           if (command?.action !== "power-on" || command.startedAtMs < (last?.startedAtMs ?? 0)) return false;
-          return isNow === "unknown" || command.life.is === "running";
+          return isNow === "unknown" || command.status.is === "running";
         },
       };
     });
   }
 }
 
-const hasStartAhead = ({ steps }: Pick<Order, "steps">, name: string): boolean =>
-  steps.some((step) => step.verb === "start" && step.cluster === name && !isSettled(step));
+const hasStartAhead = ({ steps }: Pick<Job, "steps">, name: string): boolean =>
+  steps.some((step) => step.verb === "start" && step.cluster === name && !isResolved(step));

@@ -6,7 +6,7 @@ import type { Clock } from "../../../../shared/clock.ts";
 import type { Logger } from "../../../../shared/log.ts";
 import { isPowerCut, releasesPower, type UpsReading, type UpsState } from "../../../store/ups-state.ts";
 import type { UpsAnswer, UpsSetup } from "../../engine/services.ts";
-import { DEAD_AFTER_MS, type PowerView } from "./judge-battery.ts";
+import { DEAD_AFTER_MS, type PowerView } from "./evaluate-battery.ts";
 
 /** NUT's drivers poll every two seconds, and upsd drops a client that is idle for a minute. */
 export const POLL_MS = 1_000;

@@ -5,7 +5,7 @@ import type { UpsProblemCode } from "../../../health/problems.ts";
 import { isArmed, isPowerCut, type UpsState } from "../../../store/ups-state.ts";
 import { listUnstarted } from "./decide-ups.ts";
 import { type DescribedSite, describeFit, describeNext, describePower } from "./describe-ups.ts";
-import { DEAD_AFTER_MS, findBatteryFault, findStartObstacle, isMainsBack, judgeFit } from "./judge-battery.ts";
+import { DEAD_AFTER_MS, evaluateFit, findBatteryFault, findStartBlocker, isMainsBack } from "./evaluate-battery.ts";
 import type { Site } from "./ups-site.ts";
 
 /** For a controller without `ups` in its configuration. */
@@ -30,10 +30,10 @@ function listWarnings(site: Site): Problem[] {
   ].filter((fault) => !!fault);
   // Recharging is no fault, and not every device reports CHRG.
   const isStuck = isMainsBack(site) && (charge === 0 || !(state.outage || flags.includes("CHRG")));
-  const obstacle = isStuck ? findStartObstacle(site) : null;
+  const blocker = isStuck ? findStartBlocker(site) : null;
   return [
     ...(faults.length > 0 ? [raise("ups-degraded", faults.join("; "))] : []),
-    ...(obstacle ? [raise("ups-start-blocked", `a start after a power cut waits for ${obstacle}`)] : []),
+    ...(blocker ? [raise("ups-start-blocked", `a start after a power cut waits for ${blocker}`)] : []),
   ];
 }
 
@@ -43,7 +43,7 @@ export function listUpsProblems(site: DescribedSite): Problem[] {
   const problems: Problem[] = [];
   if (isPowerCut(power.reading?.source))
     problems.push(raise("ups-on-battery", `${describePower(site)}. ${describeNext(site)}`));
-  else if (!outage && power.reading?.source === "mains" && judgeFit(site) === "no")
+  else if (!outage && power.reading?.source === "mains" && evaluateFit(site) === "no")
     problems.push(raise("ups-battery-short", describeFit(site)));
   problems.push(...listWarnings(site));
   if (power.silentMs >= DEAD_AFTER_MS) problems.push(raise("ups-unreachable", describePower(site)));
@@ -66,7 +66,7 @@ export function listUpsProblems(site: DescribedSite): Problem[] {
 }
 
 function isStartedButUnseen({ runs: [last], nodes }: Site["clusters"][number]): boolean {
-  const isStarted = last?.byUps && last.verb === "start" && last.life.is === "ended" && last.life.how === "done";
+  const isStarted = last?.byUps && last.verb === "start" && last.status.is === "ended" && last.status.how === "done";
   return (
     Boolean(isStarted) && nodes.every(({ isNow, isDrained }) => isDrained || isNow === "up" || isNow === "unknown")
   );

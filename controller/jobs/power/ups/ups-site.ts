@@ -2,10 +2,10 @@
 
 import type { PlannedNode } from "../../../cluster/plan/plan-types.ts";
 import type { Unfinished } from "../../../cluster/plan/unfinished/unfinished.ts";
-import type { RunOutline } from "../../../cluster/run/earlier/run-outline.ts";
-import type { Order } from "../../../store/jobs/order.ts";
+import type { RunSummary } from "../../../cluster/run/earlier/summarize-run.ts";
+import type { Job } from "../../../store/jobs/job.ts";
 import type { UpsState } from "../../../store/ups-state.ts";
-import type { Battery } from "./judge-battery.ts";
+import type { Battery } from "./evaluate-battery.ts";
 
 export interface ClusterView {
   readonly name: string;
@@ -30,7 +30,7 @@ export interface ClusterView {
   /** Only if its definition can stop nodes that run without a leader. */
   readonly lastLeader?: string | undefined;
   /** Newest first. */
-  readonly runs: readonly RunOutline[];
+  readonly runs: readonly RunSummary[];
   /** Since the last event of the newest run. */
   readonly sinceRunMs: number;
   /** The verb of the order or run that a person has under way there. */
@@ -42,7 +42,7 @@ export interface Site extends Battery {
   /** Those that the UPS feeds. */
   readonly clusters: readonly ClusterView[];
   /** Newest first. */
-  readonly orders: readonly Order[];
+  readonly jobs: readonly Job[];
   /** Since the power source last changed, or since this controller began to lead. */
   readonly unchangedMs: number;
 }

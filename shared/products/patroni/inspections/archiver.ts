@@ -26,11 +26,11 @@ type Verdict = Results["patroni/archiver"];
 /** `pids`: the node's processes with the word archiver in their title, separated by commas. */
 export const inspect: Inspection<Verdict> = async (host, { pids = "" }) => {
   for (const pid of pids.match(/\d+/g) ?? [])
-    if (TITLE.test(await readTitle(host, pid))) return judgeArchiver(host, pid);
+    if (TITLE.test(await readTitle(host, pid))) return evaluateArchiver(host, pid);
   return { state: "off", says: "" };
 };
 
-async function judgeArchiver(host: InspectedHost, pid: string): Promise<Verdict> {
+async function evaluateArchiver(host: InspectedHost, pid: string): Promise<Verdict> {
   const { exit, stdout, stderr } = await host.run(["/bin/sh", "-c", SUMMARISE_STATUS, "sh", pid]);
   if (exit !== 0) throw new Error(`the archiver's status files were not read: ${stderr.trim()}`);
   const [waiting = 0, oldestAt = 0, archivedAt = 0] = stdout.split("/").map(Number);

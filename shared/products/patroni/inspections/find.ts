@@ -19,8 +19,8 @@ import { listStoreServers } from "../store.ts";
 
 const UNSUPPORTED_SECTIONS = ["citus", "raft", "kubernetes"];
 const LOCAL_HOSTS = ["", "*", "::", "0.0.0.0", "127.0.0.1", "localhost"];
-const MOST_FILES = 32;
-const MOST_NAMES = 20;
+const MAX_FILES = 32;
+const MAX_NAMES = 20;
 const ANSWER_WITHIN_MS = 2_000;
 
 export const inspect: Inspection = async (host, { pid = "0" }) => {
@@ -28,7 +28,7 @@ export const inspect: Inspection = async (host, { pid = "0" }) => {
   const { command, file, get } = config;
   const entry = file === "" ? null : await host.stat(file);
   const listed = entry?.type === "folder" ? await host.listFolder(file) : null;
-  const parts = (listed ?? []).slice(0, MOST_FILES).map(({ name }) => join(file, name));
+  const parts = (listed ?? []).slice(0, MAX_FILES).map(({ name }) => join(file, name));
   const variables = Object.keys(command.environment).filter((name) => name.startsWith("PATRONI_"));
   return {
     // The agent reads the settings again when a file changes whose key begins with "config".
@@ -102,7 +102,7 @@ async function describeRestApi(
     restPort: String(address.port),
     scheme: (hasChanged ? await askScheme(address) : null) ?? (get("restapi.certfile") ? "https" : "http"),
     ca: getPath("ctl.cacert", "restapi.cafile", "restapi.certfile"),
-    names: (await listCertifiedNames(host, getPath("restapi.certfile"))).slice(0, MOST_NAMES).join(","),
+    names: (await listCertifiedNames(host, getPath("restapi.certfile"))).slice(0, MAX_NAMES).join(","),
     ...(get("restapi.verify_client") === "required" && {
       certificate: getPath(`${client}.certfile`),
       key: getPath(`${client}.keyfile`),

@@ -11,7 +11,7 @@ import type { formats } from "../results.ts";
 export type ClusterStatus = Result<(typeof formats)["rabbitmq-status"]>;
 
 /** Far above any real cluster; it bounds the work of splitting joined names. */
-const MOST_MEMBERS = 256;
+const MAX_MEMBERS = 256;
 /** Older versions lack some of these keys. */
 const DEFAULTS = { alarms: [], listeners: {}, maintenance_status: {}, partitions: {} };
 
@@ -66,7 +66,7 @@ function explainFailure(output: string): ParseResult<ClusterStatus> | null {
 }
 
 const isNames = (value: unknown): value is string[] =>
-  Array.isArray(value) && value.length <= MOST_MEMBERS && value.every((name) => typeof name === "string");
+  Array.isArray(value) && value.length <= MAX_MEMBERS && value.every((name) => typeof name === "string");
 
 /** RabbitMQ 4.1.0 to 4.1.3 print the running nodes without separators. Null unless the text consists of members' names, each once. */
 function splitNames(joined: string, members: readonly string[]): string[] | null {

@@ -94,7 +94,7 @@ class CommandReader {
 
 const WRITES_IN_MARK = 3;
 const LOWEST = 8;
-const MOST_MARKS = 160;
+const MAX_MARKS = 160;
 
 /**
  * Maps 24 bits of a checksum of three successive writes to the number of writes that follow them. Where two files share a mark, the difference
@@ -111,7 +111,7 @@ export function chooseMarks(writes: readonly number[]): Record<string, number> {
   for (const [following, sum] of sums.reverse().entries()) {
     if (repeated.has(sum) || sum > (lowest[LOWEST - 1] ?? sum)) continue;
     lowest = [...lowest, sum].sort((a, b) => a - b).slice(0, LOWEST);
-    if (marks.push([`m${(sum % 2 ** 24).toString(16)}`, following]) === MOST_MARKS) break;
+    if (marks.push([`m${(sum % 2 ** 24).toString(16)}`, following]) === MAX_MARKS) break;
   }
   return Object.fromEntries(marks);
 }

@@ -11,7 +11,7 @@ import { openSession } from "../../../../controller/cli/client/session.ts";
 import { runCommandLine } from "../../../../controller/cli/command-line.ts";
 import { processTerminal } from "../../../../controller/cli/context/terminal.ts";
 import { logDocument } from "../../../../controller/cli/output/log/render-log.ts";
-import { shownOrder } from "../../../../controller/cli/output/run/shown-order.ts";
+import { shownJob } from "../../../../controller/cli/output/run/shown-job.ts";
 import { systemClock } from "../../../../shared/clock.ts";
 import { InputError } from "../../../../shared/errors.ts";
 import { LIMITS } from "../../../../shared/limits.ts";
@@ -157,8 +157,8 @@ test("answers differ from -o json as docs/reference.md says", async () => {
   expectRow("plan", plan.body, await print("plan", "stop", "bi-prod"));
   at.office.records = [openRun()];
   expectRow("run", (await call("/v1/runs/bi-prod")).body, await print("why", "bi-prod"));
-  const order = FleetClient.service.GetOrder.responseDeserialize(Buffer.alloc(0));
-  expectRow("order", order, shownOrder(order).document);
+  const job = FleetClient.service.GetOrder.responseDeserialize(Buffer.alloc(0));
+  expectRow("order", job, shownJob(job).document);
   const log = FleetClient.service.GetLog.responseDeserialize(Buffer.alloc(0));
   expectRow("log", log, logDocument(log));
   for (const name of ["status", "hosts", "clusters", "products", "runs", "approvals"])

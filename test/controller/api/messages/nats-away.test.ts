@@ -10,7 +10,7 @@ const at = servedEach();
 const SAID = /^NATS has not answered since 22:08:00Z\. Running commands continue.*systemctl start muster-nats/;
 
 function cutOff() {
-  at.office.awaySince = WALL - 120_000;
+  at.office.unavailableSince = WALL - 120_000;
   at.office.records = [openRun()];
   for (const [host, { heartbeat }] of at.office.observations.agents)
     recordHeartbeat(at.office.observations, { heartbeat: { ...heartbeat, host }, receivedAt: 0, retained: false });
@@ -21,7 +21,7 @@ test("the status says since when and what to do, and blames no agent", async () 
   const { degraded, attention } = await at.calls.GetStatus({});
   expect(degraded).toMatch(SAID);
   expect(attention.map(({ message }) => message).join()).not.toContain("silent");
-  at.office.awaySince = null;
+  at.office.unavailableSince = null;
   expect((await at.calls.GetStatus({})).attention.map(({ message }) => message).join()).toContain("agents are silent");
 });
 

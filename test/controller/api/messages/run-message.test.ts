@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { runInfo, runView } from "../../../../controller/api/messages/run-message.ts";
-import { outlineOf } from "../../../../controller/cluster/run/earlier/run-outline.ts";
+import { summarizeRun } from "../../../../controller/cluster/run/earlier/summarize-run.ts";
 import type { RunEventBody } from "../../../../controller/cluster/run/model/run-events.ts";
 import type { RunPhaseInput } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import {
@@ -281,7 +281,7 @@ describe("a run as a whole", () => {
   });
 
   test("in a list is one line", () => {
-    expect(runInfo(outlineOf(runOf(planned("stop"), rollCalled)), "Waiting for bi-04 to be stopped.")).toEqual({
+    expect(runInfo(summarizeRun(runOf(planned("stop"), rollCalled)), "Waiting for bi-04 to be stopped.")).toEqual({
       ...{ id: "bi-prod.42", verb: "stop", state: "running", who: "ann", reason: "patching", ticket: "OPS-7" },
       ...{ startedMs: WALL - 60_000, endedMs: 0, sentence: "Waiting for bi-04 to be stopped." },
       ...{ cluster: "bi-prod", order: "", safeToPowerOff: false, unverified: [] },
@@ -307,14 +307,15 @@ test("a phase that takes more than twice its typical duration is mentioned in th
   const earlier = {
     ...base,
     id: "bi-prod.7",
-    life: { is: "ended" as const, how: "done" as const, verdict: "", atMs: 0 },
+    status: { is: "ended" as const, how: "done" as const, verdict: "", atMs: 0 },
     startedAtMs: 0,
     lastAtMs: base.phases.length * 60_000,
     phases: base.phases.map((phase, i) => ({ ...phase, beganAtMs: i * 60_000, endedAtMs: (i + 1) * 60_000 })),
   };
   const beganAtMs = now.phases[1]?.beganAtMs ?? 0;
   const saidAfter = (ms: number) =>
-    runView(record(now), fleetOf(upWorld(), {}), { now: NOW, wallMs: beganAtMs + ms }, [outlineOf(earlier)]).sentence;
+    runView(record(now), fleetOf(upWorld(), {}), { now: NOW, wallMs: beganAtMs + ms }, [summarizeRun(earlier)])
+      .sentence;
   expect(saidAfter(119_000)).not.toContain("twice");
   expect(saidAfter(121_000)).toContain("more than twice as long as it usually does here (1m)");
   expect(saidAfter(119_000)).not.toContain("Check the database");

@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { statusView } from "../../../../controller/api/messages/status-message.ts";
 import { emptyObservations } from "../../../../controller/cluster/observations/observation-store.ts";
 import { clusterState } from "../../../../controller/cluster/plan/node-states.ts";
-import { type BindingFact, noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type RecordedBinding } from "../../../../controller/cluster/plan/plan-types.ts";
 import type { RunEventBody } from "../../../../controller/cluster/run/model/run-events.ts";
-import { changeNodes } from "../../../../controller/store/desired-state/wanted-record.ts";
+import { changeNodes } from "../../../../controller/store/desired-state/desired-state.ts";
 import {
   clusterOf,
   FIVE_NODES,
@@ -73,7 +73,11 @@ describe("the state of a cluster", () => {
     const ended: RunEventBody = { type: "run-ended", how: "done", verdict: "SAFE TO POWER OFF" };
     orchestrator.records = [record(runOf(planned("stop"), [ended]))];
     const nodes = planned("stop").nodes.map(({ node }) => node);
-    orchestrator.wanted = changeNodes(orchestrator.wanted, nodes, () => ({ wanted: "down", who: "ann", sinceMs: 0 }));
+    orchestrator.desiredState = changeNodes(orchestrator.desiredState, nodes, () => ({
+      desired: "down",
+      who: "ann",
+      sinceMs: 0,
+    }));
     expect(statusOf(orchestrator)).toMatchObject({ cluster: { state: "stopped" }, attention: [] });
   });
 
@@ -120,14 +124,14 @@ describe("the state of a cluster", () => {
     };
     const orchestrator = officeOf(world);
     expect(statusOf(orchestrator).cluster.state).toBe("partial");
-    orchestrator.remembered = { ...noFacts, baseline: { "bi-04": { services: ["engine"] } } };
+    orchestrator.remembered = { ...EMPTY_CLUSTER_RECORD, baseline: { "bi-04": { services: ["engine"] } } };
     expect(statusOf(orchestrator).cluster.state).toBe("up");
   });
 });
 
 describe("bindings", () => {
-  const fact = (standing: BindingFact["standing"]) => ({
-    ...noFacts,
+  const fact = (standing: RecordedBinding["standing"]) => ({
+    ...EMPTY_CLUSTER_RECORD,
     bindings: {
       leader: {
         binding: "leader",

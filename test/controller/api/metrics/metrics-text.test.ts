@@ -82,7 +82,7 @@ test("nodes are counted by their version and their need for a restart, also wher
 test("a paused run waits for a person since it paused, and names neither run nor person", () => {
   const orchestrator = officeOf();
   orchestrator.records = [record(paused)];
-  const pausedAtMs = paused.life.is === "paused" ? paused.life.atMs : 0;
+  const pausedAtMs = paused.status.is === "paused" ? paused.status.atMs : 0;
   expect(read(orchestrator)).toMatchObject({
     'muster_run_active{cluster="bi-prod",verb="stop",state="paused"}': 1,
     'muster_needs_person{cluster="bi-prod",reason="run-paused"}': 1,

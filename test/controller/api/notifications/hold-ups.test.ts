@@ -26,7 +26,12 @@ const listSent = (): string[] =>
 /** Each is a notice with the severity `warning`. */
 function askApprovals(count: number, cluster = "other"): void {
   const wants = { kind: "run", clusters: [cluster], verb: "stop", who: "ann", reason: "", ticket: "" };
-  const about = { wants: { ...wants, options: NO_OPTIONS }, askedAtMs: 0, untilMs: 2 * WALL, life: { is: "waiting" } };
+  const about = {
+    wants: { ...wants, options: NO_OPTIONS },
+    askedAtMs: 0,
+    untilMs: 2 * WALL,
+    status: { is: "waiting" },
+  };
   const all = Array.from({ length: count }, (_, id) => ({ ...about, id: String(id) }) as unknown as Approval);
   site.orchestrator.approvals = { ...noApprovals, all: () => all };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Approval, ApprovalLife } from "../../../../controller/cluster/approvals/approval.ts";
+import type { Approval, ApprovalStatus } from "../../../../controller/cluster/approvals/approval.ts";
 import { readPauseRule } from "../../../../controller/cluster/run/model/pause-reasons.ts";
 import type { RunEventBody } from "../../../../controller/cluster/run/model/run-events.ts";
 import { NO_OPTIONS } from "../../../../controller/health/advice/fleet-state.ts";
@@ -67,7 +67,7 @@ test.each([
 /** What the three services get when `who` asks for an approval. */
 async function askApproval(who: string, reason: string) {
   const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who, reason, ticket: "", options: NO_OPTIONS };
-  const approval = { id: "9f3a2c11", wants, askedAtMs: WALL, untilMs: WALL + 1, life: { is: "waiting" } };
+  const approval = { id: "9f3a2c11", wants, askedAtMs: WALL, untilMs: WALL + 1, status: { is: "waiting" } };
   site.orchestrator.approvals = { ...noApprovals, all: () => [approval as unknown as Approval] };
   await arrivals(leader({ oncall: receivers().oncall, slack: receivers().slack, teams: receivers().teams }), 3);
   const findBody = (path: string) => site.webhooks.arrived.find((one) => one.path.startsWith(path))?.body;
@@ -241,8 +241,8 @@ test("a change that waits for approval is told with a link to it, and over once 
   const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who: "ann", reason: "kernel", ticket: "" } as const;
   const options = { overrides: [], without: [], leader: null };
   const about = { id: "9f3a2c11", wants: { ...wants, options, onPause: "ask" }, askedAtMs: WALL, untilMs: WALL + 1 };
-  let life: ApprovalLife = { is: "waiting" };
-  site.orchestrator.approvals = { ...noApprovals, all: () => [{ ...about, life } as Approval] };
+  let status: ApprovalStatus = { is: "waiting" };
+  site.orchestrator.approvals = { ...noApprovals, all: () => [{ ...about, status } as Approval] };
   const notifier = leader({ program: receivers().program });
   expect(await arrivals(notifier, 1)).toMatchObject([
     {
@@ -250,7 +250,7 @@ test("a change that waits for approval is told with a link to it, and over once 
       link: "https://muster.example.com:7411/approvals/9f3a2c11",
     },
   ]);
-  life = { is: "declined", who: "bob", atMs: WALL, reason: "" };
+  status = { is: "declined", who: "bob", atMs: WALL, reason: "" };
   expect((await arrivals(notifier, 2))[1]).toMatchObject({ event: "approval-wanted", over: true });
 });
 

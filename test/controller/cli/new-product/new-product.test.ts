@@ -15,7 +15,7 @@ import { resolveBinding } from "../../../../controller/cluster/observations/bind
 import { evaluateOnNode } from "../../../../controller/cluster/observations/node-evaluation.ts";
 import type { ObservationReader } from "../../../../controller/cluster/observations/observation-reader.ts";
 import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { loadCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../../shared/cluster/missing-keys.ts";
@@ -122,7 +122,10 @@ test("what remembers the leader is asked while every node is stopped", async () 
           : { seen: false, why: "unknown", reason: "Could not connect" };
   const { refused } = plan({
     ...{ cluster, definition, verb: "start", readObservation: silent, probing: "live" },
-    ...{ facts: { ...noFacts, bindings: { leader: seen } }, options: { overrides: [], without: [], leader: null } },
+    ...{
+      clusterRecord: { ...EMPTY_CLUSTER_RECORD, bindings: { leader: seen } },
+      options: { overrides: [], without: [], leader: null },
+    },
   });
   expect(refused[0]?.message).toContain("keeper did not answer on shop-1, shop-2, shop-3: Could not connect");
 });
@@ -210,7 +213,12 @@ test.each([
   };
   const { nodes, refused } = plan({
     ...(await generate({ type: "peers", nodes: "a", unit: "shop@{id}" })),
-    ...{ verb: "start", probing: "live", facts: noFacts, options: { overrides: [], without: [], leader: null } },
+    ...{
+      verb: "start",
+      probing: "live",
+      clusterRecord: EMPTY_CLUSTER_RECORD,
+      options: { overrides: [], without: [], leader: null },
+    },
     readObservation: (id, probe) =>
       probe in values
         ? { seen: true, ageMs: 0, id, value: values[probe] }
@@ -282,7 +290,7 @@ test.each(["a folder", "a pattern"])("with %s, a client is not the server, and a
         ...made,
         verb: "start",
         probing: "live",
-        facts: noFacts,
+        clusterRecord: EMPTY_CLUSTER_RECORD,
         options: { overrides: [], without: [], leader: null },
       },
       readObservation: (id, probe) => ({ seen: true, ageMs: 0, id, value: values[probe] ?? { text: "" } }),

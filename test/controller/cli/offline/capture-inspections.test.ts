@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { captureScript } from "../../../../controller/cli/offline/capture-script.ts";
 import { captureReader } from "../../../../controller/cluster/plan/capture-reader.ts";
 import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { loadBundled } from "../../../simulation/products/model.ts";
 import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
@@ -44,7 +44,7 @@ test.each([
       verb: "restart",
       options,
       probing: "capture",
-      facts: noFacts,
+      clusterRecord: EMPTY_CLUSTER_RECORD,
       readObservation,
     });
     expect(made.warnings.join()).toMatch(/Not in the capture, so not checked: [^.]*validator/);

@@ -5,7 +5,7 @@ import { neededProgram } from "../../../../controller/rehearsal/programs.ts";
 const main = neededProgram("controller/cli/main.ts");
 
 /** Only to detect a hanging process. */
-const MOST_MS = 100_000;
+const MAX_MS = 100_000;
 
 export interface Ran {
   readonly exit: number | undefined;
@@ -32,7 +32,7 @@ export function started(args: readonly string[], input = "", [...program]: reado
     env: { ...cleanEnv, USER: user },
     extendEnv: false,
     reject: false,
-    timeout: MOST_MS,
+    timeout: MAX_MS,
   });
 }
 
@@ -62,7 +62,7 @@ export async function musterAsking(args: readonly string[], answers: Answer | re
 function inTerminal(args: readonly string[], stdin: { input: string } | { stdin: "pipe" }, redirect = "") {
   const command = [process.execPath, main, ...args].map((word) => `'${word}'`).join(" ");
   const env = { ...cleanEnv, TERM: "xterm" };
-  const options = { ...stdin, env, extendEnv: false, reject: false, timeout: MOST_MS } as const;
+  const options = { ...stdin, env, extendEnv: false, reject: false, timeout: MAX_MS } as const;
   return execa("script", ["-qec", `${command} ${redirect}`, "/dev/null"], options);
 }
 

@@ -35,10 +35,10 @@ async function openFleet() {
     ...{ desk, ran, office, setTime },
     remove: (name: string) => call("RemoveMember", { kind: "user", name, who: "root" }, LOCAL),
     setRole: (role: string, scope: string[]) => call("SetRole", { name: "ann", role, scope, who: "root" }, LOCAL),
-    resume: (who: string) => desk.call(({ orders }) => orders.request("order.1", { do: "resume", who })),
+    resume: (who: string) => desk.call(({ jobs }) => jobs.request("order.1", { do: "resume", who })),
     settle: async () => {
-      await desk.until(() => office().orders.find("order.1")?.life.is !== "running");
-      return office().orders.find("order.1")?.life;
+      await desk.until(() => office().jobs.find("order.1")?.status.is !== "running");
+      return office().jobs.find("order.1")?.status;
     },
   };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { listSupplies, writeClusterFile } from "../../../../controller/cluster/discovery/cluster-file.ts";
-import type { DiscoveredCluster, Sighting } from "../../../../controller/cluster/discovery/discovered-site.ts";
+import type { DiscoveredCluster, SeenServer } from "../../../../controller/cluster/discovery/discovered-site.ts";
 import { groupClusters } from "../../../../controller/cluster/discovery/group-clusters.ts";
 import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../../../shared/definition/load-definition.ts";
@@ -11,13 +11,13 @@ const definitions = new Map([["etcd", etcd]]);
 const write = (cluster?: DiscoveredCluster) =>
   writeClusterFile(cluster as DiscoveredCluster, { options: {}, others: [] }, definitions);
 
-const seen = (host: string, more: Partial<Sighting> = {}): Sighting => ({
+const seen = (host: string, more: Partial<SeenServer> = {}): SeenServer => ({
   ...{ host, roles: ["member"], member: null, id: null, port: null, says: [], unknown: [], options: {}, asks: [] },
   ...{ units: [], identity: "", name: "", members: [], uses: [], ports: [], unsupported: "" },
   addresses: [host, `10.0.0.${host.slice(1)}`],
   ...more,
 });
-const group = (...sightings: Sighting[]) => groupClusters([{ definition: etcd, sightings }], []);
+const group = (...sightings: SeenServer[]) => groupClusters([{ definition: etcd, sightings }], []);
 const layOut = (clusters: ReturnType<typeof group>) =>
   clusters.map(({ name, nodes, needs }) => [name, ...nodes.map(({ host }) => host), ...needs].join(" "));
 

@@ -14,7 +14,7 @@ function readingOf(yields: Yield) {
   const bytes = encodeObservation({ ...names, token: 1, sequence: 1, atMs: 0, tookMs: 1, digest: "d", yields });
   const store = emptyObservations();
   recordObservation(store, { observation: decodeObservation(bytes), receivedAt: 0, retained: false });
-  return freshObservations(store, "bi", { floor: 1, maxAgeMs: 1_000, now: 0 })("e1", "receiver");
+  return freshObservations(store, "bi", { watermark: 1, maxAgeMs: 1_000, now: 0 })("e1", "receiver");
 }
 
 test("a host that cannot be asked is told from one that may answer later; an older agent's silence counts as the latter", () => {

@@ -87,7 +87,7 @@ test("a host can be declared dead only after three missed heartbeats, however lo
 });
 
 const readForRun = (orchestrator: FakeOffice, node: string) =>
-  freshObservations(orchestrator.observations, "bi-prod", { floor: 0, maxAgeMs: 30_000, now: orchestrator.now() })(
+  freshObservations(orchestrator.observations, "bi-prod", { watermark: 0, maxAgeMs: 30_000, now: orchestrator.now() })(
     node,
     "services",
   );

@@ -25,7 +25,10 @@ const readObservation: ObservationReader = (node, probe) =>
 test("plan and runbook show each node's own unit, address and port", () => {
   const request = {
     ...{ cluster, definition, readObservation, verb: "start", probing: "live" },
-    ...{ options: { overrides: [], without: [], leader: null }, facts: { bindings: {}, baseline: {}, debts: [] } },
+    ...{
+      options: { overrides: [], without: [], leader: null },
+      clusterRecord: { bindings: {}, baseline: {}, debts: [] },
+    },
   } as unknown as PlanRequest;
   const made = plan(request);
   const { phases = [] } = planView(made, cluster, definition, {

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
 import { evaluateState } from "../../../../controller/cluster/plan/node-states.ts";
 import { readValue } from "../../../../controller/cluster/plan/phases/given-values.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../../../shared/definition/load-definition.ts";
@@ -47,7 +47,13 @@ function observe(rows: readonly Row[], probes: object = {}) {
   const snapshot = { cluster, definition, readObservation, baseline: {} };
   return {
     plan: (verb: string) =>
-      plan({ ...snapshot, verb: readVerb(verb), probing: "capture", facts: noFacts, options: options() }),
+      plan({
+        ...snapshot,
+        verb: readVerb(verb),
+        probing: "capture",
+        clusterRecord: EMPTY_CLUSTER_RECORD,
+        options: options(),
+      }),
     judge: (condition: string) => cluster.nodes.map((node) => evaluateState(snapshot, node, condition).verdict),
     read: (expression = "") => {
       const result = readValue({ snapshot, scope: {} }, nodeNamed(cluster, "pg-1"), expression);

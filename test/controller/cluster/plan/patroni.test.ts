@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from "vitest";
 import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { evaluate } from "../../../../shared/definition/conditions/expression.ts";
 import { loadDefinition } from "../../../../shared/definition/load-definition.ts";
@@ -74,7 +74,7 @@ describe("after a loss of power", () => {
   });
   const started = (world: Record<string, Record<string, unknown>>, leader: string | null = null) =>
     plan({
-      ...{ cluster, definition: patroni, verb: "start", probing: "live", facts: noFacts },
+      ...{ cluster, definition: patroni, verb: "start", probing: "live", clusterRecord: EMPTY_CLUSTER_RECORD },
       ...{ readObservation: sightOf(world), options: options({ leader }) },
     });
   const world = {

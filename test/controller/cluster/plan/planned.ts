@@ -3,10 +3,10 @@
  */
 import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
 import {
-  type BindingFact,
-  noFacts,
+  EMPTY_CLUSTER_RECORD,
   type Plan,
   type PlanRequest,
+  type RecordedBinding,
 } from "../../../../controller/cluster/plan/plan-types.ts";
 import { readVerb } from "../../../../shared/verbs.ts";
 import { atscale, clusterOf, SYSTEM_ID, sightOf, type World } from "../../../support/atscale-sight.ts";
@@ -18,7 +18,7 @@ export function planned(verb: string, world: World, more: Partial<PlanRequest> =
     verb: readVerb(verb),
     readObservation: sightOf(world),
     probing: "live",
-    facts: noFacts,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
     options: options(),
     ...more,
   });
@@ -28,7 +28,7 @@ export function options(some: Partial<PlanRequest["options"]> = {}): PlanRequest
   return { overrides: [], without: [], leader: null, ...some };
 }
 
-export function fact(standing: BindingFact["standing"]): BindingFact {
+export function fact(standing: RecordedBinding["standing"]): RecordedBinding {
   const atMs = Date.UTC(2026, 9, 14, 22, 10);
   return { binding: "leader", node: "bi-02", identity: SYSTEM_ID, detail: "TL 3", atMs, standing, run: "bi-prod.41" };
 }

@@ -6,7 +6,7 @@ import { writeClusterFile } from "../../../../controller/cluster/discovery/clust
 import { groupClusters } from "../../../../controller/cluster/discovery/group-clusters.ts";
 import { noObservations } from "../../../../controller/cluster/observations/observation-reader.ts";
 import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import { listProxyTargets } from "../../../../controller/cluster/plan/proxies/proxy-target.ts";
 import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { readVerb } from "../../../../shared/verbs.ts";
@@ -19,7 +19,14 @@ function makePlan(verb: string, states: Record<string, object> = {}, options = {
   const { cluster, definition } = readCluster("pg.yaml", FILE, definitions);
   const targets = listProxyTargets(cluster, ({ product }) => definitions.get(product));
   return plan({
-    ...{ cluster, definition, verb: readVerb(verb), readObservation: noObservations, probing: "none", facts: noFacts },
+    ...{
+      cluster,
+      definition,
+      verb: readVerb(verb),
+      readObservation: noObservations,
+      probing: "none",
+      clusterRecord: EMPTY_CLUSTER_RECORD,
+    },
     options: { overrides: [], without: [], leader: "pg-2", ...options },
     proxies: targets.map((target) => ({ ...target, state: (states[target.proxy.name] ?? null) as never })),
   });

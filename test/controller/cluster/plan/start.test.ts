@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import {
   leader,
   listing,
@@ -19,10 +19,10 @@ import { fact, options, orderOf, planned, rules } from "./planned.ts";
 // Environments": query engines, replica, leader, coordinator; and back.
 
 describe("start", () => {
-  const confirmed = { ...noFacts, bindings: { leader: fact("confirmed-at-stop") } };
+  const confirmed = { ...EMPTY_CLUSTER_RECORD, bindings: { leader: fact("confirmed-at-stop") } };
 
   test("goes coordinator, the one that led, the replica, query engines", () => {
-    const made = planned("start", stoppedWorld(), { facts: confirmed });
+    const made = planned("start", stoppedWorld(), { clusterRecord: confirmed });
     expect(made.refused).toEqual([]);
     expect(orderOf(made)).toEqual([
       "start: Coordinator: bi-01",
@@ -34,11 +34,11 @@ describe("start", () => {
   });
 
   test("with a leader that no stop confirmed refuses, with the time it was seen, and suggests nobody: the lead may have moved since", () => {
-    const seen = { ...noFacts, bindings: { leader: fact("seen") } };
-    const [refused] = planned("start", stoppedWorld(), { facts: seen }).refused;
+    const seen = { ...EMPTY_CLUSTER_RECORD, bindings: { leader: fact("seen") } };
+    const [refused] = planned("start", stoppedWorld(), { clusterRecord: seen }).refused;
     expect(refused).toMatchObject({ rule: "leader-unconfirmed", override: "--leader NODE" });
     expect(refused?.message).toContain("2026-10-14 22:10:00Z");
-    const given = planned("start", stoppedWorld(), { facts: seen, options: options({ leader: "bi-02" }) });
+    const given = planned("start", stoppedWorld(), { clusterRecord: seen, options: options({ leader: "bi-02" }) });
     expect(given.refused).toEqual([]);
     expect(given.bindings.leader).toMatchObject({ node: "bi-02", standing: "given", detail: "TL 3" });
   });
@@ -58,7 +58,7 @@ describe("start", () => {
     const world = stoppedWorld();
     world["bi-01"] = upNode("coordinator");
     world["bi-03"] = upNode("engine", listing(leader("bi-03", 4)));
-    const made = planned("start", world, { facts: confirmed });
+    const made = planned("start", world, { clusterRecord: confirmed });
     expect(made.bindings.leader).toMatchObject({ node: "bi-03", standing: "seen", detail: "TL 4" });
     expect(orderOf(made)).toEqual(["start: Engine replicas: bi-02", "start: Query engines: bi-04, bi-05"]);
     expect(made.phases.find((phase) => phase.name === "Leader")?.already).toEqual(["bi-03"]);
@@ -67,14 +67,14 @@ describe("start", () => {
   test("another database than the remembered one refuses, and its override says what may be lost", () => {
     const world = upWorld({ ...listing(leader("bi-02"), replica("bi-03")), systemId: "9999999999999999999" });
     world["bi-04"] = stoppedNode("query-engine");
-    const made = planned("start", world, { facts: confirmed });
+    const made = planned("start", world, { clusterRecord: confirmed });
     expect(made.refused).toMatchObject([
       { rule: "leader-identity", override: "leader-rebuilt", risk: expect.stringContaining("may lose") },
     ]);
   });
 
   test("a node that is up too early refuses", () => {
-    const made = planned("start", { ...stoppedWorld(), "bi-04": upNode("query-engine") }, { facts: confirmed });
+    const made = planned("start", { ...stoppedWorld(), "bi-04": upNode("query-engine") }, { clusterRecord: confirmed });
     expect(made.refused).toMatchObject([{ rule: "out-of-order", override: "out-of-order:bi-04" }]);
     expect(made.refused[0]?.message).toBe("bi-04 is already up, but bi-01 must start first");
   });
@@ -84,8 +84,10 @@ describe("start", () => {
     ["bi-03", "engine"],
   ] as const)("%s rejoins a cluster whose leader is up, unless a stop has begun", (node, role) => {
     const world = { ...upWorld(), [node]: stoppedNode(role) };
-    expect(planned("start", world, { facts: { ...confirmed, takenDown: false } }).refused).toEqual([]);
-    expect(rules(planned("start", world, { facts: { ...confirmed, takenDown: true } }))).toContain("out-of-order");
+    expect(planned("start", world, { clusterRecord: { ...confirmed, isStoppedOnPurpose: false } }).refused).toEqual([]);
+    expect(rules(planned("start", world, { clusterRecord: { ...confirmed, isStoppedOnPurpose: true } }))).toContain(
+      "out-of-order",
+    );
   });
 
   test("a starting node is planned, a stopping one refuses", () => {
@@ -93,17 +95,17 @@ describe("start", () => {
       ...upNode("coordinator"),
       services: services(service("agent"), service("coordinator", state)),
     });
-    const up = planned("start", { ...stoppedWorld(), "bi-01": moving("STARTING") }, { facts: confirmed });
+    const up = planned("start", { ...stoppedWorld(), "bi-01": moving("STARTING") }, { clusterRecord: confirmed });
     expect(up.refused).toEqual([]);
     expect(up.nodes[0]?.isNow).toBe("moving");
     expect(up.nodes[0]?.evidence).toContain("coordinator STARTING");
     expect(up.nodes[0]?.evidence).not.toMatch(/process(es)? left/);
-    const down = planned("start", { ...stoppedWorld(), "bi-01": moving("STOPPING") }, { facts: confirmed });
+    const down = planned("start", { ...stoppedWorld(), "bi-01": moving("STOPPING") }, { clusterRecord: confirmed });
     expect(rules(down)).toEqual(["out-of-order"]);
   });
 
   test("of a cluster that is up has nothing to do", () => {
-    const made = planned("start", upWorld(), { facts: confirmed });
+    const made = planned("start", upWorld(), { clusterRecord: confirmed });
     expect(made.refused).toEqual([]);
     expect(orderOf(made)).toEqual([]);
     expect(made.warnings).toContain("Every node is already in the target state: there is nothing to do.");
@@ -140,10 +142,10 @@ describe("restart", () => {
 
   test("of a stopped cluster needs a confirmed leader, like a start", () => {
     expect(rules(planned("restart", stoppedWorld()))).toEqual(["leader-unknown"]);
-    const seen = { ...noFacts, bindings: { leader: fact("seen") } };
-    expect(rules(planned("restart", stoppedWorld(), { facts: seen }))).toEqual(["leader-unconfirmed"]);
-    const confirmed = { ...noFacts, bindings: { leader: fact("confirmed-at-stop") } };
-    expect(planned("restart", stoppedWorld(), { facts: confirmed }).refused).toEqual([]);
+    const seen = { ...EMPTY_CLUSTER_RECORD, bindings: { leader: fact("seen") } };
+    expect(rules(planned("restart", stoppedWorld(), { clusterRecord: seen }))).toEqual(["leader-unconfirmed"]);
+    const confirmed = { ...EMPTY_CLUSTER_RECORD, bindings: { leader: fact("confirmed-at-stop") } };
+    expect(planned("restart", stoppedWorld(), { clusterRecord: confirmed }).refused).toEqual([]);
   });
 
   test("checks the start in the roll call too, before anything is stopped", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { foldUnknowns } from "../../../../controller/cluster/plan/checks/fold-unknowns.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import {
   AGE_MS,
   clusterOf,
@@ -208,11 +208,11 @@ describe("missing observations", () => {
   });
 
   test("a start without the remembered leader refuses: a stale copy must not lead", () => {
-    const facts = { ...noFacts, bindings: { leader: fact("confirmed-at-stop") } };
+    const clusterRecord = { ...EMPTY_CLUSTER_RECORD, bindings: { leader: fact("confirmed-at-stop") } };
     const left = options({ without: ["bi-02"] });
-    const made = planned("start", stoppedWorld(), { facts, options: left });
+    const made = planned("start", stoppedWorld(), { clusterRecord, options: left });
     expect(made.refused).toMatchObject([{ rule: "leader-left-out", override: "--leader NODE" }]);
-    const other = planned("start", stoppedWorld(), { facts, options: { ...left, leader: "bi-03" } });
+    const other = planned("start", stoppedWorld(), { clusterRecord, options: { ...left, leader: "bi-03" } });
     expect(other.refused).toEqual([]);
     expect(orderOf(other)[1]).toBe("start: Leader: bi-03");
   });

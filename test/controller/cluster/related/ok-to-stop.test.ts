@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import type { ObservationReader } from "../../../../controller/cluster/observations/observation-reader.ts";
 import { readRaw } from "../../../../controller/cluster/plan/capture-reader.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import type { ObservedCluster } from "../../../../controller/cluster/related/ok-to-stop.ts";
 import { decideOkToStop, findClustersOn } from "../../../../controller/cluster/related/ok-to-stop.ts";
 import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
@@ -30,7 +30,7 @@ function observe(
     return value ? { seen: true, value, ageMs: 0, id: "" } : { seen: false, why: "stale", reason: "no answer" };
   };
   const read = readCluster("db.yaml", text, new Map([[definition.product, definition]]));
-  return { ...read, readObservation, probing: "live", facts: noFacts, busy: null };
+  return { ...read, readObservation, probing: "live", clusterRecord: EMPTY_CLUSTER_RECORD, busy: null };
 }
 
 const decide = (observed: ObservedCluster, hosts: string, drained = "") =>
@@ -144,7 +144,9 @@ describe("Patroni", () => {
       run: null,
     } as const;
     expect(listRules(observed, "b")).toEqual([]);
-    expect(listRules({ ...observed, facts: { ...noFacts, bindings: { leader } } }, "b")).toEqual(["leader-identity"]);
+    expect(listRules({ ...observed, clusterRecord: { ...EMPTY_CLUSTER_RECORD, bindings: { leader } } }, "b")).toEqual([
+      "leader-identity",
+    ]);
   });
 
   test("no member may go while none leads", () => {

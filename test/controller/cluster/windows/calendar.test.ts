@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { listWindows } from "../../../../controller/cluster/windows/calendar.ts";
-import { judgeWindow, warnOfRareWindows } from "../../../../controller/cluster/windows/window-rule.ts";
+import { evaluateWindow, warnOfRareWindows } from "../../../../controller/cluster/windows/window-rule.ts";
 import { windowsSchema } from "../../../../shared/cluster/windows.ts";
 
 const HOUR_MS = 3_600_000;
@@ -66,7 +66,7 @@ test("common windows are exactly the hours that every cluster has opened and non
 test("work waits for the first window that is long enough", () => {
   const pg = { name: "pg", windows: read(["daily 22:00 for 1h", "Sun 01:00 for 4h"], [], "UTC") };
   const judge = (hours: number | null, time: string) =>
-    judgeWindow([pg], hours && hours * HOUR_MS, Date.parse(`2027-02-01T${time}Z`));
+    evaluateWindow([pg], hours && hours * HOUR_MS, Date.parse(`2027-02-01T${time}Z`));
   expect([judge(0.5, "22:30"), judge(null, "22:45")]).toEqual([{ is: "open" }, { is: "open" }]);
   expect(judge(0.5, "22:31")).toMatchObject({ opens: "Tue 2027-02-02 22:00 UTC" });
   expect(judge(null, "22:46")).toMatchObject({ opens: "Tue 2027-02-02 22:00 UTC" });

@@ -62,7 +62,7 @@ async function openFleet(...clusters: SharedCluster[]) {
       await stage.pass(6_000);
       return await call("GetOrder", { order });
     },
-    reaches: (life: string, id = "order.1") => until(() => office().orders.find(id)?.life.is === life),
+    reaches: (life: string, id = "order.1") => until(() => office().jobs.find(id)?.status.is === life),
     isWhole: () => Object.keys(stage.scene.hosts).every(world.isUp),
   };
 }
@@ -90,7 +90,7 @@ test("a roll rests with all nodes up, outlasts a week without a controller, and 
   await fleet.order("roll", WAIT);
   await expect(fleet.order("roll", WAIT)).rejects.toThrow("order.1 already waits");
   fleet.setTime("01T22:00");
-  await fleet.until(() => fleet.office().runs("store")[0]?.life.is === "ended");
+  await fleet.until(() => fleet.office().runs("store")[0]?.status.is === "ended");
   fleet.setTime("01T22:59:59");
   expect((await fleet.read()).sentence).toContain("opens Sat 2027-05-08 22:00");
   expect((await fleet.call("GetRun", { run: "store" })).sentence).toContain("opens Sat 2027-05-08 22:00");
@@ -195,8 +195,8 @@ test("it also asks if the left-out node's host had lost power too recently to be
 
 test("a host whose clusters are never open together is refused", async () => {
   const fleet = await openFleet(STORE, { ...DB, ...opening("Sun 22:00 for 1h") });
-  const { order, plan } = await fleet.order("patch", WAIT);
-  expect([order, plan?.plans[0]?.refused[0]?.message]).toEqual([
+  const { order: job, plan } = await fleet.order("patch", WAIT);
+  expect([job, plan?.plans[0]?.refused[0]?.message]).toEqual([
     null,
     "db and store have no maintenance window in common",
   ]);
@@ -250,7 +250,7 @@ test("a roll of several clusters begins none of them after its window has closed
   await fleet.order("roll", {});
   await fleet.until(() => fleet.ran.length === 1);
   fleet.setTime("01T23:45");
-  await fleet.until(() => fleet.office().orders.find("order.1")?.life.is !== "running");
+  await fleet.until(() => fleet.office().jobs.find("order.1")?.status.is !== "running");
   expect((await fleet.read()).pause?.rule).toBe("window");
   expect([fleet.ran.length, fleet.isWhole()]).toEqual([6, true]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { RunOutline } from "../../../../controller/cluster/run/earlier/run-outline.ts";
+import type { RunSummary } from "../../../../controller/cluster/run/earlier/summarize-run.ts";
 import { estimateStop } from "../../../../controller/jobs/clusters/estimate-stop.ts";
 import type { Cluster } from "../../../../shared/cluster/cluster.ts";
 import { loadBundled } from "../../../simulation/products/model.ts";
@@ -15,11 +15,11 @@ const stopIn = (seconds: number, snapshot = true, nodes = 1) => {
     ["Snapshots", snapshot ? 100_000 : 0],
     ["Leaves", (seconds - 2) * 1000],
   ];
-  return { startedAtMs: 0, stop: { flags: { snapshot }, whole: { nodes, phases } } } as unknown as RunOutline;
+  return { startedAtMs: 0, stop: { flags: { snapshot }, whole: { nodes, phases } } } as unknown as RunSummary;
 };
 
 test("the longest chain of needs counts, with the slowest stop of each cluster", () => {
-  const runs: Record<string, RunOutline[]> = {
+  const runs: Record<string, RunSummary[]> = {
     a: [stopIn(5), stopIn(10)],
     b: [stopIn(20)],
     c: [stopIn(30)],

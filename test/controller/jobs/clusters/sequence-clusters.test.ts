@@ -2,7 +2,7 @@ import { array, assert, constantFrom, property, record, shuffledSubarray, unique
 import { describe, expect, it } from "vitest";
 import type { Needs } from "../../../../controller/cluster/related/needs.ts";
 import { sequenceClusters } from "../../../../controller/jobs/clusters/sequence-clusters.ts";
-import type { ClusterVerb, PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
+import type { ClusterVerb, PlannedStep } from "../../../../controller/store/jobs/job-events.ts";
 
 const needs = (graph: Record<string, string[]>): Needs => new Map(Object.entries(graph));
 

@@ -1,6 +1,6 @@
 /** Orders with a deadline on the real controller, in virtual time. Judged by what the hosts ran. */
 import { describe, expect, onTestFinished, test } from "vitest";
-import { orderView } from "../../../../controller/api/messages/order-message.ts";
+import { jobView } from "../../../../controller/api/messages/job-message.ts";
 import { recordPulse } from "../../../../controller/cluster/observations/observation-store.ts";
 import type { PlanOptions } from "../../../../controller/cluster/plan/plan-types.ts";
 import type { Orchestrator } from "../../../../controller/server/orchestrator.ts";
@@ -26,10 +26,10 @@ async function stageSite(db: Partial<SharedCluster> = {}) {
   const office = () => stage.leader?.office as Orchestrator;
   const view = () =>
     office()
-      .orders.all()
-      .map((order) => orderView(office(), order, world.wallMs))[0] ?? {};
+      .jobs.all()
+      .map((job) => jobView(office(), job, world.wallMs))[0] ?? {};
   const finish = async () => {
-    await desk.until(() => stage.leader?.office?.orders.all()[0]?.life.is === "ended");
+    await desk.until(() => stage.leader?.office?.jobs.all()[0]?.status.is === "ended");
     return `${view().state}: ${view().verdict}`;
   };
   const begin = async (options: Partial<PlanOptions>, verb = "stop") =>
@@ -38,7 +38,7 @@ async function stageSite(db: Partial<SharedCluster> = {}) {
     ...{ world, stage, desk, ran, office, view, finish, begin },
     carryOut: (options: Partial<PlanOptions>, verb = "stop") => begin(options, verb).then(finish),
     forecast: async (withinMs: number) =>
-      (await desk.call((one) => one.orders.plan(ALL, "stop", { ...PLAIN, withinMs }))).forecast,
+      (await desk.call((one) => one.jobs.plan(ALL, "stop", { ...PLAIN, withinMs }))).forecast,
     startRun: (verb: string, some: Partial<PlanOptions> = {}) =>
       desk.call((one) =>
         one.start({ ...ASKED, reason: "a test", cluster: "db", verb: readVerb(verb), options: { ...PLAIN, ...some } }),
@@ -97,7 +97,7 @@ describe("a stop with a deadline", () => {
     const { desk, carryOut, ran, office } = await stageSite();
     await desk.start(["db", "store"], {}, "restart");
     expect(await carryOut(WITHIN)).toMatch(/^done/);
-    expect(office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
+    expect(office().jobs.find("order.1")?.status).toMatchObject({ how: "done" });
     expect(ran.slice(-3)).toEqual(["start db-h1", "stop db-h1", "stop store-h2"]);
   });
 
@@ -134,7 +134,7 @@ describe("an unattended order", () => {
     expect(await carryOut({ ...UNATTENDED, withinMs: 480_000 })).toMatch(
       /^failed: Stopped: other, store.*NOT VERIFIED: db \(db-h5\)/,
     );
-    expect(office().runs("db").at(-1)?.life).toMatchObject({ how: "aborted" });
+    expect(office().runs("db").at(-1)?.status).toMatchObject({ how: "aborted" });
     expect(ran.toSorted()).toEqual(["stop db-h1", "stop db-h4", "stop other-h3", "stop store-h2"]);
   });
 
@@ -176,7 +176,7 @@ test("a failed stop is not repeated on a host that was silent for a while", asyn
   };
   world.setFault("db-h1", "command-fails", true);
   stage.witness.onEvent.add((_log, _n, { type }) => type === "paused" && setLink("cut"));
-  stage.witness.onOrderEvent.add(({ type }) => {
+  stage.witness.onJobEvent.add(({ type }) => {
     if (type !== "order-repeated") return;
     setLink("join");
     // Its pulse arrives before the new plan is made.

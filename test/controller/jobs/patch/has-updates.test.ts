@@ -1,6 +1,6 @@
 /** Patches of hosts that can say whether they have updates, judged by what the simulated hosts ran. */
 import { expect, test } from "vitest";
-import { learnFromOrder } from "../../../../controller/store/jobs/past-orders.ts";
+import { learnFromJob } from "../../../../controller/store/jobs/past-jobs.ts";
 import { stageSharedHosts } from "../../../simulation/cases/patch-desk.ts";
 
 const hosts = ["h1", "h2", "h3"];
@@ -90,7 +90,7 @@ test("a host that was left alone does not shorten the time that the next patch e
   await desk.start(["db"]);
   await desk.settle();
   const past = { samples: new Map(), hosts: new Map(), switches: new Map() };
-  learnFromOrder(past, await desk.call((office) => office.orders.read("order.1")));
+  learnFromJob(past, await desk.call((office) => office.jobs.read("order.1")));
   const { samples } = past;
   expect(samples.get("patch db") ?? []).toEqual([]);
 });

@@ -6,7 +6,8 @@ import type { Stage } from "../../../simulation/stage.ts";
 
 const STOP = "stop db --power-off --hold-autostart";
 const prepare = (stage: Stage): void => void new SimPowerDevices(stage);
-const countHolds = ({ hosts }: Stage): number => [...hosts.values()].flatMap(({ units }) => units.holds.list()).length;
+const countHolds = ({ hosts }: Stage): number =>
+  [...hosts.values()].flatMap(({ units: batches }) => batches.holds.list()).length;
 const countOff = ({ hosts }: Stage): number => [...hosts.values()].filter(({ isOff }) => isOff).length;
 
 async function openOcient() {

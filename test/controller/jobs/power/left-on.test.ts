@@ -44,7 +44,7 @@ test("a host whose device acts but loses its answer is switched on once", async 
 
 test("a host that has lost its power after the stop counts as off only by its device's word", async () => {
   const { desk, ran, stage, stop } = await stagePower([DB], ["h2"]);
-  stage.witness.onOrderEvent.add((event) => {
+  stage.witness.onJobEvent.add((event) => {
     if (event.type === "host-command-issued") stage.hosts.get("h2")?.switchOff();
   });
   expect(await stop()).toBe("Done in order: stop db. Hosts off: h1 and h2");

@@ -54,7 +54,7 @@ test("the plan warns of a host that is on, whose node cannot start at boot befor
   fleet.host("c1").switchOn(1_000);
   await fleet.pass(60_000);
   const options = { overrides: [], without: [], leader: null, powerOn: true };
-  const planned = await desk.call((office) => office.orders.plan(["bi"], "start", options));
+  const planned = await desk.call((office) => office.jobs.plan(["bi"], "start", options));
   expect(JSON.stringify(planned)).toContain("c1: on already, with a stopped node. An enabled unit");
 });
 

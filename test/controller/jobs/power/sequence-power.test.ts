@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { noObservations } from "../../../../controller/cluster/observations/observation-reader.ts";
 import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import { sequencePowerOn } from "../../../../controller/jobs/power/sequence-power.ts";
 import { loadCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { loadBundled } from "../../../simulation/products/model.ts";
@@ -18,7 +18,7 @@ function listWaves(example: string, product: string, leader: string | null): str
     definition,
     options,
     verb: "start",
-    facts: noFacts,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
     readObservation: noObservations,
     probing: "none",
   });

@@ -23,8 +23,8 @@ export async function stagePower(clusters: readonly SharedCluster[] = [DB], last
     listOff: () => [...stage.hosts.values()].flatMap(({ name, isOff }) => (isOff ? name : [])).sort(),
     /** At the first event of an order that contains this text, before its writer knows. */
     at: (text: string, act: () => void) =>
-      stage.witness.onOrderEvent.add(function once(event) {
-        if (JSON.stringify(event).includes(text) && stage.witness.onOrderEvent.delete(once)) act();
+      stage.witness.onJobEvent.add(function once(event) {
+        if (JSON.stringify(event).includes(text) && stage.witness.onJobEvent.delete(once)) act();
       }),
   };
 }

@@ -18,6 +18,6 @@ test.each([2, 5])("a run with an event of the unclaimed epoch %i continues only 
   fleet.stage.nats.create(JOURNAL_STREAM, journalSubject(fleet.run.id, fleet.log.length + 1), Buffer.from(body));
   fleet.controller.kill = () => fleet.takeOver();
   fleet.takeOver();
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ how: "done" });
   expect(fleet.events().flatMap((one) => (one.type === "epoch-began" ? one.epoch : []))).toEqual([epoch + 1]);
 });

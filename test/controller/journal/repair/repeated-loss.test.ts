@@ -129,7 +129,7 @@ test("a snapshot whose last event came back at its old place does not hide a del
   await journal.keep(await journal.all(), {
     heads: { [RUN]: 2 },
     newest: { "bi-prod": 42 },
-    forgottenOrders: 0,
+    forgottenJobs: 0,
     open: [RUN],
     state: {},
   });

@@ -51,7 +51,7 @@ test("a command whose agent shuts down during Execute gets its outcome from the 
     id: REQUEST.id,
     signal,
     clock: systemClock,
-    onAway: () => {},
+    onUnavailable: () => {},
   };
   const outcome = sendCommand(delivery, REQUEST, () => true);
   await first.closed;

@@ -20,7 +20,14 @@ async function confirm(ended: Ended, boots: (string | null)[], then: "gives up" 
   };
   const agents = { describe } as unknown as Agents;
   const clock = { ...systemClock, sleep: async () => undefined };
-  const delivery = { agents, clock, host: "h1", id: "c.1/0/n1/reboot/1", signal: over.signal, onAway: () => undefined };
+  const delivery = {
+    agents,
+    clock,
+    host: "h1",
+    id: "c.1/0/n1/reboot/1",
+    signal: over.signal,
+    onUnavailable: () => undefined,
+  };
   const outcome = await confirmReboot(
     delivery,
     "old",

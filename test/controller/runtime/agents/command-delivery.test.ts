@@ -24,7 +24,7 @@ async function delivered(answer: WireCommand, updates: readonly CommandUpdate[],
     },
   } as unknown as Agents;
   const { signal } = new AbortController();
-  const delivery = { agents, host: "h1", id: ID, signal, clock: systemClock, onAway: () => undefined };
+  const delivery = { agents, host: "h1", id: ID, signal, clock: systemClock, onUnavailable: () => undefined };
   const outcome = await sendCommand(delivery, { node: {}, action: "stop", parameters: {} }, () => true);
   return { calls, outcome };
 }

@@ -34,7 +34,7 @@ function asking(refusal: Error | null = null) {
   });
   const { cluster, definition } = atscaleScene().fleet;
   const ask = (probes: readonly string[], floor = 1) =>
-    looks.request(cluster, definition, [{ node: "q1", probes, floor }], 5_000);
+    looks.request(cluster, definition, [{ node: "q1", probes, watermark: floor }], 5_000);
   let sequence = 0;
   const answer = (probe: string) => {
     sequence += 1;

@@ -112,14 +112,14 @@ test.each([
   const state = emptyState();
   const leader = { binding: "leader", node: "n1", identity: "7", detail: "", atMs: 1, run: "shop.1" };
   state.files.set("shop", { file: "", text: "", who: "ann", version: 1 });
-  state.facts.set("shop", {
+  state.clusterRecords.set("shop", {
     bindings: { leader: { ...leader, standing: "confirmed-at-stop" } },
     baseline: {},
     debts: [],
-    takenDown: true,
+    isStoppedOnPurpose: true,
   });
   applyEvent(state, log, 1, { type, atMs: 2 }, silentLogger());
-  expect(state.facts.get("shop")?.bindings.leader).toEqual({ ...leader, standing: "seen" });
+  expect(state.clusterRecords.get("shop")?.bindings.leader).toEqual({ ...leader, standing: "seen" });
 });
 
 test("role changes on an outdated list do not undo a removal", () => {

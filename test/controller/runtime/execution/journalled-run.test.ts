@@ -55,11 +55,11 @@ test("a result is written together with what was seen before it, and only then c
   await turn();
   expect(writes.map(({ n, types }) => [n, types])).toEqual([[2, ["phase-began", "step-seen", "phase-ended"]]]);
   expect(run.current.phases[0]?.state).toBe("begun");
-  const { floor } = run.current;
+  const { watermark: floor } = run.current;
   writes[0]?.answer("written");
   await appended;
   expect(run.current.phases[0]?.state).toBe("done");
-  expect(run.current.floor).toBeGreaterThan(floor);
+  expect(run.current.watermark).toBeGreaterThan(floor);
   expect(told).toEqual(["phase-began 2", "step-seen 3", "phase-ended 4"]);
 });
 

@@ -1,7 +1,7 @@
 /** Which plans let an agent run an intrusive probe, and what they tell the operator. In virtual time. */
 import { expect, test } from "vitest";
 import { emptyObservations, recordObservation } from "../../../../controller/cluster/observations/observation-store.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import type { ProbeScheduler } from "../../../../controller/runtime/agents/probe-scheduler.ts";
 import { livePlan } from "../../../../controller/runtime/planning/live-planner.ts";
 import { systemClock } from "../../../../shared/clock.ts";
@@ -57,7 +57,7 @@ async function planWith(verb: string, otherIsUp: boolean, takesMs: number) {
   };
   const request: ProbeScheduler["request"] = (_cluster, _definition, wanted, _beat, mode) => {
     if (mode?.forStart) startedMs ??= time;
-    for (const { node, probes, floor } of wanted)
+    for (const { node, probes, watermark: floor } of wanted)
       for (const probe of probes) {
         const from = {
           cluster: "toys",
@@ -76,7 +76,7 @@ async function planWith(verb: string, otherIsUp: boolean, takesMs: number) {
     return 0;
   };
   const now = () => time;
-  const technical = {
+  const realTime = {
     ...systemClock,
     now,
     sleep: async (ms: number) => {
@@ -88,11 +88,11 @@ async function planWith(verb: string, otherIsUp: boolean, takesMs: number) {
     probeScheduler,
     observations,
     now,
-    technical,
+    realTime,
     nextToken: () => ++count,
     signal: new AbortController().signal,
   };
-  const plan = await livePlan(dependencies, cluster, definition, readVerb(verb), noFacts, {
+  const plan = await livePlan(dependencies, cluster, definition, readVerb(verb), EMPTY_CLUSTER_RECORD, {
     overrides: [],
     without: [],
     leader: null,

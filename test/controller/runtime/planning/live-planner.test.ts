@@ -7,7 +7,7 @@ import {
   recordHeartbeat,
   recordObservation,
 } from "../../../../controller/cluster/observations/observation-store.ts";
-import { noFacts } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../controller/cluster/plan/plan-types.ts";
 import type { ProbeScheduler } from "../../../../controller/runtime/agents/probe-scheduler.ts";
 import { liveNodes } from "../../../../controller/runtime/planning/live-planner.ts";
 import { liveCapture } from "../../../../controller/runtime/planning/probe-all.ts";
@@ -60,12 +60,12 @@ test.each([
       probeScheduler: { request, silent, late: new Set(call === "timed out" ? ["a"] : []) } as ProbeScheduler,
       observations,
       now,
-      technical: { ...systemClock, now, sleep },
+      realTime: { ...systemClock, now, sleep },
       onChange: () => () => {},
       nextToken: () => 1,
       signal: new AbortController().signal,
     };
-    expect(await liveNodes(dependencies, cluster, definition, noFacts)).toMatchObject([{ isNow }]);
+    expect(await liveNodes(dependencies, cluster, definition, EMPTY_CLUSTER_RECORD)).toMatchObject([{ isNow }]);
     time = 0;
     observations.observations.clear();
     const [captured] = await liveCapture(dependencies, cluster, definition);
@@ -89,7 +89,7 @@ test("the deadline of a round of 1,000 hosts allows for the queue of their calls
     probeScheduler: { request: () => 0, silent: new Map() } as unknown as ProbeScheduler,
     observations: emptyObservations(),
     now,
-    technical: { ...systemClock, now, sleep },
+    realTime: { ...systemClock, now, sleep },
     onChange: () => () => {},
     nextToken: () => 1,
     signal: new AbortController().signal,

@@ -34,7 +34,7 @@ function bench(answer: (host: string, again: () => void) => void) {
     clusters: { known: new Map(known.map((one) => [one.cluster.name, one])) },
     runs: { openOf: () => (state.run ? ({} as never) : null) },
     agents: { probe },
-    ...{ observations, clock, technical: clock, signal: new AbortController().signal },
+    ...{ observations, clock, realTime: clock, signal: new AbortController().signal },
   });
   const pass = (ms: number) => clock.run(clock.now() + ms);
   const refresh = async () => {

@@ -36,7 +36,7 @@ async function openFleet(pay: SharedCluster = PAY) {
   world.run = async (node, action) => (action === "reboot" ? ran.push(`reboot ${node}`) && 0 : runOnNode(node, action));
   const office = () => world.stage.leader?.office as Orchestrator;
   const setTime = (time: string) => world.setWall(Date.parse(`2027-05-01T${time}Z`));
-  const life = () => world.stage.leader?.office?.runs("shop")[0]?.life;
+  const life = () => world.stage.leader?.office?.runs("shop")[0]?.status;
   setTime("22:00");
   return {
     ...{ world, desk, ran, office, setTime },

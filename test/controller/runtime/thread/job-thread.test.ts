@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Lexer } from "yaml";
 import { plan } from "../../../../controller/cluster/plan/create-plan.ts";
-import { noFacts, type PlanRequest } from "../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type PlanRequest } from "../../../../controller/cluster/plan/plan-types.ts";
 import { needsProblems } from "../../../../controller/cluster/related/needs.ts";
 import { JobThread } from "../../../../controller/runtime/thread/job-thread.ts";
 import { inspectClusterFile, parseAhead, parseClusterFile } from "../../../../shared/cluster/inspect-cluster-file.ts";
-import { readCluster, readOutline } from "../../../../shared/cluster/load-cluster.ts";
+import { readCluster, readSummary } from "../../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../../shared/cluster/missing-keys.ts";
 import type { InputError } from "../../../../shared/errors.ts";
 import { atscale, clusterOf, FIVE_NODES, sightOf, upNode, upWorld } from "../../../support/atscale-sight.ts";
@@ -22,7 +22,7 @@ function createRequest(more: number): PlanRequest {
     definition: atscale,
     verb: "restart",
     probing: "live",
-    facts: noFacts,
+    clusterRecord: EMPTY_CLUSTER_RECORD,
     options: { overrides: [], without: [], leader: null },
     readObservation: sightOf(world),
   };
@@ -83,7 +83,7 @@ test.for([
 ])("a long file with %s is refused with the same lines, and never parsed on the event loop", async ([, text = ""]) => {
   const listProblems = (): unknown => {
     try {
-      readOutline("bi.yaml", text);
+      readSummary("bi.yaml", text);
       const { cluster, definition } = readCluster("bi.yaml", text, new Map([["atscale", atscale]]));
       return [
         ...missingKeys("bi.yaml", text, cluster, definition),

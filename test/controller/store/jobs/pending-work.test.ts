@@ -14,6 +14,6 @@ test.each([
   ["failed its patch", PATCH_FAILS, "unknown", "unknown"],
 ])("updates and reboot of a host that %s", (_, exits, updates, reboot) => {
   const site = new PatchSite(3).beginPatch().advance("db-1", ...exits);
-  const pending = findPendingWork(site.orders.all()).get("db-1");
+  const pending = findPendingWork(site.jobs.all()).get("db-1");
   expect([pending?.updates?.answer, pending?.reboot?.answer]).toEqual([updates, reboot]);
 });

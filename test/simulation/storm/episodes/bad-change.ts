@@ -141,7 +141,8 @@ export class BadChangeEpisode {
     const site = this.#site;
     for (const { run } of site.office?.openRuns(null) ?? []) await site.type(`abort ${run.id}`);
     await site.settle();
-    for (const { id, life } of site.office?.orders.all() ?? []) if (life.is !== "ended") await site.type(`abort ${id}`);
+    for (const { id, status } of site.office?.jobs.all() ?? [])
+      if (status.is !== "ended") await site.type(`abort ${id}`);
     await site.settle();
   }
 

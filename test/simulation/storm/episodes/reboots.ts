@@ -141,7 +141,7 @@ export class RebootEpisode {
     const alarms = this.#site
       .readAlarms()
       .filter(({ cluster, reason }) => cluster === main.name && !reason?.startsWith("trial-"));
-    const order = office.orders.all().find(({ life, options }) => life.is !== "ended" && !isUnattendedRequest(options));
+    const job = office.jobs.all().find(({ status, options }) => status.is !== "ended" && !isUnattendedRequest(options));
     const [open] = office.openRuns(main.name);
     const needed = world.clusters.find(({ name }) => this.#site.needs.includes(name));
     if (
@@ -154,9 +154,9 @@ export class RebootEpisode {
         run: null,
         cause: `${needed.name} is not whole`,
       });
-    else if (open?.run.life.is === "paused" && open.run.life.rule === "command-unknown")
-      stage.witness.excuse("command-interrupted", { node: main.name, run: open.run.id, cause: open.run.life.reason });
-    else this.#judge.judgeEnd(alarms, order?.id ?? null);
+    else if (open?.run.status.is === "paused" && open.run.status.rule === "command-unknown")
+      stage.witness.excuse("command-interrupted", { node: main.name, run: open.run.id, cause: open.run.status.reason });
+    else this.#judge.judgeEnd(alarms, job?.id ?? null);
   }
 }
 

@@ -58,10 +58,10 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
   const startAgain = async (flags: string): Promise<void> => {
     hasStarted = true;
     if (site.office?.openRuns(name).length) await site.type(`abort ${name}`).then(() => site.settle());
-    const order = site.office?.orders
+    const job = site.office?.jobs
       .all()
-      .find(({ clusters, life }) => clusters.includes(name) && life.is === "paused");
-    if (order) await site.type(`abort ${order.id}`);
+      .find(({ clusters, status }) => clusters.includes(name) && status.is === "paused");
+    if (job) await site.type(`abort ${job.id}`);
     const { screen: answer } = await site.type(`start ${name} ${flags} --yes --detach`);
     const needed = /is up first \(muster (start \w+)\)/.exec(answer)?.[1];
     const first = needed ?? /^Next +muster (host return .+)$/m.exec(answer)?.[1];
@@ -81,6 +81,6 @@ export async function repairVolumes(site: StormSite, screen: string): Promise<st
     await startAgain(`--override ${override}`);
   else return undefined;
   await site.pass(REBOOT_MS);
-  if (!hasStarted && site.office?.openRuns(name)[0]?.run.life.is === "paused") await site.type(`resume ${name}`);
+  if (!hasStarted && site.office?.openRuns(name)[0]?.run.status.is === "paused") await site.type(`resume ${name}`);
   return "by hand: a damaged volume";
 }

@@ -21,9 +21,9 @@ export const approvals: Feature = {
         if (given < 0 && site.stage.nats.losses === 0) site.fault(`approval: ${log} began without a second person`);
       };
       site.stage.witness.onEvent.add((log, _n, event) => {
-        if (event.type === "run-created" && !event.order && event.cluster.name === site.main.name) judgeStart(log);
+        if (event.type === "run-created" && !event.parentJob && event.cluster.name === site.main.name) judgeStart(log);
       });
-      site.stage.witness.onOrderEvent.add((event, log) => {
+      site.stage.witness.onJobEvent.add((event, log) => {
         const isOfMain = "steps" in event && event.steps.some(({ cluster }) => cluster === site.main.name);
         if (isOfMain && !isUnattendedRequest(event.options)) judgeStart(log);
       });
@@ -39,7 +39,7 @@ export const approvals: Feature = {
       // Some commands, such as an undo, do not return before their work has ended.
       const answerAtLast = (): void => {
         const waiting = site.typingForMs > NOTICED_MS && !isAway ? (site.office?.approvals.all() ?? []) : [];
-        for (const { id } of waiting.filter(({ life }) => life.is === "waiting")) {
+        for (const { id } of waiting.filter(({ status }) => status.is === "waiting")) {
           given += 1;
           site.office?.approvals.approve(id, { who: "bob", shown: "" }).catch(() => undefined);
         }

@@ -42,7 +42,7 @@ export const deadHost: Feature = {
       },
       // An abort waits for its commands, and only a person can close those of a dead host.
       tick() {
-        if (!dead || isDeclaring || !site.office?.openRuns(null).some(({ run }) => run.life.is === "aborting"))
+        if (!dead || isDeclaring || !site.office?.openRuns(null).some(({ run }) => run.status.is === "aborting"))
           return false;
         const asked = new RegExp(`the abort of .* muster host dead ${dead.name} `);
         if (site.readAlarms().some(({ message = "" }) => asked.test(message))) void declareDead(dead.name);

@@ -14,7 +14,7 @@ export const deadlines: Feature = {
   setUp: withoutSetup((site, noteActive) => {
     const { stage, world } = site;
     judgeHostCommands(site);
-    stage.witness.onOrderEvent.add(
+    stage.witness.onJobEvent.add(
       (event) => "steps" in event && event.deadline && !isUnattendedRequest(event.options) && noteActive(),
     );
     const everything = world.clusters.map(({ name }) => name).join(" ");
@@ -49,7 +49,7 @@ export const deadlines: Feature = {
       },
       // Somebody presses the buttons.
       calm() {
-        if (site.office?.orders.all().every(({ life }) => life.is !== "running"))
+        if (site.office?.jobs.all().every(({ status }) => status.is !== "running"))
           for (const host of listOff()) host.switchOn(BOOT_MS);
       },
     };

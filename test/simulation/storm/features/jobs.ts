@@ -80,8 +80,8 @@ export const steering: Feature = {
   disturbs: true,
   setUp: withoutSetup((site) => {
     const drawTarget = (dice: Dice): string => {
-      const order = site.office?.orders.all().find(({ life }) => life.is !== "ended");
-      return order && dice.chance(0.4) ? order.id : site.main.name;
+      const job = site.office?.jobs.all().find(({ status }) => status.is !== "ended");
+      return job && dice.chance(0.4) ? job.id : site.main.name;
     };
     const pause = (dice: Dice) => site.type(`pause ${drawTarget(dice)}`);
     const abort = (dice: Dice) => site.type(`abort ${drawTarget(dice)}`);

@@ -74,9 +74,10 @@ const isInJournal = ({ stage }: StormSite, id: string): boolean =>
     .some(({ subject, bytes }) => subject.includes(".facts.") && Buffer.from(bytes).includes(id));
 
 async function abortWork(site: StormSite): Promise<void> {
-  for (const { id, life } of site.office?.orders.all() ?? []) if (life.is === "running") await site.type(`abort ${id}`);
+  for (const { id, status } of site.office?.jobs.all() ?? [])
+    if (status.is === "running") await site.type(`abort ${id}`);
   for (const { run } of site.office?.openRuns(null) ?? [])
-    if (run.life.is === "running") await site.type(`abort ${run.id}`);
+    if (run.status.is === "running") await site.type(`abort ${run.id}`);
   await site.passUntil(() => !site.isMoving(), 60_000);
 }
 

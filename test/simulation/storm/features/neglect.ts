@@ -28,7 +28,7 @@ export const neglect: Feature = {
 
 async function giveUp(site: StormSite): Promise<void> {
   for (const { run } of site.office?.openRuns(null) ?? []) await site.type(`abort ${run.id}`);
-  for (const { id, life } of site.office?.orders.all() ?? []) if (life.is !== "ended") await site.type(`abort ${id}`);
+  for (const { id, status } of site.office?.jobs.all() ?? []) if (status.is !== "ended") await site.type(`abort ${id}`);
   await site.passUntil(() => !site.isMoving(), 60_000);
 }
 

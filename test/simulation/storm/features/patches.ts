@@ -97,7 +97,7 @@ function isStopOpen({ office, world }: StormSite, node: string): boolean {
 /** Muster repeats no reboot whose start is in doubt. Where it really never began, the person does what the pause asks. */
 function followLostReboots({ stage, pass }: StormSite): (screen: string) => Promise<string | undefined> {
   const issued = new Map<string, string>();
-  stage.witness.onOrderEvent.add((event) => {
+  stage.witness.onJobEvent.add((event) => {
     if (event.type === "host-command-issued" && event.action === "reboot") issued.set(event.host, event.id);
   });
   return async (screen) => {

@@ -53,7 +53,7 @@ export const proxies: Feature = {
           const left = own.listDrained().filter((server) => world.isRunning(server.split("/")[1] ?? ""));
           if (left.length === 0) return;
           const cause = `the status is green, and ${left} is up and still drained`;
-          const { lastLostRun = 0 } = site.office?.facts(site.main.name) ?? {};
+          const { lastLostRun = 0 } = site.office?.readClusterRecord(site.main.name) ?? {};
           if (lastLostRun > 0 || wasWarned) stage.witness.excuse("drain-of-lost-run", { node: "lb", run: null, cause });
           else site.fault(`proxies: ${cause}`);
         },

@@ -103,7 +103,7 @@ export const tasks: Feature = {
       tick() {
         const waiting = site.office
           ?.openRuns(null)
-          .find(({ run }) => run.life.is === "paused" && run.life.rule === "left-behind");
+          .find(({ run }) => run.status.is === "paused" && run.status.rule === "left-behind");
         if (waiting)
           void site.office
             ?.request(waiting.run.id, { do: "resume", who: "ann", accept: ["left-behind"] })

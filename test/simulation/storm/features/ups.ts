@@ -63,15 +63,15 @@ export const ups: Feature = {
       tick() {
         const phase = site.office?.ups.describe().phase ?? "idle";
         const isWaiting =
-          phase === "starting" && !site.office?.openRuns(null).some(({ run }) => run.life.is === "running");
+          phase === "starting" && !site.office?.openRuns(null).some(({ run }) => run.status.is === "running");
         waitingSinceMs = isWaiting ? (waitingSinceMs ?? stage.clock.nowMs) : null;
         // A start that waits for what does not come is given up after an hour.
-        const isTimed = site.office?.orders.all().some(({ life, verb }) => verb === "stop" && life.is === "running");
+        const isTimed = site.office?.jobs.all().some(({ status, verb }) => verb === "stop" && status.is === "running");
         if (!isTimed && waitingSinceMs !== null && stage.clock.nowMs - waitingSinceMs > 120_000)
           for (const one of stage.controllers) one.wallOffsetMs += 120_000;
-        const waitsForPerson = site.office?.orders
+        const waitsForPerson = site.office?.jobs
           .all()
-          .some(({ life, options }) => isUnattendedRequest(options) && life.is === "paused");
+          .some(({ status, options }) => isUnattendedRequest(options) && status.is === "paused");
         return !rack.isSafe || (phase !== "idle" && !waitsForPerson);
       },
       calm() {

@@ -45,11 +45,11 @@ export const windows: Feature = {
       let isRemoved = false;
       const rolls = new Set<string>();
       forgetLostOrders(stage, rolls);
-      stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.verb === "roll" && rolls.add(log));
+      stage.witness.onJobEvent.add((event, log) => "steps" in event && event.verb === "roll" && rolls.add(log));
       stage.witness.onEvent.add((_log, _n, event) => {
-        if (event.type !== "run-created" || !event.order || rolls.has(event.order.id)) return;
+        if (event.type !== "run-created" || !event.parentJob || rolls.has(event.parentJob.id)) return;
         // Clusters that need each other go down and come up as one piece.
-        if (site.needs.includes(event.cluster.name)) begun.add(`${event.order.id} `);
+        if (site.needs.includes(event.cluster.name)) begun.add(`${event.parentJob.id} `);
       });
       stage.witness.onEvent.add((log, _n, event) => {
         if (isRemoved) return;
@@ -58,7 +58,7 @@ export const windows: Feature = {
         const { verb, overrides = [] } = event.plan;
         const acts = event.plan.phases.some((phase) => issuesCommands(phase) && phase.nodes.length > 0);
         // A piece that has begun is finished. A drain takes its host even if the nodes are stopped already.
-        const piece = `${event.order?.id ?? log} ${verb === "drain" ? event.options?.nodes : ""}`;
+        const piece = `${event.parentJob?.id ?? log} ${verb === "drain" ? event.options?.nodes : ""}`;
         if (verb === "drain" && isOpen(event.atMs, SLACK_MS)) begun.add(piece);
         if (!BOUND_VERBS.includes(verb) || !acts || event.approval?.is === "autostart") return;
         noteActive();
@@ -67,7 +67,7 @@ export const windows: Feature = {
         begun.add(piece);
       });
       const isPausedElsewhere = ({ run }: { readonly run: Run }): boolean =>
-        run.life.is === "paused" && run.cluster.name !== site.main.name;
+        run.status.is === "paused" && run.cluster.name !== site.main.name;
       return {
         addFlags({ verb, words }, draw) {
           if (!BOUND_VERBS.includes(verb) || (isOpen(readWall()) && verb !== "patch")) return;
@@ -97,10 +97,10 @@ export const windows: Feature = {
           return "waiting for the window";
         },
         tick() {
-          const waits = site.office?.orders
+          const waits = site.office?.jobs
             .all()
-            .flatMap(({ life, steps }) =>
-              life.is === "running" ? steps.flatMap(({ waiting }) => waiting?.reason ?? []) : [],
+            .flatMap(({ status, steps }) =>
+              status.is === "running" ? steps.flatMap(({ waiting }) => waiting?.reason ?? []) : [],
             );
           const isIdle =
             site.office?.openRuns(null).every(isPausedElsewhere) && ![...stage.hosts.keys()].some(site.world.isBusy);

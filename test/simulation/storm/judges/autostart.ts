@@ -18,7 +18,7 @@ export class StoppedClusterJudge {
     const stops = new Map<string, string[]>();
     const ofStops = new Set<string>();
     forgetLostOrders(stage, ofStops);
-    stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.verb === "stop" && ofStops.add(log));
+    stage.witness.onJobEvent.add((event, log) => "steps" in event && event.verb === "stop" && ofStops.add(log));
     stage.witness.onEvent.add((log, _n, event) => {
       if (event.type === "run-ended" && event.how === "done")
         for (const node of stops.get(log) ?? []) this.#stopped.add(node);
@@ -27,7 +27,7 @@ export class StoppedClusterJudge {
       if (by === "autostart") this.#ownRuns.add(log);
       if (by === "autostart" || by === "armed") return;
       const nodes = event.plan.nodes.flatMap(({ node }) => (event.plan.without.includes(node) ? [] : node));
-      if (event.plan.verb === "stop" && (!event.order || ofStops.has(event.order.id))) stops.set(log, nodes);
+      if (event.plan.verb === "stop" && (!event.parentJob || ofStops.has(event.parentJob.id))) stops.set(log, nodes);
       else for (const node of nodes) this.#stopped.delete(node);
     });
     // A unit that starts at boot, or a person, has brought it back.

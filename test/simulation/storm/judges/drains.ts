@@ -23,7 +23,7 @@ export function judgeDrainedHosts({ stage, world, fault }: StormSite): void {
     if (rules.includes("drained-by-other")) taking.add(log);
   };
   forgetLostOrders(stage, drains);
-  stage.witness.onOrderEvent.add((event, log) => {
+  stage.witness.onJobEvent.add((event, log) => {
     if ("steps" in event) {
       const hosts = event.steps.flatMap(({ host }) => host ?? []);
       noteOverrides(log, event.options.overrides);

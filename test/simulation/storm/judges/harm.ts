@@ -1,7 +1,7 @@
 /** Judges the harm that the products' models record, and the state in which a green status leaves the site. */
 
 import type { Ended, RunEvent } from "../../../../controller/cluster/run/model/run-events.ts";
-import type { OrderEvent } from "../../../../controller/store/jobs/order-events.ts";
+import type { JobEvent } from "../../../../controller/store/jobs/job-events.ts";
 import type { ExcuseName } from "../../excuses/catalogue.ts";
 import { readToldCosts, type ToldCost, wasTold } from "../../judge/told-costs.ts";
 import { isAbout } from "../../judge/waivers.ts";
@@ -35,7 +35,7 @@ interface SeenRun {
 export class HarmJudge {
   readonly #site: StormSite;
   readonly #runs: SeenRun[] = [];
-  readonly #deadlines = new Map<string, Extract<OrderEvent, { steps: unknown }>["deadline"]>();
+  readonly #deadlines = new Map<string, Extract<JobEvent, { steps: unknown }>["deadline"]>();
   /** Runs in which a hand-over has not succeeded. */
   readonly #withoutHandOver = new Set<string>();
   /** By node: when its last stop command began. */
@@ -52,7 +52,7 @@ export class HarmJudge {
       // A MySQL member's stop begins when it leaves its group.
       if (node && (kind === "stop" || action === "leave")) this.#stoppedMs.set(node, stage.clock.nowMs);
     });
-    stage.witness.onOrderEvent.add((event, log) => "steps" in event && this.#deadlines.set(log, event.deadline));
+    stage.witness.onJobEvent.add((event, log) => "steps" in event && this.#deadlines.set(log, event.deadline));
     stage.witness.onEvent.add((log, _n, event) => {
       if (event.type === "skipped") this.#wantedDown.add(event.node);
       if (event.type === "command-ended" && /\/(move-leader|hand-over)\//.test(event.id) && !hasSucceeded(event.ended))
@@ -63,7 +63,7 @@ export class HarmJudge {
     });
   }
 
-  #describeRun(log: string, { plan, cluster: { name: cluster }, order, options }: Created): SeenRun {
+  #describeRun(log: string, { plan, cluster: { name: cluster }, parentJob, options }: Created): SeenRun {
     const { stage, world, main, office } = this.#site;
     const real = this.#site.world.listNodesOf(cluster);
     const isOfMaster = main.world instanceof SingleStoreHosts && cluster === main.name;
@@ -75,7 +75,7 @@ export class HarmJudge {
       ...{ log, cluster, atMs: stage.clock.nowMs },
       away: [...plan.without, ...(plan.drained ?? []), ...real.filter(isOnOtherDrain)],
       told: readToldCosts(plan.warnings, world.findCluster(real[0] ?? "").definition),
-      shortcuts: this.#deadlines.get(order?.id ?? "")?.clusters[cluster]?.shortcuts.map(({ name }) => name),
+      shortcuts: this.#deadlines.get(parentJob?.id ?? "")?.clusters[cluster]?.shortcuts.map(({ name }) => name),
       undeclared: real.filter((name) => !plan.nodes.some(({ node }) => node === name)),
       wasStopping: real.filter((node) => stage.clock.nowMs - (this.#stoppedMs.get(node) ?? -Infinity) < LINGERS_MS),
       lacksMembers:

@@ -12,7 +12,7 @@ export function judgeHostCommands(site: StormSite): void {
   /** Hosts whose patch has lost its unit. No agent sees that it still runs, and a person's resume repeats it. */
   const interrupted = new Set<string>();
   const hostOf = new Map<string, string>();
-  site.stage.witness.onOrderEvent.add((event) => {
+  site.stage.witness.onJobEvent.add((event) => {
     if (event.type === "host-command-issued") hostOf.set(event.id, event.host);
     if (event.type === "host-command-ended" && event.ended.outcome === "interrupted")
       interrupted.add(hostOf.get(event.id) ?? "");

@@ -15,11 +15,11 @@ export function judgeNeeds(site: StormSite, needed: string): void {
   const outages = new Set<string>();
   const hurried = new Set<string>();
   forgetLostOrders(stage, outages, hurried);
-  stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.options.outage?.length && outages.add(log));
-  stage.witness.onOrderEvent.add((event, log) => "steps" in event && event.deadline && hurried.add(log));
+  stage.witness.onJobEvent.add((event, log) => "steps" in event && event.options.outage?.length && outages.add(log));
+  stage.witness.onJobEvent.add((event, log) => "steps" in event && event.deadline && hurried.add(log));
   stage.witness.onEvent.add((log, _n, event) => {
-    if (event.type !== "run-created" || hurried.has(event.order?.id ?? "")) return;
-    if (event.plan.verb === "drain" && !outages.has(event.order?.id ?? "")) drains.set(log, stage.clock.nowMs);
+    if (event.type !== "run-created" || hurried.has(event.parentJob?.id ?? "")) return;
+    if (event.plan.verb === "drain" && !outages.has(event.parentJob?.id ?? "")) drains.set(log, stage.clock.nowMs);
     const known = site.office?.clusters().find(({ cluster }) => cluster.name === main.name);
     if (known)
       declared.set(

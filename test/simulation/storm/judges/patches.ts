@@ -19,7 +19,7 @@ export function judgePatches({ stage, world, fault }: StormSite): void {
     patch?.due.delete(host);
   });
   forgetLostOrders(stage, patches);
-  stage.witness.onOrderEvent.add((event, log) => {
+  stage.witness.onJobEvent.add((event, log) => {
     if ("steps" in event && event.verb === "patch") {
       const isOwed = (host: string): boolean => !(world.current.has(host) && world.tellsOfUpdates.has(host));
       const named = event.options.resumes || event.options.undo ? [] : (event.options.hosts ?? []);

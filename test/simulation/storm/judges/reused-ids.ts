@@ -4,7 +4,7 @@ import type { Stage } from "../../stage.ts";
 
 /** `notes`: by order. Call it before adding the listener that fills them. */
 export function forgetLostOrders(stage: Stage, ...notes: (Set<string> | Map<string, unknown>)[]): void {
-  stage.witness.onOrderEvent.add((event, log) => {
+  stage.witness.onJobEvent.add((event, log) => {
     if ("steps" in event) for (const one of notes) one.delete(log);
   });
 }

@@ -2,7 +2,7 @@
 
 import type { PlannedTask } from "../../../../controller/cluster/plan/tasks/task-types.ts";
 import { AUTOSTART_ACTOR } from "../../../../controller/cluster/run/model/run.ts";
-import { isPlannedRun, type PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
+import { isPlannedRun, type PlannedStep } from "../../../../controller/store/jobs/job-events.ts";
 import { readNodeCommand } from "../../../../shared/node-command.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { Dice } from "../../kernel/dice.ts";
@@ -43,7 +43,7 @@ export class TaskJudge {
       if ("accept" in event && event.accept.some((rule) => /^(task|undo|change)/.test(rule))) this.#waived.add(log);
       if (event.type === "run-created" && event.plan.tasks?.length && !event.options?.undo && !event.options?.resumes) {
         const { name } = event.cluster;
-        this.#jobs.set(name, (this.#jobs.get(name) ?? new Set<string>()).add(event.order?.id ?? log));
+        this.#jobs.set(name, (this.#jobs.get(name) ?? new Set<string>()).add(event.parentJob?.id ?? log));
       }
       if (event.type === "command-ended" && event.ended.outcome === "exited" && event.ended.code === 0)
         this.#noteSuccess(event.id);
@@ -139,7 +139,7 @@ export class TaskJudge {
   #followResumes(): void {
     this.#site.stage.witness.onEvent.add((log, _n, event) => {
       if (event.type === "abort-asked" && event.who === AUTOSTART_ACTOR) this.#interrupted.add(log);
-      if (event.type !== "run-created" || !this.#site.isAdvised || event.order) return;
+      if (event.type !== "run-created" || !this.#site.isAdvised || event.parentJob) return;
       const resumed = event.options?.resumes;
       if (resumed && !this.#interrupted.has(resumed)) this.#judgeWanted(log, event.plan.tasks ?? []);
     });
@@ -169,13 +169,13 @@ export class TaskJudge {
 
   #followTargets(): void {
     const { witness } = this.#site.stage;
-    const stepsByOrder = new Map<string, readonly PlannedStep[]>();
-    witness.onOrderEvent.add((event, log) => {
+    const stepsByJob = new Map<string, readonly PlannedStep[]>();
+    witness.onJobEvent.add((event, log) => {
       if ("steps" in event) {
-        stepsByOrder.set(log, event.steps);
+        stepsByJob.set(log, event.steps);
         this.#noteTargets(event.steps.filter(isPlannedRun).flatMap(({ tasks = [] }) => tasks));
       }
-      if (event.type === "order-skipped") this.#noteSkip(stepsByOrder.get(log) ?? [], event.step);
+      if (event.type === "order-skipped") this.#noteSkip(stepsByJob.get(log) ?? [], event.step);
     });
     witness.onEvent.add((_log, _n, event) => {
       if (event.type === "run-created") this.#noteTargets(event.plan.tasks ?? [], event.plan.without);

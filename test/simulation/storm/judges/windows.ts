@@ -1,6 +1,6 @@
 /** An order finishes each piece that it has begun: no node that it has stopped waits for the next window. */
 
-import type { PlannedRun, PlannedStep } from "../../../../controller/store/jobs/order-events.ts";
+import type { PlannedRun, PlannedStep } from "../../../../controller/store/jobs/job-events.ts";
 import type { StormSite } from "../storm-site.ts";
 import { forgetLostOrders } from "./reused-ids.ts";
 
@@ -18,7 +18,7 @@ export function judgeRestBetweenWindows({ stage, world, fault }: StormSite): voi
   const listNodes = ({ host, nodes, cluster }: Pick<PlannedRun, "host" | "nodes" | "cluster">): readonly string[] =>
     host ? world.listNodesOn(host) : (nodes ?? world.listNodesOf(cluster));
   stage.witness.onEvent.add((log, _n, event) => {
-    if (event.type === "run-created" && event.order) orderOf.set(log, event.order.id);
+    if (event.type === "run-created" && event.parentJob) orderOf.set(log, event.parentJob.id);
     if (event.type === "skipped" || event.type === "abort-asked") giveUp(orderOf.get(log));
   });
   world.onCommand.add(({ node, kind, log }) => {
@@ -28,7 +28,7 @@ export function judgeRestBetweenWindows({ stage, world, fault }: StormSite): voi
   });
   world.onFall.add((node) => world.isRunning(node) && stoppedBy.delete(node));
   forgetLostOrders(stage, stepsOf);
-  stage.witness.onOrderEvent.add((event, log) => {
+  stage.witness.onJobEvent.add((event, log) => {
     if ("steps" in event && ["patch", "roll", "restart"].includes(event.verb)) stepsOf.set(log, event.steps);
     if (event.type === "order-skipped") giveUp(log);
     const isWaiting = event.type === "order-waiting" && event.reason.startsWith("Waiting for the window");

@@ -4,9 +4,9 @@ import { countActive, issuesCommands } from "../../../plan/phase-kinds.ts";
 import { bindingOf } from "../../../plan/phases/select.ts";
 import { scaledDeadline } from "../../base/deadlines.ts";
 import type { Decision, DecisionInput, Effect, StepDecision } from "../../base/decision.ts";
-import { stopHolds } from "../../base/holds.ts";
 import { pause } from "../../base/pause-run.ts";
 import { type Timers, waitingEach, watching } from "../../base/timers.ts";
+import { stopWaits } from "../../base/waits.ts";
 import { copyOnce } from "../../model/edit-maps.ts";
 import { isOver, type OpenCommand, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import { listed } from "../../model/truncate-evidence.ts";
@@ -59,7 +59,7 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
       phase,
       [],
     );
-    return held ?? { ...waiting, timers: { ...timers, holds: undefined } };
+    return held ?? { ...waiting, timers: { ...timers, waits: undefined } };
   }
   const decided = together(
     run,
@@ -129,8 +129,8 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
   // While the step itself waits for a probe, the clocks of the preconditions stand still.
   timers =
     issuing.length > 0
-      ? { ...timers, holds: undefined, checks: new Map(), checked: undefined }
-      : stopHolds({ ...input, timers });
+      ? { ...timers, waits: undefined, checks: new Map(), checked: undefined }
+      : stopWaits({ ...input, timers });
   const issued = staggered(issuing, phase.plan.staggerMs, timers, input.now);
   const isLongWait = [...timers.missing.values()].some((sinceMs) => input.now - sinceMs >= MEANWHILE_AFTER_MS);
   const effects: Effect[] = [
@@ -156,14 +156,14 @@ const isWaiting = (step: Step | undefined) => step?.is === "open" || step?.is ==
 const isAppend = (effect: Effect) => effect.do === "append";
 
 /** More nodes than this are summarized: each has a line of its own next to the sentence. */
-const MOST_TOLD = 2;
+const MAX_TOLD = 2;
 
 function inOne({ plan }: RunPhase, nodes: readonly string[], shown: readonly StepDecision[]): string {
   if (nodes.length < 2) return shown.map(sentenceOf).join(" ");
   if (!issuesCommands(plan)) return `${plan.name}: waiting for ${listed(nodes)}.`;
-  const more = nodes.slice(MOST_TOLD);
+  const more = nodes.slice(MAX_TOLD);
   const rest = more.length === 0 ? [] : [`And ${more.length} more: ${listed(more)}.`];
-  const [first = "", second = ""] = shown.slice(0, MOST_TOLD).map(sentenceOf);
+  const [first = "", second = ""] = shown.slice(0, MAX_TOLD).map(sentenceOf);
   const [one = "", other = ""] = nodes;
   return [first, second.replaceAll(other, one) === first ? `Same for ${other}.` : second, ...rest].join(" ");
 }

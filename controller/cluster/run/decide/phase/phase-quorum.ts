@@ -15,13 +15,13 @@ import { isOver, type Run, type RunPhase } from "../../model/run.ts";
 import { truncateEvidence } from "../../model/truncate-evidence.ts";
 import { evaluateNode } from "../../nodes/evaluate-node.ts";
 import { observedRequirement } from "../../preconditions/requirements-precondition.ts";
+import { decideOnBlockingWork, listBlockingWork } from "../step/blocking-work.ts";
 import { conditionAnnotations } from "../step/condition-annotations.ts";
-import { aboutHolders, holdersNow } from "../step/holders.ts";
 
 /** Of the evidence for one requirement. */
-const MOST_CHARACTERS = 240;
+const MAX_CHARACTERS = 240;
 /** After so many attempts, a node whose agent keeps refusing no longer holds up the others. */
-const MOST_REFUSED_ATTEMPTS = 3;
+const MAX_REFUSED_ATTEMPTS = 3;
 
 export interface PhaseQuorum {
   /** Ends the phase. Null while something is missing. */
@@ -43,7 +43,7 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
   const missing = [
     ...awaited.map(
       ({ name, evidence }) =>
-        `${input.definition.requirements[name]?.says ?? name} (${shortenText(evidence, MOST_CHARACTERS)})`,
+        `${input.definition.requirements[name]?.says ?? name} (${shortenText(evidence, MAX_CHARACTERS)})`,
     ),
     ...phase.remedies.flatMap(({ command, ended }) => (ended ? [] : [`the result of ${command}`])),
   ].join("; ");
@@ -68,7 +68,7 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
 /** A node whose command was refused will not follow by itself, and cannot be retried once the phase has ended. */
 function awaitsRetry(run: Run, input: DecisionInput, { plan, steps }: RunPhase): boolean {
   return [...steps].some(([node, step]) => {
-    if (step.is !== "ended" || step.ended.outcome !== "refused" || step.attempt >= MOST_REFUSED_ATTEMPTS) return false;
+    if (step.is !== "ended" || step.ended.outcome !== "refused" || step.attempt >= MAX_REFUSED_ATTEMPTS) return false;
     return plan.until !== null && evaluateNode(run, input, node, plan.until, 0).verdict.holds === "no";
   });
 }
@@ -89,20 +89,20 @@ export function waitForQuorum(
   const [node = ""] = [...phase.steps].flatMap(([one, step]) => (isOver(step) ? [] : [one]));
   if (withinMs !== null && input.now - timers.sinceMs > scaledDeadline(withinMs, input.speed))
     return (
-      pauseIfHeld(run, input, phase, index, node) ??
+      pauseIfBlocked(run, input, phase, index, node) ??
       pause(input, "deadline", `${name}: still waiting for ${seen.missing}`, phase.steps.size === 1 ? node : null)
     );
-  const about = aboutHolders(run, input, phase, index, node);
+  const about = decideOnBlockingWork(run, input, phase, index, node);
   const sentence = `${name}: ${about.is !== "nothing" && about.isHeld ? about.says : `waiting for ${seen.missing}`}.`;
   if (about.is === "acts") return { sentence, timers, effects: [{ do: "append", event: about.event }] };
   return { sentence, timers, effects: [...seen.probeRequests, ...(about.is === "waiting" ? about.probeRequests : [])] };
 }
 
 /** Journals the holders with the pause. Any live observation may name them, since nothing is done about them here. */
-function pauseIfHeld(run: Run, input: DecisionInput, phase: RunPhase, index: number, node: string): Decision | null {
-  const live = { ...run, floor: 0 };
-  const listed = holdersNow(live, input, phase, node);
-  const about = aboutHolders(live, input, phase, index, node);
+function pauseIfBlocked(run: Run, input: DecisionInput, phase: RunPhase, index: number, node: string): Decision | null {
+  const live = { ...run, watermark: 0 };
+  const listed = listBlockingWork(live, input, phase, node);
+  const about = decideOnBlockingWork(live, input, phase, index, node);
   if (listed.is !== "known" || listed.holders.length === 0 || about.is === "nothing") return null;
   const waited = toTheSecond((input.now - input.timers.sinceMs) / input.speed);
   const paused = pause(input, "held", `${phase.plan.name}: after ${waited} the run is still ${about.says}`, node);

@@ -35,7 +35,7 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
   // A roll reads the roles before each command instead.
   if (binding === null || phase.plan.part === "roll" || isSettled(run, input, binding, phase))
     return begun(run, input, phase, index, null);
-  const timers = watching(input.timers, `roles/${index}/${run.floor}`, input.now);
+  const timers = watching(input.timers, `roles/${index}/${run.watermark}`, input.now);
   const at = { ...input, timers };
   const readObservation = currentObservations(run, input);
   const seen = resolveBinding(run.cluster, input.definition, binding, readObservation);
@@ -90,8 +90,8 @@ function startSeen(run: Run, input: DecisionInput, phase: RunPhase, index: numbe
     const reason = `the ${seen.binding} has changed: planned ${describeBound(expected)}, now ${describeBound(seen)}`;
     return pause(input, "roles-changed", reason, seen.node, seen);
   }
-  const heldBack = follows ? null : checkCopies(run, input, phase, true);
-  return heldBack ?? begun(run, input, phase, index, { ...seen, seen: true });
+  const describeBlocked = follows ? null : checkCopies(run, input, phase, true);
+  return describeBlocked ?? begun(run, input, phase, index, { ...seen, seen: true });
 }
 
 /** No listing names the bound node: the planned one stands, unless the copies speak against it. */
@@ -103,8 +103,8 @@ function startUnseen(run: Run, input: DecisionInput, index: number, expected: Se
     const chosen = chooseStartedCopy(run, input, phase, binding);
     return "effects" in chosen ? chosen : begun(run, input, phase, index, { binding, ...chosen, seen: false });
   }
-  const heldBack = checkCopies(run, input, phase, false);
-  if (heldBack) return heldBack;
+  const describeBlocked = checkCopies(run, input, phase, false);
+  if (describeBlocked) return describeBlocked;
   if (isUnconfirmed(run, binding) && !copiesConfirm(run, input, phase)) {
     const { verb, cluster } = run.plan;
     const why = `the last ${binding} is unknown: it was ${expected.node} when the ${verb} was planned, and every candidate had stopped before this was checked again`;
@@ -181,7 +181,7 @@ function probeCandidates(run: Run, input: DecisionInput, binding: string, readOb
   const able = definition ? candidates(run.cluster, definition) : [];
   const reporters = able.filter((node) => !run.plan.without.includes(node.name) && !isStopped(run, input, node.name));
   const again = reporters.map(
-    (node): Effect => ({ do: "probe", node: node.name, probes: [definition?.probe ?? ""], floor: run.floor }),
+    (node): Effect => ({ do: "probe", node: node.name, probes: [definition?.probe ?? ""], watermark: run.watermark }),
   );
   const unseen = reporters.filter((node) => {
     const reading = readObservation(node.name, definition?.probe ?? "");
@@ -258,7 +258,7 @@ function phaseItems(
     }
   }
   if (reasons.length === 0) return { is: "listed", values };
-  const timers = watching(input.timers, `values/${index}/${run.floor}`, input.now);
+  const timers = watching(input.timers, `values/${index}/${run.watermark}`, input.now);
   const says = `Listing each ${each.parameter} before ${phase.plan.name}: ${shortList(reasons, "; ")}`;
   if (input.now - timers.sinceMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed))
     return { is: "waiting", decision: pause({ ...input, timers }, "unseen", says, nodes[0] ?? null) };

@@ -25,13 +25,13 @@ interface Signs {
 const NO_SIGNS: Signs = { says: null, probeRequests: [] };
 
 const request = ({ run, node }: Context, probes: readonly string[]): Effect[] =>
-  probes.length > 0 ? [{ do: "probe", node, probes, floor: run.floor }] : [];
+  probes.length > 0 ? [{ do: "probe", node, probes, watermark: run.watermark }] : [];
 
 /** For a node whose command has ended. */
 export function checkFailure(context: Context, evaluation: NodeEvaluation, waitedMs: number): Signs {
   if (evaluation.verdict.holds === "yes" || !wasStarted(context)) return NO_SIGNS;
   const { says, probes } = findFailure(context.run, context.view, context.node, evaluation.condition, waitedMs);
-  const pauses = says !== null && isNeeded(context) && !holdsUpFollowUp(context, evaluation);
+  const pauses = says !== null && isNeeded(context) && !blocksFollowUp(context, evaluation);
   return {
     says: pauses ? says : null,
     probeRequests: request(context, probes).map((effect) => ({ ...effect, awaited: [] })),
@@ -103,7 +103,7 @@ export function isNeeded({ run, view: input, phase, node }: Context): boolean {
 }
 
 /** A pause would keep the hook that follows this phase from the other nodes, unless they have had it or have failed too. */
-function holdsUpFollowUp({ run, view: input, phase, index }: Context, { condition }: NodeEvaluation): boolean {
+function blocksFollowUp({ run, view: input, phase, index }: Context, { condition }: NodeEvaluation): boolean {
   const next = run.phases[index + 1];
   if (!next?.plan.follows || phase.plan.mode === "serial") return false;
   return [...phase.steps].some(([node, { is }]) => {

@@ -10,7 +10,7 @@ import { itemOf } from "../../model/evolve-command.ts";
 import { commandId, currentPhase, type Run, type RunPhase } from "../../model/run.ts";
 import type { IssuedCommand } from "../../model/run-events.ts";
 import { evaluateNode, observedValue, readExpression } from "../../nodes/evaluate-node.ts";
-import { holdersNow } from "./holders.ts";
+import { listBlockingWork } from "./blocking-work.ts";
 
 export type Issue =
   | { readonly is: "issues"; readonly says: string; readonly events: readonly UnstampedEvent[] }
@@ -39,14 +39,14 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   const bound = findNode(run.cluster, Object.values(run.bound)[0]?.node ?? "");
   const given = readAll(run, input, node, action, wanted, bound ? { bearer: { node: bound } } : {}, value);
   if (given.is === "waits") return given;
-  const holders = phase.plan.held ? holdersNow(run, input, phase, node) : null;
-  if (holders?.is === "waiting")
+  const blockingWork = phase.plan.held ? listBlockingWork(run, input, phase, node) : null;
+  if (blockingWork?.is === "waiting")
     return {
       is: "waits",
       says: `what runs and may block ${node} is listed first`,
-      probeRequests: holders.probeRequests,
+      probeRequests: blockingWork.probeRequests,
     };
-  const held = holders?.is === "known" ? holders.holders : [];
+  const held = blockingWork?.is === "known" ? blockingWork.holders : [];
   const acting = findActingNode({ ...input, cluster: run.cluster }, node, action).name;
   const issued: UnstampedEvent = {
     type: "command-issued",
@@ -148,7 +148,7 @@ function readAll(
   const probeRequests: Effect[] = [];
   const reasons: string[] = [];
   for (const [name, expression] of Object.entries(expressions)) {
-    const read = readExpression(run, input, node, expression, run.floor, about, each);
+    const read = readExpression(run, input, node, expression, run.watermark, about, each);
     if (read.known) values[name] = read.value;
     else {
       reasons.push(read.reason);

@@ -28,9 +28,9 @@ import { pauseWithError } from "../../nodes/last-error.ts";
 import { examineStalledWait } from "../../nodes/stalled-wait.ts";
 import { isUnseenTooLong, nearlyOverdue, overdue, waited, waitedOf } from "../../nodes/step-deadline.ts";
 import { append, idle, pausing, waitUntilSeen } from "../../nodes/step-decisions.ts";
+import { decideOnBlockingWork } from "./blocking-work.ts";
 import { conditionAnnotations } from "./condition-annotations.ts";
 import { checkFailure, countRestarts, isNeeded } from "./failed-node.ts";
-import { aboutHolders } from "./holders.ts";
 import { issueCommand, owedAlready } from "./issue-command.ts";
 import { checkProgress } from "./progress-deadline.ts";
 
@@ -296,7 +296,7 @@ function whileRestarting(context: Context, waits: (at: Context) => StepDecision)
 /** Shows what holds up the node, ends it if a person chose so, and asks a person before the deadline. */
 function holding(context: Context, evidence: string): StepDecision | null {
   const { run, view: input, phase, index, node } = context;
-  const about = aboutHolders(run, input, phase, index, node);
+  const about = decideOnBlockingWork(run, input, phase, index, node);
   if (about.is === "nothing" || !phase.plan.held) return null;
   const { asksBefore } = phase.plan.held;
   if (nearlyOverdue(context, timeMs(asksBefore, run.cluster.options)))

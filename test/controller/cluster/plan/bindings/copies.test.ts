@@ -5,7 +5,7 @@
 import { describe, expect, test } from "vitest";
 import { planView } from "../../../../../controller/api/messages/plan-message.ts";
 import { refusedBlock } from "../../../../../controller/cli/output/plan/refusal-lines.ts";
-import { noFacts, type Plan } from "../../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type Plan } from "../../../../../controller/cluster/plan/plan-types.ts";
 import { atscale, clusterOf, SYSTEM_ID, stoppedWorld, Unseen, upWorld } from "../../../../support/atscale-sight.ts";
 import { fact, options, orderOf, planned, rules } from "../planned.ts";
 
@@ -25,7 +25,7 @@ function disks(first: unknown, second: unknown) {
 const COLD_START = ["paused-start", "role-mismatch"].map((rule) => expect.stringContaining(`Not checked: ${rule} `));
 
 const remembered = (standing: "seen" | "confirmed-at-stop") => ({
-  facts: { ...noFacts, bindings: { leader: fact(standing) } },
+  clusterRecord: { ...EMPTY_CLUSTER_RECORD, bindings: { leader: fact(standing) } },
   wallMs: Date.UTC(2026, 9, 15, 1, 10),
 });
 const screen = (made: Plan) =>
@@ -141,9 +141,9 @@ describe("after a stop that recorded the copies", () => {
   const replica = control(3, "shut down in recovery", 0x8000);
   const missing = new Unseen("global/pg_control: No such file or directory", "unknown");
   const copies = planned("start", disks(leader, replica)).bindings.leader?.copies ?? [];
-  const facts = { ...noFacts, bindings: { leader: { ...fact("confirmed-at-stop"), copies } } };
+  const clusterRecord = { ...EMPTY_CLUSTER_RECORD, bindings: { leader: { ...fact("confirmed-at-stop"), copies } } };
   const start = (first: unknown, second: unknown, flags = {}) =>
-    planned("start", disks(first, second), { facts, options: options(flags) });
+    planned("start", disks(first, second), { clusterRecord, options: options(flags) });
 
   test("intact disks need no flag and get no warning about them, and neither does a replica's new disk", () => {
     for (const made of [start(leader, replica), start(leader, missing)])

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { plan } from "../../../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../../../shared/cluster/load-cluster.ts";
 import { readDefinition } from "../../../../../shared/definition/load-definition.ts";
 import { readFields } from "../../../../../shared/parsers/fields.ts";
@@ -77,7 +77,7 @@ function disk(seqno: number, safe: 0 | 1 = 0, recovered: number | null = null) {
 
 const started = (world: Record<string, ReturnType<typeof disk>>, leader: string | null = null) =>
   plan({
-    ...{ cluster, definition, verb: "start", probing: "live", facts: noFacts },
+    ...{ cluster, definition, verb: "start", probing: "live", clusterRecord: EMPTY_CLUSTER_RECORD },
     ...{ readObservation: sightOf(world), options: options({ leader }) },
   });
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Copy } from "../../../../../controller/cluster/observations/furthest.ts";
+import type { Copy } from "../../../../../controller/cluster/observations/most-advanced.ts";
 import { rankWithRecord } from "../../../../../controller/cluster/plan/bindings/recorded-copies.ts";
 
 test.each([

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { captureReader } from "../../../../../controller/cluster/plan/capture-reader.ts";
 import { plan } from "../../../../../controller/cluster/plan/create-plan.ts";
-import { noFacts } from "../../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../../../shared/cluster/load-cluster.ts";
 import { evaluate } from "../../../../../shared/definition/conditions/expression.ts";
 import { readDefinition } from "../../../../../shared/definition/load-definition.ts";
@@ -37,7 +37,15 @@ function createPlanner(definition: Definition) {
     const nodes = Object.fromEntries(NODES.map((node, index) => [node, print(sets[index])]));
     const readObservation = captureReader({ cluster: "db", taken: 0, nodes }, definition);
     const options = { overrides: [], without: [], leader };
-    return plan({ cluster, definition, verb: "start", readObservation, probing: "capture", facts: noFacts, options });
+    return plan({
+      cluster,
+      definition,
+      verb: "start",
+      readObservation,
+      probing: "capture",
+      clusterRecord: EMPTY_CLUSTER_RECORD,
+      options,
+    });
   };
 }
 

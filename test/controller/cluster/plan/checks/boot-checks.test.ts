@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { ObservationReader } from "../../../../../controller/cluster/observations/observation-reader.ts";
 import { evaluateRule } from "../../../../../controller/cluster/plan/checks/evaluate-rule.ts";
 import { appliesTo } from "../../../../../controller/cluster/plan/drain/roll-halves.ts";
-import { noFacts, type PlanOptions } from "../../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD, type PlanOptions } from "../../../../../controller/cluster/plan/plan-types.ts";
 import { JOB_KINDS } from "../../../../../controller/jobs/kinds.ts";
 import { getKind } from "../../../../../controller/store/jobs/scope.ts";
 import type { DataFolder } from "../../../../../shared/state/boot-needs.ts";
@@ -67,7 +67,13 @@ function judgeStart(product: string, now: DataFolder | null, before: DataFolder 
   });
   const baseline = before ? { n1: { data: before } } : {};
   const snapshot = { cluster: { ...clusterOf(), nodes }, definition, readObservation, baseline };
-  const request = { ...snapshot, verb: "start", probing: "live", facts: noFacts, options: options() } as const;
+  const request = {
+    ...snapshot,
+    verb: "start",
+    probing: "live",
+    clusterRecord: EMPTY_CLUSTER_RECORD,
+    options: options(),
+  } as const;
   return ["data-missing", "data-vanished", "volume-missing"].filter((name) => {
     const rule = definition.rules[name];
     return (

@@ -1,6 +1,6 @@
 /** What a plan says of a rule, check or note whose subject was not read. */
 import { expect, test } from "vitest";
-import { noFacts } from "../../../../../controller/cluster/plan/plan-types.ts";
+import { EMPTY_CLUSTER_RECORD } from "../../../../../controller/cluster/plan/plan-types.ts";
 import { readCluster } from "../../../../../shared/cluster/load-cluster.ts";
 import { evaluate } from "../../../../../shared/definition/conditions/expression.ts";
 import { loadBundled } from "../../../../simulation/products/model.ts";
@@ -13,7 +13,7 @@ const addConfig = (world: World, sha256: string | null): World =>
 
 function listWarnings(verb: string, world: World, rule: string): string[] {
   const { warnings, refused } = planned(verb, world, {
-    facts: { ...noFacts, bindings: { leader: fact("confirmed-at-stop") } },
+    clusterRecord: { ...EMPTY_CLUSTER_RECORD, bindings: { leader: fact("confirmed-at-stop") } },
   });
   expect(refused.map((one) => one.rule)).not.toContain(rule);
   return warnings.filter((line) => line.startsWith(`Not checked: ${rule} `));

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import {
+  evaluateHostPower,
   type HostEvidence,
   type HostedNode,
-  judgeHostPower,
-  warnOfObstacles,
+  warnOfBlockers,
 } from "../../../../../controller/cluster/plan/hosts-down/host-power.ts";
 
 const node = (state: HostedNode["state"]): HostedNode => ({ cluster: "db", products: ["etcd"], state });
@@ -28,7 +28,7 @@ const opened = (isIdle: boolean): Partial<HostEvidence> => ({
   unfinished: [{ ...ABOUT, kind: "open-work", work: { id: "order.3", job: "order.3", verb: "start", isIdle } }],
 });
 const judge = (change: Partial<HostEvidence>): string[] =>
-  judgeHostPower({ ...QUIET, ...change }).map(({ rule, what, remedy }) => `${rule}: ${what} (${remedy})`);
+  evaluateHostPower({ ...QUIET, ...change }).map(({ rule, what, remedy }) => `${rule}: ${what} (${remedy})`);
 
 test.each<[string, Partial<HostEvidence>]>([
   ["its node was seen stopped", {}],
@@ -62,7 +62,7 @@ test.each<[Partial<HostEvidence>, string]>([
 
 test("the warning names the hosts of one cause together, and counts the causes that it leaves out", () => {
   const unread = ["a", "b", "c", "d", "e", "f", "g"];
-  const warning = warnOfObstacles(["h1", "h2"].flatMap((host) => judgeHostPower({ ...QUIET, host, unread })));
+  const warning = warnOfBlockers(["h1", "h2"].flatMap((host) => evaluateHostPower({ ...QUIET, host, unread })));
   expect(warning).toMatch(/^Do not power off: a, whose file cannot be read, may run on h1.* h2 \(muster status\); b, /);
   expect(warning).toMatch(/; e, [^;]*; 2 more causes$/);
 });

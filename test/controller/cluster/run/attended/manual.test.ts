@@ -17,14 +17,14 @@ test.for([
   for (const verb of verbs) {
     await desk.begin(`${verb} db --manual`);
     const screen = await desk.typeAll();
-    expect(desk.fleet.run.life, screen).toMatchObject({
+    expect(desk.fleet.run.status, screen).toMatchObject({
       how: "done",
       verdict: expect.stringMatching(/^(SAFE|UP:|DONE)/),
     });
   }
   expect(desk.fleet.events().filter(({ type }) => type === "command-withdrawn")).toEqual([]);
   expect(desk.fleet.hosts.harms).toEqual([]);
-  expect(desk.fleet.facts().debts).toEqual([]);
+  expect(desk.fleet.readClusterRecord().debts).toEqual([]);
   expect(desk.commands()).toEqual([]);
 });
 
@@ -67,8 +67,8 @@ test("a person may take longer than any deadline, and type while the controller 
   fleet.takeOver();
   await fleet.journalled("the next command", ({ type }) => type === "command-shown");
   expect(await desk.typeAll()).toContain("SAFE TO POWER OFF");
-  expect(fleet.facts().bindings.leader).toMatchObject({ node: "e1", standing: "confirmed-at-stop" });
-  expect(fleet.facts().debts).not.toEqual([]);
+  expect(fleet.readClusterRecord().bindings.leader).toMatchObject({ node: "e1", standing: "confirmed-at-stop" });
+  expect(fleet.readClusterRecord().debts).not.toEqual([]);
   expect(fleet.hosts.harms).toEqual([]);
 });
 
@@ -152,7 +152,7 @@ test("a person can overrule a gate that cannot read a vendor's output, and the v
   await fleet.settled();
   await desk.begin("start db --manual");
   fleet.hosts.fault("l1:unknown-state");
-  for (let screen = await desk.typeAll(); fleet.run.life.is === "paused"; screen = await desk.typeAll()) {
+  for (let screen = await desk.typeAll(); fleet.run.status.is === "paused"; screen = await desk.typeAll()) {
     await desk.exits(0, /resume \S+ --override gate:\S+/.exec(screen)?.[0] ?? screen);
   }
   expect(fleet.sentence).toMatch(/^NOT VERIFIED on l1.*Disagreement in .*ann\S* said that l1/);
@@ -171,14 +171,14 @@ test("a person can overrule a gate that cannot read a vendor's output, and the v
 test("with --step each phase waits for a go-ahead, and is checked again after it", async () => {
   const { fleet, ...desk } = await openDesk("atscale");
   await desk.begin("stop db --step");
-  expect((await fleet.settled()).life).toMatchObject({ rule: "go-ahead" });
+  expect((await fleet.settled()).status).toMatchObject({ rule: "go-ahead" });
   expect(desk.commands()).toEqual([]);
   await desk.exits(0, "resume db");
-  expect((await fleet.settled()).life).toMatchObject({ rule: "go-ahead" });
+  expect((await fleet.settled()).status).toMatchObject({ rule: "go-ahead" });
   expect(desk.commands()).toEqual(["q1 drain"]);
   fleet.hosts.fault("e2:paused");
   await desk.exits(0, "resume db");
-  expect((await fleet.settled()).life).not.toMatchObject({ rule: "go-ahead" });
+  expect((await fleet.settled()).status).not.toMatchObject({ rule: "go-ahead" });
   expect(desk.commands()).toEqual(["q1 drain"]);
   await desk.exits(0, "abort db");
   await fleet.settled();
@@ -195,6 +195,6 @@ test("a cancel that has no effect ends in one pause, which lists the query once"
   for (await desk.awaitCommand(); !hasCancelled(); await desk.awaitCommand()) await desk.typeNext();
   const before = desk.fleet.events().length;
   await desk.fleet.until(() => desk.fleet.isSettled() || desk.fleet.events().length > before + 50, "the run pauses");
-  expect(desk.fleet.run.life).toMatchObject({ is: "paused", rule: "held" });
+  expect(desk.fleet.run.status).toMatchObject({ is: "paused", rule: "held" });
   expect(desk.fleet.events().filter(({ type }) => type === "held-listed")).toHaveLength(1);
 });

@@ -21,8 +21,8 @@ async function startedInMaintenanceMode() {
 
 test("the run pauses as soon as it is seen, names maintenance mode and says how to end it", async () => {
   const { fleet, run, begun } = await startedInMaintenanceMode();
-  expect(run.life).toMatchObject({ is: "paused", rule: "blocked", node: "e2" });
-  expect(run.life.is === "paused" && run.life.reason).toBe(
+  expect(run.status).toMatchObject({ is: "paused", rule: "blocked", node: "e2" });
+  expect(run.status.is === "paused" && run.status.reason).toBe(
     "e2 will not be up without your help: Patroni is in maintenance mode, and will not start Postgres",
   );
   expect(begun()).toEqual(["start c1", "start e2"]);
@@ -38,7 +38,7 @@ test("once Patroni is resumed the run continues, and starts nothing twice", asyn
   const { fleet, hosts, begun, harms } = await startedInMaintenanceMode();
   hosts.fault("*:paused", false);
   await fleet.ask({ do: "resume", who: "ann", accept: [] });
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(begun()).toEqual(["start c1", "start e2", "start e1"]);
   expect(harms()).toEqual([]);
 });
@@ -73,8 +73,8 @@ test("a stop whose replica's Postgres is left running says so, and how it is shu
   await fleet.until(() => begun().includes("stop e1"), "e1 is told to stop");
   hosts.fault("*:paused");
   const run = await fleet.settled();
-  expect(run.life).toMatchObject({ is: "paused", rule: "blocked", node: "e1" });
-  expect(run.life.is === "paused" && run.life.reason).toBe(
+  expect(run.status).toMatchObject({ is: "paused", rule: "blocked", node: "e1" });
+  expect(run.status.is === "paused" && run.status.reason).toBe(
     "e1 will not be stopped without your help: Patroni has left and Postgres runs on without it, as it does in maintenance mode",
   );
   const [first] = choicesOf(run, fleet.definition);
@@ -83,10 +83,10 @@ test("a stop whose replica's Postgres is left running says so, and how it is shu
   const { postgres } = hosts.world.hosts.e1 ?? {};
   if (postgres) postgres.phase = "off";
   await fleet.ask({ do: "resume", who: "ann", accept: [] });
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "paused", node: "e2" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "paused", node: "e2" });
   hosts.fault("*:paused", false);
   await fleet.ask({ do: "resume", who: "ann", accept: [] });
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(begun()).toEqual(["stop e1", "stop e2", "stop c1"]);
   expect(harms()).toEqual([]);
 });
@@ -100,7 +100,7 @@ test("a start sees a Postgres that was left running as running: it is ahead of i
   await fleet.ask({ do: "abort", who: "ann", reason: "enough" });
   hosts.fault("*:paused", false);
   await fleet.start("stop", { without: ["e1"], overrides: ["failover:e1"] });
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   const { refused } = await fleet.plan("start", { leader: "e2" });
   expect(refused.map(({ message }) => message)).toEqual(["e1 is already up, but c1 must start first"]);
 });

@@ -103,7 +103,7 @@ async function complete<T>(fleet: Fleet<Hosts>, work: Promise<T>): Promise<T> {
 function startOrder(fleet: Fleet<Hosts>, verb: string, some: Partial<PlanOptions>) {
   const about = { clusters: ["toy"], pin: "", who: "test", reason: "", ticket: "", onPause: "ask" as const };
   const options = { overrides: [], without: [], leader: null, ...some };
-  return complete(fleet, getOffice(fleet).orders.start({ ...about, verb: readVerb(verb), options }));
+  return complete(fleet, getOffice(fleet).jobs.start({ ...about, verb: readVerb(verb), options }));
 }
 
 test("a failed check refuses a restart, roll and drain in the checker's words, and only warns of a stop", async () => {
@@ -113,28 +113,28 @@ test("a failed check refuses a restart, roll and drain in the checker's words, a
   await expect(fleet.runOnHost("drain", "n3")).rejects.toThrow(TYPO);
   expect((await fleet.plan("roll", { nodes: ["n2"] })).refused).toEqual([]);
   expect((await fleet.start("stop")).warnings).toEqual([`${TYPO}.`]);
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
 });
 
 test("an override holds for the whole run", async () => {
   const { fleet } = stage("typo n3", "backup n2");
   const plan = await fleet.start("roll", { overrides: ["config-loads:n3", "backup-ends"] });
   expect(plan.overridden).toEqual([`config-loads:n3: ${TYPO}`, "backup-ends: n2 runs a backup"]);
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
 });
 
 test("a check that cannot run is named as not checked, and refuses nothing", async () => {
   const { fleet } = stage("no-validator n1", "no-validator n2");
   const { warnings } = await fleet.start("restart");
   expect(warnings).toEqual(["Not checked: config-loads on n1, n2: validator gives no answer"]);
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
 });
 
 test("a check whose answer never arrives holds the run only for a while", async () => {
   const { fleet } = stage();
   await fleet.start("restart");
   fleet.delivers = ({ probe }) => probe !== "validator";
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
 });
 
 test("a check knows the role in which the node starts again", async () => {
@@ -147,10 +147,10 @@ test("a restart checks every node again before its first stop", async () => {
   const { fleet, hosts } = stage();
   await fleet.start("restart");
   hosts.flaws.add("typo n3");
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "config-loads", reason: TYPO });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "config-loads", reason: TYPO });
   expect(hosts.begun).toEqual([]);
   await fleet.ask({ do: "resume", who: "test", accept: ["config-loads:n3"] });
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
 });
 
 test("hundreds of nodes are checked in groups, and from the first again after a wait", { tags: ["long"] }, async () => {
@@ -160,10 +160,10 @@ test("hundreds of nodes are checked in groups, and from the first again after a 
   await fleet.until(() => fleet.sentence.includes("n260 runs a backup"), "the last group is checked");
   hosts.flaws.add("typo n3");
   await fleet.pass(60_000);
-  expect(fleet.run.life.is).toBe("running");
+  expect(fleet.run.status.is).toBe("running");
   hosts.flaws.delete("backup n260");
   await fleet.until(() => fleet.isSettled() || hosts.begun.length > 0, "the checks have ended");
-  expect(fleet.run.life).toMatchObject({ is: "paused", reason: TYPO });
+  expect(fleet.run.status).toMatchObject({ is: "paused", reason: TYPO });
   expect(hosts.begun).toEqual([]);
 });
 
@@ -178,7 +178,7 @@ test("checks run every five minutes at rest, and not for a start or once a resta
   hosts.flaws.add("typo n3").add("backup n3");
   hosts.checksRun = 0;
   fleet.takeOver();
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
   expect(hosts.checksRun).toBe(0);
 });
 
@@ -190,7 +190,7 @@ test.for([
   const { fleet, hosts } = stage();
   hosts.after = (ended) => ended === command && hosts.flaws.add(fault);
   await fleet.start("roll");
-  expect((await fleet.settled()).life.is).toBe(last === "start n1" ? "ended" : "paused");
+  expect((await fleet.settled()).status.is).toBe(last === "start n1" ? "ended" : "paused");
   expect(hosts.begun.at(-1)).toBe(last);
 });
 
@@ -208,13 +208,13 @@ test("a backup holds up its node until it is seen to have ended, and a long tran
   await fleet.pass(300_000);
   expect(hosts.begun).toEqual(["stop n2", "start n2"]);
   hosts.flaws.clear();
-  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect((await fleet.settled()).status).toMatchObject(DONE);
 });
 
 test("a backup that outlasts its limit pauses a stop before anything is down", { tags: ["long"] }, async () => {
   const { fleet, hosts } = stage("backup n3");
   await fleet.start("stop");
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "backup-ends" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "backup-ends" });
   expect(fleet.clock.nowMs).toBeGreaterThan(30 * 60_000);
   expect(hosts.begun).toEqual([]);
 });
@@ -233,7 +233,7 @@ test("the stop of an order that starts again is checked like a restart", async (
   await startOrder(fleet, "restart", {});
   await fleet.journalled("its run", ({ type }) => type === "run-created");
   hosts.flaws.add("typo n3");
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "config-loads" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "config-loads" });
   expect(hosts.begun).toEqual([]);
 });
 

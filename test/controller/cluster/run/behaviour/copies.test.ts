@@ -51,14 +51,14 @@ describe.each([
     const scene = await runUntilCoordinatorStarts(verb);
     const { fleet } = scene;
     const putBack = swapDisk(scene, disk);
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule, node: "e1" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule, node: "e1" });
     expect(startedEngines(scene)).toEqual([]);
     const [wait, override] = choicesOf(fleet.run, fleet.definition);
     expect(wait?.does).toContain("abort and run muster start bi --leader e2");
     expect(override?.follows).toContain("lose");
     putBack();
     await fleet.ask({ do: "resume", who, accept: [] });
-    expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ how: "done" });
     expect(startedEngines(scene)).toEqual(["start e1", "start e2"]);
   });
 });
@@ -67,11 +67,11 @@ test("a retry reads the copy again, the leader cannot be skipped instead, and an
   const scene = await runUntilCoordinatorStarts("start");
   const { fleet } = scene;
   scene.hosts.fault("e1:start-fails");
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", node: "e1" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", node: "e1" });
   await expect(fleet.ask({ do: "skip", who, node: "e1", reason: "it fails" })).rejects.toThrow("abort");
   swapDisk(scene, gone);
   await fleet.ask({ do: "retry", who, node: "e1" });
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "paused", rule: "leader-unread" });
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "paused", rule: "leader-unread" });
   expect(startedEngines(scene)).toEqual(["start e1"]);
   await fleet.ask({ do: "resume", who, accept: ["leader-unread:e1"] });
   await fleet.settled();
@@ -99,7 +99,7 @@ async function restartWithoutRecord() {
 test("without a record, copies of two databases pause the start", async () => {
   const scene = await restartWithoutRecord();
   swapDisk(scene, changed({ systemId: "42" }));
-  expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "leader-identity" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "leader-identity" });
   expect(startedEngines(scene)).toEqual([]);
 });
 
@@ -110,10 +110,10 @@ test.each([
   const scene = await restartWithoutRecord();
   const { fleet } = scene;
   scene.hosts.fault("e1:start-fails");
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "command-failed" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "command-failed" });
   swapDisk(scene, disk);
   await fleet.ask({ do: "retry", who, node: "e1" });
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "paused", rule });
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "paused", rule });
   expect(startedEngines(scene)).toEqual(["start e1"]);
 });
 
@@ -129,10 +129,10 @@ test("a start waits for an intrusive probe and says so, and pauses only after th
     reason: "still running: it replays its log",
     code: "still-running",
   }));
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "probe-running", node: "e1" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "probe-running", node: "e1" });
   await fleet.ask({ do: "resume", who, accept: [] });
   await fleet.until(() => /^Waiting for e1.*replays its log/.test(fleet.sentence), "it says why it waits");
   expect(startedEngines(scene)).toEqual([]);
   putBack();
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ how: "done" });
 });

@@ -20,7 +20,7 @@ async function goOn({ fleet }: Scene): Promise<void> {
 
 function unharmed(scene: Scene): void {
   const { fleet } = scene;
-  expect(fleet.run.life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect(fleet.run.status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(scene.harms()).toEqual([]);
   expect(twice(scene)).toEqual([]);
   expect(gateFaults(fleet.cluster, fleet.log, fleet.delivered)).toEqual([]);
@@ -142,7 +142,7 @@ describe("after a takeover", () => {
     const scene = await killedInside("stop");
     scene.fleet.controller.wallOffsetMs += 16 * 60_000;
     await goOn(scene);
-    expect(scene.fleet.run.life).toMatchObject({
+    expect(scene.fleet.run.status).toMatchObject({
       is: "paused",
       rule: "resume-gap",
       reason: expect.stringContaining("16 min"),
@@ -167,14 +167,14 @@ describe("after a takeover", () => {
       if (event.type === "epoch-began" && event.epoch === 2) scene.fleet.crash();
     };
     await goOn(scene);
-    expect(scene.fleet.run.life).toMatchObject({ is: "paused", rule: "resume-gap" });
+    expect(scene.fleet.run.status).toMatchObject({ is: "paused", rule: "resume-gap" });
   });
 
   test("a wall clock that ran backwards pauses", async () => {
     const scene = await killedInside("stop");
     scene.fleet.controller.wallOffsetMs -= 3_600_000;
     await goOn(scene);
-    expect(scene.fleet.run.life).toMatchObject({
+    expect(scene.fleet.run.status).toMatchObject({
       is: "paused",
       rule: "resume-gap",
       reason: expect.stringContaining("backwards"),
@@ -186,7 +186,7 @@ describe("after a takeover", () => {
     void scene.hosts.call("q1", "atscale_start");
     await scene.fleet.pass(120_000);
     await goOn(scene);
-    expect(scene.fleet.run.life).toMatchObject({ is: "paused", rule: "changed", node: "q1" });
+    expect(scene.fleet.run.status).toMatchObject({ is: "paused", rule: "changed", node: "q1" });
     await scene.fleet.pass(600_000);
     expect(scene.begun()).toEqual(["stop q1", "stop q2", "stop e2", "start q1"]);
   });

@@ -92,7 +92,7 @@ test.each<[string, Story]>([
   ["it restarts while its command blocks", { unit: looping, exit: null }],
 ])("the run pauses at once with the server's error if %s", async (_, story) => {
   const fleet = await start(story);
-  expect(fleet.run.life).toMatchObject({
+  expect(fleet.run.status).toMatchObject({
     is: "paused",
     reason: expect.stringContaining("Its log says: ERROR: unknown variable 'x'"),
     excerpts: [{ source: "journal of toy", lines: ["ERROR: unknown variable 'x'"] }],
@@ -103,7 +103,7 @@ test.each<[string, Story]>([
 
 test("one failure that a restart heals is no reason to pause, nor is the failure of an earlier start", async () => {
   const fleet = await start({ unit: (ms) => (ms < 10_000 ? WAITS : { ...RUNS, restarts: 1, serves: true }), exit: 1 });
-  expect(fleet.run.life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect(fleet.run.status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
 });
 
 test.each([
@@ -113,7 +113,7 @@ test.each([
 ])("the vendor's log is quoted: %#", async (build, text, fault, says) => {
   const { fleet } = build({ text, start: "stopped", faults: [fault] });
   await fleet.start("start", build === atscaleScene ? { leader: "e1" } : {});
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({
     is: "paused",
     reason: expect.stringMatching(says),
     excerpts: [{ lines: expect.arrayContaining([expect.stringMatching(says)]) }],

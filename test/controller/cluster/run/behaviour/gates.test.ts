@@ -69,7 +69,7 @@ describe("a gate", () => {
     for (const probe of ["services", "processes", "ports"]) {
       const early = emptyObservations();
       for (const { observation } of observations.observations.values()) {
-        const token = observation.node === "e1" && observation.probe === probe ? run.floor - 1 : observation.token;
+        const token = observation.node === "e1" && observation.probe === probe ? run.watermark - 1 : observation.token;
         recordObservation(early, { observation: { ...observation, token }, receivedAt: now, retained: false });
       }
       expect(decided(run, early, now), probe).toEqual(["look e1"]);
@@ -119,7 +119,7 @@ describe("before a command", () => {
     expect(scene.begun()).toEqual(["stop q1"]);
     scene.hosts.fault("q2:supervisor-denied", false);
     await fleet.settled();
-    expect(fleet.run.life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect(fleet.run.status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   });
 
   test("a change that somebody undid pauses the run", async () => {
@@ -129,7 +129,7 @@ describe("before a command", () => {
     await fleet.until(() => scene.begun().at(-1) === "stop e2", "the replica stops");
     void scene.hosts.call("q2", "atscale_start");
     const run = await fleet.settled();
-    expect(run.life).toMatchObject({ is: "paused", rule: "changed", node: "q2" });
+    expect(run.status).toMatchObject({ is: "paused", rule: "changed", node: "q2" });
     expect(scene.begun()).toEqual(["stop q1", "stop q2", "stop e2", "start q2"]);
   });
 });

@@ -27,13 +27,13 @@ const cycle = (node: string) => [`lb_drain ${node}`, `stop ${node}`, `start ${no
 function clean(scene: Scene): void {
   expect(scene.harms()).toEqual([]);
   expect(twice(scene)).toEqual([]);
-  expect(scene.fleet.facts().debts).toEqual([]);
+  expect(scene.fleet.readClusterRecord().debts).toEqual([]);
 }
 
 test("a roll takes each node out of the balancer, stops and starts it, and puts it back before the next one's turn", async () => {
   const scene = atscaleScene({ balancer: true, definition });
   await scene.fleet.start("roll");
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(scene.begun()).toEqual([...cycle("q1"), ...cycle("q2")]);
   expect(scene.fleet.sentence).toMatch(/^DONE: restarted 2 of 5 nodes in 2 min/);
   clean(scene);
@@ -44,13 +44,13 @@ test("a roll that was aborted with a node out of the balancer leaves a debt, and
   await scene.fleet.start("roll", { nodes: ["q1"] });
   await scene.fleet.until(() => scene.begun().includes("stop q1"), "it stops");
   await scene.fleet.ask({ do: "abort", who: "test", reason: "enough" });
-  expect((await scene.fleet.settled()).life).toMatchObject({ is: "ended", how: "aborted" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ is: "ended", how: "aborted" });
   await scene.fleet.pass(120_000);
-  expect(scene.fleet.facts().debts.map(({ node, what }) => `${node} ${what}`)).toEqual([
+  expect(scene.fleet.readClusterRecord().debts.map(({ node, what }) => `${node} ${what}`)).toEqual([
     "q1 its place in the load balancer",
   ]);
   await scene.fleet.start("roll", { nodes: ["q1"] });
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(scene.begun()).toEqual(cycle("q1"));
   clean(scene);
 });
@@ -61,7 +61,7 @@ describe("a start of three query engines behind a balancer", () => {
   async function started(set: Readonly<Record<string, unknown>>) {
     const scene = atscaleScene({ nodes, balancer: true, start: "stopped" });
     await scene.fleet.start("start", { leader: "e1", set });
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     clean(scene);
     return scene.hosts.begun.filter(({ node }) => node.startsWith("q"));
   }
@@ -88,9 +88,9 @@ describe("a start of three query engines behind a balancer", () => {
     await scene.fleet.until(() => begun().includes("atscale_start q3"), "they start");
     await scene.fleet.pass(3 * 60_000);
     expect(begun().slice(-2).toSorted()).toEqual(["lb_undrain q1", "lb_undrain q3"]);
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "paused", node: "q2" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "paused", node: "q2" });
     await scene.fleet.ask({ do: "skip", who: "test", node: "q2", reason: "its disk is full" });
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(begun().filter((command) => command.startsWith("lb_undrain"))).toHaveLength(2);
     expect(scene.harms()).toEqual([]);
   });

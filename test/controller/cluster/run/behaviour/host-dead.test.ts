@@ -19,7 +19,7 @@ async function silenced(verb = "stop"): Promise<Scene> {
   await fleet.until(() => scene.begun().length === 1, "the first command runs");
   fleet.cutOff("q1");
   fleet.takeOver();
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unsettled", node: "q1" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "unsettled", node: "q1" });
   return scene;
 }
 
@@ -37,12 +37,12 @@ describe("a run that waits for a host that never answers", () => {
     await fleet.ask(dead);
     expect(fleet.run.open.size).toBe(0);
     expect(fleet.run.phases[1]?.steps.get("q1")).toMatchObject({ is: "ended", ended: { outcome: "unknown" } });
-    expect(fleet.run.life).toMatchObject({ is: "paused", rule: "host-dead", node: "q1" });
-    expect(fleet.run.life).toMatchObject({ reason: "q1 was declared dead by ann: its mainboard burnt" });
+    expect(fleet.run.status).toMatchObject({ is: "paused", rule: "host-dead", node: "q1" });
+    expect(fleet.run.status).toMatchObject({ reason: "q1 was declared dead by ann: its mainboard burnt" });
     expect(commands(scene)).toEqual(["muster abort bi.1", 'muster skip bi.1 q1 --reason "..."']);
     await fleet.ask({ do: "skip", who, node: "q1", reason: "burnt" });
     const run = await fleet.settled();
-    expect(run.life, fleet.sentence).toMatchObject({
+    expect(run.status, fleet.sentence).toMatchObject({
       how: "done",
       verdict: expect.stringContaining("NOT VERIFIED on q1:"),
     });
@@ -61,7 +61,7 @@ describe("a run that waits for a host that never answers", () => {
       return "through";
     };
     await fleet.ask({ do: "resume", who, accept: [] });
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "host-dead", node: "q1" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "host-dead", node: "q1" });
     await fleet.pass(600_000);
     expect(asked).toEqual([]);
   });
@@ -71,9 +71,9 @@ describe("a run that waits for a host that never answers", () => {
     const { fleet } = scene;
     await fleet.ask({ do: "abort", who, reason: "enough" });
     await fleet.pass(600_000);
-    expect(fleet.run.life.is).toBe("aborting");
+    expect(fleet.run.status.is).toBe("aborting");
     await fleet.ask(dead);
-    expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "aborted" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "aborted" });
   });
 });
 
@@ -85,7 +85,7 @@ describe("a host that was declared dead", () => {
     fleet.cutOff("q1", false);
     await expect(fleet.ask({ do: "retry", who, node: "q1" })).rejects.toThrow("its host was declared dead");
     await fleet.ask({ do: "skip", who, node: "q1", reason: "burnt" });
-    expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ how: "done" });
     expect(scene.begun().filter((command) => command.endsWith(" q1"))).toEqual(["stop q1"]);
     expect(fleet.startedOn("q1")).toEqual(["bi.1/1/q1/stop/1"]);
   });
@@ -96,7 +96,7 @@ describe("a host that was declared dead", () => {
     await fleet.ask(dead);
     fleet.takeOver();
     await fleet.ask({ do: "skip", who, node: "q1", reason: "burnt" });
-    expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ how: "done" });
     expect(pausesOf(fleet.events())).toEqual(["unsettled"]);
   });
 
@@ -106,9 +106,9 @@ describe("a host that was declared dead", () => {
     await fleet.start("stop");
     await fleet.until(() => scene.begun().length === 1, "the first command runs");
     await fleet.ask({ ...dead, host: "q2" });
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "host-dead", node: "q2" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "host-dead", node: "q2" });
     await fleet.ask({ do: "skip", who, node: "q2", reason: "burnt" });
-    expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ how: "done" });
     expect(scene.begun()).toEqual(["stop q1", "stop e2", "stop e1", "stop c1"]);
   });
 
@@ -118,7 +118,7 @@ describe("a host that was declared dead", () => {
     await fleet.start("restart");
     await fleet.until(() => scene.begun().length === 1, "the first command runs");
     await fleet.ask({ ...dead, host: "c1" });
-    expect((await fleet.settled()).life).toMatchObject({ rule: "host-dead", node: "c1" });
+    expect((await fleet.settled()).status).toMatchObject({ rule: "host-dead", node: "c1" });
     expect(commands(scene)).toEqual(["muster abort bi.1"]);
   });
 

@@ -38,7 +38,7 @@ test.each([
   { product: "mysql", action: "join", turn: 0 },
 ])("$product: no $action in turn $turn on old observations of the others", async ({ product, action, turn }) => {
   const { fleet, hasBegun } = await rollUntil(product, action, turn, "others");
-  expect((await fleet.settled()).life).toMatchObject({
+  expect((await fleet.settled()).status).toMatchObject({
     is: "paused",
     rule: expect.stringMatching(/leads|serve|lives/),
   });
@@ -48,7 +48,7 @@ test.each([
 test("one other node is probed for a start, without waiting for the step's own probe", async () => {
   const { fleet } = await rollUntil("patroni", "start");
   await fleet.pass(1_500);
-  const probed = fleet.delivered.filter(({ observation }) => observation.token >= fleet.run.floor);
+  const probed = fleet.delivered.filter(({ observation }) => observation.token >= fleet.run.watermark);
   expect(new Set(probed.map(({ observation }) => observation.node)).size).toBe(1);
 });
 
@@ -72,7 +72,7 @@ test.each(GUARDED)(
     fleet.delivers = () => false;
     await fleet.pass(6_000);
     fleet.delivers = (observation) => observation.node === node;
-    expect([(await fleet.settled()).life.is, hasBegun()]).toEqual(["paused", false]);
+    expect([(await fleet.settled()).status.is, hasBegun()]).toEqual(["paused", false]);
   },
 );
 

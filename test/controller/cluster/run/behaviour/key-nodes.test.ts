@@ -20,7 +20,7 @@ test.each([
   const { fleet, begun } = await startUntil(after);
   const before = begun();
   fleet.cutOff(lost);
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unseen", node: lost });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "unseen", node: lost });
   expect(begun()).toEqual(before);
 });
 
@@ -42,7 +42,7 @@ test("a command that had to wait for its own node needs a newer observation of t
   fleet.delivers = ({ node }) => !node.startsWith("q") && node !== "e1";
   await fleet.pass(6_000);
   fleet.delivers = ({ node }) => node !== "e1";
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unseen", node: "e1" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "unseen", node: "e1" });
   expect(begun()).toEqual(["start c1", "start e1", "start e2"]);
 });
 
@@ -50,7 +50,9 @@ test("key nodes are probed without waiting for the step's own probe, and other n
   const { fleet } = await startUntil("e2");
   fleet.delivers = ({ node }) => !node.startsWith("q");
   await fleet.pass(3_000);
-  const probed = fleet.delivered.flatMap(({ observation: { token, node } }) => (token >= fleet.run.floor ? node : []));
+  const probed = fleet.delivered.flatMap(({ observation: { token, node } }) =>
+    token >= fleet.run.watermark ? node : [],
+  );
   expect(new Set(probed)).toEqual(new Set(["c1", "e1"]));
 });
 

@@ -77,7 +77,7 @@ test("a start compares with what the first stop found, also under a new controll
   fleet.takeOver();
   await fleet.pass(10_000);
   expect(await run("start")).toContain(REPORT);
-  expect(fleet.facts().limits).toEqual({});
+  expect(fleet.readClusterRecord().limits).toEqual({});
 });
 
 test("a return compares a node that its host has started at boot", async () => {

@@ -23,7 +23,7 @@ test("every node answers the roll call before the first command, and is started 
 test("the copy from which a plan is made does not change with later observations", async () => {
   const { fleet } = atscaleScene({ nodes: THREE });
   await fleet.start("stop");
-  const demand = { floor: 0, maxAgeMs: Number.POSITIVE_INFINITY, now: fleet.clock.now() };
+  const demand = { watermark: 0, maxAgeMs: Number.POSITIVE_INFINITY, now: fleet.clock.now() };
   const read = freshObservations(copyObservations(fleet.view), "bi", demand);
   const before = read("e1", "services");
   await fleet.settled();

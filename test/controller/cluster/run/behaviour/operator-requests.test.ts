@@ -24,7 +24,7 @@ describe("pause", () => {
     expect(scene.begun()).toEqual(["stop q1"]);
     expect(endedOf(scene.fleet.events())).toEqual(["bi.1/1/q1/stop/1 exited"]);
     await scene.fleet.ask({ do: "resume", who, accept: [] });
-    expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
     expect(scene.begun()).toHaveLength(5);
     expect(twice(scene)).toEqual([]);
   });
@@ -49,7 +49,7 @@ describe("pause", () => {
       await fleet.pass(100_000 + at * 1_000);
       expect(scene.begun()).toHaveLength(before);
       await fleet.ask({ do: "resume", who, accept: [] });
-      expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
+      expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ how: "done" });
       expect([...scene.harms(), ...twice(scene)]).toEqual([]);
     }
   });
@@ -74,9 +74,9 @@ describe("abort", () => {
   test("waits for the running command, undoes nothing and reports each node's state", async () => {
     const scene = await running();
     await scene.fleet.ask({ do: "abort", who, reason: "enough" });
-    expect(scene.fleet.run.life.is).toBe("aborting");
+    expect(scene.fleet.run.status.is).toBe("aborting");
     const run = await scene.fleet.settled();
-    expect(run.life).toMatchObject({
+    expect(run.status).toMatchObject({
       is: "ended",
       how: "aborted",
       verdict: expect.stringContaining("q2, e2, e1, c1 not touched"),
@@ -91,9 +91,9 @@ describe("abort", () => {
     await fleet.start("start", { leader: "e2" });
     await fleet.until(() => endedOf(fleet.events()).length === 3, "the last start has ended");
     await fleet.ask({ do: "abort", who, reason: "enough" });
-    expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "aborted" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "aborted" });
     await fleet.start("start");
-    expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun()).toEqual(["start c1", "start e2", "start e1"]);
     expect([...scene.harms(), ...twice(scene)]).toEqual([]);
   });
@@ -102,7 +102,7 @@ describe("abort", () => {
     const scene = atscaleScene({ nodes: THREE, leader: "e2" });
     scene.hosts.fault("e1:stop-fails");
     await scene.fleet.start("stop", {}, "abort");
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "ended", how: "aborted" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "ended", how: "aborted" });
     expect(pausesOf(scene.fleet.events())).toEqual(["command-failed"]);
     expect(scene.begun()).toEqual(["stop e1"]);
   });
@@ -119,7 +119,7 @@ describe("retry and skip", () => {
     void scene.hosts.call("e1", "atscale_stop");
     await fleet.pass(120_000);
     await fleet.ask({ do: "retry", who, node: "e1" });
-    expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status).toMatchObject({ how: "done" });
     expect(fleet.startedOn("e1")).toEqual(["bi.1/1/e1/stop/1"]);
   });
 
@@ -128,10 +128,10 @@ describe("retry and skip", () => {
     const { fleet } = scene;
     scene.hosts.fault("q1:stop-fails");
     await fleet.start("stop");
-    expect((await fleet.settled()).life).toMatchObject({ rule: "command-failed", node: "q1" });
+    expect((await fleet.settled()).status).toMatchObject({ rule: "command-failed", node: "q1" });
     await fleet.ask({ do: "skip", who, node: "q1", reason: "its host is being rebuilt" });
     const run = await fleet.settled();
-    expect(run.life).toMatchObject({ how: "done", verdict: expect.stringContaining("NOT VERIFIED on q1") });
+    expect(run.status).toMatchObject({ how: "done", verdict: expect.stringContaining("NOT VERIFIED on q1") });
     expect(scene.begun().slice(1)).toEqual(["stop q2", "stop e2", "stop e1", "stop c1"]);
   });
 
@@ -141,7 +141,7 @@ describe("retry and skip", () => {
     scene.hosts.fault("c1:stop-fails");
     await fleet.start("restart");
     const paused = await fleet.settled();
-    expect(paused.life).toMatchObject({ is: "paused", rule: "command-failed", node: "c1" });
+    expect(paused.status).toMatchObject({ is: "paused", rule: "command-failed", node: "c1" });
     expect(choicesOf(paused, fleet.definition).some(({ command }) => command.includes("skip"))).toBe(false);
     const skip = fleet.ask({ do: "skip", who, node: "c1", reason: "tired" });
     await expect(skip).rejects.toThrow('no node is left for "Coordinator"');
@@ -162,7 +162,7 @@ describe("retry and skip", () => {
     await fleet.until(() => scene.begun().length === 1, "the first stop");
     fleet.takeOver();
     const run = await fleet.settled();
-    expect(run.life, fleet.sentence).toMatchObject({
+    expect(run.status, fleet.sentence).toMatchObject({
       how: "done",
       verdict: expect.stringContaining("NOT VERIFIED on q2"),
     });
@@ -176,13 +176,13 @@ describe("an agent that is unreachable after a takeover", () => {
     const { fleet } = scene;
     fleet.cutOff("e1");
     fleet.takeOver();
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unsettled" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "unsettled" });
     await fleet.pass(600_000);
     await fleet.ask({ do: "resume", who, accept: [] });
     await fleet.pass(30_000);
-    expect(fleet.run.life.is).toBe("running");
+    expect(fleet.run.status.is).toBe("running");
     fleet.cutOff("e1", false);
-    expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status).toMatchObject({ how: "done" });
     expect(twice(scene)).toEqual([]);
   });
 });
@@ -193,8 +193,8 @@ describe("a run that cannot finish by itself", () => {
     scene.hosts.fault("q1:stop-fails");
     await scene.fleet.start("stop");
     const paused = await scene.fleet.settled();
-    if (paused.life.is !== "paused") throw new Error("it did not pause");
-    const hopeless = { ...paused, life: { ...paused.life, rule: "hopeless" as const } };
+    if (paused.status.is !== "paused") throw new Error("it did not pause");
+    const hopeless = { ...paused, status: { ...paused.status, rule: "hopeless" as const } };
     const supported = { ...scene.fleet.definition, support: "the vendor's support" };
     const [first] = choicesOf(hopeless, supported);
     expect(first?.does).toContain("the vendor's support");
@@ -211,9 +211,9 @@ describe("a node that has become unknown", () => {
     await fleet.start("start", { leader: "e1" });
     await fleet.until(() => scene.begun().at(-1) === "start e1", "the leader starts");
     scene.hosts.fault("e1:store-down");
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "stalled", node: "e1" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "stalled", node: "e1" });
     await fleet.ask({ do: "resume", who, accept: [] });
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unseen", node: "e1" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "unseen", node: "e1" });
     expect(choicesOf(fleet.run, fleet.definition).map(({ command }) => command)).toContain(
       'muster skip bi.1 e1 --reason "..."',
     );
@@ -228,11 +228,11 @@ describe("roles that changed", () => {
     const { fleet } = scene;
     scene.hosts.fault("e1:leader-moves-after-stop=2");
     await fleet.start("stop");
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "roles-changed", node: "e2" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "roles-changed", node: "e2" });
     expect(scene.begun()).toEqual(["stop q1", "stop q2"]);
     await expect(fleet.ask({ do: "resume", who, accept: [] })).rejects.toThrow("roles");
     await fleet.ask({ do: "resume", who, accept: ["roles-changed"] });
-    expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status).toMatchObject({ how: "done" });
     expect(scene.begun().slice(2)).toEqual(["stop e1", "stop e2", "stop c1"]);
     expect(scene.harms()).toEqual([]);
     expect(fleet.events().findLast((event) => event.type === "remembered")).toMatchObject({ node: "e2" });
@@ -246,7 +246,7 @@ describe("engines that somebody else stopped during a restart, leader first", ()
     await Promise.all([scene.hosts.run("e1", "stop"), scene.fleet.pass(45_000)]);
     await Promise.all([scene.hosts.run("e2", "stop"), scene.fleet.pass(45_000)]);
     if (fault) scene.hosts.fault(fault);
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "roles-changed" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "roles-changed" });
     await scene.fleet.ask({ do: "resume", who, accept: ["roles-changed"] });
     await scene.fleet.settled();
     return scene;
@@ -255,7 +255,7 @@ describe("engines that somebody else stopped during a restart, leader first", ()
 
   test("start by what their disks show: the one that took over comes first", async () => {
     const scene = await overtaken();
-    expect(scene.fleet.run.life, scene.fleet.sentence).toMatchObject({ how: "done" });
+    expect(scene.fleet.run.status, scene.fleet.sentence).toMatchObject({ how: "done" });
     expect(startedEngines(scene)).toEqual(["start e2", "start e1"]);
     expect(scene.harms().filter((harm) => harm.includes("stale"))).toEqual([]);
   });
@@ -266,14 +266,14 @@ describe("engines that somebody else stopped during a restart, leader first", ()
     await Promise.all([scene.hosts.run("e2", "start"), scene.fleet.pass(150_000)]);
     await Promise.all([scene.hosts.run("e2", "stop"), scene.fleet.pass(60_000)]);
     await scene.fleet.ask({ do: "resume", who, accept: [] });
-    const { life } = await scene.fleet.settled();
-    expect(life, scene.fleet.sentence).toMatchObject({ is: "paused", rule: "roles-changed", node: "e2" });
+    const { status } = await scene.fleet.settled();
+    expect(status, scene.fleet.sentence).toMatchObject({ is: "paused", rule: "roles-changed", node: "e2" });
     expect(startedEngines(scene)).toEqual(["start e2"]);
   });
 
   test("are not started by what the plan believed where a disk cannot be read", async () => {
     const scene = await overtaken("e1:controldata-unreadable");
     expect(startedEngines(scene)).toEqual([]);
-    expect(scene.fleet.run.life, scene.fleet.sentence).toMatchObject({ is: "paused", rule: "leader-unconfirmed" });
+    expect(scene.fleet.run.status, scene.fleet.sentence).toMatchObject({ is: "paused", rule: "leader-unconfirmed" });
   });
 });

@@ -28,7 +28,7 @@ describe("the vendor's order", () => {
     const scene = atscaleScene(options);
     await scene.fleet.start("restart");
     const run = await scene.fleet.settled();
-    expect(run.life).toMatchObject({ is: "ended", how: "done" });
+    expect(run.status).toMatchObject({ is: "ended", how: "done" });
     const up = [
       "c1",
       options.leader,
@@ -59,7 +59,7 @@ describe("the vendor's order", () => {
     await scene.fleet.start("stop");
     await scene.fleet.until(() => scene.begun().length === 2, "the second replica stops");
     scene.hosts.fault("e2:store-down");
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun()).toEqual(stops("e1", "e3", "e2", "c1"));
     expect(
       scene.fleet.sentences.some((said) =>
@@ -73,14 +73,14 @@ describe("the vendor's order", () => {
   test("of a start after a stop: the one that led last comes right after the coordinator, unasked", async () => {
     const scene = atscaleScene({ leader: "e2" });
     await scene.fleet.start("stop");
-    expect((await scene.fleet.settled()).life).toMatchObject({
+    expect((await scene.fleet.settled()).status).toMatchObject({
       how: "done",
       verdict: expect.stringContaining("SAFE TO POWER OFF"),
     });
     await scene.fleet.pass(600_000);
     const made = await scene.fleet.start("start");
     expect(made.bindings.leader).toMatchObject({ node: "e2", standing: "confirmed-at-stop" });
-    expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
     expect(scene.begun().slice(5)).toEqual(starts("c1", "e2", "e1", "q1", "q2"));
     clean(scene);
   });
@@ -102,7 +102,7 @@ describe("the vendor's order", () => {
     void scene.hosts.call("q1", "atscale_stop");
     await scene.fleet.pass(60_000);
     await scene.fleet.start("stop");
-    expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
     expect(scene.begun()).toEqual(stops("q1", "q2", "e2", "e1", "c1"));
     clean(scene);
   });

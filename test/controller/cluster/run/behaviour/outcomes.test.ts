@@ -18,7 +18,7 @@ async function stopping(): Promise<Scene> {
 
 function done(scene: Scene): void {
   const { fleet } = scene;
-  expect(fleet.run.life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect(fleet.run.status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(scene.begun()).toEqual(["stop e1", "stop e2", "stop c1"]);
   expect(scene.harms()).toEqual([]);
   expect(twice(scene)).toEqual([]);
@@ -64,7 +64,7 @@ describe("an agent", () => {
     const { fleet } = scene;
     fleet.cutOff("e1");
     await fleet.pass(300_000);
-    expect(fleet.run.life.is).toBe("running");
+    expect(fleet.run.status.is).toBe("running");
     expect(fleet.sentence).toContain("Cannot be asked now: e1");
     fleet.cutOff("e1", false);
     await fleet.settled();
@@ -76,7 +76,7 @@ describe("an agent", () => {
     const { fleet } = scene;
     fleet.cutOff("e2");
     const run = await fleet.settled();
-    expect(run.life).toMatchObject({ is: "paused", rule: "unseen", node: "e2" });
+    expect(run.status).toMatchObject({ is: "paused", rule: "unseen", node: "e2" });
     expect(scene.begun()).toEqual(["stop e1"]);
     fleet.cutOff("e2", false);
     await fleet.ask({ do: "resume", who: "a person", accept: [] });
@@ -127,7 +127,7 @@ describe("a command that does not reach its agent", () => {
     await fleet.pass(120_000);
     reachable = true;
     const run = await fleet.settled();
-    expect(run.life).toMatchObject({ is: "paused", rule: "changed", node: "q1" });
+    expect(run.status).toMatchObject({ is: "paused", rule: "changed", node: "q1" });
     expect(scene.begun()).toEqual(["stop q1", "stop q2", "start q1"]);
   });
 });
@@ -138,7 +138,7 @@ describe("an outcome", () => {
     const { fleet } = scene;
     fleet.report("e1", FIRST, { outcome: "UNKNOWN", reason: "its unit is gone" });
     const paused = await fleet.settled();
-    expect(paused.life).toMatchObject({ is: "paused", rule: "command-unknown", node: "e1" });
+    expect(paused.status).toMatchObject({ is: "paused", rule: "command-unknown", node: "e1" });
     await expect(fleet.ask({ do: "retry", who: "a person", node: "e1" })).rejects.toThrow("may still be running");
     await fleet.pass(300_000);
     expect(scene.begun()).toEqual(["stop e1"]);
@@ -155,7 +155,7 @@ describe("an outcome", () => {
     await fleet.until(() => scene.begun().length === 1, "the first stop runs");
     fleet.report("q1", "bi.1/1/q1/stop/1", { outcome: "INTERRUPTED", reason: "the agent's host lost its session" });
     await fleet.settled();
-    expect(fleet.run.life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect(fleet.run.status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun()).toEqual(["q1", "q2", "e2", "e1", "c1"].map((node) => `stop ${node}`));
   });
 
@@ -166,11 +166,11 @@ describe("an outcome", () => {
     await fleet.start("stop");
     await fleet.until(() => scene.begun().length === 1, "the first stop runs");
     fleet.report("e1", FIRST, { outcome: "INTERRUPTED", reason: "killed" });
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "command-failed", node: "e1" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "command-failed", node: "e1" });
     scene.hosts.fault("e1:stop-fails", false);
     await fleet.ask({ do: "retry", who: "a person", node: "e1" });
     await fleet.settled();
-    expect(fleet.run.life).toMatchObject({ is: "ended", how: "done" });
+    expect(fleet.run.status).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun()).toEqual(["stop e1", "stop e1", "stop e2", "stop c1"]);
     expect(endedOf(fleet.events()).slice(0, 2)).toEqual([`${FIRST} interrupted`, "bi.1/1/e1/stop/2 exited"]);
   });
@@ -180,7 +180,7 @@ describe("an outcome", () => {
     scene.hosts.fault("e1:stop-fails");
     await scene.fleet.start("stop");
     const run = await scene.fleet.settled();
-    expect(run.life).toMatchObject({
+    expect(run.status).toMatchObject({
       is: "paused",
       rule: "command-failed",
       reason: expect.stringContaining("exited with 1"),
@@ -192,7 +192,7 @@ describe("an outcome", () => {
     scene.hosts.fault("e1:stop-fails");
     await scene.fleet.start("stop", {}, "abort");
     const run = await scene.fleet.settled();
-    expect(run.life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "aborted" });
+    expect(run.status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "aborted" });
     expect(scene.fleet.shown).toContain("aborting");
     expect(scene.fleet.shown).not.toContain("paused");
     expect(scene.fleet.events().slice(-3)).toMatchObject([
@@ -207,8 +207,8 @@ test("a stop that a signal has ended, and that left its node running, pauses the
   const scene = atscaleScene({ nodes: THREE, leader: "e2", faults: ["e1:stop-fails"] });
   scene.fleet.report("e1", FIRST, { outcome: "SIGNALLED", signal: "SIGKILL" });
   await scene.fleet.start("stop");
-  const { life } = await scene.fleet.settled();
-  expect(life).toMatchObject({ is: "paused", rule: "command-failed", node: "e1" });
+  const { status } = await scene.fleet.settled();
+  expect(status).toMatchObject({ is: "paused", rule: "command-failed", node: "e1" });
   expect(scene.fleet.sentence).toContain("the command on e1 was ended by SIGKILL");
   expect(scene.begun()).toEqual(["stop e1"]);
 });
@@ -219,8 +219,8 @@ test("a node that is already stopping gets no command, and the run pauses if tha
   await fleet.start("stop");
   await fleet.until(() => scene.begun().length === 2, "the leader is being stopped");
   void hosts.run("c1", "stop");
-  const { life } = await fleet.settled();
-  expect(life).toMatchObject({ is: "paused", rule: "deadline", node: "c1" });
+  const { status } = await fleet.settled();
+  expect(status).toMatchObject({ is: "paused", rule: "deadline", node: "c1" });
   expect(fleet.sentence).toContain("c1 has been starting or stopping without a command");
   expect(fleet.startedOn("c1")).toEqual([]);
 });
@@ -231,7 +231,7 @@ test("no database host is stopped while nobody can tell which of them leads", as
   await fleet.start("stop");
   await fleet.until(() => scene.begun().length === 2, "the last query engine is being stopped");
   for (const node of ["e1", "e2"]) hosts.fault(`${node}:store-down`);
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "leader-unknown" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "leader-unknown" });
   expect(scene.begun()).toEqual(["stop q1", "stop q2"]);
 });
 
@@ -244,7 +244,7 @@ test("a run that is to abort instead of pausing does so also if its controller d
   await fleet.start("stop", {}, "abort");
   await fleet.until(() => !fleet.alive, "the pause is in the journal");
   fleet.takeOver();
-  await fleet.until(() => fleet.run.life.is === "ended", "the run ends");
-  expect(fleet.run.life).toMatchObject({ how: "aborted" });
+  await fleet.until(() => fleet.run.status.is === "ended", "the run ends");
+  expect(fleet.run.status).toMatchObject({ how: "aborted" });
   expect(scene.begun()).toEqual(["stop e1"]);
 });

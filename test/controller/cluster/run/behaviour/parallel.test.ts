@@ -50,7 +50,7 @@ describe("a parallel phase", () => {
   test("starts all its nodes at once and ends when the last one was seen", async () => {
     const { fleet, hosts } = lamps(6, "parallel");
     await fleet.start("start");
-    expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status).toMatchObject({ how: "done" });
     expect(new Set(hosts.switched.map(({ atMs }) => atMs)).size).toBe(1);
     expect(hosts.switched.map(({ node }) => node)).toEqual(["n1", "n2", "n3", "n4", "n5", "n6"]);
   });
@@ -58,7 +58,7 @@ describe("a parallel phase", () => {
   test("with a stagger begins one at a time, in order, with at least that much between them", async () => {
     const { fleet, hosts } = lamps(5, "parallel, stagger 3s");
     await fleet.start("start");
-    expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status).toMatchObject({ how: "done" });
     const gaps = hosts.switched.slice(1).map(({ atMs }, i) => atMs - (hosts.switched[i]?.atMs ?? 0));
     expect(gaps).toHaveLength(4);
     for (const gap of gaps) expect(gap).toBeGreaterThanOrEqual(3_000);
@@ -69,7 +69,7 @@ describe("a parallel phase", () => {
     const { fleet, hosts } = lamps(6, "parallel, stagger 3s");
     hosts.broken.add("n2");
     await fleet.start("start");
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "command-failed", node: "n2" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "command-failed", node: "n2" });
     const begun = hosts.switched.map(({ node }) => node);
     expect(begun.length).toBeLessThan(4);
     await fleet.pass(600_000);
@@ -77,7 +77,7 @@ describe("a parallel phase", () => {
     expect(fleet.run.open.size).toBe(0);
     hosts.broken.clear();
     await fleet.ask({ do: "retry", who: "a person", node: "n2" });
-    expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await fleet.settled()).status).toMatchObject({ how: "done" });
   });
 
   test("each node has its own deadline, which the others do not extend", async () => {
@@ -86,7 +86,7 @@ describe("a parallel phase", () => {
     for (const [i, node] of ["n2", "n3", "n4"].entries()) hosts.slowMs.set(node, (i + 1) * 120_000);
     await fleet.start("start");
     const beganMs = fleet.clock.now();
-    expect((await fleet.settled()).life).toMatchObject({
+    expect((await fleet.settled()).status).toMatchObject({
       is: "paused",
       rule: "deadline",
       reason: expect.stringContaining("still running"),
@@ -109,7 +109,7 @@ describe("a parallel phase", () => {
         fleet.takeOver();
         await fleet.settled();
       }
-      expect(fleet.run.life, `after event ${n}`).toMatchObject({ how: "done" });
+      expect(fleet.run.status, `after event ${n}`).toMatchObject({ how: "done" });
       expect(hosts.switched.map(({ node }) => node).toSorted()).toEqual(["n1", "n2", "n3"]);
     }
   });

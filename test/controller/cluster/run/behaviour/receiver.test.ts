@@ -14,19 +14,19 @@ test.each([
   await fleet.start("start");
   await fleet.until(() => fleet.sentence.includes(says), "it is told");
   await fleet.pass(5 * 60_000);
-  expect(fleet.run.life.is).toBe("running");
+  expect(fleet.run.status.is).toBe("running");
   hosts.fault(fault, false);
-  expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
 });
 
 test("a start goes by the listing where Postgres refuses the login, and says so", async () => {
   const { fleet, hosts } = atscaleScene({ nodes: THREE, leader: "e2", start: "stopped" });
   hosts.fault("*:login-refused");
   await fleet.start("start");
-  const { life } = await fleet.settled();
-  expect(life).toMatchObject({ is: "ended", how: "done" });
+  const { status } = await fleet.settled();
+  expect(status).toMatchObject({ is: "ended", how: "done" });
   for (const engine of ["e1", "e2"])
-    expect(life).toMatchObject({
+    expect(status).toMatchObject({
       verdict: expect.stringContaining(`${engine} not checked (receiver): password authentication failed`),
     });
 });

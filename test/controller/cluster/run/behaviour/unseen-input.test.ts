@@ -13,13 +13,13 @@ function loseObservations(fleet: Fleet, node: string, probe: string): void {
 /** The deadlines here are minutes. A run that misses one must not be followed for hours. */
 async function awaitPause(fleet: Fleet, rule: string, reason: string): Promise<void> {
   await fleet.until(fleet.isSettled, "the pause", 3_600_000);
-  expect(fleet.run.life).toMatchObject({ rule, reason: expect.stringContaining(reason) });
+  expect(fleet.run.status).toMatchObject({ rule, reason: expect.stringContaining(reason) });
 }
 
 async function resumeWithSight(fleet: Fleet): Promise<void> {
   fleet.delivers = () => true;
   await fleet.ask({ do: "resume", who: "ann", accept: [] });
-  expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ how: "done" });
 }
 
 test("a node that is not up gets no start while it is unknown whether it is starting", async () => {

@@ -38,7 +38,7 @@ async function quiescing(faults: readonly string[]): Promise<OcientScene> {
 
 test("a quiesce that a person was asked about says when systemd kills it, and then it does", async () => {
   const scene = await quiescing(["f-1:query-holds"]);
-  expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "held" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "held" });
   await scene.fleet.pass(10_000);
   const { pause, sentence } = shown(scene);
   const [going] = pause?.goingOn ?? [];
@@ -63,7 +63,7 @@ test("so does one that a person paused, and what holds it can be cancelled from 
   const accept = pause?.choices?.find(({ command }) => command?.endsWith("--override onHeld=cancel"));
   expect(accept, "cancelling is offered").toBeDefined();
   await scene.fleet.ask({ do: "resume", who: "test", accept: ["onHeld=cancel"] });
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(scene.harms()).toEqual([]);
   expect(scene.begun().map((command) => command.split(" ").slice(0, 2).join(" "))).toEqual([
     "f-1 quiesce",

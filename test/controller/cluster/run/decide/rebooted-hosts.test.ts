@@ -21,18 +21,18 @@ test.each([
   const { fleet, begun } = await rebootAfterCommand("start");
   if (isReplaced) fleet.takeOver();
   await fleet.pass(60_000);
-  expect(fleet.run.life).toMatchObject({ is: "paused", rule: "host-rebooted", node: "c1" });
+  expect(fleet.run.status).toMatchObject({ is: "paused", rule: "host-rebooted", node: "c1" });
   expect(begun()).toEqual(["start c1"]);
   expect(choicesOf(fleet.run, fleet.definition).map(({ asks }) => asks)).toContain("retry");
   await fleet.ask({ do: "retry", who: "ann", node: "c1" });
-  expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
 });
 
 test("a node that starts at boot is waited for", async () => {
   const { fleet, hosts } = await rebootAfterCommand("start");
   await fleet.pass(5_100);
   void hosts.call("c1", "atscale_start");
-  expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
 });
 
 test("a stop pauses if the boot has started its node again", async () => {
@@ -42,5 +42,5 @@ test("a stop pauses if the boot has started its node again", async () => {
   void hosts.call("c1", "atscale_start");
   await fleet.pass(10_000);
   fleet.delivers = () => true;
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "host-rebooted", node: "c1" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "host-rebooted", node: "c1" });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { estimateTimeLeft, listUsualTimes } from "../../../../../controller/cluster/run/earlier/estimate-run.ts";
-import { outlineOf, type RunOutline } from "../../../../../controller/cluster/run/earlier/run-outline.ts";
+import { type RunSummary, summarizeRun } from "../../../../../controller/cluster/run/earlier/summarize-run.ts";
 import { typicalDuration } from "../../../../../controller/cluster/run/earlier/typical-duration.ts";
 import type { Run } from "../../../../../controller/cluster/run/model/run.ts";
 import type { RunEventBody } from "../../../../../controller/cluster/run/model/run-events.ts";
@@ -12,7 +12,7 @@ const paused: RunEventBody = { type: "paused", rule: "asked", reason: "asked", n
 const done: RunEventBody = { type: "run-ended", how: "done", verdict: "" };
 
 /** A finished stop with this duration, `index` hours ago; each of its phases took a fifth. */
-function stopped(index: number, minutes: number, events: readonly RunEventBody[] = []): RunOutline {
+function stopped(index: number, minutes: number, events: readonly RunEventBody[] = []): RunSummary {
   const run = runOf(plan, [...events, done], `bi-prod.${100 - index}`);
   const startedAtMs = run.startedAtMs - index * 60 * MINUTE_MS;
   const each = (minutes * MINUTE_MS) / run.phases.length;
@@ -22,7 +22,7 @@ function stopped(index: number, minutes: number, events: readonly RunEventBody[]
     beganAtMs: startedAtMs + i * each,
     endedAtMs: startedAtMs + (i + 1) * each,
   }));
-  return outlineOf({ ...run, startedAtMs, lastAtMs: startedAtMs + minutes * MINUTE_MS, phases });
+  return summarizeRun({ ...run, startedAtMs, lastAtMs: startedAtMs + minutes * MINUTE_MS, phases });
 }
 
 test("the typical duration comes from earlier finished runs of the same plan, and the newest of them is the last", () => {
@@ -35,12 +35,12 @@ test("the typical duration comes from earlier finished runs of the same plan, an
 });
 
 test("a run that paused, was aborted, or had another procedure does not count", () => {
-  const aborted = outlineOf(runOf(plan, [{ type: "run-ended", how: "aborted", verdict: "" }]));
+  const aborted = summarizeRun(runOf(plan, [{ type: "run-ended", how: "aborted", verdict: "" }]));
   expect(typicalDuration(plan, [stopped(1, 60, [paused]), aborted])).toBeNull();
   expect(typicalDuration(planned("restart"), [stopped(1, 6)])).toBeNull();
 });
 
-const leftMs = (run: Run, earlier: RunOutline[], wallMs: number): number | null =>
+const leftMs = (run: Run, earlier: RunSummary[], wallMs: number): number | null =>
   estimateTimeLeft(run, listUsualTimes(run, earlier), wallMs);
 
 test("the remaining time of an open run is the typical duration of its remaining phases, less the time spent in the current one", () => {

@@ -15,8 +15,8 @@ async function startStop(options: SceneOptions = {}): Promise<Scene> {
 
 /** Also checks that every moment of the run counts once. */
 async function finish(fleet: Fleet): Promise<Timeline> {
-  const { life, startedAtMs, lastAtMs } = await fleet.settled();
-  expect(life.is, fleet.sentence).toBe("ended");
+  const { status, startedAtMs, lastAtMs } = await fleet.settled();
+  expect(status.is, fleet.sentence).toBe("ended");
   const timeline = buildTimeline(fleet.events(), lastAtMs + 60_000);
   expect(sumSpans(timeline.spans).totalMs).toBeCloseTo(lastAtMs - startedAtMs);
   return timeline;

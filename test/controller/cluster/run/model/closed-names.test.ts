@@ -5,7 +5,7 @@ import {
   type PauseRule,
   readPauseRule,
 } from "../../../../../controller/cluster/run/model/pause-reasons.ts";
-import type { OrderPauseRule } from "../../../../../controller/store/jobs/order-events.ts";
+import type { JobPauseRule } from "../../../../../controller/store/jobs/job-events.ts";
 import { describeVerb, isVerbAmong, readVerb, type Verb } from "../../../../../shared/verbs.ts";
 
 test("a definition may name a procedure of its own, but code cannot misspell a verb", () => {
@@ -27,5 +27,5 @@ test("a definition may name a rule of its own, but code cannot misspell the reas
   // @ts-expect-error
   "stoped-meanwhile" satisfies PauseRule;
   // @ts-expect-error
-  "host-donw" satisfies OrderPauseRule;
+  "host-donw" satisfies JobPauseRule;
 });

@@ -40,9 +40,9 @@ function asRecorded(run: Run, rules: readonly string[]): unknown {
   const overriddenOn = (node: string | null) => rules.filter((rule) => isOverridden(run, rule, node));
   const state = {
     id: run.id,
-    life: run.life,
+    status: run.status,
     events: run.events,
-    floor: run.floor,
+    watermark: run.watermark,
     mustCheckAgain: run.reverify,
     gapMs: run.gapMs,
     pauses: run.pauses,

@@ -31,7 +31,7 @@ test("a graceful stop that may not see a query says so while it waits, and in it
   const { fleet } = scene;
   await fleet.start("stop", { set: { graceful: true } });
   await fleet.until(() => fleet.sentence.includes("possibly blocked by other users' queries"), "it says so", 30_000);
-  expect((await fleet.settled()).life).toMatchObject({
+  expect((await fleet.settled()).status).toMatchObject({
     how: "done",
     verdict: expect.stringContaining("not checked: other users' queries"),
   });
@@ -55,7 +55,7 @@ test("a Foundation node whose statistics fail since its restart is waited for", 
   await fleet.pass(120_000);
   expect(fleet.sentence).toContain("ready: /v1/stats answers HTTP 503");
   hosts.fault("f-1:stats-fail", false);
-  expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ how: "done" });
 });
 
 test("a start can do without statistics that fail", { tags: ["long"] }, async () => {

@@ -76,7 +76,7 @@ test.each([
   fleet.onWritten = () => undefined;
   fleet.takeOver();
   fleet.fate = () => "through";
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "changed", node: "l-1" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "changed", node: "l-1" });
   expect(scene.begun()).not.toContain("l-1 start lat");
 });
 
@@ -175,7 +175,7 @@ describe("what goes wrong", () => {
   test("a majority without which nothing becomes ready is asked about", { tags: ["long"] }, async () => {
     const scene = ocientScene({ text: OC_SMALL, start: "stopped", faults: ["a-1:never-ready", "a-2:never-ready"] });
     await scene.fleet.start("start");
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "deadline" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "deadline" });
     expect(scene.begun().some((command) => command.startsWith("f-1"))).toBe(false);
     clean(scene);
   });
@@ -183,10 +183,10 @@ describe("what goes wrong", () => {
   test("one administrator that is never ready does not hold the others up, and is asked about at the end", async () => {
     const scene = ocientScene({ text: OC_SMALL, start: "stopped", faults: ["a-1:never-ready"] });
     await scene.fleet.start("start");
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "deadline", node: "a-1" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "deadline", node: "a-1" });
     expect(scene.begun()).toContain("l-1 start lat");
     await scene.fleet.ask({ do: "skip", who: "test", node: "a-1", reason: "later" });
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ how: "done" });
     clean(scene);
   });
 
@@ -194,8 +194,8 @@ describe("what goes wrong", () => {
     const text = OC_SMALL.replace("  s-2: { roles: [sql] }\n", "");
     const scene = ocientScene({ text, start: "stopped", faults: ["s-1:never-ready"] });
     await scene.fleet.start("start");
-    const { life } = await scene.fleet.settled();
-    expect(life).toMatchObject({ is: "paused", node: "s-1" });
+    const { status } = await scene.fleet.settled();
+    expect(status).toMatchObject({ is: "paused", node: "s-1" });
     const skip = scene.fleet.ask({ do: "skip", who: "test", node: "s-1", reason: "its disk" });
     await expect(skip).rejects.toThrow('no node is left for "SQL"');
   });
@@ -205,12 +205,12 @@ describe("what goes wrong", () => {
   }, async () => {
     const scene = ocientScene({ text: OC_SMALL, start: "stopped", faults: ["f-1:never-ready"] });
     await scene.fleet.start("start");
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "deadline", node: "f-1" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "deadline", node: "f-1" });
     await scene.fleet.ask({ do: "skip", who: "test", node: "f-1", reason: "its disk" });
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "foundation-ready" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "foundation-ready" });
     await scene.fleet.ask({ do: "resume", who: "test", accept: ["foundation-ready:f-1"] });
     const run = await scene.fleet.settled();
-    expect(run.life, scene.fleet.sentence).toMatchObject({ how: "done" });
+    expect(run.status, scene.fleet.sentence).toMatchObject({ how: "done" });
     clean(scene);
   });
 
@@ -273,10 +273,10 @@ test("a retry does not kill a daemon that a reboot has started, and that systemd
   await fleet.start("stop");
   await fleet.journalled("the kill", (event) => event.type === "command-ended" && event.id.includes("f-1/kill"));
   fleet.host("f-1").losePower(20_000);
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", node: "f-1" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", node: "f-1" });
   const before = scene.begun();
   await fleet.ask({ do: "retry", node: "f-1", who: "ann" });
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "restart-forbidden" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "restart-forbidden" });
   expect(scene.begun()).toEqual(before);
   await fleet.ask({ do: "abort", who: "ann", reason: "rebooted" });
   await fleet.settled();

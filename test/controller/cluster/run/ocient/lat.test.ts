@@ -11,7 +11,7 @@ test("a LAT that fails after its start pauses the run at once with its error, an
   await fleet.until(() => scene.begun().includes("l-1 start lat"), "LAT is started");
   // It fails after 2 s, and its log is read first.
   await fleet.pass(5_000);
-  expect(fleet.run.life).toMatchObject({
+  expect(fleet.run.status).toMatchObject({
     is: "paused",
     rule: "hopeless",
     node: "l-1",
@@ -21,7 +21,7 @@ test("a LAT that fails after its start pauses the run at once with its error, an
   // The unit is still failed when the retry begins: that is the earlier attempt.
   hosts.fault("l-1:lat-fails", false);
   await fleet.ask({ do: "retry", node: "l-1", who: "ann" });
-  expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
   expect(pausesOf(fleet.log.map(({ event }) => event))).toEqual(["hopeless"]);
   clean(scene);
 });

@@ -111,11 +111,11 @@ test.each(UNQUOTABLE)("agents refuse the name %j", (name) => {
 test("such names reach no statement, and a person stops them", async () => {
   const scene = sceneWith([...UNQUOTABLE, "orders"].map((name) => pipeline(name)));
   await scene.fleet.start("stop");
-  expect((await scene.fleet.settled()).life).toMatchObject({ reason: expect.stringContaining("Run STOP PIPELINE") });
+  expect((await scene.fleet.settled()).status).toMatchObject({ reason: expect.stringContaining("Run STOP PIPELINE") });
   expect(scene.begun()).toEqual(["s-1 stop-pipeline orders"]);
   for (const name of UNQUOTABLE) change(scene, name, "STOPPED");
   await scene.fleet.ask({ do: "resume", who: "test", accept: [] });
-  expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
   expect(owed(scene)).toEqual(["pipeline: shop.orders"]);
   clean(scene);
 });
@@ -126,7 +126,7 @@ test("one that a person stops after the plan is not owed, and one that completes
   change(scene, "by_hand", "STOPPED");
   await scene.fleet.journalled("a command", ({ type }) => type === "command-issued");
   change(scene, "batch", "COMPLETED");
-  expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
   expect(states(scene)).toEqual(["RUNNING", "STOPPED", "COMPLETED", "RUNNING"]);
   expect(statements(scene)).toHaveLength(4);
   clean(scene);
@@ -135,12 +135,12 @@ test("one that a person stops after the plan is not owed, and one that completes
 test("without the privilege no node is stopped, and a retry passes over what a person has stopped", async () => {
   const scene = sceneWith(USUAL, ["s-1:pipelines-denied"]);
   await scene.fleet.start("stop");
-  expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "command-failed" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "command-failed" });
   expect(scene.begun()).toEqual(["s-1 stop-pipeline orders"]);
   change(scene, "orders", "STOPPED");
   scene.hosts.fault("s-1:pipelines-denied", false);
   await scene.fleet.ask({ do: "retry", who: "test", node: "s-1" });
-  expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
   expect(statements(scene)).toEqual(["s-1 stop-pipeline orders", "s-1 stop-pipeline clicks"]);
   clean(scene);
 });
@@ -210,9 +210,9 @@ test.each([1, 2])("debts are recorded again if NATS loses the last %i of two com
   const events = stage.witness.logs.of("oc-four.1").events();
   const debts = events.flatMap(({ type }, i) => (type === "debt-owed" ? [i] : []));
   stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, events.length - (debts.at(-lost) ?? 0)));
-  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
-  expect(operator.run?.life).toMatchObject({ how: "done" });
-  expect(stage.leader?.office?.facts("oc-four").debts.map(({ what }) => what)).toEqual([
+  await stage.clock.until(() => operator.run?.status.is === "ended", 600_000);
+  expect(operator.run?.status).toMatchObject({ how: "done" });
+  expect(stage.leader?.office?.readClusterRecord("oc-four").debts.map(({ what }) => what)).toEqual([
     "pipeline: shop.orders",
     "pipeline: web.clicks",
     "lat",

@@ -23,14 +23,14 @@ async function pauseAtQuery(set = {}, ...faults: string[]) {
 test("the pause names the query, and the only SQL node cancels it once a person chooses so", async () => {
   const { scene, fleet, run } = await pauseAtQuery();
   const query = `query ${scene.hosts.world.queries[0]?.id} \\(report@system, 00:00:\\d\\d: "SELECT region, count[^"]+"\\)`;
-  expect(run.life).toMatchObject({ rule: "held", reason: expect.stringMatching(query) });
+  expect(run.status).toMatchObject({ rule: "held", reason: expect.stringMatching(query) });
   expect(listChoices(run)).toEqual(["resume", "onHeld=cancel", "onHeld=kill", "queries-ended", "abort"]);
   const view = { run, definition: ocient, observations: emptyObservations(), now: 0 };
   const lines = run.phases.flatMap((phase, index) => (phase.state === "begun" ? stepViews(view, phase, index) : []));
   expect(lines).toMatchObject([{ says: expect.stringMatching(/^waits for an empty list of queries/) }]);
   expect(scene.begun()).toEqual([]);
   await fleet.ask({ do: "resume", who: "ann", accept: ["onHeld=cancel"] });
-  expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ how: "done" });
   expect(listVerbs(scene)).toEqual(["cancel", "quiesce", "quiesce"]);
   clean(scene);
 });
@@ -46,7 +46,10 @@ test("--on-held kill ends a query once, although two SQL nodes list it", async (
 
 test("a cancel that did not help is named in the pause, and not offered again", async () => {
   const { run } = await pauseAtQuery({ onHeld: "cancel" }, "s-1:cancel-denied");
-  expect(run.life).toMatchObject({ rule: "held", reason: expect.stringContaining("still listed after cancel-query") });
+  expect(run.status).toMatchObject({
+    rule: "held",
+    reason: expect.stringContaining("still listed after cancel-query"),
+  });
   expect(listChoices(run)).toEqual(["resume", "onHeld=kill", "queries-ended", "abort"]);
 });
 

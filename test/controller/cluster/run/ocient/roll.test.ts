@@ -43,12 +43,12 @@ describe("a roll", () => {
     await scene.fleet.start("roll", { nodes: ["l-1"] });
     await scene.fleet.until(() => scene.begun().includes("l-1 quiesce rolehostd"), "it quiesces");
     await scene.fleet.ask({ do: "abort", who: "test", reason: "enough" });
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "ended", how: "aborted" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "ended", how: "aborted" });
     await scene.fleet.pass(60_000);
-    expect(scene.fleet.facts().debts.map(({ node, what }) => `${node} ${what}`)).toEqual(["l-1 lat"]);
+    expect(scene.fleet.readClusterRecord().debts.map(({ node, what }) => `${node} ${what}`)).toEqual(["l-1 lat"]);
     await done(scene, "roll", { nodes: ["l-1"] });
     expect(scene.begun()).toEqual(["l-1 stop lat", "l-1 quiesce rolehostd", "l-1 start rolehostd", "l-1 start lat"]);
-    expect(scene.fleet.facts().debts).toEqual([]);
+    expect(scene.fleet.readClusterRecord().debts).toEqual([]);
   });
 
   test("with --nodes takes only these", async () => {
@@ -111,11 +111,11 @@ describe("a roll", () => {
     scene.hosts.fault("l-1:quiesce-times-out");
     void scene.hosts.call("l-1", "systemctl", "stop", "--no-block", "rolehostd");
     const paused = await scene.fleet.settled();
-    expect(paused.life).toMatchObject({ is: "paused", rule: "one-at-a-time", node: "a-1" });
+    expect(paused.status).toMatchObject({ is: "paused", rule: "one-at-a-time", node: "a-1" });
     scene.hosts.fault("l-1:quiesce-times-out", false);
     await scene.fleet.pass(60_000);
     await scene.fleet.ask({ do: "resume", who: "test", accept: [] });
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(scene.fleet.stage.witness.faults).toEqual([]);
   });
 });
@@ -145,7 +145,7 @@ describe("a quiesce", () => {
     );
     const begun = scene.fleet.clock.now();
     const paused = await scene.fleet.settled();
-    expect(paused.life).toMatchObject({ is: "paused", rule: "held", node: "f-1" });
+    expect(paused.status).toMatchObject({ is: "paused", rule: "held", node: "f-1" });
     expect((scene.fleet.clock.now() - begun) / 60_000).toBeGreaterThan(20);
     expect((scene.fleet.clock.now() - begun) / 60_000).toBeLessThan(25.5);
     expect(scene.harms()).toEqual([]);
@@ -160,17 +160,17 @@ describe("a quiesce", () => {
     const begun = scene.fleet.clock.now();
     await scene.fleet.pass(12 * 60_000);
     scene.fleet.takeOver();
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "held", node: "f-1" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "held", node: "f-1" });
     expect((scene.fleet.clock.now() - begun) / 60_000).toBeLessThan(25.5);
     await scene.fleet.ask({ do: "resume", who: "test", accept: [] });
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(pausesOf(scene.fleet.events())).toEqual(["held"]);
   });
 
   test("with --on-held cancel cancels only what ran before it began", async () => {
     const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
     await scene.fleet.start("quiesce", { nodes: ["f-1"], set: { onHeld: "cancel" } });
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun().map((command) => command.replace(/[0-9a-f-]{36}/, "ID"))).toEqual([
       "f-1 quiesce rolehostd",
       "s-1 cancel ID",
@@ -181,7 +181,7 @@ describe("a quiesce", () => {
   test("with --on-held kill cancels, then kills; what neither ends is asked about", { tags: ["long"] }, async () => {
     const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-unkillable"] });
     await scene.fleet.start("quiesce", { nodes: ["f-1"], set: { onHeld: "kill" } });
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "held" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "held" });
     expect(scene.begun().map((command) => command.replace(/[0-9a-f-]{36}/, "ID"))).toEqual([
       "f-1 quiesce rolehostd",
       "s-1 cancel ID",
@@ -198,18 +198,18 @@ describe("a quiesce", () => {
     scene.hosts.fault("f-1:rebuild-running");
     await scene.fleet.until(() => scene.fleet.sentence.includes("REBUILDING"), "the rebuild is told");
     scene.hosts.fault("f-1:rebuild-running", false);
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun()).toEqual(["f-1 quiesce rolehostd"]);
   });
 
   test("that systemd ended with SIGKILL is reported as forced", async () => {
     const scene = ocientScene({ text: OC_SMALL, faults: ["a-1:quiesce-times-out"], setup: { stopTimeoutMs: 120_000 } });
     await scene.fleet.start("quiesce", { nodes: ["a-1"] });
-    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "held" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "held" });
     await scene.fleet.pass(120_000);
     await scene.fleet.ask({ do: "resume", who: "test", accept: [] });
-    const { life } = await scene.fleet.settled();
-    const verdict = life.is === "ended" ? life.verdict : "";
+    const { status } = await scene.fleet.settled();
+    const verdict = status.is === "ended" ? status.verdict : "";
     const seen = scene.fleet.events().flatMap((event) => (event.type === "step-seen" ? [event.evidence] : []));
     expect(seen.join("; ")).toContain("FORCED: systemd killed it at its quiesce limit");
     expect(verdict).toContain("FORCED");
@@ -221,7 +221,7 @@ describe("a graceful stop", () => {
     const scene = ocientScene({ text: OC_PROD, faults: ["f-1:query-holds=120", "*:queries-hidden"] });
     await scene.fleet.start("stop", { set: { graceful: true } });
     const first = await scene.fleet.settled();
-    expect(first.life, scene.fleet.sentence).toMatchObject({ is: "paused", rule: "parity-kept" });
+    expect(first.status, scene.fleet.sentence).toMatchObject({ is: "paused", rule: "parity-kept" });
     expect(scene.begun().slice(0, 4)).toEqual([
       ...["l-1 stop lat", "l-2 stop lat"].toSorted(),
       "l-1 quiesce rolehostd",
@@ -229,7 +229,7 @@ describe("a graceful stop", () => {
     ]);
     await scene.fleet.ask({ do: "resume", who: "test", accept: ["parity-kept"] });
     const run = await scene.fleet.settled();
-    expect(run.life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect(run.status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(pausesOf(scene.fleet.events())).toEqual(["parity-kept"]);
     expect(scene.begun().slice(4)).toEqual(
       ["f-1", "f-2", "f-3", "f-4", "adm", "sql-1", "sql-2"].map((node) => `${node} quiesce rolehostd`),

@@ -29,14 +29,14 @@ test("a rolehostd of an unrelated container holds up neither a stop nor a start"
   const { nodes } = await scene.fleet.plan("restart");
   expect(nodes.filter(({ isNow }) => isNow !== "up")).toEqual([]);
   await scene.fleet.start("restart");
-  expect((await scene.fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
   clean(scene);
 });
 
 test("a process that outlives its unit holds up the stop", async () => {
   const scene = ocientScene({ text: OC_SMALL, faults: ["l-1:outside-unit"] });
   await scene.fleet.start("stop");
-  expect((await scene.fleet.settled()).life).toMatchObject({
+  expect((await scene.fleet.settled()).status).toMatchObject({
     is: "paused",
     reason: expect.stringContaining("outside its unit, pid 900"),
   });

@@ -88,7 +88,7 @@ describe("before each command of a roll", () => {
     expect(toy.fleet.sentence).toBe(
       "Before the next command: stop on n2 needs the others synced: 1 of 2 qualify, 2 needed; n1: it is not synced.",
     );
-    expect((await toy.fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+    expect((await toy.fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
     expect(toy.hosts.begun).toEqual(["stop n1", "start n1", "stop n2", "start n2", "stop n3", "start n3"]);
   });
 
@@ -96,8 +96,8 @@ describe("before each command of a roll", () => {
     const toy = scene("waits: 2m");
     slowly(toy, 60 * 60_000);
     await toy.fleet.start("roll");
-    const { life } = await toy.fleet.settled();
-    expect(life).toMatchObject({ is: "paused", rule: "others-synced", node: "n2" });
+    const { status } = await toy.fleet.settled();
+    expect(status).toMatchObject({ is: "paused", rule: "others-synced", node: "n2" });
     expect(toy.hosts.begun).toEqual(["stop n1", "start n1"]);
   });
 
@@ -105,7 +105,7 @@ describe("before each command of a roll", () => {
     const toy = scene();
     slowly(toy, 10_000);
     await toy.fleet.start("roll");
-    expect((await toy.fleet.settled()).life).toMatchObject({ is: "paused", rule: "others-synced" });
+    expect((await toy.fleet.settled()).status).toMatchObject({ is: "paused", rule: "others-synced" });
   });
 });
 
@@ -120,9 +120,9 @@ describe("while a node starts", () => {
     };
     hosts.tookMs = 30_000;
     await fleet.start("roll");
-    const { life } = await fleet.settled();
-    expect(life).toMatchObject({ is: "paused", rule: "others-synced", node: "n1" });
-    expect(life.is === "paused" && life.reason).toBe(
+    const { status } = await fleet.settled();
+    expect(status).toMatchObject({ is: "paused", rule: "others-synced", node: "n1" });
+    expect(status.is === "paused" && status.reason).toBe(
       "while n1 is waited for, the cluster needs the others synced: 1 of 2 qualify, 2 needed; n2: it is not synced",
     );
     expect(fleet.clock.now()).toBeLessThan(3 * 60_000);
@@ -137,6 +137,6 @@ describe("while a node starts", () => {
     hosts.member("n3").synced = false;
     await fleet.until(() => fleet.sentence.includes("Missing: while n1 is waited for"), "it is told");
     hosts.member("n3").synced = true;
-    expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
   });
 });

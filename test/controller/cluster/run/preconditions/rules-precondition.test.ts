@@ -23,7 +23,7 @@ async function pausedPatroniAfter(command: string, nodes: typeof THREE = THREE):
 test("a healthy run prints no remedy while it repeats its checks", async () => {
   const { fleet } = atscaleScene({ nodes: THREE, leader: "e2" });
   await fleet.start("stop");
-  expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "ended", how: "done" });
   expect(fleet.sentences.join("\n")).toContain("Before the next command");
   expect(fleet.sentences.join("\n")).not.toMatch(/patronictl|resume/);
 });
@@ -32,8 +32,8 @@ describe("maintenance mode that is switched on after the plan", () => {
   test("pauses the run before its next command, with the plan's own sentence, and never reaches the leader", async () => {
     const scene = await pausedPatroniAfter("stop q1", FIVE);
     const run = await scene.fleet.settled();
-    expect(run.life).toMatchObject({ is: "paused", rule: "paused", node: "e2" });
-    expect(run.life.is === "paused" && run.life.reason).toContain("maintenance mode");
+    expect(run.status).toMatchObject({ is: "paused", rule: "paused", node: "e2" });
+    expect(run.status.is === "paused" && run.status.reason).toContain("maintenance mode");
     expect(scene.begun()).toEqual(["stop q1"]);
     expect(scene.harms()).toEqual([]);
   });
@@ -45,10 +45,10 @@ describe("maintenance mode that is switched on after the plan", () => {
     const commands = choicesOf(run, fleet.definition).map(({ command }) => command);
     expect(commands).toEqual(["muster resume bi.1", "muster resume bi.1 --override paused:e2", "muster abort bi.1"]);
     await fleet.ask({ do: "resume", who, accept: [] });
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "paused" });
+    expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "paused" });
     scene.hosts.fault("*:paused", false);
     await fleet.ask({ do: "resume", who, accept: [] });
-    expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun()).toEqual(["stop q1", "stop q2", "stop e1", "stop e2", "stop c1"]);
     expect(scene.harms()).toEqual([]);
   });
@@ -66,7 +66,7 @@ describe("maintenance mode that is switched on after the plan", () => {
   test("in a restart is not checked while nodes start", async () => {
     const scene = atscaleScene({ nodes: THREE, leader: "e2" });
     await scene.fleet.start("restart");
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(pausesOf(scene.fleet.events())).toEqual([]);
   });
 });
@@ -76,7 +76,7 @@ describe("a replica that falls behind after the plan", () => {
     const { scene, fleet } = await beginStop();
     scene.hosts.fault("e1:replica-lag=40");
     const run = await fleet.settled();
-    expect(run.life).toMatchObject({ is: "paused", rule: "replica-lag", node: "e1" });
+    expect(run.status).toMatchObject({ is: "paused", rule: "replica-lag", node: "e1" });
     expect(scene.begun()).toEqual(["stop q1"]);
     expect(fleet.sentences.some((sentence) => sentence.startsWith("Before the next command: e1 is 40 MB behind"))).toBe(
       true,
@@ -88,7 +88,7 @@ describe("a replica that falls behind after the plan", () => {
     scene.hosts.fault("e1:replica-lag=40");
     await fleet.until(() => fleet.sentence.includes("40 MB behind"), "the lag is seen");
     scene.hosts.fault("e1:replica-lag=40", false);
-    expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(pausesOf(fleet.events())).toEqual([]);
   });
 
@@ -99,7 +99,7 @@ describe("a replica that falls behind after the plan", () => {
       await fleet.start("stop", { overrides: [override] });
       await fleet.until(() => scene.begun().length === 1, "the first stop");
       scene.hosts.fault("e1:replica-lag=40");
-      expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+      expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     }
   });
 });
@@ -109,8 +109,8 @@ describe("a rule that has become unknown", () => {
     const { scene, fleet } = await beginStop();
     scene.hosts.fault("e2:store-down");
     const run = await fleet.settled();
-    expect(run.life).toMatchObject({ is: "paused", rule: "paused", node: "e2" });
-    expect(run.life.is === "paused" && run.life.reason).toMatch(/e2 cannot be checked: /);
+    expect(run.status).toMatchObject({ is: "paused", rule: "paused", node: "e2" });
+    expect(run.status.is === "paused" && run.status.reason).toMatch(/e2 cannot be checked: /);
     expect(scene.begun()).toEqual(["stop q1"]);
   });
 
@@ -120,7 +120,7 @@ describe("a rule that has become unknown", () => {
     await fleet.start("stop");
     await fleet.until(() => scene.begun().at(-1) === "stop e3", "the last replica stops");
     scene.hosts.fault("*:store-down");
-    expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun()).toEqual(["stop e1", "stop e3", "stop e2", "stop c1"]);
     expect(scene.harms()).toEqual([]);
   });

@@ -23,11 +23,11 @@ test("the master does not start without a skipped leaf until the failover is acc
   const { fleet, begun, harms, why } = await failRecovery({ redundancy: 2 });
   expect(await why()).toMatch(/continue without l1.*fails its partitions over.*leave the master down/);
   await fleet.ask(skip("l1"));
-  expect((await fleet.settled()).life).toMatchObject({ rule: "failover", refusal: { override: "failover:l1" } });
+  expect((await fleet.settled()).status).toMatchObject({ rule: "failover", refusal: { override: "failover:l1" } });
   await expect(fleet.ask(accept("something-else"))).rejects.toThrow("would have no effect");
   expect([begun().toSorted(), harms()]).toEqual([["l1 start-node", "l2 start-node"], []]);
   await fleet.ask(accept("failover:l1"));
-  expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await fleet.settled()).status).toMatchObject({ how: "done" });
   expect(await why()).toMatch(/Leaves recovered: l2 \(verified [^)]*\); not verified: l1/);
 });
 
@@ -35,7 +35,7 @@ test("a skip that a rule forbids is not offered, and no acceptance gets past tha
   const { fleet, begun, why } = await failRecovery({ redundancy: 1 });
   expect(await why()).not.toContain("muster skip");
   await fleet.ask(skip("l1"));
-  expect((await fleet.settled()).life).toMatchObject({ rule: "leaf-without-copy", refusal: { override: null } });
+  expect((await fleet.settled()).status).toMatchObject({ rule: "leaf-without-copy", refusal: { override: null } });
   await expect(fleet.ask(accept("leaf-without-copy"))).rejects.toThrow("would have no effect");
   expect(begun()).not.toContain("m start-node");
 });
@@ -46,7 +46,7 @@ test("Loaders do not start without a skipped Foundation node, as a plan without 
   await fleet.start("start");
   await fleet.settled();
   await fleet.ask(skip("f-1"));
-  expect((await fleet.settled()).life).toMatchObject({ rule: "foundation-ready", node: "f-1" });
+  expect((await fleet.settled()).status).toMatchObject({ rule: "foundation-ready", node: "f-1" });
   expect(begun().join()).not.toContain("l-1");
 });
 
@@ -62,7 +62,7 @@ test("a roll takes no second member down after a skip until that is accepted", a
   fleet.hosts.setFault?.(node, "commands-fail", true);
   await fleet.settled();
   await fleet.ask(skip(node));
-  expect((await fleet.settled()).life).toMatchObject({ rule: "others-follow", node });
+  expect((await fleet.settled()).status).toMatchObject({ rule: "others-follow", node });
   expect([...fleet.run.issued.keys()]).toEqual([node]);
 });
 
@@ -72,7 +72,7 @@ test("a node that is skipped after its own phase is not safe to power off", asyn
   await fleet.until(() => fleet.run.issued.has("e2"), "the replica stops");
   await fleet.ask({ do: "pause", who });
   await fleet.ask(skip("q1"));
-  expect((await fleet.settled()).life).toMatchObject({
+  expect((await fleet.settled()).status).toMatchObject({
     verdict: expect.stringMatching(/^NOT VERIFIED on q1.* 4\/5 hosts/),
   });
 });

@@ -11,8 +11,8 @@ async function roll(leaves: number, byGroup: boolean, attachDelaySeconds: number
   const scene = singlestoreScene({ text, faults: ["*:slow-recovery=8"], attachDelaySeconds });
   const partitions = structuredClone(scene.hosts.world.metadata.partitions);
   const plan = await scene.fleet.start("roll", { byGroup });
-  const { life, startedAtMs, lastAtMs } = await scene.fleet.settled();
-  expect(life).toMatchObject({ how: "done" });
+  const { status, startedAtMs, lastAtMs } = await scene.fleet.settled();
+  expect(status).toMatchObject({ how: "done" });
   expect(scene.hosts.world.metadata).toMatchObject({ failovers: 0, partitions });
   expect(scene.begun().filter((command) => command.endsWith("stop-node"))).toHaveLength(leaves + 2);
   clean(scene);

@@ -8,7 +8,7 @@ const LONG = { tags: ["long"] };
 const QUICK = { attachDelaySeconds: 2, faults: ["*:slow-recovery=4"] };
 
 async function expectPause({ fleet }: SingleStoreScene, rule: string, text: string): Promise<void> {
-  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({
     is: "paused",
     rule,
     reason: expect.stringContaining(text),
@@ -19,7 +19,7 @@ async function repairAndResume(scene: SingleStoreScene): Promise<void> {
   scene.hosts.fault("l2:empty-disk", false);
   await scene.fleet.pass(60_000);
   await scene.fleet.ask({ do: "resume", who: "test", accept: [] });
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ how: "done" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ how: "done" });
   clean(scene);
 }
 

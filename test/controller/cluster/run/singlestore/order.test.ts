@@ -82,9 +82,9 @@ test("a master that lost power while it took a snapshot is not asked for one aga
   );
   scene.hosts.fault("m1:dead-host");
   scene.hosts.fault("m1:dead-host", false);
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "paused", node: "m1" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "paused", node: "m1" });
   await scene.fleet.ask({ do: "retry", who: "test", node: "m1" });
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   expect(scene.begun().filter((command) => command.startsWith("m1 "))).toEqual(["m1 snapshot sales", "m1 snapshot hr"]);
   clean(scene);
 });
@@ -92,7 +92,7 @@ test("a master that lost power while it took a snapshot is not asked for one aga
 test("a snapshot that fails is asked about before the master is touched", async () => {
   const scene = singlestoreScene({ ...QUICK, text: WH_PAIR, faults: ["l1:snapshot-fails"] });
   await scene.fleet.start("stop");
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "paused" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "paused" });
   expect(scene.begun().some((command) => command.includes("stop-node"))).toBe(false);
 });
 
@@ -174,9 +174,9 @@ describe("autostart", () => {
     void scene.hosts.run("l2", "hold-autostart");
     await scene.fleet.pass(100);
     const given = scene.begun().length;
-    expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+    expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
     expect(scene.begun().slice(given)).not.toContain("l2 disable-autostart");
-    expect(scene.fleet.facts().debts).toMatchObject([{ node: "l2", what: "autostart", was: "enabled" }]);
+    expect(scene.fleet.readClusterRecord().debts).toMatchObject([{ node: "l2", what: "autostart", was: "enabled" }]);
   });
 
   test("that a restart switched off is on again at the end, and stays off where it was off", async () => {
@@ -186,7 +186,7 @@ describe("autostart", () => {
       "l2 disable-autostart",
       "l2 enable-autostart",
     ]);
-    expect(scene.fleet.facts().debts).toEqual([]);
+    expect(scene.fleet.readClusterRecord().debts).toEqual([]);
   });
 });
 

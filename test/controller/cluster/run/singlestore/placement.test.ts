@@ -65,7 +65,7 @@ test("a database that was offline before the drain does not hold up the return",
   scene.hosts.fault("l2:degraded");
   await scene.fleet.runOnHost("drain", "l2");
   await scene.fleet.runOnHost("return", "l2");
-  expect(scene.fleet.run.life).toMatchObject({ how: "done" });
+  expect(scene.fleet.run.status).toMatchObject({ how: "done" });
   expect(await listRefusals(scene, "roll")).toContain("last-copy");
   clean(scene);
 });

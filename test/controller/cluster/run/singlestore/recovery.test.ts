@@ -15,7 +15,7 @@ const QUICK = { attachDelaySeconds: 10 };
 async function paused(fault: string, set?: Record<string, string>): Promise<SingleStoreScene> {
   const scene = singlestoreScene({ text: WH_PAIR, start: "stopped", ...QUICK, faults: [fault] });
   await scene.fleet.start("start", set === undefined ? {} : { set });
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "paused" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "paused" });
   return scene;
 }
 
@@ -31,8 +31,8 @@ describe("hopeless", () => {
     ["crash-loop", /it restarted 2 times/],
   ])("%s on one leaf pauses before any aggregator, naming support and the bundle", async (fault, says) => {
     const scene = await paused(`l1:${fault}`);
-    const { life } = scene.fleet.run;
-    expect(life).toMatchObject({ is: "paused", rule: "hopeless", node: "l1" });
+    const { status } = scene.fleet.run;
+    expect(status).toMatchObject({ is: "paused", rule: "hopeless", node: "l1" });
     expect(scene.fleet.sentence).toMatch(says);
     leavesOnly(scene);
     clean(scene);
@@ -42,12 +42,12 @@ describe("hopeless", () => {
 describe("pauses for a person", () => {
   test("without progress of a recovery for stalledAfter, and continues once there is progress", async () => {
     const scene = await paused("l1:stuck-recovery", { stalledAfter: "3m" });
-    expect(scene.fleet.run.life).toMatchObject({ is: "paused", rule: "stalled", node: "l1" });
+    expect(scene.fleet.run.status).toMatchObject({ is: "paused", rule: "stalled", node: "l1" });
     expect(scene.fleet.clock.now()).toBeGreaterThanOrEqual(3 * 60_000);
     leavesOnly(scene);
     scene.hosts.fault("l1:stuck-recovery", false);
     await scene.fleet.ask({ do: "resume", who: "test", accept: [] });
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     clean(scene);
   });
 });
@@ -62,8 +62,8 @@ test.each([
   await scene.fleet.journalled(`${phase} has ended`, (event) => event.type === "phase-ended" && event.phase === index);
   scene.hosts.fault(`${node}:dead-host`);
   scene.hosts.fault(`${node}:dead-host`, false);
-  const { life } = await scene.fleet.settled();
-  expect(life, scene.fleet.sentence).toMatchObject({ is: "paused", rule: "blocked", node });
+  const { status } = await scene.fleet.settled();
+  expect(status, scene.fleet.sentence).toMatchObject({ is: "paused", rule: "blocked", node });
   await scene.fleet.ask({ do: "abort", who: "test", reason: "as advised" });
   await scene.fleet.settled();
   expect(await done(scene, "start")).toMatch(/^UP/);
@@ -85,7 +85,7 @@ describe("does not pause", () => {
     await scene.fleet.start("start");
     const told = () => scene.fleet.sentences.some((sentence) => /\w+_\d Replaying log: \d+%/.test(sentence));
     await scene.fleet.until(told, "progress is told");
-    expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+    expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     clean(scene);
   });
 });
@@ -102,6 +102,6 @@ test("for a leaf that answers no SQL: it is unknown and opens no gate, and the s
   expect(scene.fleet.isSettled(), scene.fleet.sentence).toBe(false);
   leavesOnly(scene);
   scene.hosts.fault("l2:sql-silent", false);
-  expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+  expect((await scene.fleet.settled()).status, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   clean(scene);
 });

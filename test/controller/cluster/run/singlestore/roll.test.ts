@@ -21,7 +21,7 @@ const listRefusals = async ({ fleet }: SingleStoreScene): Promise<string[]> => [
   ...new Set((await fleet.plan("roll")).refused.map(({ rule }) => rule)),
 ];
 const listDebts = ({ fleet }: SingleStoreScene): string[] =>
-  fleet.facts().debts.map(({ node, what }) => `${node} ${what}`);
+  fleet.readClusterRecord().debts.map(({ node, what }) => `${node} ${what}`);
 
 test("a roll detaches, restarts and attaches each leaf through the master, which goes last", async () => {
   const scene = createScene(WH_PAIR, [], 20);
@@ -37,7 +37,7 @@ test("a roll detaches, restarts and attaches each leaf through the master, which
     await scene.fleet.pass(10);
     scene.fleet.takeOver();
   }
-  expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
   const restart = (node: string) => [`${node} stop-node`, `${node} start-node`];
   const rebalance = ["m1 rebalance partitions sales", "m1 rebalance partitions hr"];
   const rollLeaf = (node: string) => [
@@ -80,7 +80,7 @@ test("a detached leaf stays owed after an abort, and a start attaches it", async
 test("a leaf that the master attaches by itself gets no ATTACH LEAF, and one that fails is never forced", async () => {
   const scene = createScene(WH_PAIR, ["l1:attaches-itself", "l2:attach-fails"]);
   await scene.fleet.start("roll");
-  expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "command-failed", node: "l2" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ is: "paused", rule: "command-failed", node: "l2" });
   expect(scene.begun().filter((command) => command.includes("attach"))).toEqual(["m1 attach leaf l2"]);
   expect(listDebts(scene)).toEqual(["l2 attachment"]);
   expect(await scene.fleet.listStopRules("m1")).toContain("run-open");
@@ -127,8 +127,8 @@ test("a retry does not stop a leaf that has attached itself again", { tags: ["lo
   // It boots and starts the leaf before its agent is heard again.
   fleet.host("l2").losePower(120_000);
   scene.hosts.revived("l2");
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", node: "l2" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", node: "l2" });
   await fleet.ask({ do: "retry", node: "l2", who: "ann" });
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "still-detached" });
+  expect((await fleet.settled()).status).toMatchObject({ is: "paused", rule: "still-detached" });
   expect(scene.harms().join()).not.toContain("leaf-stopped-under-aggregator");
 });

@@ -51,7 +51,7 @@ test.each([
 ])("a snapshot of over a minute %s", async (_, options, is) => {
   const scene = singlestoreScene({ text: WH_ONE + options, faults: ["m1:slow-snapshot=70"] });
   await scene.fleet.start("stop");
-  expect((await scene.fleet.settled()).life.is).toBe(is);
+  expect((await scene.fleet.settled()).status.is).toBe(is);
   expect(scene.begun().includes("m1 stop-node")).toBe(is === "ended");
 });
 

@@ -48,7 +48,7 @@ test.each(WORK.slice(0, 3))("no leaf is detached during %s", LONG, async (fault)
   await scene.fleet.pass(60_000);
   expect(scene.begun()).toEqual([]);
   scene.hosts.fault(fault, false);
-  expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
   clean(scene);
 });
 
@@ -84,5 +84,5 @@ test("new command processes are no restarts of the engine", LONG, async () => {
     scene.hosts.childPidOffset = offset;
     await scene.fleet.pass(10_000);
   }
-  expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
+  expect((await scene.fleet.settled()).status).toMatchObject({ how: "done" });
 });

@@ -27,7 +27,7 @@ export async function openAtscale(moreOfFile = "") {
       const hasStarted = () => fleet.log.length > 0 && fleet.run.plan.verb === "start" && fleet.isSettled();
       if (!(await fleet.clock.until(hasStarted, 6 * MINUTE_MS))) throw new Error(describe()?.sentence);
       expect(fleet.stage.witness.faults).toEqual([]);
-      if (fleet.run.life.is !== "ended" || fleet.run.life.how !== "done") throw new Error(fleet.sentence);
+      if (fleet.run.status.is !== "ended" || fleet.run.status.how !== "done") throw new Error(fleet.sentence);
     },
     cut(...names: string[]): void {
       for (const name of names) fleet.host(name).losePower(20_000);

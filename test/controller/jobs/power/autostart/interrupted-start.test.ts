@@ -16,5 +16,5 @@ test("the coordinator may rejoin engines that an unfinished start has brought up
   expect((await fleet.plan("start")).refused).toEqual([]);
   await fleet.pass(MINUTE_MS);
   await abortAt("stop", "stop q1");
-  expect(fleet.facts().isFirstBack).toBeUndefined();
+  expect(fleet.readClusterRecord().isFirstBack).toBeUndefined();
 });

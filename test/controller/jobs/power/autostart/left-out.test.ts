@@ -24,7 +24,7 @@ test.each([
   [["f-1", "f-2"], false],
 ])("whether Ocient, with a parity width of 1, starts a node while %j stay down", async (stopped, starts) => {
   const { fleet, hosts, begun } = ocientScene({ text: `${OC_PROD}autostart: true\n`, looksOnBeat: true });
-  for (const { units } of Object.values(hosts.world.hosts)) units.rolehostd.enabled = false;
+  for (const { units: batches } of Object.values(hosts.world.hosts)) batches.rolehostd.enabled = false;
   for (const node of stopped) {
     hosts.killed(node);
     hosts.revived(node);

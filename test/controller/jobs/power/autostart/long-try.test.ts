@@ -6,10 +6,10 @@ test("the alarm stays while autostart repeats a start that has waited in vain, u
   const site = await openHistorySite({ product: "singlestore", autostart: true, options });
   site.simulation.hosts.fault("l1:stuck-recovery");
   await site.cutPower(["l1"], 100_000);
-  expect(site.office().runs("db")).toMatchObject([{ life: { is: "running" } }]);
+  expect(site.office().runs("db")).toMatchObject([{ status: { is: "running" } }]);
   expect((await site.muster("status")).out).not.toContain("Needs a person");
   await site.pass(150_000);
-  expect(site.office().runs("db")).toMatchObject([{ life: { is: "running" } }, { pauses: 1 }]);
+  expect(site.office().runs("db")).toMatchObject([{ status: { is: "running" } }, { pauses: 1 }]);
   expect(await site.exits(1, "status --check")).toMatch(/Needs a person\n.*db\.1 has not brought db up in .* db\.2/);
   site.simulation.hosts.fault("l1:stuck-recovery", false);
   await site.settle();

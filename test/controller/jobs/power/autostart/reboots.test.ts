@@ -138,7 +138,7 @@ test("what a person has stopped, with Muster or by hand, stays down after a blac
 test("a node that is stopped by hand between autostart's order and its run stays down", async () => {
   const site = await open();
   site.host("b").losePower(5_000);
-  while (site.office().orders.all().length === 0) await site.stage.pass(10);
+  while (site.office().jobs.all().length === 0) await site.stage.pass(10);
   site.world.killed("db-c");
   site.world.revived("db-c");
   expect([site.world.isStopped("db-c"), site.office().openRuns("db")]).toEqual([true, []]);
@@ -192,7 +192,7 @@ test("a start that keeps failing gets three tries, then a person; the next boot 
   const site = await open();
   site.world.setFault("app-d", "command-fails", true);
   site.host("d").losePower(5_000);
-  await site.until(() => site.office().openRuns("app")[0]?.run.life.is === "paused");
+  await site.until(() => site.office().openRuns("app")[0]?.run.status.is === "paused");
   expect([site.reasons(), pausedNotices(site.office())]).toEqual([[], []]);
   await site.stage.pass(20 * MINUTE_MS);
   expect(site.ran).toEqual(Array(3).fill("start app-d"));
@@ -260,7 +260,7 @@ test("it takes over what the start after a power cut has given up", async () => 
 test("a node that a run has just brought up is probed at once, unless it is drained or the run was a stop", () => {
   const list = (verb: string, wallMs: number) =>
     listDoubtedHosts({
-      ...{ wallMs, record: { nodes: {} }, run: { verb, life: { is: "ended", how: "done", atMs: 0 } } },
+      ...{ wallMs, record: { nodes: {} }, run: { verb, status: { is: "ended", how: "done", atMs: 0 } } },
       nodes: ["a", "b"].map((host) => ({ node: host, host, boot: "1", isNow: "unknown", isDrained: host === "b" })),
     } as unknown as AutostartView);
   expect([list("return", 1_000), list("stop", 1_000), list("return", MINUTE_MS)]).toEqual([["a"], [], []]);

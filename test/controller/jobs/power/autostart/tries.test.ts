@@ -12,7 +12,7 @@ async function open() {
   /** Disturbs each of the next orders before its first command. */
   const interrupt = async (times: number, disturb: () => void) => {
     for (let count = 1; count <= times; count += 1) {
-      await stage.clock.until(() => office()?.orders.all().length === count, 2 * MINUTE_MS);
+      await stage.clock.until(() => office()?.jobs.all().length === count, 2 * MINUTE_MS);
       disturb();
     }
   };

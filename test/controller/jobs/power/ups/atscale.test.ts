@@ -51,7 +51,7 @@ async function beginStopOfSurvivor() {
   await site.until(() => site.commands().length > commands);
   return {
     ...site,
-    order: site.office().orders.all()[0]?.id ?? "",
+    order: site.office().jobs.all()[0]?.id ?? "",
     listNew: () => [...site.commands().slice(commands), ...site.stage.world.harms.slice(harms)],
   };
 }
@@ -59,7 +59,7 @@ async function beginStopOfSurvivor() {
 test("the stop before the start does not call the hosts safe to power off", async () => {
   const site = await beginStopOfSurvivor();
   await site.pass(400_000);
-  expect(site.office().orders.find(site.order)?.life).toMatchObject({
+  expect(site.office().jobs.find(site.order)?.status).toMatchObject({
     how: "done",
     verdict: expect.stringContaining("Do not power off: db is about to be started"),
   });
@@ -91,7 +91,7 @@ test("if a person aborts the start that waits for that node, nothing is stopped 
   const findStart = () =>
     site
       .office()
-      .orders.all()
+      .jobs.all()
       .find(({ verb }) => verb === "start");
   site.stage.network.heal();
   await site.until(() => findStart() !== undefined);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { statusView } from "../../../../../controller/api/messages/status-message.ts";
 import { metricsText } from "../../../../../controller/api/metrics/metrics-text.ts";
 import { LastingProblems } from "../../../../../controller/api/notifications/lasting-problems.ts";
-import { judgeFacts } from "../../../../../controller/doctor/judge-facts.ts";
+import { evaluateFacts } from "../../../../../controller/doctor/evaluate-facts.ts";
 import { NODES, openSite } from "./site.ts";
 
 test("stops when the runtime falls to the measured duration plus the reserve, and starts after the recharge and a reboot", async () => {
@@ -13,7 +13,7 @@ test("stops when the runtime falls to the measured duration plus the reserve, an
   ran.length = 0;
   const neededSeconds = Math.ceil(ups().stopMs / 1000) + 120;
   expect(metricsText(office(), new Map(), 0)).toContain("muster_ups_fits 1");
-  const { findings } = judgeFacts({
+  const { findings } = evaluateFacts({
     ...{ ups: ups(), atMs: 0, version: "", fleet: null, invalidFiles: [], nats: [], disks: [], certificates: [] },
     controller: { name: "m1", state: "leading", problem: "" },
   });
@@ -47,7 +47,7 @@ test("a forced shutdown overrides windows and approvals, and a login lasts until
   stage.leader?.stop();
   await desk.until(() => upsd.logins === 0);
   expect(running()).toEqual([]);
-  expect(office().orders.find("order.1")?.approval).toEqual({ is: "armed", who: "ann" });
+  expect(office().jobs.find("order.1")?.approval).toEqual({ is: "armed", who: "ann" });
   await hold("FSD OL", 20);
   expect(running()).toEqual([]);
   await reach("OL", "idle");
@@ -92,7 +92,7 @@ test("a runtime that is 0 on mains is unknown, and one that falls to 0 on batter
   await reach("OB", "stopping");
   expect(ups().sentence).toContain("reports no runtime");
   await reach("OB", "stopped");
-  const { deadline, startedAtMs } = await office().orders.read("order.1");
+  const { deadline, startedAtMs } = await office().jobs.read("order.1");
   expect((deadline?.atMs ?? 0) - startedAtMs).toBeGreaterThan(120_000);
 
   upsd.runtimeSeconds = 3600;

@@ -17,11 +17,11 @@ test.each([
 ])("a start that $hosts refused for $seconds s is sent again, and runs once", async ({ hosts, cluster, seconds }) => {
   const site = await stopSite();
   const refusing = hosts.map((host) => site.stage.hosts.get(host) ?? expect.unreachable());
-  for (const { units } of refusing) units.away = true;
+  for (const { units: batches } of refusing) batches.away = true;
   await site.reach("OL", "starting");
-  await site.until(() => site.office().openRuns(cluster)[0]?.run.life.is === "paused");
+  await site.until(() => site.office().openRuns(cluster)[0]?.run.status.is === "paused");
   await site.stage.pass(seconds * 1000);
-  for (const { units } of refusing) units.away = false;
+  for (const { units: batches } of refusing) batches.away = false;
   await site.stage.pass(60_000);
   expect(site.running()).toEqual(NODES);
   expect(site.ran.toSorted()).toEqual(NODES.map((node) => `start ${node}`));
@@ -29,8 +29,8 @@ test.each([
 
 test("a majority that is up goes on without a node only after its third refusal", async () => {
   const site = await stopSite();
-  const { units } = site.stage.hosts.get("b") ?? expect.unreachable();
-  units.away = true;
+  const { units: batches } = site.stage.hosts.get("b") ?? expect.unreachable();
+  batches.away = true;
   const steps: string[] = [];
   site.stage.witness.onEvent.add((log, _n, event) => {
     if (log.startsWith("db.") && event.type === "retry-asked") steps.push(`retry ${event.node}`);
@@ -62,7 +62,7 @@ test("a clock that is set while a host boots does not end the wait for it", asyn
   const site = await openSite({ settings: { powerOff: true } });
   await site.reach("OB LB", "stopped");
   const givenUp: string[] = [];
-  site.stage.witness.onOrderEvent.add((event) => void (event.type === "order-gave-up" && givenUp.push(event.reason)));
+  site.stage.witness.onJobEvent.add((event) => void (event.type === "order-gave-up" && givenUp.push(event.reason)));
   await site.reach("OL", "starting");
   await site.until(() => [...site.stage.hosts.values()].some(({ isOff, powered }) => !isOff && !powered));
   site.world.setWall(site.world.wallMs + 600_000);

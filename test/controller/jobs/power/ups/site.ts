@@ -50,7 +50,7 @@ export async function openSite({ settings = {}, controllers = 1, armed = true, m
     /** A person's order, to its end. */
     order: async (...request: Parameters<PatchDesk["start"]>) => {
       expect(await desk.start(...request)).toEqual([]);
-      await until(() => office().orders.all()[0]?.life.is === "ended");
+      await until(() => office().jobs.all()[0]?.status.is === "ended");
     },
   };
 }

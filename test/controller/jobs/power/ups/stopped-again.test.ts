@@ -28,7 +28,7 @@ test("a stop that has paused at a takeover by a controller whose clock is behind
   site.upsd.status = "OB LB";
   await site.stage.clock.until(() => site.ran.length === 2, 60_000);
   first.stop();
-  await site.stage.clock.until(() => site.stage.leader?.office?.openRuns("db")[0]?.run.life.is === "paused", 60_000);
+  await site.stage.clock.until(() => site.stage.leader?.office?.openRuns("db")[0]?.run.status.is === "paused", 60_000);
   // The order that would have replaced the run ends too.
   site.stage.leader?.stop();
   first.start();
@@ -55,7 +55,7 @@ test("after aborting a paused outage patch, the UPS starts what was stopping and
     [],
   );
   await site.stage.clock.until(() => site.ran.length === 2, 60_000);
-  await site.desk.call((office) => office.orders.request("order.1", { do: "pause", who: "ann", reason: "" }));
+  await site.desk.call((office) => office.jobs.request("order.1", { do: "pause", who: "ann", reason: "" }));
   await site.reach("OB LB", "stopped");
   await site.reach("OL", "idle");
   await site.hold("OL", 40);
@@ -68,14 +68,14 @@ test("a cluster that falls right after the UPS has started it from an aborted pa
   const site = await openSite();
   await site.desk.start(["db", "app"], { outage: ["db", "app"], hosts: ["a", "d"], reboot: "never" });
   await site.stage.clock.until(() => site.ran.length === 2, 60_000);
-  await site.desk.call((office) => office.orders.request("order.1", { do: "pause", who: "ann", reason: "" }));
+  await site.desk.call((office) => office.jobs.request("order.1", { do: "pause", who: "ann", reason: "" }));
   await site.reach("OB LB", "stopped");
   site.upsd.status = "OL";
   const isStarted = () =>
     site
       .office()
       .runs("db")
-      .some(({ verb, life }) => verb === "start" && life.is === "ended");
+      .some(({ verb, status }) => verb === "start" && status.is === "ended");
   await site.stage.clock.until(isStarted, 600_000);
   for (const host of ["a", "b", "c"]) site.stage.hosts.get(host)?.losePower(5_000);
   await site.hold("OL", 120);
@@ -114,12 +114,12 @@ test.each([
   const arePoweredOn = () =>
     site
       .office()
-      .orders.all()[0]
+      .jobs.all()[0]
       ?.steps.slice(0, 3)
       .every(({ state }) => state === "done") === true;
   await site.reach("OB LB", "stopped");
   site.upsd.status = "OL";
-  await site.until(() => site.office().orders.all()[0]?.verb === "start");
+  await site.until(() => site.office().jobs.all()[0]?.verb === "start");
   for (let cut = 0; cut < cuts; cut += 1) {
     await site.stage.clock.until(() => !arePoweredOn(), 120_000);
     await site.stage.clock.until(arePoweredOn, 120_000);
@@ -134,7 +134,7 @@ test("a cluster that is down for an outage patch is part of the stop, and comes 
   const site = await openSite();
   site.world.runOnHost = (_host, action) => site.stage.clock.sleep(action === "patch" ? 15_000 : 0).then(() => 0);
   await site.desk.start(["app"], { outage: ["app"], hosts: ["d"], reboot: "never" });
-  await site.until(() => site.office().orders.all()[0]?.steps[0]?.state === "done");
+  await site.until(() => site.office().jobs.all()[0]?.steps[0]?.state === "done");
   await site.reach("OB LB", "stopped");
   await site.hold("OB LB", 60);
   expect(site.ran.filter((line) => line.startsWith("start"))).toEqual([]);
@@ -149,7 +149,7 @@ test("a stop that has failed is tried again if the power fails during the start"
   expect(site.running()).toEqual(["app-d"]);
   site.world.setFault("app-d", "commands-fail", false);
   await site.reach("OL", "starting");
-  await site.until(() => site.office().orders.all()[0]?.verb === "start");
+  await site.until(() => site.office().jobs.all()[0]?.verb === "start");
   await site.reach("OB LB", "stopped");
   expect(site.running()).toEqual([]);
 });
@@ -160,8 +160,8 @@ test("a cluster that the UPS has left stopped is reported when the UPS no longer
       cluster: { name: "db", nodes: [{ name: "a" }] },
       nodes: [{ node: "a", isNow: "stopped" }],
       state: "stopped",
-      wanted: { nodes: { a: { wanted: "up", heldBy: UPS_ACTOR } } },
-      listRuns: () => [{ verb: "stop", byUps: true, life: { is: "ended", how: "done" } }],
+      wanted: { nodes: { a: { wanted: "up", stoppedBy: UPS_ACTOR } } },
+      listRuns: () => [{ verb: "stop", byUps: true, status: { is: "ended", how: "done" } }],
     };
     const problems = listNodeProblems(view as never, { is: "no", because: "" }, { isIdle: true, reportsUnstarted });
     return problems.map(({ code }) => code);
@@ -171,10 +171,10 @@ test("a cluster that the UPS has left stopped is reported when the UPS no longer
 
 test("a start gives up a cluster that a person has stopped since it was ordered", () => {
   const steps = [{ kind: "run", verb: "start", state: "ahead", cluster: "db", index: 0, waiting: null }];
-  const order = { verb: "start", life: { is: "running" }, startedAtMs: 10, steps };
+  const job = { verb: "start", status: { is: "running" }, startedAtMs: 10, steps };
   const decide = (stop: object) => {
     const situation = { findLastRun: () => ({ verb: "stop", startedAtMs: 20, ...stop }), findOpenRun: () => null };
-    return UNATTENDED_POLICY.decisions?.flatMap((one) => one(order as never, situation as never));
+    return UNATTENDED_POLICY.decisions?.flatMap((one) => one(job as never, situation as never));
   };
   expect(decide({})).toMatchObject([{ event: { type: "order-gave-up", step: 0 } }]);
   expect([decide({ startedAtMs: 5 }), decide({ isUnattended: true })]).toEqual([[], []]);
@@ -197,11 +197,11 @@ test("the stop waits for a task until its last moment, while a node of that clus
   expect(await site.desk.start(["app", "db"], { whileDown: "change" }, "restart")).toEqual([]);
   await site.until(() => tasks.begun.length === 1);
   const { run } = site.office().openRuns(null)[0] ?? expect.unreachable();
-  const order = {
+  const job = {
     ...{
       id: "order.9",
       verb: "stop",
-      life: { is: "running" },
+      status: { is: "running" },
       options: { origin: { is: "unattended" } },
       forgotten: new Set(),
     },
@@ -209,7 +209,7 @@ test("the stop waits for a task until its last moment, while a node of that clus
     steps: [{ kind: "run", state: "ahead", cluster: run.cluster.name }],
   };
   const decide = (state: string, wallMs: number) =>
-    makeWay(order as never, { wallMs, openOrders: [], findOpenRun: () => run, observeNode: () => state } as never);
+    makeWay(job as never, { wallMs, openJobs: [], findOpenRun: () => run, observeNode: () => state } as never);
   const abort = [{ request: { do: "abort" } }];
   expect([decide("stopped", 0), decide("unknown", 0), decide("unknown", 590_000)]).toMatchObject([abort, [], abort]);
 });

@@ -62,11 +62,11 @@ export function unitNamed(world: World, text: string): UnitName | null {
 
 /** The logged name of the call; a probe keeps the program's name. */
 export function systemctlInWords(world: World, argv: readonly string[]): string {
-  const order = parseSystemctl(argv);
-  if (!order || order.verb === "show" || order.verb === "is-active") return "systemctl";
-  if (UNITLESS.includes(order.verb)) return order.verb;
-  const unit = unitNamed(world, order.unit) ?? order.unit;
-  return `${order.verb === "stop" && unit === "rolehostd" ? "quiesce" : order.verb} ${unit}`;
+  const job = parseSystemctl(argv);
+  if (!job || job.verb === "show" || job.verb === "is-active") return "systemctl";
+  if (UNITLESS.includes(job.verb)) return job.verb;
+  const unit = unitNamed(world, job.unit) ?? job.unit;
+  return `${job.verb === "stop" && unit === "rolehostd" ? "quiesce" : job.verb} ${unit}`;
 }
 
 // Parses a call of pyocient: `pyocient [options] ocient://user:pw@host[:port][,host2]/db[?force=true] "SQL"`.

@@ -14,23 +14,22 @@ import { BOOTED_FOR_MS, SHOW_MS, SYSTEMCTL_MS } from "./timings.ts";
 import { endUnit, enter, giveUpRestart, KILLED, startUnit } from "./units.ts";
 
 export function beginSystemctl(scene: Scene, call: Call): void {
-  const order = parseSystemctl(call.argv);
-  if (order === null) end(scene, call, 1, "", "Unknown command verb, or too few arguments.\n");
-  else if (order.verb === "show" || order.verb === "is-active")
-    schedule(scene, SHOW_MS, { kind: "shows", call: call.id });
-  else if (order.verb === "reboot") rebootNow(scene, call);
-  else if (order.verb === "daemon-reload") end(scene, call, 0, "", "");
-  else change(scene, call, order);
+  const job = parseSystemctl(call.argv);
+  if (job === null) end(scene, call, 1, "", "Unknown command verb, or too few arguments.\n");
+  else if (job.verb === "show" || job.verb === "is-active") schedule(scene, SHOW_MS, { kind: "shows", call: call.id });
+  else if (job.verb === "reboot") rebootNow(scene, call);
+  else if (job.verb === "daemon-reload") end(scene, call, 0, "", "");
+  else change(scene, call, job);
 }
 
 /** `show` and `is-active` report the state at the time of the reply, not of the request. */
 export function answerShow(scene: Scene, call: Call): void {
-  const order = parseSystemctl(call.argv);
-  if (!order) return;
-  const name = unitNamed(scene.world, order.unit);
+  const job = parseSystemctl(call.argv);
+  if (!job) return;
+  const name = unitNamed(scene.world, job.unit);
   const unit = name && unitOf(scene.world, call.node, name);
-  if (order.verb === "show") {
-    say(scene, call.id, "out", printUnit(scene.world, call.node, order.unit, order.properties));
+  if (job.verb === "show") {
+    say(scene, call.id, "out", printUnit(scene.world, call.node, job.unit, job.properties));
     endCall(scene, call.id, 0);
     return;
   }
@@ -44,30 +43,30 @@ export function answerShow(scene: Scene, call: Call): void {
   endCall(scene, call.id, !unit ? 4 : unit.state === "active" ? 0 : 3);
 }
 
-function change(scene: Scene, call: Call, order: Order): void {
-  const name = unitNamed(scene.world, order.unit);
+function change(scene: Scene, call: Call, job: Order): void {
+  const name = unitNamed(scene.world, job.unit);
   const unit = name && unitOf(scene.world, call.node, name);
   if (!name || !unit) {
-    const { exit, text } = unknownUnit(order);
+    const { exit, text } = unknownUnit(job);
     end(scene, call, exit, "", text);
     return;
   }
-  switch (order.verb) {
+  switch (job.verb) {
     case "start":
       start(scene, call, name, unit);
       break;
     case "stop":
-      stop(scene, call, { name, unit, waits: !order.noBlock });
+      stop(scene, call, { name, unit, waits: !job.noBlock });
       break;
     case "kill":
-      kill(scene, call, name, order.signal);
+      kill(scene, call, name, job.signal);
       break;
     case "reset-failed":
       resetFailed(scene.world, unit);
       end(scene, call, 0, "", "");
       break;
     default:
-      unit.enabled = order.verb === "enable";
+      unit.enabled = job.verb === "enable";
       end(scene, call, 0, "", "");
   }
 }

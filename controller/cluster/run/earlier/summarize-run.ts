@@ -1,0 +1,168 @@
+/**
+ * The outline of a run, all that a controller remembers once it has ended: enough for lists, orders and estimates. Everything else is in the run's log. Pure.
+ */
+
+import type { Verb } from "../../../../shared/verbs.ts";
+import { numberOf } from "../../../journal/chain.ts";
+import { isStanding } from "../../approvals/approval.ts";
+import type { NeighbourBaseline } from "../../plan/neighbour-types.ts";
+import { issuesCommands } from "../../plan/phase-kinds.ts";
+import type { Plan } from "../../plan/plan-types.ts";
+import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
+import { rememberRollout } from "../model/evolve-rollout.ts";
+import { listAnsweredClusters } from "../model/losses.ts";
+import { currentPhase, type Run, type RunStatus } from "../model/run.ts";
+import type { ParentJob } from "../model/run-events.ts";
+import { listUnreached, listUnverified } from "../model/run-summary.ts";
+import { type LeftOutNode, listSkippedAtTask, summarizeTasks } from "../model/run-tasks.ts";
+import { countShownBefore } from "../model/run-turns.ts";
+import { measureWorks, type WorkTimes } from "./phase-times.ts";
+import { describeWorkLeft, type WorkLeft } from "./work-left.ts";
+
+export interface RunSummary {
+  readonly id: string;
+  readonly cluster: string;
+  readonly verb: Verb;
+  readonly who: string;
+  readonly reason: string;
+  readonly ticket: string;
+  /** The order that this run is a step of. */
+  readonly parentJob: ParentJob | null;
+  /** Of the request that started it, if its caller chose one. */
+  readonly key?: string;
+  /** Of a step of an order: its plan saw every node stopped, or not at all. */
+  readonly foundStopped?: true;
+  /** Of a step of an order that the UPS has made. */
+  readonly byUps?: boolean;
+  /** Of a step of an order that the UPS or autostart has made. */
+  readonly isUnattended?: true;
+  /** A restore has ended it, so the journal may lack its last commands. */
+  readonly isCutOff?: true;
+  /** A person ran its commands. */
+  readonly isManual?: true;
+  readonly status: RunStatus;
+  /** How often the run has paused. */
+  readonly pauses: number;
+  readonly startedAtMs: number;
+  readonly lastAtMs: number;
+  /** Observations with a lower token are from before its last result. */
+  readonly watermark: number;
+  /** The phase that it has reached, and the number of the last one. Counted as people do: the roll call is phase 0. */
+  readonly phase: number;
+  readonly phases: number;
+  /** Equal for plans whose durations can be compared. */
+  readonly shape: string;
+  /** Only if it has ended done, and no person has held it up: what its phases took. */
+  readonly works?: readonly WorkTimes[];
+  /** Of a step of an order, for its next run of the cluster. */
+  readonly rollout?: RolloutMemory;
+  /** Of a step of an order, for its verdict: which nodes have had its tasks. */
+  readonly tasks?: readonly string[];
+  readonly leftOut?: readonly LeftOutNode[];
+  /** Of a step of an order, for its later runs: the baselines that it has recorded, and the clusters whose losses a person has answered. */
+  readonly neighbourBaselines?: readonly NeighbourBaseline[];
+  readonly answeredClusters?: readonly string[];
+  /** Once it has ended, if there are any: the nodes that it did not see in their target state. */
+  readonly unverified?: readonly string[];
+  /** Of a resume or an undo: the run or order that began the work. */
+  readonly job?: string;
+  readonly isUndo?: true;
+  /** Of a person's run that has ended unfinished. */
+  readonly left?: WorkLeft;
+  /** Of a stop or restart that ended done. */
+  readonly stop?: StopSummary;
+}
+
+export interface StopSummary {
+  /** The flag options that it ran with, and the rules that it went against. */
+  readonly flags: Readonly<Record<string, boolean>>;
+  readonly overridden: readonly string[];
+  /** Nodes that were not seen stopped. */
+  readonly unverified: readonly string[];
+  /** If it stopped every node without a pause: by how much each phase lengthened it, without tasks and canary. */
+  readonly whole?: { readonly nodes: number; readonly phases: readonly (readonly [name: string, ms: number])[] };
+}
+
+export function summarizeRun(run: Run): RunSummary {
+  const { id, cluster, plan, who, reason, ticket, parentJob, status, pauses, startedAtMs, lastAtMs, watermark } = run;
+  const about = { id, cluster: cluster.name, verb: plan.verb, who, reason, ticket, parentJob, status, pauses };
+  const first = plan.phases[0] && !issuesCommands(plan.phases[0]) ? 0 : 1;
+  const last = run.phases.length - 1;
+  const unverified = listUnreached(run);
+  const jobId = run.options?.undo || run.options?.resumes;
+  return {
+    ...about,
+    ...(unverified.length > 0 && { unverified }),
+    ...(parentJob &&
+      plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown") && { foundStopped: true }),
+    ...(run.approval?.is === "armed" && { byUps: true }),
+    ...(isStanding(run.approval) && { isUnattended: true }),
+    ...(plan.mode === "manual" && { isManual: true }),
+    startedAtMs,
+    lastAtMs,
+    watermark,
+    phase: countShownBefore(run, currentPhase(run)?.index ?? last) + first,
+    phases: Math.min(last, countShownBefore(run, last)) + first,
+    shape: shapeOf(plan),
+    ...(status.is === "ended" && status.how === "done" && pauses === 0 && !plan.mode && { works: measureWorks(run) }),
+    ...(status.is === "ended" &&
+      status.how === "done" &&
+      plan.phases.some(({ part }) => part === "stop") && { stop: summarizeStop(run) }),
+    ...(parentJob && plan.rollout && { rollout: rememberRollout(run) }),
+    ...(parentJob && run.plan.tasks && { tasks: summarizeTasks(run), leftOut: listSkippedAtTask(run) }),
+    ...(parentJob && plan.neighbourBaselines && { neighbourBaselines: plan.neighbourBaselines }),
+    ...(parentJob && run.losses && { answeredClusters: listAnsweredClusters(run) }),
+    ...(jobId && { job: jobId }),
+    ...(run.options?.undo && { isUndo: true }),
+    ...(status.is === "ended" && status.how !== "done" && !isStanding(run.approval) && { left: describeWorkLeft(run) }),
+    ...(run.key === undefined ? {} : { key: run.key }),
+  };
+}
+
+/** Narrows a list of runs. */
+export interface RunSearch {
+  readonly hasCluster: (cluster: string) => boolean;
+  /** The search ends at the first run that began earlier. */
+  readonly sinceMs: number;
+  readonly matches: (run: RunSummary) => boolean;
+}
+
+type Begun = Pick<RunSummary, "id" | "startedAtMs">;
+
+/** Among the runs of one cluster, and among orders, the numbers decide: the clock may have been set back. */
+export function compareNewestFirst(a: Begun, b: Begun): number {
+  const [ofA, ofB] = [numberOf(a.id), numberOf(b.id)];
+  const byNumber = (ofB.number ?? 0) - (ofA.number ?? 0);
+  if (ofA.series === ofB.series) return byNumber;
+  return b.startedAtMs - a.startedAtMs || byNumber || Number(a.id > b.id) - Number(a.id < b.id);
+}
+
+function summarizeStop(run: Run): StopSummary {
+  const { cluster, plan, overrides } = run;
+  const flags = Object.entries(cluster.options).flatMap(([name, value]) =>
+    typeof value === "boolean" ? [[name, value] as const] : [],
+  );
+  let atMs = run.startedAtMs;
+  const phases = run.phases.flatMap(({ plan: { name, part, kind }, endedAtMs }) => {
+    const ms = (endedAtMs ?? atMs) - atMs;
+    atMs += ms;
+    return part === "stop" && kind !== "task" ? [[name, ms] as const] : [];
+  });
+  const wasUp = plan.without.length === 0 && plan.nodes.every(({ isNow }) => isNow === "up");
+  const isWhole =
+    wasUp &&
+    !plan.tasks?.some(({ moment }) => moment === "byTask") &&
+    !plan.mode &&
+    run.pauses === 0 &&
+    phases.every(([, ms]) => ms >= 0);
+  return {
+    flags: Object.fromEntries(flags),
+    overridden: overrides.flatMap(({ rule, wasNeeded }) => (wasNeeded ? rule : [])),
+    unverified: listUnverified(run),
+    ...(isWhole && { whole: { nodes: cluster.nodes.length, phases } }),
+  };
+}
+
+/** The same phases with the same number of commands. */
+export const shapeOf = ({ verb, phases, mode }: Plan): string =>
+  `${mode ? `${mode} ` : ""}${verb}: ${phases.map((phase) => `${phase.part}/${phase.name}/${phase.nodes.length}`).join(", ")}`;

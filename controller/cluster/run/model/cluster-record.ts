@@ -1,0 +1,372 @@
+/**
+ * What is remembered about a cluster beyond a run, folded from the logs: who was bound, what stops found, and debts.
+ * Pure.
+ */
+
+import { findNode } from "../../../../shared/cluster/cluster.ts";
+import type { ListedMember } from "../../observations/layout/read-layout.ts";
+import { halfOf } from "../../plan/drain/roll-halves.ts";
+import { findTask } from "../../plan/phase-kinds.ts";
+import type { ClusterRecord, RecordedBinding } from "../../plan/plan-types.ts";
+import type { Release } from "../../plan/rollout/rollout-types.ts";
+import type { TaskChanges } from "../../plan/unfinished/changes.ts";
+import type { Hold, HoldChanges } from "../../plan/unfinished/holds.ts";
+import type { RecordedNode, Sides } from "../../plan/unfinished/rivalry.ts";
+import {
+  acceptJob,
+  addLostTask,
+  doubtUnfinishedJobs,
+  endAttempt,
+  type LostTask,
+} from "../../plan/unfinished/update-changes.ts";
+import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/version-changes.ts";
+import { evaluateEnding, evolveChanges, nameJob } from "./evolve-changes.ts";
+import { listLastingTrials } from "./evolve-trials.ts";
+import { trackMissedBootstraps } from "./missed-bootstraps.ts";
+import { trackRanWithout, updateRanWithout } from "./ran-without.ts";
+import { listReturnedNodes } from "./returned-nodes.ts";
+import { expectsReadableCopies, type Run } from "./run.ts";
+import type { Ended, RunEvent } from "./run-events.ts";
+
+/** Events of CLUSTER.facts. */
+export type ClusterRecordEvent =
+  /** An observation outside a run showed the bound node. */
+  | {
+      readonly type: "fact-seen";
+      readonly atMs: number;
+      readonly binding: string;
+      readonly node: string;
+      readonly identity: string | null;
+      readonly detail: string;
+    }
+
+  /** A command has ended after its run or order. */
+  | {
+      readonly type: "command-settled";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly id: string;
+      readonly ended: Ended;
+    }
+  /** A person takes what this job has left as it is. `hosts`: those that it has left half patched. */
+  | {
+      readonly type: "change-accepted";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly job: string;
+      readonly hosts: readonly string[];
+      /** Those that had failed their checks after the change. They stay marked, so their next start checks them again. */
+      readonly failedNodes?: readonly string[];
+      readonly who: string;
+      readonly reason: string;
+    }
+  /** Agents have reported new holds, or holds have ended without a person. */
+  | ({ readonly type: "holds-compared"; readonly atMs: number; readonly ignorable: true } & HoldChanges)
+  /** A person has ended holds. The tasks of their nodes stay on record. Version 0.6 wrote no `ended`. */
+  | {
+      readonly type: "holds-lifted";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly run: string;
+      readonly nodes: readonly string[];
+      readonly ended?: readonly Hold[];
+      readonly who: string;
+      readonly reason: string;
+    }
+  | {
+      readonly type: "lost-tasks-found";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly tasks: readonly LostTask[];
+      /** Further runs were lost, whose tasks no host lists. */
+      readonly hasForgottenRuns?: true;
+    }
+  /** The members that the product lists and the cluster file lacks. A stopped product lists none, and they may still run. */
+  | {
+      readonly type: "members-compared";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly undeclared: readonly ListedMember[];
+    }
+  /** Silent nodes that the product has begun to list as down, or lists as running again. */
+  | {
+      readonly type: "absences-listed";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly gone: readonly string[];
+      readonly back: readonly string[];
+    }
+  /** What nodes run after a task or a patch. */
+  | {
+      readonly type: "releases-seen";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly releases: Readonly<Record<string, Release>>;
+    }
+  /** Nodes that a job has changed are up, although no run has brought them back. */
+  | {
+      readonly type: "changed-nodes-seen";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly nodes: readonly string[];
+    }
+  /** The goal of the action that caused this debt no longer holds, as with a detached node that has rejoined by itself. */
+  | {
+      readonly type: "debt-doubted";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly node: string;
+      readonly what: string;
+      readonly action: string;
+    }
+  /** `rivals-seen`: two groups take writes. `rivals-changed`: one does. Once no rival is left, the record ends. */
+  | ({
+      readonly type: "rivals-seen" | "rivals-changed";
+      readonly atMs: number;
+      readonly ignorable: true;
+    } & Sides<RecordedNode>)
+  /** A person closes the record of two leaders. */
+  | {
+      readonly type: "rivals-accepted";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly who: string;
+      readonly reason: string;
+    }
+  /** A candidate has been up since the stop that confirmed the binding. */
+  | { readonly type: "fact-doubted"; readonly atMs: number; readonly binding: string; readonly node: string };
+
+export function evolveClusterRecord(clusterRecord: ClusterRecord, event: ClusterRecordEvent): ClusterRecord {
+  switch (event.type) {
+    case "fact-seen": {
+      const { binding, node, identity, detail, atMs } = event;
+      return withBinding(clusterRecord, { binding, node, identity, detail, atMs, standing: "seen", run: null });
+    }
+    case "members-compared":
+      return { ...clusterRecord, undeclared: event.undeclared };
+    case "absences-listed":
+      return updateRanWithout(clusterRecord, event.gone, event.back);
+    case "releases-seen":
+      return {
+        ...clusterRecord,
+        versionChanges: closeVersionChanges(clusterRecord.versionChanges ?? [], event.releases),
+      };
+    case "changed-nodes-seen": {
+      const left = Object.entries(clusterRecord.changedNodes ?? {}).filter(([node]) => !event.nodes.includes(node));
+      return { ...clusterRecord, changedNodes: Object.fromEntries(left) };
+    }
+    case "command-settled":
+      return updateChanges(clusterRecord, (changes) => endAttempt(changes, event.id, evaluateEnding(event.ended)));
+    case "change-accepted":
+      return updateChanges(closeFindings(clusterRecord, event.failedNodes), (changes) =>
+        acceptJob(changes, event.job, event.who),
+      );
+    case "lost-tasks-found":
+      return updateChanges(clusterRecord, (changes) =>
+        event.tasks.reduce(addLostTask, event.hasForgottenRuns ? doubtUnfinishedJobs(changes) : changes),
+      );
+    case "rivals-seen":
+    case "rivals-changed": {
+      const { type, atMs, rivals, kept } = event;
+      // A person may have closed the record while this change was being written.
+      if (rivals.length === 0 || (type === "rivals-changed" && !clusterRecord.rivalry))
+        return omitRivalry(clusterRecord);
+      return { ...clusterRecord, rivalry: { atMs: clusterRecord.rivalry?.atMs ?? atMs, rivals, kept } };
+    }
+    case "rivals-accepted":
+      return omitRivalry(clusterRecord);
+    case "holds-compared":
+    case "holds-lifted":
+      return clusterRecord;
+    case "debt-doubted": {
+      const debts = clusterRecord.debts.map((debt) =>
+        debt.node === event.node && debt.what === event.what ? { ...debt, unconfirmed: event.action } : debt,
+      );
+      return { ...clusterRecord, debts };
+    }
+    case "fact-doubted": {
+      const known = clusterRecord.bindings[event.binding];
+      return known ? withBinding(clusterRecord, { ...known, standing: "seen" }) : clusterRecord;
+    }
+  }
+}
+
+const omitRivalry = ({ rivalry: _, ...clusterRecord }: ClusterRecord): ClusterRecord => clusterRecord;
+
+export function updateChanges(
+  clusterRecord: ClusterRecord,
+  update: (changes: TaskChanges) => TaskChanges,
+): ClusterRecord {
+  const changes = update(clusterRecord.changes ?? []);
+  return changes.length === 0 || changes === clusterRecord.changes ? clusterRecord : { ...clusterRecord, changes };
+}
+
+/** `run`: its state after the event. */
+export function learnFromRun(known: ClusterRecord, run: Run, event: RunEvent): ClusterRecord {
+  const owing = known.debts === run.debts ? known : { ...known, debts: run.debts };
+  const changed = updateChanges(trackMissedBootstraps(owing, run, event), (changes) =>
+    evolveChanges(changes, run, event),
+  );
+  const clusterRecord = trackRanWithout(
+    trackTrials(trackLimits(trackChangedNodes(changed, run), run, event), run),
+    run,
+    event,
+  );
+  // Such a stop is part of a recovery: the cluster is meant to run, and what it finds running is less than what must come back.
+  if (run.approval?.is === "autostart" && run.plan.verb === "stop") return clusterRecord;
+  switch (event.type) {
+    case "run-created":
+      return recordBaseline(recordUndeclared(recordReadable(clusterRecord, run), run), run);
+    case "command-issued":
+    case "command-shown": {
+      const { phase, node } = event.type === "command-shown" ? event.command : event;
+      return noteCommand(noteReleases(clusterRecord, run, phase, node), run, phase, node);
+    }
+    case "turns-replanned":
+    case "phase-began": {
+      if (!event.bound || ("seen" in event.bound && !event.bound.seen)) return clusterRecord;
+      const { binding, node, identity, detail } = event.bound;
+      return withBinding(clusterRecord, {
+        binding,
+        node,
+        identity,
+        detail,
+        atMs: event.atMs,
+        standing: "seen",
+        run: run.id,
+      });
+    }
+    case "phase-ended": {
+      if (clusterRecord.isStoppedOnPurpose && hasStartedFirst(run, event.phase))
+        return { ...clusterRecord, isFirstBack: true };
+      // At once, since a restart or an aborted stop never confirms it.
+      const binding = run.phases[event.phase]?.plan.remembers ?? "";
+      const last = run.remembered[binding];
+      if (!last) return clusterRecord;
+      if (!event.copies) return recordReadable(clusterRecord, run);
+      return withBinding(clusterRecord, { binding, ...last, standing: "seen", run: run.id });
+    }
+    case "step-seen": {
+      if (!event.keeps) return clusterRecord;
+      const kept = { ...clusterRecord.baseline[event.node], ...event.keeps };
+      return { ...clusterRecord, baseline: { ...clusterRecord.baseline, [event.node]: kept } };
+    }
+    case "run-ended":
+      if (event.how !== "done" || halfOf(run)) return clusterRecord;
+      return run.phases.at(-1)?.plan.part === "stop"
+        ? confirm(clusterRecord, run)
+        : setStoppedOnPurpose(clusterRecord, false);
+    default:
+      return clusterRecord;
+  }
+}
+
+function closeFindings(clusterRecord: ClusterRecord, nodes: readonly string[] | undefined): ClusterRecord {
+  if (!nodes) return clusterRecord;
+  const marks = Object.entries(clusterRecord.changedNodes ?? {}).map(([node, known]) => {
+    const { finding: _, ...mark } = known;
+    return [node, nodes.includes(node) ? { ...mark, isAccepted: true } : known];
+  });
+  return { ...clusterRecord, changedNodes: Object.fromEntries(marks) };
+}
+
+const trackChangedNodes = (clusterRecord: ClusterRecord, { changedNodes }: Run): ClusterRecord =>
+  changedNodes && changedNodes !== clusterRecord.changedNodes ? { ...clusterRecord, changedNodes } : clusterRecord;
+
+const trackTrials = (clusterRecord: ClusterRecord, run: Run): ClusterRecord =>
+  run.plan.rollout?.isTrial || run.plan.trials ? { ...clusterRecord, trials: listLastingTrials(run) } : clusterRecord;
+
+/** From its first command on, a node may come back in another version. A task that runs once may change every node. */
+function noteReleases(clusterRecord: ClusterRecord, run: Run, phase: number, node: string): ClusterRecord {
+  const { releases = {} } = run.plan.rollout ?? {};
+  const [known, jobId] = [clusterRecord.versionChanges ?? [], nameJob(run)];
+  const reached = findTask(run.phases[phase]?.plan)?.isOnce ? releases : releases[node] && { [node]: releases[node] };
+  if (!reached || Object.keys(reached).length === 0) return clusterRecord;
+  return { ...clusterRecord, versionChanges: openVersionChanges(known, jobId, reached) };
+}
+
+function noteCommand(clusterRecord: ClusterRecord, run: Run, phase: number, node: string): ClusterRecord {
+  const { kind, part } = run.phases[phase]?.plan ?? {};
+  if (kind === "task") return clusterRecord;
+  return part === "stop" ? setStoppedOnPurpose(clusterRecord, true) : doubtBoundNodes(clusterRecord, run, node);
+}
+
+const recordUndeclared = (clusterRecord: ClusterRecord, { plan: { undeclared } }: Run): ClusterRecord =>
+  undeclared ? { ...clusterRecord, undeclared } : clusterRecord;
+
+function recordReadable(clusterRecord: ClusterRecord, run: Run): ClusterRecord {
+  const planned = Object.keys(run.plan.bindings);
+  const others = clusterRecord.readableBindings?.filter((name) => !planned.includes(name)) ?? [];
+  const readableBindings = [...others, ...planned.filter((name) => expectsReadableCopies(run, name))];
+  return clusterRecord.readableBindings || readableBindings.length > 0
+    ? { ...clusterRecord, readableBindings }
+    : clusterRecord;
+}
+
+function recordBaseline(clusterRecord: ClusterRecord, run: Run): ClusterRecord {
+  if (halfOf(run) === "drain") {
+    // The return must bring back what ran before the drain.
+    const own = Object.entries(run.plan.baseline).filter(([node]) => run.options?.nodes?.includes(node));
+    return { ...clusterRecord, baseline: { ...clusterRecord.baseline, ...Object.fromEntries(own) } };
+  }
+  return run.plan.phases.some((phase) => phase.part === "stop")
+    ? { ...clusterRecord, baseline: run.plan.baseline }
+    : clusterRecord;
+}
+
+const setStoppedOnPurpose = (
+  { isFirstBack: _, ...clusterRecord }: ClusterRecord,
+  isStoppedOnPurpose: boolean,
+): ClusterRecord => ({ ...clusterRecord, isStoppedOnPurpose });
+
+/** Whether this phase has started a bound node, and has seen it at its goal. */
+function hasStartedFirst({ phases }: Run, index: number): boolean {
+  const phase = phases[index];
+  if (!phase) return false;
+  const { part, kind, remembers, on } = phase.plan;
+  if (part !== "start" || kind !== "action" || remembers || on === "all" || on.is === undefined) return false;
+  return [...phase.steps.values()].some(({ is }) => is === "seen");
+}
+
+/** A node's limits are kept from the run that may stop it until a run has brought it back and compared them. */
+function trackLimits(clusterRecord: ClusterRecord, run: Run, event: RunEvent): ClusterRecord {
+  const { limits } = run.plan;
+  if (!limits) return clusterRecord;
+  if (event.type === "run-created") return { ...clusterRecord, limits: { ...clusterRecord.limits, ...limits } };
+  if (event.type !== "run-ended" || event.how !== "done") return clusterRecord;
+  const compared = new Set(listReturnedNodes(run).flatMap(({ name }) => (Object.hasOwn(limits, name) ? [name] : [])));
+  const waiting = Object.entries(clusterRecord.limits ?? {}).filter(([node]) => !compared.has(node));
+  return { ...clusterRecord, limits: Object.fromEntries(waiting) };
+}
+
+/** The stop has finished: confirms the bindings that it last observed. */
+function confirm(clusterRecord: ClusterRecord, run: Run): ClusterRecord {
+  // A node that was not seen stopped may have taken over.
+  if (run.manual?.disagreements.length) return clusterRecord;
+  return Object.entries(run.remembered).reduce((known, [binding, last]) => {
+    return withBinding(known, { binding, ...last, standing: "confirmed-at-stop", run: run.id });
+  }, clusterRecord);
+}
+
+/** A node was started: if it is a candidate, a binding confirmed by a stop is out of date. */
+function doubtBoundNodes(clusterRecord: ClusterRecord, run: Run, node: string): ClusterRecord {
+  return Object.values(clusterRecord.bindings).reduce((known, fact) => {
+    const isCandidate =
+      Object.entries(run.plan.bindings).some(([name]) => name === fact.binding) && hasRole(run, fact, node);
+    return isCandidate && fact.standing === "confirmed-at-stop"
+      ? withBinding(known, { ...fact, standing: "seen" })
+      : known;
+  }, clusterRecord);
+}
+
+/** Whether the node shares a role with the remembered one. */
+function hasRole(run: Run, fact: RecordedBinding, name: string): boolean {
+  const boundNode = findNode(run.cluster, fact.node);
+  const node = findNode(run.cluster, name);
+  return node?.roles.some((role) => boundNode?.roles.includes(role)) ?? false;
+}
+
+const withBinding = (clusterRecord: ClusterRecord, fact: RecordedBinding): ClusterRecord => ({
+  ...clusterRecord,
+  bindings: { ...clusterRecord.bindings, [fact.binding]: fact },
+});

@@ -1,0 +1,169 @@
+/** What the planner's rules say of a request, on the observations at hand. What only a new probe could show refuses nothing. Pure. */
+
+import { isLarge, nodeNamed } from "../../../shared/cluster/cluster.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import { copiesOf } from "../../cluster/observations/most-advanced.ts";
+import type { ObservationReader } from "../../cluster/observations/observation-reader.ts";
+import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
+import { plan } from "../../cluster/plan/create-plan.ts";
+import { evaluateState, goalOf, isSeenFalse } from "../../cluster/plan/node-states.ts";
+import { issuesCommands } from "../../cluster/plan/phase-kinds.ts";
+import type { Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
+import { refuseCanary } from "../../cluster/plan/tasks/add-tasks.ts";
+import { narrowToUndo } from "../../cluster/plan/tasks/requested-tasks.ts";
+import { dependentsOf, needsOf, needsRefusals, relateCluster } from "../../cluster/related/needs.ts";
+import { applyWindowRule, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
+import { findCommand, isPower, type Job, type RunStep } from "../../store/jobs/job.ts";
+import { addTaskJob } from "../../store/jobs/job-tasks.ts";
+import { findKind, getKind, omitPower, resolveScope } from "../../store/jobs/scope.ts";
+import { type ClusterNow, type FleetState, findRootJobId, readState } from "./fleet-state.ts";
+import { isRunningOn, listAiling, listSilent } from "./leave-out.ts";
+import { type EvaluatedRequest, ONLY_WAITS, type RequestCheck } from "./next-step.ts";
+
+/** Throws MusterError if the request does not fit the fleet. */
+export function evaluateRequest(
+  fleet: FleetState,
+  request: EvaluatedRequest,
+  wallMs: number,
+): ReturnType<RequestCheck> {
+  const kind = findKind(fleet.kinds, request);
+  const scope = kind?.resolveScope ? resolveScope(fleet.kinds, request, fleet.clusters) : request;
+  const resumed = scope.options.inWindow
+    ? fleet.jobs.find((one) => findRootJobId(one) === scope.options.resumes)
+    : undefined;
+  const unfit = resumed?.verb === scope.verb && fleet.refuseUnfitWindows?.(resumed);
+  if (unfit) return [unfit];
+  return scope.clusters.flatMap((name) => {
+    const now = fleet.readCluster(name);
+    if (!now) return [];
+    // While its hosts are off, a start is planned only once they answer.
+    if (scope.options.powerOn && mayHaveHostsOff(now))
+      return request.isAdvice ? refuseFailedPowerOn(fleet, now, scope.options) : [];
+    const preview = kind?.previewRun?.(fleet, now, scope) ?? { verb: scope.verb, options: omitPower(scope.options) };
+    const { verb, options, handled = scope.clusters, refusedFirst = [], refusedLater = [] } = preview;
+    const ofNeeds = applyOverrides(evaluateNeeds(fleet, name, verb, handled), options.overrides);
+    const ofRun = evaluateRun(now, verb, options, wallMs, request.isAdvice);
+    return [...refusedFirst, ...ofRun, ...refusedLater, ...ofNeeds.refused].map((one) => ({ ...one, cluster: name }));
+  });
+}
+
+const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>
+  hostsOff.length > 0 || nodes.some(({ isNow, host }) => isNow === "unknown" && !isHeard(host));
+
+/** The cluster's last order has waited in vain for the boot of a host, so another power-on would only pause there again. */
+function refuseFailedPowerOn(fleet: FleetState, now: ClusterNow, { without }: PlanOptions): ReturnType<RequestCheck> {
+  const { name } = now.cluster;
+  const last = fleet.jobs.find(({ clusters }) => clusters.includes(name));
+  if (last?.status.is !== "ended") return [];
+  const { atMs } = last.status;
+  const silent = listSilent(now).flatMap(({ node, host }) => (without.includes(node) ? [] : host));
+  return last.steps.filter(isPower).flatMap((step) => {
+    const command = step.verb === "power-on" && silent.includes(step.host) ? findCommand(step) : null;
+    if (command?.status.is !== "running" || atMs < command.startedAtMs + command.withinMs) return [];
+    const message = `the agent on ${step.host} has not answered since ${last.id} tried to power it on`;
+    return { rule: "agent-silent", message, passesWhen: "its agent answers", override: null, cluster: name };
+  });
+}
+
+/** What the next run of a paused order would be refused for. The order itself deals with windows. */
+export function evaluateStep(fleet: FleetState, job: Job, step: RunStep, wallMs: number): Refusal[] {
+  const now = fleet.readCluster(step.cluster);
+  if (!now || isLarge(now.cluster)) return [];
+  const own = addTaskJob(
+    getKind(fleet.kinds, job).selectRunOptions(job, now.cluster, step.nodes),
+    job,
+    step,
+    now.cluster,
+  );
+  const options = { ...own, overrides: [...own.overrides, ...(step.overrides ?? [])] };
+  const ofNeeds = applyOverrides(evaluateNeeds(fleet, step.cluster, step.verb, []), options.overrides);
+  return [...evaluateRun(now, step.verb, options, wallMs), ...ofNeeds.refused].filter(
+    ({ rule }) => rule !== WINDOW_RULE,
+  );
+}
+
+function evaluateRun(
+  now: ClusterNow,
+  verb: Verb,
+  typed: PlanOptions,
+  wallMs: number,
+  isAdvice = false,
+): readonly Refusal[] {
+  const { definition, clusterRecord } = now;
+  const cluster = withRunOptions(now.cluster, definition, typed.set);
+  const request = { cluster, definition, verb, clusterRecord, options: resolvePlanOptions(cluster, definition, typed) };
+  const options = narrowToUndo(request);
+  const readObservation = forgetOldResults(now);
+  const made = plan({ ...request, options, readObservation, probing: "capture", wallMs });
+  const undecided = listRulesOfUnaskedCopies(now, readObservation);
+  const { refused } = applyWindowRule(made, cluster, options, null, wallMs);
+  const ofTool = options.byTask && made.rollout?.canary ? [refuseCanary(`task ${options.byTask}`)] : [];
+  const ofWait = isAdvice && verb === "start" ? refuseWaitingStart(now, made) : [];
+  return [...ofTool, ...refused.filter(({ rule }) => !undecided.includes(rule)), ...ofWait];
+}
+
+/**
+ * A start does nothing for a node that already runs, unless it has a command for a part of that node, or for a node that it needs. In a
+ * cluster that is coming up, such a node may only be slow.
+ */
+function refuseWaitingStart(now: ClusterNow, { phases, without }: Plan): Refusal[] {
+  const first = phases.findIndex((phase) => issuesCommands(phase) && phase.nodes.length > 0);
+  const { baseline } = now.clusterRecord;
+  const up = goalOf(now.definition, "start");
+  const gates = phases.filter((phase, index) => index < first || (phase.kind === "action" && phase.until === up));
+  const isAwaited = (name: string): boolean =>
+    gates.some(
+      ({ nodes, until }) =>
+        nodes.includes(name) && isSeenFalse(evaluateState({ ...now, baseline }, nodeNamed(now.cluster, name), until)),
+    );
+  const needsStopped = now.nodes.some(({ node, isNow }) => isNow === "stopped" && !without.includes(node));
+  const isAhead = (name: string): boolean =>
+    phases.findIndex(({ kind, nodes }) => kind !== "roll-call" && nodes.includes(name)) <= first;
+  return listAiling(now)
+    .filter(({ node }) => !without.includes(node))
+    .filter(({ node }) => first < 0 || (isRunningOn(now) && isAwaited(node) && (!needsStopped || isAhead(node))))
+    .map(({ node, evidence }) => ({
+      rule: ONLY_WAITS,
+      message: `it would only wait for ${node}, which runs but is not up (${evidence})`,
+      passesWhen: `${node} is repaired`,
+      override: null,
+    }));
+}
+
+/** Only a plan asks a stopped node for its copy of the data. Until then it is open whether that can be read. */
+function listRulesOfUnaskedCopies(now: ClusterNow, readObservation: ObservationReader): string[] {
+  return Object.keys(now.definition.bindings).flatMap((name) => {
+    const unasked = new Set<string>();
+    const noteUnasked: ObservationReader = (node, probe) => {
+      const reading = readObservation(node, probe);
+      if (!reading.seen && reading.why === "not-looked") unasked.add(node);
+      return reading;
+    };
+    copiesOf(now.cluster, now.definition, name, noteUnasked, []);
+    const isOpen = [...unasked].some((node) => readState(now, node) === "stopped");
+    return isOpen ? [`${name}-unread`, `${name}-unconfirmed`] : [];
+  });
+}
+
+/** Heartbeats renew only some probes. An old result of another counts as missing, unless the whole node is unknown. */
+function forgetOldResults({ readObservation, nodes }: ClusterNow): ObservationReader {
+  const unknown = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "unknown" ? node : [])));
+  return (node, probe) => {
+    const reading = readObservation(node, probe);
+    if (reading.seen || (reading.why !== "stale" && reading.why !== "not-looked")) return reading;
+    return { ...reading, why: unknown.has(node) ? "stale" : "not-looked" };
+  };
+}
+
+function evaluateNeeds(fleet: FleetState, name: string, verb: Verb, handled: readonly string[]): Refusal[] {
+  const needs = needsOf(fleet.clusters.map(({ cluster }) => cluster));
+  const relate = (names: readonly string[]) =>
+    names
+      .flatMap((other) => (handled.includes(other) ? [] : (fleet.readCluster(other) ?? [])))
+      .map((now) => relateCluster(now, now.nodes, now.runs.find(({ status }) => status.is !== "ended")?.id ?? null));
+  return needsRefusals(verb, name, {
+    dependents: relate(dependentsOf(needs, name)),
+    needs: relate(needs.get(name) ?? []),
+  });
+}

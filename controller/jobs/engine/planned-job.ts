@@ -1,0 +1,65 @@
+/** What the plan of an order consists of. Pure. */
+
+import { hash } from "node:crypto";
+import { HOOK_POINTS, hasTasks } from "../../../shared/tasks.ts";
+import type { Verb } from "../../../shared/verbs.ts";
+import type { Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
+import { FOR_OTHER_CLUSTERS, NOTHING_TO_UNDO } from "../../cluster/plan/tasks/add-tasks.ts";
+import { narrowTask } from "../../cluster/plan/tasks/requested-tasks.ts";
+import type { Estimate } from "../../cluster/run/earlier/estimate-run.ts";
+import { type Deadline, isPlannedRun, type PlannedStep } from "../../store/jobs/job-events.ts";
+
+export interface PlannedJob {
+  /** Digest of the steps and all plans: the same id means the same work. */
+  readonly id: string;
+  readonly verb: Verb;
+  readonly steps: readonly PlannedStep[];
+  /** One per cluster, in the order in which the steps begin. */
+  readonly plans: readonly Plan[];
+  readonly warnings: readonly string[];
+  /** A window is closed now, so some step would wait. */
+  readonly waitsForWindow?: boolean;
+  /** Missing with a deadline, which has its forecast, and in a plan made from files. */
+  readonly estimate?: Estimate;
+  /** With a deadline: what is shown of it, and what the order records. */
+  readonly forecast?: Forecast;
+  readonly deadline?: Omit<Deadline, "atMs">;
+}
+
+/** The id of a planned order, from all that decides what it does. */
+export const digestPlan = (...decisive: readonly unknown[]): string =>
+  hash("sha256", JSON.stringify(decisive)).slice(0, 8);
+
+export interface Forecast {
+  readonly withinMs: number;
+  readonly verdict: "fits" | "does-not-fit" | "unknown";
+  readonly expectedMs: number | null;
+  readonly sentence: string;
+  /** One that is not `taken` is taken if the cluster's turn shows that it is needed. */
+  readonly shortcuts: { cluster: string; name: string; cost: string; taken: boolean }[];
+  readonly held: { cluster: string; reason: string }[];
+}
+
+/** A task that is limited to some of the order's clusters leaves the others out. */
+export function pinTasks(planned: PlannedJob, options: PlanOptions): PlannedJob {
+  if (!hasTasks(options)) return planned;
+  const byCluster = new Map(planned.plans.map(({ cluster, tasks = [] }) => [cluster, tasks]));
+  const found = [...byCluster.values()].flat();
+  const isEachUsed =
+    found.length > 0 && HOOK_POINTS.every((moment) => !options[moment] || found.some((task) => task.moment === moment));
+  const steps = planned.steps.map((step) => {
+    if (!isPlannedRun(step)) return step;
+    const tasks = byCluster
+      .get(step.cluster)
+      ?.map((task) => narrowTask(task, (node) => task.isOnce || (step.nodes?.includes(node) ?? true)));
+    return tasks ? { ...step, tasks } : step;
+  });
+  const plans = planned.plans.map((plan) => {
+    const excused = plan.refused.filter(
+      ({ rule }) => isEachUsed && (rule === FOR_OTHER_CLUSTERS || rule === NOTHING_TO_UNDO),
+    );
+    const notes = [...plan.notes, ...excused.map(({ message }) => `Left out for ${plan.cluster}: ${message}.`)];
+    return { ...plan, notes, refused: plan.refused.filter((one) => !excused.includes(one)) };
+  });
+  return { ...planned, steps, plans };
+}

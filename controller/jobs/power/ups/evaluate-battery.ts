@@ -1,0 +1,86 @@
+/** When the battery calls for a stop, and when it allows a start. Pure. */
+import type { UpsConfig } from "../../../../shared/config/ups.ts";
+import { inTwoUnits } from "../../../../shared/duration-text.ts";
+import { isArmed, isPowerCut, type UpsReading, type UpsState } from "../../../store/ups-state.ts";
+
+/** Silence counts as lost contact after this: NUT's default DEADTIME. */
+export const DEAD_AFTER_MS = 15_000;
+
+export interface PowerView {
+  /** The last one, however old. */
+  readonly reading: UpsReading | null;
+  /** Whether the last poll gave it. */
+  readonly isCurrent: boolean;
+  readonly silentMs: number;
+  /** How long mains power has been seen without a break. */
+  readonly onlineMs: number;
+  /** Summed up since mains power last held for `onlineFor`, so that flapping does not reset it. */
+  readonly onBatteryMs: number;
+  readonly loggedIn: boolean;
+  /** Why there is no reading or no login; empty if nothing is wrong. */
+  readonly problem: string;
+}
+
+export interface Battery {
+  readonly config: UpsConfig;
+  readonly power: PowerView;
+  /** The expected duration of the whole stop; null if unknown. */
+  readonly stopMs: number | null;
+}
+
+export function findRuntimeLeft({ reading, isCurrent, silentMs }: PowerView): number | null {
+  const runtimeMs = reading?.runtimeMs ?? null;
+  return runtimeMs === null || isCurrent ? runtimeMs : Math.max(0, runtimeMs - silentMs);
+}
+
+/** Null if no stop is due. */
+export function findStopReason({ config, power, stopMs }: Battery): string | null {
+  const { reading, silentMs, onBatteryMs } = power;
+  if (reading?.source === "forced") return "NUT has set forced shutdown";
+  if (reading?.source !== "battery") return null;
+  if (reading.flags.includes("LB")) return "the UPS reports a low battery";
+  if (!power.isCurrent && silentMs >= DEAD_AFTER_MS) return "contact with the UPS was lost while it was on battery";
+  const leftMs = findRuntimeLeft(power);
+  if (leftMs !== null && leftMs <= (stopMs ?? 0) + config.reserve) return `${inTwoUnits(leftMs)} of battery left`;
+  if ((leftMs !== null && stopMs !== null) || onBatteryMs < config.onBatteryFor) return null;
+  const unknown = leftMs === null ? "the UPS reports no runtime" : "the duration of the stop is unknown";
+  return `on battery for ${inTwoUnits(onBatteryMs)}, and ${unknown}`;
+}
+
+export const isMainsBack = ({ config, power }: Battery): boolean =>
+  power.isCurrent && power.reading?.source === "mains" && power.onlineMs >= config.onlineFor;
+
+/** What a start waits for; null if nothing. */
+export function findStartBlocker(battery: Battery): string | null {
+  const { config, power } = battery;
+  if (!power.isCurrent || !power.reading) return "contact with the UPS";
+  const { source, flags, charge } = power.reading;
+  if (source === "forced") return "the end of the forced shutdown, which lasts until upsd restarts";
+  if (!isMainsBack(battery)) return `mains power that lasts for ${inTwoUnits(config.onlineFor)}`;
+  if (flags.includes("OFF")) return "the UPS to switch its outlets on";
+  if (charge !== null && charge < config.startAtCharge) return `a charge of ${config.startAtCharge}% (now ${charge}%)`;
+  const isCharging = charge === null && flags.includes("CHRG") && config.startAtCharge > 0;
+  return flags.includes("LB") || (isCharging && evaluateFit(battery) !== "yes") ? "the battery to recharge" : null;
+}
+
+/** Without an outage the battery's rules hold only while the UPS answers, and for one that is not armed only its source counts. */
+export function findAutostartBlocker(battery: Battery, state: UpsState): string | null {
+  const { reading, isCurrent, silentMs } = battery.power;
+  if (state.outage) return "the start that follows the power cut: muster ups";
+  if (!reading) return silentMs < DEAD_AFTER_MS ? "contact with the UPS" : null;
+  if (isPowerCut(reading.source)) return findStartBlocker(battery);
+  return isArmed(state) && isCurrent && reading.source === "mains" ? findStartBlocker(battery) : null;
+}
+
+export function evaluateFit({ config, power, stopMs }: Battery): "yes" | "no" | "unknown" {
+  const leftMs = power.isCurrent ? findRuntimeLeft(power) : null;
+  if (leftMs === null) return "unknown";
+  if (leftMs <= (stopMs ?? 0) + config.reserve) return "no";
+  return stopMs === null || findBatteryFault(power) !== null ? "unknown" : "yes";
+}
+
+/** Why the battery may not give the runtime that the UPS reports; null if the UPS names no such reason. */
+export function findBatteryFault({ reading }: PowerView): string | null {
+  if (reading?.flags.includes("BYPASS")) return "the UPS is on bypass (BYPASS), where the battery protects nothing";
+  return reading?.flags.includes("RB") ? "the UPS asks for a new battery (RB)" : null;
+}

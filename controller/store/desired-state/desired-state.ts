@@ -1,0 +1,145 @@
+/**
+ * The one record of what should run: for each node whether it is wanted up or down, by whom, and who holds it. A stop and a start set what
+ * is wanted. A roll, a restart, a drain, a patch and the UPS only hold a node. Autostart, the UPS, drains and the status read it. Pure.
+ */
+
+import { memoizeLast } from "../../../shared/memoize-last.ts";
+import { UPS_ACTOR } from "../ups-state.ts";
+
+/** In place of a boot id: Muster itself has stopped the node, and owes it a start whether its host reboots or not. */
+export const START_OWED = "";
+
+export interface NodeIntent {
+  /** `unknown`: it has stopped without a request, or a person has left it out. It is wanted again once it is seen up. */
+  readonly desired: "up" | "down" | "unknown";
+  /** Empty if it was only observed. */
+  readonly who: string;
+  readonly sinceMs: number;
+  /** The run or order that has taken the node down, or may at any moment; or the UPS. */
+  readonly stoppedBy?: string;
+  /** Only with autostart: the boot in which it last ran, or was to be started. Without it, no reboot starts the node. */
+  readonly ranIn?: DesiredNode;
+}
+
+export interface DesiredState extends Omit<BootRecord, "nodes"> {
+  readonly nodes: Readonly<Record<string, NodeIntent>>;
+  /** The last run that autostart has aborted, unless an order continues its work. */
+  readonly interrupted?: string;
+}
+
+/** By cluster. */
+export type DesiredStates = Map<string, DesiredState>;
+export const NO_DESIRED_STATE: DesiredState = { nodes: {}, tried: null };
+const NEVER_SEEN: NodeIntent = { desired: "unknown", who: "", sinceMs: 0 };
+
+export const readIntent = ({ nodes }: DesiredState, node: string): NodeIntent =>
+  (Object.hasOwn(nodes, node) && nodes[node]) || NEVER_SEEN;
+
+/** The run or order that holds the node. The UPS does not count: its own rules say when a start may follow. */
+export const findStoppingWork = ({ stoppedBy }: NodeIntent): string | undefined =>
+  stoppedBy === UPS_ACTOR ? undefined : stoppedBy;
+
+export const listStoppedBy = ({ nodes }: DesiredState, holder: string): string[] =>
+  Object.keys(nodes).filter((node) => nodes[node]?.stoppedBy === holder);
+
+/** Whether autostart would bring this cluster back. */
+export const isWatched = memoizeLast(({ nodes }: DesiredState): boolean =>
+  Object.values(nodes).some(({ ranIn }) => ranIn !== undefined),
+);
+
+/** The nodes that autostart may start: those that are wanted up, and held by no run or order. */
+export const selectStartable = memoizeLast((record: DesiredState): BootRecord => {
+  const nodes = Object.entries(record.nodes).flatMap(([name, intent]) =>
+    intent.desired === "up" && intent.ranIn && findStoppingWork(intent) === undefined
+      ? [[name, intent.ranIn] as const]
+      : [],
+  );
+  return { ...record, nodes: Object.fromEntries(nodes) };
+});
+
+export function changeNodes(
+  record: DesiredState,
+  names: readonly string[],
+  change: (intent: NodeIntent, node: string) => NodeIntent,
+): DesiredState {
+  if (names.length === 0) return record;
+  const changed = names.map((name) => [name, change(readIntent(record, name), name)]);
+  return { ...record, nodes: { ...record.nodes, ...Object.fromEntries(changed) } };
+}
+
+export const releaseNode = ({ stoppedBy: _, ...intent }: NodeIntent): NodeIntent => intent;
+
+/** Nothing is known to be wanted up any more. What a person has stopped stays stopped. */
+export function forgetRunning(records: DesiredStates, cluster: string): void {
+  const record = records.get(cluster);
+  if (!record) return;
+  const forget = ({ ranIn: _, ...intent }: NodeIntent): NodeIntent =>
+    intent.desired === "up" ? { ...intent, desired: "unknown" } : intent;
+  records.set(cluster, { ...changeNodes(record, Object.keys(record.nodes), forget), tried: null });
+}
+
+export const oweStart = (intent: NodeIntent, host: string): NodeIntent => ({
+  ...releaseNode(intent),
+  ranIn: { ...intent.ranIn, host, boot: START_OWED },
+});
+
+interface HostBoot {
+  readonly host: string;
+  readonly boot: string;
+}
+
+export interface Tries {
+  /** The boot of the last try, and the number of tries in it. */
+  readonly boot: string;
+  readonly count: number;
+  /** How many of them were starts of this node, and whether the last one was. The others ended before its turn. */
+  readonly starts: number;
+  readonly isStart: boolean;
+  /** The number of boots in a row with such a start. */
+  readonly boots: number;
+  readonly atMs: number;
+}
+
+type Try = Extract<BootEvent, { type: "autostart-tried" }>;
+
+export interface DesiredNode extends HostBoot {
+  readonly tries?: Tries;
+}
+
+/** What autostart reads of the record of what should run. */
+export interface BootRecord {
+  /** Those that it may start. */
+  readonly nodes: Readonly<Record<string, DesiredNode>>;
+  readonly tried: Try | null;
+  /** It began after the loss of this run. */
+  readonly lostRun?: number;
+}
+
+export type BootEventBody =
+  /**
+   * `up`: nodes that were seen up. `down`: those that stay down from now on. `stable`: those whose tries no longer count.
+   * `afterRun`: the number of the newest run then.
+   */
+  | {
+      readonly type: "nodes-seen";
+      readonly up: Readonly<Record<string, HostBoot>>;
+      readonly down: readonly string[];
+      /** The cluster may still count on `down`: a required role had no running node, or one of them has only left the cluster file. */
+      readonly isUnsettled?: true;
+      readonly stable: readonly string[];
+      readonly afterRun: number;
+    }
+  /** Without autostart: nodes that Muster had stopped were seen up. `afterRun`: the number of the newest run then. */
+  | { readonly type: "nodes-serving"; readonly nodes: readonly string[]; readonly afterRun: number }
+  /** An order follows. `boots`: by node that it includes. `due`: those of them that it must bring back. */
+  | {
+      readonly type: "autostart-tried";
+      readonly boots: Readonly<Record<string, HostBoot>>;
+      readonly due: readonly string[];
+    }
+  /** After a reboot, a paused order gives up its hold on these nodes, which are owed a start. `hosts`: by node. */
+  | { readonly type: "nodes-released"; readonly job: string; readonly hosts: Readonly<Record<string, string>> }
+  /** Autostart was turned off, or the journal has lost the runs up to `lostRun`. */
+  | { readonly type: "nodes-forgotten"; readonly lostRun?: number };
+
+export type BootEvent = { readonly atMs: number; readonly ignorable: true } & BootEventBody;
