@@ -290,7 +290,7 @@ function createOffice(): FakeOffice {
   const options = { overrides: [], without: [], leader: null };
   const about = { verb: "stop", options, who: "root@ctl", reason: "", ticket: "", onPause: "ask" } as const;
   const steps = [{ cluster, verb: "stop", after: [] }] as const;
-  const job = evolveJob(null, { ...about, ...ORDER, type: "order-created", steps, atMs: 0 });
+  const job = evolveJob(null, { ...about, job: ORDER.order, type: "order-created", steps, atMs: 0 });
   const wants = { ...about, kind: "run", clusters } as const;
   const approval: Approval = { id: APPROVAL.approval, wants, askedAtMs: 0, untilMs: 1, status: { is: "waiting" } };
   office.records = [openRun()];

@@ -93,7 +93,7 @@ export function finishedNotices(
   });
 }
 
-export const selectNotices = (kinds: readonly JobKind[], job: Job): "runs" | "order" | "both" =>
+export const selectNotices = (kinds: readonly JobKind[], job: Job): "runs" | "job" | "both" =>
   findKind(kinds, job)?.selectNotices?.(job) ?? "runs";
 
 /** Told with each of its clusters, because receivers choose by cluster. */

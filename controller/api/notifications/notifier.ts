@@ -103,7 +103,7 @@ export class Notifier {
     const { orchestrator } = this.#dependencies;
     const jobs = orchestrator.jobs.all();
     // An order may be forgotten before its end was told.
-    const patches = new Set(jobs.flatMap((job) => (selectNotices(orchestrator.kinds, job) === "order" ? job.id : [])));
+    const patches = new Set(jobs.flatMap((job) => (selectNotices(orchestrator.kinds, job) === "job" ? job.id : [])));
     for (const { run } of this.#finished) if (run && this.#patches.has(run)) patches.add(run);
     this.#patches = patches;
     const fresh = orchestrator.clusters().flatMap(({ cluster: { name } }) => {

@@ -27,7 +27,7 @@ export function makeWay(job: Job, situation: Situation): JobEffect[] {
     const occupant = findOccupant(situation.openJobs, cluster);
     // Paused, it keeps following its commands, and a person can resume it.
     if (occupant && !occupant.rests && occupant.job.verb !== "stop" && occupant.job.status.is === "running")
-      return [{ do: "ask-order", job: occupant.job, request: { do: "pause", who, reason } }, { do: "decide-again" }];
+      return [{ do: "ask-job", job: occupant.job, request: { do: "pause", who, reason } }, { do: "decide-again" }];
     // The UPS deals with the pauses of its own stop.
     if (
       occupant?.job.approval?.is === "armed" &&

@@ -101,7 +101,7 @@ export class JobExecutor {
       if (effect.do === "append") await this.write(job.id, effect.event);
       else if (effect.do === "conclude") this.#conclude(job, effect.event);
       else if (effect.do === "begin") this.#begin(job, effect.step);
-      else if (effect.do === "ask-order") await this.#answer(effect.job, effect.request);
+      else if (effect.do === "ask-job") await this.#answer(effect.job, effect.request);
       else if (effect.do === "decide-again") await this.#carryOut(job, decide);
       // Not awaited: one run must not hold up the order.
       else

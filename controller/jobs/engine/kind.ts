@@ -62,7 +62,7 @@ export interface JobKind extends AdvisedKind, PolicyKind {
   /** What a person can do about a pause. The advice ranks them. */
   readonly listChoices: (job: Job, pause: JobPause) => Choice[];
   /** Which ends are sent to the receivers of notifications. Default: those of its runs. */
-  readonly selectNotices?: (job: Job) => "runs" | "order" | "both";
+  readonly selectNotices?: (job: Job) => "runs" | "job" | "both";
   readonly createServices?: (context: ServiceContext) => Partial<Services>;
 }
 

@@ -24,7 +24,7 @@ export type JobEffect =
   | { readonly do: "begin"; readonly step: number }
   | { readonly do: "ask-run"; readonly run: string; readonly request: OperatorRequest }
   | {
-      readonly do: "ask-order";
+      readonly do: "ask-job";
       readonly job: Job;
       readonly request: { readonly do: "abort" | "pause"; readonly who: string; readonly reason: string };
     }

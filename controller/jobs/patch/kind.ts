@@ -33,5 +33,5 @@ export const PATCH: JobKind = {
   listResumes: (fleet, _, job) => continuePatch(fleet, job),
   explainOutdated: explainUnplannedNode,
   // Otherwise each host would be told twice.
-  selectNotices: () => "order",
+  selectNotices: () => "job",
 };

@@ -95,7 +95,7 @@ function abortOtherJobs({ id, verb, who, clusters, status }: Job, { openJobs }: 
     .filter((other) => !isSpared(other) && !isResting(other))
     .filter((other) => other.clusters.some((name) => clusters.includes(name)))
     .map((other) => ({
-      do: "ask-order",
+      do: "ask-job",
       job: other,
       request: { do: "abort", who, reason: `${id} stops its clusters` },
     }));

@@ -54,7 +54,7 @@ interface NewRun {
   readonly cluster: Cluster;
   readonly verb: Verb;
   readonly options: PlanOptions;
-  readonly order: string | undefined;
+  readonly jobId: string | undefined;
 }
 
 export class Neighbours {
@@ -72,7 +72,7 @@ export class Neighbours {
   ): Promise<NeighbourBaseline[]> {
     if (!mayWaitForNeighbours(run.verb, run.options)) return [];
     const { observations, clock, realTime } = this.#sources;
-    const job = this.#findJob(run.order);
+    const job = this.#findJob(run.jobId);
     const kept = listKeptBaselines(job);
     const names = this.#listNames(run.cluster, job, run.options.overrides).filter((name) => !kept.has(name));
     if (names.length === 0) return [];
@@ -97,7 +97,7 @@ export class Neighbours {
     });
     await awaitWithin(Promise.allSettled(rounds), BASELINE_WITHIN_MS, realTime).catch(() => null);
     return this.#read(names).flatMap((neighbour) => {
-      const baseline = recordBaseline(neighbour, read(neighbour), run.order);
+      const baseline = recordBaseline(neighbour, read(neighbour), run.jobId);
       return baseline ? { ...baseline, atMs: clock.wall(), token: nextToken() } : [];
     });
   }

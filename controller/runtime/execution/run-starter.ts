@@ -136,7 +136,7 @@ export class RunStarter {
     this.#starting.set(name, claim);
     try {
       const pin = request.parentJob || approval ? "" : request.pin;
-      const about = { ...request, cluster: known.cluster, order: request.parentJob?.id };
+      const about = { ...request, cluster: known.cluster, jobId: request.parentJob?.id };
       const [made, neighbourBaselines] = await Promise.all([
         planner.plan(name, request.verb, request.options, new Set(), pin),
         this.#dependencies.neighbours.recordBaselines(planner, about, () => lease.nextToken()),

@@ -62,7 +62,7 @@ test("no start without the master is offered for a leaf that is detached", async
   const debts = now.clusterRecord.debts.flatMap((debt) => [debt, { ...debt, node: "l2" }]);
   // Without a master that is seen stopped, none is offered in any case.
   const unseen = now.nodes.map((one) => (one.node === "m1" ? { ...one, isNow: "unknown" as const } : one));
-  const listLeftOut = (clusterRecord: typeof now.facts) =>
+  const listLeftOut = (clusterRecord: typeof now.clusterRecord) =>
     listStarts({ ...now, nodes: unseen, clusterRecord }).map(({ options }) => options.without.length);
   expect(listLeftOut(now.clusterRecord)).toEqual([0, 2]);
   expect(listLeftOut({ ...now.clusterRecord, debts })).toEqual([0]);

@@ -15,11 +15,11 @@ export const isRollHalf = (verb: Verb | undefined): verb is RollHalf => verb ===
 /** Null for any other run. Outside an order these verbs name a procedure of the definition itself. */
 export const halfOf = ({
   plan,
-  order,
+  parentJob,
 }: {
   readonly plan: Pick<Plan, "verb">;
-  readonly order?: object | null | undefined;
-}): RollHalf | null => (order && isRollHalf(plan.verb) ? plan.verb : null);
+  readonly parentJob?: object | null | undefined;
+}): RollHalf | null => (parentJob && isRollHalf(plan.verb) ? plan.verb : null);
 
 /** If the request is for a definition's own `drain` or `return`: the same request under a name that planning takes as any other. */
 export function renameOwnProcedure(request: PlanRequest): PlanRequest | null {

@@ -306,7 +306,7 @@ export class AutostartExecutor implements AutostartApi {
       run,
       hasDebts: own.debts.some((debt) => debt.run === run?.id),
       owesProxy: idleStarts < MAX_PROXY_RETRIES && this.#owesPresentProxy(known, own),
-      order: job && { id: job.id, isOwn: job.approval?.is === "autostart" && job.status.is === "running" },
+      job: job && { id: job.id, isOwn: job.approval?.is === "autostart" && job.status.is === "running" },
       get power() {
         return ups.findStartBlocker(name);
       },

@@ -40,7 +40,7 @@ export interface AutostartView {
   /** A server is still drained in a proxy whose host answers, and a start could try to put it back. */
   readonly owesProxy: boolean;
   /** The open order that has the cluster. */
-  readonly order: { readonly id: string; readonly isOwn: boolean } | null;
+  readonly job: { readonly id: string; readonly isOwn: boolean } | null;
   /** A person's open order that would give way after a reboot. */
   readonly personsJob: Job | null;
   /** What the UPS makes a start wait for. */

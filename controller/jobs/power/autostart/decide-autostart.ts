@@ -158,18 +158,18 @@ function findOtherWork(
   due: readonly Wanted[],
   names: string,
 ): Finding | null {
-  const { run, order, record } = view;
+  const { run, job, record } = view;
   const open = run?.status.is === "ended" ? null : run;
   // The next order aborts it.
   const isLeftOver = open?.isUnattended && open.status.is === "paused" && !isCausedBy(open.status, "person");
-  if (order?.isOwn && open?.verb === "stop" && open.status.is === "running")
+  if (job?.isOwn && open?.verb === "stop" && open.status.is === "running")
     return {
       state: "starting",
       sentence: `Muster stops the nodes that run without a leader, and then starts ${view.cluster} in order: ${open.id}`,
     };
   const isStarting = open?.isUnattended && open.verb === "start" && open.status.is === "running";
-  if (isStarting || (order?.isOwn && (!open || isLeftOver)))
-    return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? order?.id}` };
+  if (isStarting || (job?.isOwn && (!open || isLeftOver)))
+    return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? job?.id}` };
   // Its nodes may have come up after all. One more start then finishes the phases that are left.
   const mustFinish = isLeftOver && record.tried?.due.length && wanted.every(({ isNow }) => isNow === "up");
   const mustRestore = (isInterrupted(view) || isProxyRetryDue(view)) && view.nodes.every(({ isNow }) => isNow === "up");
@@ -180,10 +180,10 @@ function findOtherWork(
   if (interruption)
     return { state: "starting", sentence: `Muster interrupts ${interruption.id} to start ${names}`, interruption };
   if (due.length === 0 && !mustFinish && !mustRestore) return { state: "ready", sentence: describeReady(view, wanted) };
-  const busy = order ?? (isLeftOver ? null : open);
+  const busy = job ?? (isLeftOver ? null : open);
   if (view.power !== null) return { waitsFor: view.power };
   return (
-    busy && { waitsFor: `the end of ${busy.id}`, ...(!order?.isOwn && !open?.isUnattended && { waitsForPerson: true }) }
+    busy && { waitsFor: `the end of ${busy.id}`, ...(!job?.isOwn && !open?.isUnattended && { waitsForPerson: true }) }
   );
 }
 

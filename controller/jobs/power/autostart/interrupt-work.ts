@@ -16,7 +16,7 @@ import type { AutostartView, NodeView } from "./autostart-view.ts";
 const YIELDING_VERBS = ["start", "restart", "roll", "drain", "return", "patch"];
 
 export type Interruption =
-  | { readonly do: "pause-order" | "abort-run"; readonly id: string; readonly reason: string }
+  | { readonly do: "pause-job" | "abort-run"; readonly id: string; readonly reason: string }
   | { readonly do: "release"; readonly id: string; readonly nodes: readonly NodeView[] };
 
 export const mayYield = ({ verb, options }: Job): boolean =>
@@ -49,7 +49,7 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
   const cause = findCause(view, run, due.filter(isStayingDown), held);
   if (cause.length === 0 || view.power !== null) return null;
   const reason = `${listed([...new Set(cause.map(({ host }) => host))])} rebooted, and autostart starts ${view.cluster}`;
-  if (job?.status.is === "running") return { do: "pause-order", id: job.id, reason: `${reason}; resume when it is up` };
+  if (job?.status.is === "running") return { do: "pause-job", id: job.id, reason: `${reason}; resume when it is up` };
   if (run) return run.status.is === "aborting" ? null : { do: "abort-run", id: run.id, reason };
   // A drained node that has come up since its release is owed nothing.
   const owed = held.filter(({ node, isNow }) => isNow !== "up" || readIntent(intents, node).stoppedBy !== undefined);

@@ -31,7 +31,7 @@ type OwedCluster = ClusterView & Pick<StoppedCluster, "without" | "draining">;
 
 export type UpsAction =
   | { readonly do: "append"; readonly event: UpsEventBody }
-  | { readonly do: "abort"; readonly order: string; readonly reason: string }
+  | { readonly do: "abort"; readonly job: string; readonly reason: string }
   | {
       readonly do: "stop" | "start";
       readonly clusters: readonly string[];
@@ -365,7 +365,7 @@ const hasEnded = ({ status }: Job | RunSummary, how: string): boolean => status.
 const isOfPhase = (job: Job, { afterJob }: Outage): boolean => isByUps(job) && readNumber(job) > afterJob;
 const readNumber = (one?: { readonly id: string } | null): number => (one ? (numberOf(one.id).number ?? 0) : 0);
 const append = (event: UpsEventBody): UpsAction => ({ do: "append", event });
-const abort = ({ id }: Job, reason: string): UpsAction => ({ do: "abort", order: id, reason });
+const abort = ({ id }: Job, reason: string): UpsAction => ({ do: "abort", job: id, reason });
 const joinNames = (views: readonly ClusterView[]): string => views.map(({ name }) => name).join(", ") || "nothing";
 const listUnder = (label: string, views: readonly ClusterView[]): string =>
   views.length > 0 ? `; ${label}: ${joinNames(views)}` : "";

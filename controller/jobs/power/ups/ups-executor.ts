@@ -139,7 +139,7 @@ export class UpsExecutor implements UpsApi {
     if (stops.length === 0) return;
     await this.#monitor?.polled;
     if (this.#monitor?.view.reading?.source !== "mains") return;
-    for (const { id } of stops) await this.#carryOut({ do: "abort", order: id, reason: "mains power is back" });
+    for (const { id } of stops) await this.#carryOut({ do: "abort", job: id, reason: "mains power is back" });
   }
 
   /** Acts until the controller stops. Never rejects. */
@@ -219,7 +219,7 @@ export class UpsExecutor implements UpsApi {
     const { jobs, store, ups } = this.#dependencies;
     if (action.do === "append") return await this.#write(action.event);
     if (action.do === "abort") {
-      await jobs.request(action.order, { do: "abort", who: UPS_ACTOR, reason: action.reason });
+      await jobs.request(action.job, { do: "abort", who: UPS_ACTOR, reason: action.reason });
       return;
     }
     const { do: verb, clusters, without, overrides, withinMs, lastLeader, reason } = action;

@@ -60,20 +60,16 @@ test("what another definition saw says nothing about a node", () => {
 });
 
 test.each([
-  ["0.0.9", true],
-  ["0.1.7", true],
-  ["0.2.0", true],
-  ["0.3.0", true],
-  ["0.4.0", true],
-  ["0.5.0", false],
-  ["0.6.0", false],
-  ["0.7.0", false],
-  ["0.8.0", true],
-  ["1.1.0", true],
-  ["", false],
-])("an agent of version %s: needs attention %s", (version, told) => {
+  ["0.0.9", "no longer supports"],
+  ["0.5.0", "no longer supports"],
+  ["0.6.0", null],
+  ["0.7.0", null],
+  ["0.9.0", "only versions next to each other"],
+  ["1.1.0", "only versions next to each other"],
+  ["", null],
+])("an agent of version %s needs attention: %s", (version, told) => {
   const orchestrator = new FakeOffice();
   orchestrator.observations = fleetOf(upWorld(), { beat: { version } });
-  const gaps = saidBy(orchestrator).filter((message) => message.includes("only versions next to each other"));
-  expect(gaps).toEqual(told ? [expect.stringContaining(`bi-04, bi-05 are Muster ${version}`)] : []);
+  const gaps = saidBy(orchestrator).filter((message) => message.includes(`bi-04, bi-05 are Muster ${version}`));
+  expect(gaps).toEqual(told ? [expect.stringContaining(told)] : []);
 });
