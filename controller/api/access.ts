@@ -134,7 +134,7 @@ export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessR
 }
 
 /**
- * Writes into the request which clusters the caller's role is for, and which ones the selector of an order names. Its role, plan and
+ * Writes into the request which clusters the caller's role is for, and which ones the selector of a job names. Its role, plan and
  * approval are then about those alone.
  */
 function resolveClusters(orchestrator: Orchestrator | null, rights: Rights | null, request: ClusterFields): void {
@@ -160,7 +160,7 @@ function mustHaveRole(
   const rights = rightsOfCaller(rules, caller);
   if (!rights) throw new MusterError("not-allowed", `${callerText(caller)} is not a user of this fleet`);
   if (needed === "viewer") return;
-  // Too low a role is refused also where the run or order is unknown.
+  // Too low a role is refused also where the run or job is unknown.
   if (!mayAct({ ...rights, clusters: null }, needed, null))
     throw new MusterError("not-allowed", notAllowed(caller, { ...rights, clusters: null }, needed, null));
   const clusters = rights.clusters === null || !orchestrator ? [null] : clustersOf(orchestrator, request);
@@ -205,7 +205,7 @@ interface ClusterFields {
 }
 
 /**
- * The clusters that a request concerns; `[null]` for all of them, or none in particular. Empty for an unknown run or order: its handler says
+ * The clusters that a request concerns; `[null]` for all of them, or none in particular. Empty for an unknown run or job: its handler says
  * that it is unknown, or who leads.
  */
 function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonly (string | null)[] {
@@ -213,7 +213,7 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
   if (request.kind === "agent" || request.kind === "controller") return [null];
   try {
     if (request.run) {
-      // GetUndo and GetResume also take an order.
+      // GetUndo and GetResume also take a job.
       const job = orchestrator.jobs.find(request.run);
       if (job) return job.clusters;
       const cluster = orchestrator.clusterOf(request.run);

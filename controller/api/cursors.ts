@@ -20,7 +20,7 @@ export function decodeCursor<Parts>(cursor: string, schema: z.ZodType<Parts>): P
 
 const NAME_CURSOR = z.tuple([z.string()]);
 
-/** Without a limit and a cursor: all, in their own order. */
+/** Without a limit and a cursor: all, in their own job. */
 export function pageByName<Row>(
   rows: readonly Row[],
   nameOf: (row: Row) => string,

@@ -129,7 +129,7 @@ export interface OrchestratorApi extends FleetReader, BackupSource {
   run(name: string): Promise<RunRecord>;
   /** The cluster of a run, by the name that `run` takes. Null if there is no such run. */
   clusterOf(run: string): string | null;
-  /** The events of a run or order from the journal, oldest first; those after event `after`. Works on a standby too. */
+  /** The events of a run or job from the journal, oldest first; those after event `after`. Works on a standby too. */
   events(log: string, after?: number): Promise<readonly unknown[]>;
 
   request(run: string, ask: OperatorRequest): Promise<RunRecord>;

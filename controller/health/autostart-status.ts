@@ -15,7 +15,7 @@ export interface AutostartStatus {
   /** Whether it waits for something that may never come. */
   readonly isStuck: boolean;
 
-  /** It waits for the end of a person's run or order, which may take hours. */
+  /** It waits for the end of a person's run or job, which may take hours. */
   readonly waitsForPerson?: true;
   /** Its start is refused only for agents that answer no call. A person's start would be refused too, or come second. */
   readonly waitsForAgents?: true;

@@ -71,7 +71,7 @@ function listDeadHostsThatAnswer({ open, hosts }: ClusterView): Problem[] {
   });
 }
 
-/** A paused run of an order is reported as that run. */
+/** A paused run of a job is reported as that run. */
 function listPausedJobs(view: ClusterView): Problem[] {
   return listUnfinished(view, { kind: "open-work" }).flatMap(({ work: { id } }): Problem[] => {
     const { status } = view.findJob(id) ?? {};

@@ -1,6 +1,6 @@
 /**
  * Asks for the approval of a second person, and starts the change as soon as that person approves it: nothing that was approved waits for its
- * start. Whether the approval counts is checked once more where the run or order starts.
+ * start. Whether the approval counts is checked once more where the run or job starts.
  */
 
 import type { Clock } from "../../shared/clock.ts";
@@ -38,7 +38,7 @@ export interface ApprovalsDependencies {
   readonly mustLead: () => void;
   /** Throws not-found, run-open or in-order. */
   readonly mustBeFree: (wants: RequestedChange) => void;
-  /** Of an order one plan for each cluster. */
+  /** Of a job one plan for each cluster. */
   readonly plan: (wants: RequestedChange) => Promise<{ readonly id: string; readonly plans: readonly Plan[] }>;
   /** Returns the plans of what could not start; null if it has started. Throws plan-changed, and what starting throws. */
   readonly start: (wants: RequestedChange, pin: string, approval: GivenApproval) => Promise<readonly Plan[] | null>;
@@ -154,7 +154,7 @@ export interface ApprovalCheck {
 }
 
 /**
- * Checks right before a run or an order starts whether a second person has approved it, where a cluster needs one. No start goes around it.
+ * Checks right before a run or a job starts whether a second person has approved it, where a cluster needs one. No start goes around it.
  */
 export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependencies): ApprovalCheck {
   const thatNeedIt = (names: readonly string[], { verb, options }: StartRunRequest | StartJobRequest) => [
@@ -174,7 +174,7 @@ export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependenc
       alone(hasDeadline(request.options) ? listReadable(clusters, request.clusters) : request.clusters, request),
   };
 
-  /** An order is approved as a whole, before its first run. A cluster may have begun to need it since. */
+  /** A job is approved as a whole, before its first run. A cluster may have begun to need it since. */
   function ofStep(request: StartRunRequest, jobId: string): GivenApproval | null {
     const { cluster, verb } = request;
     const given = findJob(store.state.jobs, jobId)?.approval ?? null;

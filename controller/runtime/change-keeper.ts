@@ -1,4 +1,4 @@
-/** Writes what becomes of a change after its run or order: the late result of a command, a task that the journal has lost, a person's acceptance. */
+/** Writes what becomes of a change after its run or job: the late result of a command, a task that the journal has lost, a person's acceptance. */
 
 import type { Clock } from "../../shared/clock.ts";
 import { listNames } from "../../shared/document/nearest.ts";
@@ -73,7 +73,7 @@ export class ChangeKeeper {
         });
   }
 
-  /** Asks for the results of the commands that no run or order follows any more. Returns at once. */
+  /** Asks for the results of the commands that no run or job follows any more. Returns at once. */
   resolveCommands(): void {
     const { store, observations, clock, log } = this.#dependencies;
     for (const command of store.state.commands.values()) {

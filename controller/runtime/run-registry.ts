@@ -82,7 +82,7 @@ export class RunRegistry {
   }
 
   /**
-   * The runs of an order in one cluster, oldest first, from the journal. Its log does not name them, so they are searched among those that
+   * The runs of a job in one cluster, oldest first, from the journal. Its log does not name them, so they are searched among those that
    * began between two places in the stream.
    */
   async readOfJob(jobId: string, cluster: string, first: number, last: number): Promise<RunSummary[]> {
@@ -94,7 +94,7 @@ export class RunRegistry {
       else low = middle;
     }
     const runs: RunSummary[] = [];
-    // From the first run after them, which may have been on its way when the order was aborted.
+    // From the first run after them, which may have been on its way when the job was aborted.
     for (let n = high; n > 0; n = this.#skipGap(cluster, n - 1)) {
       const { sequence = first, event } = (await peek(n)) ?? {};
       if (sequence < first) break;

@@ -31,7 +31,7 @@ export interface StartRunRequest {
   readonly onPause: "ask" | "abort";
   /** Chosen by the caller. Who asks again with the same key gets what the first request started. */
   readonly key?: string;
-  /** The order that this run is a step of, if any. Its approval counts for the run. */
+  /** The job that this run is a step of, if any. Its approval counts for the run. */
   readonly parentJob?: ParentJob;
   /** What the caller says about the second person that a cluster may need. Checked when the run starts. */
   readonly approval?: GivenApproval;

@@ -1,5 +1,5 @@
 /**
- * Plans, starts and executes runs and orders, and keeps the clusters that they belong to. At most one run per cluster.
+ * Plans, starts and executes runs and jobs, and keeps the clusters that they belong to. At most one run per cluster.
  * The only place that decides when to act.
  * It must never act before the event that announces the act is in the journal.
  */
@@ -117,7 +117,7 @@ export class Orchestrator implements OrchestratorApi {
     announce();
   }
 
-  /** Continues the orders and keeps the recorded bindings up to date until the signal aborts. */
+  /** Continues the jobs and keeps the recorded bindings up to date until the signal aborts. */
   async runMainLoop(signal: AbortSignal): Promise<void> {
     const { leadership, bindings, realTime, store, executor } = this.#parts;
     const { journal, log } = this.#dependencies;

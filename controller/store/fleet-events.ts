@@ -15,5 +15,5 @@ export interface Restore {
 
 export type FleetEvent =
   | ({ readonly type: "administered"; readonly ignorable: true } & AuditEntry)
-  /** `skipTo`: runs and orders get higher numbers from now on. */
+  /** `skipTo`: runs and jobs get higher numbers from now on. */
   | ({ readonly type: "restored"; readonly atMs: number; readonly skipTo: number } & Restore);

@@ -1,5 +1,5 @@
 /**
- * The state folded from the whole journal in stream order: clusters, runs, orders, facts. Of a run that has ended only
+ * The state folded from the whole journal in stream order: clusters, runs, jobs, facts. Of a run that has ended only
  * a summary stays, and only the newest of a cluster, so that the state does not grow with the journal. Events that
  * cannot be read are reported, never dropped silently.
  */
@@ -115,7 +115,7 @@ export interface StoredState extends HostChanges {
   readonly jobs: JobIndex;
   /** By plan: what a second person is or was to approve, oldest first. */
   readonly approvals: Map<string, Approval>;
-  /** The number of events in each log. Those of runs and orders that ended long ago are forgotten: see `headOf`. */
+  /** The number of events in each log. Those of runs and jobs that ended long ago are forgotten: see `headOf`. */
   readonly heads: Map<string, number>;
   /** An event that only a newer version of Muster understands, for people; null if all were understood. */
   newer: string | null;
@@ -154,7 +154,7 @@ export const inventoryLog = (cluster: string) => `${cluster}.inventory`;
 export const mutesLog = (cluster: string): string => `${cluster}.mutes`;
 export const notifiedLog = (cluster: string) => `${cluster}.notified`;
 
-/** The number of events in a log. Infinite for a run or order that ended so long ago that nothing can follow. */
+/** The number of events in a log. Infinite for a run or job that ended so long ago that nothing can follow. */
 export function headOf(state: StoredState, log: string): number {
   const { series, number } = numberOf(log);
   const last = series === JOB_LOG ? state.jobs.forgotten : (state.newest.get(series) ?? 0) - RUNS_REMEMBERED;
@@ -231,7 +231,7 @@ function applyToJob(state: StoredState, log: string, event: JobEvent): void {
     for (const id of forgetOldJobs(state.jobs, state.ups.outage, listJobsInUse(state))) state.heads.delete(id);
 }
 
-/** The steps of an order carry its approval too. By then it has ended. */
+/** The steps of a job carry its approval too. By then it has ended. */
 function approved(
   state: StoredState,
   run: string,

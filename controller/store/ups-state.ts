@@ -4,7 +4,7 @@ import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.t
 import type { PowerBlocker } from "../cluster/plan/hosts-down/host-power.ts";
 
 export const UPS_LOG = "_fleet.ups";
-/** `who` of the orders that the UPS causes. */
+/** `who` of the jobs that the UPS causes. */
 export const UPS_ACTOR = "the UPS";
 
 /** A cluster that was not known to be stopped when the stop was decided. */
@@ -32,7 +32,7 @@ export type UpsEventBody =
     }
   /** In place of a stop, while not armed. */
   | { readonly type: "ups-would-stop"; readonly ignorable: true; readonly verdict: string }
-  /** Names each cluster before an order stops it. `afterOrder`: the number of the newest order then. */
+  /** Names each cluster before a job stops it. `afterOrder`: the number of the newest job then. */
   | {
       readonly type: "ups-stop-decided";
       readonly reason: string;
@@ -68,7 +68,7 @@ export interface Outage {
   readonly sinceMs: number;
   readonly reason: string;
   readonly clusters: readonly StoppedCluster[];
-  /** Later orders belong to this phase. */
+  /** Later jobs belong to this phase. */
   readonly afterJob: number;
   /** Power has failed again or the shutdown was forced since the last decision, so the stop must be checked again. */
   readonly isOutdated: boolean;

@@ -25,7 +25,7 @@ export interface StreamShape {
   readonly maxAgeMs?: number;
   /** Beyond this the oldest messages are dropped. Left out: no limit. */
   readonly maxBytes?: number;
-  /** The stream is not created without `mostBytes`, even if the store is too small to reserve them. */
+  /** The stream is not created without `maxBytes`, even if the store is too small to reserve them. */
   readonly needsLimit?: true;
   readonly storage: "file" | "memory";
   /** Its messages may be lost, so a single server need not sync each one. To change that, it is created again, empty. */

@@ -32,7 +32,7 @@ interface ConnectOptions {
   readonly log: Logger;
   /** Aborting it closes the bus. */
   readonly signal: AbortSignal;
-  /** The clock of `awaySince`. */
+  /** The clock of `unavailableSince`. */
   readonly clock?: Clock;
   /** Name of this client in the server's monitoring. */
   readonly name?: string;

@@ -11,7 +11,7 @@ export function parseJson(text: string, reviver?: Reviver): unknown {
   return JSON.parse(text, reviver) as unknown;
 }
 
-/** Also refuses more than about `mostValues` values, before they take any memory. */
+/** Also refuses more than about `maxValues` values, before they take any memory. */
 export function parseSmallJson(text: string, maxValues: number): unknown {
   checkShape(text, maxValues);
   return JSON.parse(text) as unknown;

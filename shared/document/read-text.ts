@@ -5,7 +5,7 @@ import { decodeText } from "./decode-text.ts";
 
 const CHUNK_BYTES = 64 * 1024;
 
-/** The text of a person's file. Throws InputError if it cannot be read, or is larger than `mostBytes`, as a device without an end is. */
+/** The text of a person's file. Throws InputError if it cannot be read, or is larger than `maxBytes`, as a device without an end is. */
 export function readText(file: string, maxBytes: number = LIMITS.document.bytes): string {
   const wrong = (message: string, fix: string) => new InputError([{ file, line: 0, message, fix }]);
   const chunks: Buffer[] = [];

@@ -1,4 +1,4 @@
-/** Finds the request that undoes a run or an order. Changes nothing. */
+/** Finds the request that undoes a run or a job. Changes nothing. */
 
 import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
@@ -57,7 +57,7 @@ async function findUndo(orchestrator: OrchestratorApi, name: string): Promise<Fo
       step: work.options?.step ?? false,
     }),
     ticket: work.ticket,
-    // An order goes first, so that it begins no other run.
+    // A job goes first, so that it begins no other run.
     open: open.map((one) => one.work.id).reverse(),
     isMoving: run ? run.status.is !== "paused" || run.open.size > 0 : open.some((one) => !one.work.isIdle),
     stopsService: verb === "restart" && nodes.some(({ isNow }) => isNow === "up") && isServing(present),

@@ -1,4 +1,4 @@
-/** Handles orders of several clusters: plan, start, watch and operator requests. */
+/** Handles jobs of several clusters: plan, start, watch and operator requests. */
 
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -142,7 +142,7 @@ export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string
     if (unknown.length > LIMITS.names) for (const name of unknown) orchestrator.cluster(name);
     return names;
   }
-  // A cluster that cannot be planned refuses the order; it is never left out.
+  // A cluster that cannot be planned refuses the job; it is never left out.
   const unusable = orchestrator.listUnusable().flatMap(({ cluster }) => cluster || []);
   return [...new Set([...orchestrator.clusters().map(({ cluster }) => cluster.name), ...unusable])];
 }

@@ -1,4 +1,4 @@
-/** One history of runs and orders, newest first, with filters and a cursor. */
+/** One history of runs and jobs, newest first, with filters and a cursor. */
 import { z } from "zod";
 import { readDuration } from "../../../shared/duration-text.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -86,7 +86,7 @@ function createRowFilter(
   };
 }
 
-/** Newest first. A restore skips numbers, and the orders before such a gap are found only while the controller lists them. */
+/** Newest first. A restore skips numbers, and the jobs before such a gap are found only while the controller lists them. */
 async function* readJobs({ jobs }: OrchestratorApi): AsyncGenerator<Job> {
   const listed = (await jobs.list(null)).map(({ id }) => readJobNumber(id));
   for (let number = listed[0] ?? 0; number > 0; ) {

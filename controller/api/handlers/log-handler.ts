@@ -1,4 +1,4 @@
-/** Returns the log and the timeline of a run or an order, and the whole journal as it is stored. */
+/** Returns the log and the timeline of a run or a job, and the whole journal as it is stored. */
 
 import { shorten } from "../../../shared/document/nearest.ts";
 import { MusterError, tryOr } from "../../../shared/errors.ts";
@@ -134,7 +134,7 @@ async function* followLog(
       const view = entriesOf(record, events as RunEvent[], told).toSorted((a, b) => (a.last ?? 0) - (b.last ?? 0));
       return { view, last: hasEnded };
     }
-    // A standby may read the journal ahead of what it knows of the order's runs.
+    // A standby may read the journal ahead of what it knows of the job's runs.
     const job = await orchestrator.jobs.read(id);
     const view = listJobNews(job, events as JobEvent[], told).filter(({ says }) => !toldOfRuns.has(says));
     for (const { n, says } of view) if (n === undefined) toldOfRuns.add(says);
@@ -156,7 +156,7 @@ async function newerEvents(orchestrator: OrchestratorApi, id: string, after: num
   }
 }
 
-/** Where the time of a run or order went. */
+/** Where the time of a run or job went. */
 async function readTimeline(
   { orchestrator, clock }: ApiContext,
   { run: name, match, limit }: TimelineRequest,

@@ -1,4 +1,4 @@
-/** Finds the request that continues a run or an order that has ended unfinished. Changes nothing. */
+/** Finds the request that continues a run or a job that has ended unfinished. Changes nothing. */
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";

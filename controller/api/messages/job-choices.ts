@@ -1,4 +1,4 @@
-/** What a person can do about an order that is paused, or has ended unfinished. */
+/** What a person can do about a job that is paused, or has ended unfinished. */
 
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { OrderInput as JobMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
@@ -25,7 +25,7 @@ function listChoices(kinds: readonly JobKind[], job: Job, pause: JobPause): Choi
     .map((one) => (pause.rule === "asked" && one.asks === "resume" ? { ...one, does: "resume" } : one));
 }
 
-/** For one order on a screen. Lists leave this out, because it makes plans. */
+/** For one job on a screen. Lists leave this out, because it makes plans. */
 export function addJobAdvice(orchestrator: OrchestratorApi, job: Job, shown: JobMessage, wallMs: number): JobMessage {
   const { status, clusters } = job;
   if (status.is === "ended") {

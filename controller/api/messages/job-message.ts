@@ -1,4 +1,4 @@
-/** An order as a wire message: each step with its run and what it waits for. */
+/** A job as a wire message: each step with its run and what it waits for. */
 
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { isStepFinished } from "../../../shared/job-progress.ts";
@@ -52,7 +52,7 @@ export function jobView(orchestrator: OrchestratorApi, job: Job, wallMs: number)
   };
 }
 
-/** Not part of `orderView`, which lists and the status use. */
+/** Not part of `jobView`, which lists and the status use. */
 export function findTimeLeft(orchestrator: OrchestratorApi, job: Job, wallMs: number): number {
   const leftMs = estimateJobLeft(getKind(orchestrator.kinds, job), job, wallMs, ({ cluster }) => {
     const run = orchestrator.openRuns(cluster)[0]?.run;
@@ -162,7 +162,7 @@ function describeCommand(job: Job, step: JobStep, wallMs: number): StepView {
 
 function describeRun(orchestrator: OrchestratorApi, known: RunSummary, wallMs: number): StepView {
   const { id, cluster } = known;
-  // The order does not follow the phases of an open run.
+  // The job does not follow the phases of an open run.
   const run = (known.status.is !== "ended" && orchestrator.runs(cluster).find((one) => one.id === id)) || known;
   const { status, phase, phases } = run;
   const until = status.is === "ended" ? status.atMs : wallMs;

@@ -119,7 +119,7 @@ export function adviseOn(
   return steps;
 }
 
-/** For the screen of a run or an order that has ended unfinished. It also shows how to go on with that job, or to reverse it. */
+/** For the screen of a run or a job that has ended unfinished. It also shows how to go on with that job, or to reverse it. */
 export function adviseAfterWork(orchestrator: OrchestratorApi, name: string, wallMs: number): NextStepInput[] {
   const steps = adviseOn(orchestrator, name, wallMs);
   const fleet = readFleetState(orchestrator);
@@ -225,7 +225,7 @@ function describeCluster(orchestrator: OrchestratorApi, { known, nodes, autostar
   ]);
 }
 
-/** The choices of a paused order, the best first. */
+/** The choices of a paused job, the best first. */
 export function adviseOnJob(orchestrator: OrchestratorApi, job: Job, choices: Choice[], wallMs: number): Choice[] {
   const fleet = readFleetState(orchestrator);
   return rankJobChoices(fleet, job, choices, {
@@ -234,7 +234,7 @@ export function adviseOnJob(orchestrator: OrchestratorApi, job: Job, choices: Ch
   });
 }
 
-/** What would refuse this request now. An order with a deadline waits for all but its window, and a large cluster is not planned. */
+/** What would refuse this request now. A job with a deadline waits for all but its window, and a large cluster is not planned. */
 export function foreseeRefusal(orchestrator: OrchestratorApi, request: JobScope, wallMs: number): Refusal | undefined {
   const fleet = readFleetState(orchestrator);
   const isSmall = fleet.clusters.every(({ cluster }) => !request.clusters.includes(cluster.name) || !isLarge(cluster));

@@ -31,7 +31,7 @@ export interface AboutPlan {
   readonly madeMs: number;
   /** Of the clock that measured the ages. Default 1. */
   readonly speed?: number;
-  /** The runs of the cluster, for its estimate. Null if the plan only stands for the runs of an order, which has its own. */
+  /** The runs of the cluster, for its estimate. Null if the plan only stands for the runs of a job, which has its own. */
   readonly earlier: readonly RunSummary[] | null;
   /** The clusters of `plan.neighbours`. */
   readonly neighbours?: readonly Cluster[];

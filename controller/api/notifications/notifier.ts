@@ -102,7 +102,7 @@ export class Notifier {
   #ended(wallMs: number): readonly Notice[] {
     const { orchestrator } = this.#dependencies;
     const jobs = orchestrator.jobs.all();
-    // An order may be forgotten before its end was told.
+    // A job may be forgotten before its end was told.
     const patches = new Set(jobs.flatMap((job) => (selectNotices(orchestrator.kinds, job) === "job" ? job.id : [])));
     for (const { run } of this.#finished) if (run && this.#patches.has(run)) patches.add(run);
     this.#patches = patches;

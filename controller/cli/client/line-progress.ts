@@ -16,7 +16,7 @@ const FIRST_REPORT_MS = 30_000;
 /** CI systems end a job that prints nothing for 10 minutes. */
 const LONGEST_SILENCE_MS = 5 * 60_000;
 
-/** `awayText`: what is said while the controller does not answer. `keys`: what was printed, by subject, also before a question. */
+/** `unavailableText`: what is said while the controller does not answer. `keys`: what was printed, by subject, also before a question. */
 export function openLineProgress(
   clock: Clock,
   unavailableText: string,

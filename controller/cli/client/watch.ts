@@ -102,7 +102,7 @@ function progressOn({ terminal, settings, hint }: CliContext, name: string, prin
 /** Ages are shown in seconds. */
 const REDRAW_EVERY_MS = 1_000;
 
-/** `awayText`: what is said while the controller does not answer. */
+/** `unavailableText`: what is said while the controller does not answer. */
 function drawnProgress(terminal: Terminal, unavailableText: string, hint?: string): Progress {
   const screen = terminal.screen();
   let last: { state: RunOrJob; atMs: number } | null = null;

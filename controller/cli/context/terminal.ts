@@ -29,7 +29,7 @@ export interface Terminal {
    * the person sees it.
    */
   show(text: string, to: "out" | "err"): void;
-  /** Reads all of stdin. Throws RangeError beyond `mostBytes`. */
+  /** Reads all of stdin. Throws RangeError beyond `maxBytes`. */
   readAll(maxBytes: number): Promise<string>;
   /** An area of stdout that can be redrawn. */
   screen(): Screen;

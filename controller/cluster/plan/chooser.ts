@@ -9,7 +9,7 @@ export interface Candidate<Suggestion> {
   readonly findBlocker: () => string | undefined;
 }
 
-/** `offerWayOut` gets the obstacle of the first candidate. */
+/** `offerFallback` gets the obstacle of the first candidate. */
 export function chooseSuggestion<Suggestion>(
   candidates: Iterable<Candidate<Suggestion>>,
   offerFallback: (blocker: string) => Suggestion,

@@ -68,7 +68,7 @@ function RecordedBinding({ binding }: { readonly binding: BindingStatus }) {
 /** More would not be counted at a glance. */
 const MAX_PIPS = 15;
 
-/** `isTakenDown`: a cluster that is stopped has no quorum, and that is no alarm. */
+/** `isStoppedOnPurpose`: a cluster that is stopped has no quorum, and that is no alarm. */
 function QuorumFact({ quorum, isStoppedOnPurpose }: { readonly quorum: Quorum; readonly isStoppedOnPurpose: boolean }) {
   const { members, healthy, unknown, needed, title, note, whyUnknown } = quorum;
   const { text, tone } = describeSpare(quorum);

@@ -190,14 +190,14 @@ export function warnOfRepeat(fleet: FleetState, cluster: string, verb: Verb): st
 function findWait(fleet: FleetState, now: ClusterNow): NextStep | undefined {
   const { name } = now.cluster;
   const [latest] = listWork(fleet, now);
-  // The runs of an aborted order go on, and a resume needs all its clusters.
+  // The runs of an aborted job go on, and a resume needs all its clusters.
   const ofLatest = latest && isJob(latest) ? listRuns(latest) : [];
   const isOpen = ({ status }: Work): boolean => status.is !== "ended";
   const open =
     now.runs.find(isOpen) ??
     fleet.jobs.find((one) => isOpen(one) && one.clusters.includes(name) && !isResting(one, name)) ??
     ofLatest.find(isOpen);
-  // An order waits for its paused run, which may be that of another cluster.
+  // A job waits for its paused run, which may be that of another cluster.
   const paused = [open, ...(open && isJob(open) ? listRuns(open) : [])].find((one) => one?.status.is === "paused");
   if (paused) return { command: `muster why ${paused.id}`, says: `${paused.id} is paused`, needs: "" };
   if (open) return { command: `muster watch ${open.id}`, says: `Wait for the end of ${open.id}`, needs: "wait" };

@@ -51,7 +51,7 @@ export function evaluateRequest(
 const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>
   hostsOff.length > 0 || nodes.some(({ isNow, host }) => isNow === "unknown" && !isHeard(host));
 
-/** The cluster's last order has waited in vain for the boot of a host, so another power-on would only pause there again. */
+/** The cluster's last job has waited in vain for the boot of a host, so another power-on would only pause there again. */
 function refuseFailedPowerOn(fleet: FleetState, now: ClusterNow, { without }: PlanOptions): ReturnType<RequestCheck> {
   const { name } = now.cluster;
   const last = fleet.jobs.find(({ clusters }) => clusters.includes(name));
@@ -66,7 +66,7 @@ function refuseFailedPowerOn(fleet: FleetState, now: ClusterNow, { without }: Pl
   });
 }
 
-/** What the next run of a paused order would be refused for. The order itself deals with windows. */
+/** What the next run of a paused job would be refused for. The job itself deals with windows. */
 export function evaluateStep(fleet: FleetState, job: Job, step: RunStep, wallMs: number): Refusal[] {
   const now = fleet.readCluster(step.cluster);
   if (!now || isLarge(now.cluster)) return [];

@@ -1,4 +1,4 @@
-/** All that advice is chosen from, and which runs and orders belong to one job. Pure. */
+/** All that advice is chosen from, and which runs and jobs belong to one job. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -21,7 +21,7 @@ export interface ClusterNow extends RecordedCluster {
   readonly nodes: readonly PlannedNode[];
   readonly readObservation: ObservationReader;
   readonly desiredState: DesiredState;
-  /** Those that an order has switched off, and whose agents have not reported since. */
+  /** Those that a job has switched off, and whose agents have not reported since. */
   readonly hostsOff: readonly string[];
   readonly isHeard: (host: string) => boolean;
   /** Those that are remembered, newest first. */
@@ -42,19 +42,19 @@ export interface FleetState {
 export interface AdvisedKind extends ScopedKind {
   /** Default: a run with the request's own verb and options. `scope` is resolved. */
   readonly previewRun?: (fleet: FleetState, now: ClusterNow, scope: JobScope) => RunPreview;
-  /** The requests that could continue an ended order, best first. Empty if nothing is left. `now`: any of its clusters. */
+  /** The requests that could continue an ended job, best first. Empty if nothing is left. `now`: any of its clusters. */
   readonly listResumes: (fleet: FleetState, now: ClusterNow, job: Job) => Stage[];
-  /** The same for a job whose clusters each continue alone; undefined for any other. `first`: the order that began it. */
+  /** The same for a job whose clusters each continue alone; undefined for any other. `first`: the job that began it. */
   readonly listResumesByCluster?: (fleet: FleetState, first: Job) => Stage[] | undefined;
-  /** Why a paused order has nothing left to do. */
+  /** Why a paused job has nothing left to do. */
   readonly explainSuperseded?: (job: Job, clusters: readonly ClusterNow[]) => string | undefined;
-  /** Why a paused order cannot go on as it was planned. */
+  /** Why a paused job cannot go on as it was planned. */
   readonly explainOutdated?: (fleet: FleetState, job: Job) => string | undefined;
-  /** Whether a paused order may have done its work, although the journal has lost its end. */
+  /** Whether a paused job may have done its work, although the journal has lost its end. */
   readonly mayHaveFinished?: (job: Job, clusters: readonly ClusterNow[]) => boolean;
 }
 
-/** The run that stands for a request in one cluster, as in the plan of an order. */
+/** The run that stands for a request in one cluster, as in the plan of a job. */
 export interface RunPreview extends RequestedWork {
   /** The clusters whose present state refuses nothing that needs them. Default: all of the request. */
   readonly handled?: readonly string[];
@@ -85,7 +85,7 @@ function isDecisive({ verb, foundStopped, byUps }: RunSummary): boolean {
   return !foundStopped || !(verb === "drain" || verb === "return" || (byUps && verb === "stop"));
 }
 
-/** What people have asked of a cluster, newest first. An order stands for its runs. */
+/** What people have asked of a cluster, newest first. A job stands for its runs. */
 export function listWork({ jobs }: FleetState, { cluster, runs }: ClusterNow): Work[] {
   const own = jobs.filter(({ clusters, approval }) => clusters.includes(cluster.name) && !isStanding(approval));
   const work: Work[] = [];
@@ -100,7 +100,7 @@ export function listWork({ jobs }: FleetState, { cluster, runs }: ClusterNow): W
   return [...work, ...own];
 }
 
-/** An order precedes the runs that belong to it or continue it, and so does every older order. `orders`: newest first. */
+/** A job precedes the runs that belong to it or continue it, and so does every older job. `orders`: newest first. */
 function omitEarlierJobs(jobs: readonly Job[], runs: readonly RunSummary[]): readonly Job[] {
   const index = jobs.findIndex(({ id }) =>
     runs.some(({ parentJob, job: jobId }) => parentJob?.id === id || jobId === id),
@@ -121,13 +121,13 @@ export function listNeighboursOnDrains(fleet: FleetState, now: ClusterNow): Clus
   });
 }
 
-/** A host's patch is on record under its order, which may have resumed another. */
+/** A host's patch is on record under its job, which may have resumed another. */
 export function findRootJobIdOf({ jobs }: FleetState, id: string): string {
   const job = jobs.find((one) => one.id === id);
   return job ? findRootJobId(job) : id;
 }
 
-/** The cluster's last run or order, if that was to bring it back. */
+/** The cluster's last run or job, if that was to bring it back. */
 export function findUnfinishedOutage(
   cluster: string,
   runs: readonly RunSummary[],

@@ -1,4 +1,4 @@
-/** What is left of a job, from its runs and orders and from the present state. Pure. */
+/** What is left of a job, from its runs and jobs and from the present state. Pure. */
 
 import { dropUnset } from "../../../shared/plan-options.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
@@ -29,7 +29,7 @@ import { addAfterwards, continueRun, listRepairStarts } from "./resume-run.ts";
 
 export const isUndo = (work: Work): boolean => Boolean(isJob(work) ? work.options.undo : work.isUndo);
 
-/** The job's last run or order in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
+/** The job's last run or job in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
 export function findLastWork(fleet: FleetState, now: ClusterNow, jobId: string): Work | undefined {
   const own = listWork(fleet, now).filter((work) => findRootJobId(work) === jobId);
   const isOfRestart = own.some((work) => work.verb === "restart" && !isUndo(work));

@@ -1,4 +1,4 @@
-/** What stands in the way of a paused order, so that resuming it would only lead to the next pause. Pure. */
+/** What stands in the way of a paused job, so that resuming it would only lead to the next pause. Pure. */
 
 import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
@@ -22,7 +22,7 @@ import { listSilent } from "./leave-out.ts";
 import type { NextStep, RequestCheck } from "./next-step.ts";
 import { offerReturn, offerStart } from "./suggest-continuation.ts";
 
-/** The planner's rules: for the order's own step, and for any request in a fleet. */
+/** The planner's rules: for the job's own step, and for any request in a fleet. */
 export interface JobChecks {
   readonly evaluateStep: (step: RunStep) => readonly Refusal[];
   readonly createCheck: (fleet: FleetState) => RequestCheck;
@@ -31,7 +31,7 @@ export interface JobChecks {
 /** These pass with time, or with the resume itself. */
 const PASSING_RULES: readonly JobPauseRule[] = ["asked", "window", "cluster-changed", "run-open", "still-starting"];
 
-/** The choices of a paused order, the best first. The resume is the first candidate, and the abort is the way out. */
+/** The choices of a paused job, the best first. The resume is the first candidate, and the abort is the way out. */
 export function rankJobChoices(fleet: FleetState, job: Job, choices: Choice[], checks: JobChecks): Choice[] {
   const { id, status } = job;
   const clusters = job.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
@@ -116,7 +116,7 @@ function isRefusedAgain({ status, steps, resumedFrom }: Job): boolean {
   return step?.kind === "run" && step.state === "ahead" && !PASSING_RULES.includes(status.rule);
 }
 
-/** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
+/** What a paused job may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
 function findPrerequisite(
   fleet: FleetState,
   job: Job,
@@ -137,7 +137,7 @@ function findPrerequisite(
   const isInTheWay = (host: string): boolean =>
     job.steps.some((step) => step.host === host) ? rule === "drained-by-other" : isDrainRefused;
   const foreignDrains = drains.filter(({ by, host }) => by !== job.id && isInTheWay(host));
-  // A host that the order has taken over stays drained for the cluster of its outage.
+  // A host that the job has taken over stays drained for the cluster of its outage.
   const isOutageBlocked = isDrainRefused && Boolean(job.options.outage?.length);
   const finishedDrains = drains.filter(({ by, verb }) => isOutageBlocked && by === job.id && verb === "return");
   const isAboutStart = clusters.some(({ definition }) => definition.rules[rule]?.about === "starting");
@@ -162,7 +162,7 @@ function findPrerequisite(
   );
 }
 
-/** The planner's walk refuses the order's next run, and ending the order opens a way on. Otherwise it may as well wait for the repair. */
+/** The planner's walk refuses the job's next run, and ending the job opens a way on. Otherwise it may as well wait for the repair. */
 function explainRefusedStep(fleet: FleetState, job: Job, { evaluateStep, createCheck }: JobChecks): string | undefined {
   for (const step of [...listInState(job, "broken"), ...listDue(job)].filter(isRun)) {
     const [refusal] = evaluateStep(step);
@@ -185,7 +185,7 @@ function imagineEnded(fleet: FleetState, job: Job): FleetState {
   return { ...fleet, readCluster, jobs: fleet.jobs.map((one) => (one.id === job.id ? { ...one, status } : one)) };
 }
 
-/** Why the order cannot go on as it was planned, because of what other jobs have done since. */
+/** Why the job cannot go on as it was planned, because of what other jobs have done since. */
 function explainOvertaken(fleet: FleetState, job: Job): string | undefined {
   const outdated = findKind(fleet.kinds, job)?.explainOutdated?.(fleet, job);
   if (outdated) return outdated;

@@ -1,4 +1,4 @@
-/** What the kinds of jobs share when they continue an ended order. Pure. */
+/** What the kinds of jobs share when they continue an ended job. Pure. */
 
 import { dropUnset } from "../../../shared/plan-options.ts";
 import type { Verb } from "../../../shared/verbs.ts";
@@ -35,7 +35,7 @@ export function listOwnClusters({ steps }: Job): string[] {
   return [...new Set(runs.map(({ cluster }) => cluster))];
 }
 
-/** Whether a start of every node of this run or order has finished after it began. */
+/** Whether a start of every node of this run or job has finished after it began. */
 export function wasStartedSince({ runs }: ClusterNow, work: Work): boolean {
   const own = runs.findIndex(({ id, parentJob }) => id === work.id || parentJob?.id === work.id);
   // Run numbers decide where they can, because the clock may have been set.
@@ -73,7 +73,7 @@ export const listSteps = ({ steps }: Job, { cluster }: ClusterNow, verb: Verb): 
 const lacksTasks = (now: ClusterNow, job: Job): boolean =>
   listUnfinished(now, { kind: "incomplete" }).some(({ job: jobId }) => jobId === findRootJobId(job));
 
-/** Those that the order was to start, and that are still down or lack a task. */
+/** Those that the job was to start, and that are still down or lack a task. */
 export function listUnstarted(job: Job, clusters: readonly ClusterNow[]): ClusterNow[] {
   const isAfterDue = (now: ClusterNow): boolean =>
     Boolean(job.options.after) &&
@@ -96,7 +96,7 @@ const startAgain = (clusters: readonly ClusterNow[], options: PlanOptions): Stag
   },
 });
 
-/** The start that ends an order. A node that was skipped at its failed task cannot start without that task. */
+/** The start that ends a job. A node that was skipped at its failed task cannot start without that task. */
 export function listLastStarts(job: Job, left: readonly ClusterNow[], options: PlanOptions): Stage[] {
   const repairs = left.flatMap((now) => listRepairStarts(now, options, findRootJobId(job)));
   const isMoreLeft = Boolean(options.after) || left.length > 1;

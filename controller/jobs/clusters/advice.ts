@@ -60,7 +60,7 @@ export function continueLatest(fleet: FleetState, now: ClusterNow, job: Job): St
 const isClusterByCluster = ({ verb, steps }: Job): boolean =>
   verb === "roll" || (verb === "restart" && steps.some((step) => step.verb === verb));
 
-/** `first`: the order that began the job. Each of its clusters continues alone, in the same sequence. */
+/** `first`: the job that began the job. Each of its clusters continues alone, in the same sequence. */
 export function continueEachCluster(fleet: FleetState, first: Job): Stage[] | undefined {
   if (!isClusterByCluster(first)) return undefined;
   const continueSteps = (now: ClusterNow, job: Job): Stage[] =>
@@ -101,7 +101,7 @@ function continueRestartStep(fleet: FleetState, now: ClusterNow, job: Job): Stag
   ];
 }
 
-/** An order that waits for windows has a run for each turn; any other has one for the cluster. */
+/** A job that waits for windows has a run for each turn; any other has one for the cluster. */
 function continueRollSteps(now: ClusterNow, job: Job): Stage[] {
   const jobId = findRootJobId(job);
   const steps = job.steps.filter(isRun).filter(({ cluster }) => cluster === now.cluster.name);

@@ -1,4 +1,4 @@
-/** What a person can do about a paused order of several clusters. Pure. */
+/** What a person can do about a paused job of several clusters. Pure. */
 import { formatPreview } from "../../../shared/advice/format-request.ts";
 import { selectRunFlags } from "../../cluster/plan/repeat-request.ts";
 import { askFor, type Choice } from "../../cluster/run/base/choice.ts";

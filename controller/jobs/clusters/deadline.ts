@@ -1,4 +1,4 @@
-/** The policy of an order with a deadline: it takes shortcuts, gives up what is stuck and accounts for it. It never pauses by itself, and kills nothing. Pure. */
+/** The policy of a job with a deadline: it takes shortcuts, gives up what is stuck and accounts for it. It never pauses by itself, and kills nothing. Pure. */
 
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { shortenText } from "../../../shared/shorten-text.ts";
@@ -25,7 +25,7 @@ const PATIENCE_MS = 30_000;
 /** A stop that was never measured is not taken for stuck before this. */
 const UNMEASURED_STOP_MS = 120_000;
 
-/** The order's steps and its log have the whole reason. */
+/** The job's steps and its log have the whole reason. */
 const REASON_CHARACTERS = 300;
 
 export const DEADLINE_POLICY: Partial<Policy> = {
@@ -48,7 +48,7 @@ export function applyShortcuts(
 ): PlanOptions {
   const shortcuts = timing?.shortcuts ?? [];
   const { is: _is, outage: _outage, ...ofStep } = readStepOrigin(options) ?? {};
-  // The order's own sequence still puts dependents first, and the power goes whatever they do.
+  // The job's own sequence still puts dependents first, and the power goes whatever they do.
   const implied = isUnattended && timing ? [WINDOW_RULE, "needed-by"] : [];
   return {
     ...options,

@@ -11,7 +11,7 @@ import type { JobContext } from "../engine/kind.ts";
 import { digestPlan, type PlannedJob } from "../engine/planned-job.ts";
 import { addCanarySteps, sequenceClusters, sequenceRolls } from "./sequence-clusters.ts";
 
-/** `handled`: the clusters whose present state refuses nothing, because the order stops or starts them first. */
+/** `handled`: the clusters whose present state refuses nothing, because the job stops or starts them first. */
 export type PlanCluster = (
   cluster: string,
   verb: Verb,

@@ -1,4 +1,4 @@
-/** Plans an order with a deadline, and forecasts whether it fits. Changes nothing. */
+/** Plans a job with a deadline, and forecasts whether it fits. Changes nothing. */
 
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
@@ -47,7 +47,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
   const planned = await planSteps(context, { ...scope, clusters: names }, async (name, _verb, given, handled) => {
     const own = applyShortcuts(given, assumed[name], needsShortcuts(assumed[name], withinMs), unattended);
     const busy = findRefusal(jobRegistry, name, { job: null });
-    // Nobody reads the plan of an unattended order, and each run is planned again in its turn.
+    // Nobody reads the plan of an unattended job, and each run is planned again in its turn.
     const planning = unattended || busy ? null : planner.plan(name, verb, own, handled);
     const live = planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, realTime) : planning));
     if (live?.refused.length === 0) return live;
@@ -68,7 +68,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
         readObservation: noObservations,
         probing: "none",
       });
-    // Its state may keep changing, which must not outdate the order.
+    // Its state may keep changing, which must not outdate the job.
     return { ...shown, id: cluster.fileDigest.slice(0, 8), refused: [] };
   });
 

@@ -1,5 +1,5 @@
 /**
- * Puts the clusters of an order in sequence. Dependents stop before the clusters they read from, and start after them.
+ * Puts the clusters of a job in sequence. Dependents stop before the clusters they read from, and start after them.
  * Unrelated clusters run in parallel, except in a roll. Pure.
  */
 import { runsAction } from "../../cluster/plan/phase-kinds.ts";
@@ -60,7 +60,7 @@ const keepNearest = (names: readonly string[], isBefore: (name: string, between:
 
 const areRelated = (needs: Needs, a: string, b: string) => allNeedsOf(needs, a).has(b) || allNeedsOf(needs, b).has(a);
 
-/** One run for each node, so that the order can rest between them. `plans`: in the order of their clusters. */
+/** One run for each node, so that the job can rest between them. `plans`: in the order of their clusters. */
 export function sequenceRolls(plans: readonly Plan[]): PlannedStep[] {
   return plans.flatMap(sequenceRoll).map((step, i) => ({
     ...step,

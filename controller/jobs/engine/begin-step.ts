@@ -1,4 +1,4 @@
-/** Tries to begin one step of an order as often as its policy allows, and says what stands in the way. */
+/** Tries to begin one step of a job as often as its policy allows, and says what stands in the way. */
 
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -23,7 +23,7 @@ const NOT_OURS: readonly string[] = ["not-leader", "lease-lost"];
 /** Without a refusal or an event, its run has begun. */
 export interface Attempt {
   readonly refused: readonly Refusal[];
-  /** What the order records next. */
+  /** What the job records next. */
   readonly event?: JobEventBody;
 }
 
@@ -36,10 +36,10 @@ export interface AttemptClocks {
 
 interface Beginning {
   readonly step: number;
-  /** By step of this order: the codes behind the wait that was last journalled. */
+  /** By step of this job: the codes behind the wait that was last journalled. */
   readonly causes: Map<number, string>;
   readonly attempt: () => Promise<Attempt>;
-  /** False once somebody has paused or ended the order. */
+  /** False once somebody has paused or ended the job. */
   readonly isWanted: () => boolean;
   /** Journals why the step waits. An empty reason ends the wait. */
   readonly recordWait: (reason: string) => Promise<void>;
@@ -76,7 +76,7 @@ async function attemptRepeatedly(
   }
 }
 
-/** The order's next turn makes another attempt, until the step is given up. */
+/** The job's next turn makes another attempt, until the step is given up. */
 async function attemptOnce(
   { clock, realTime, signal }: AttemptClocks,
   { waiting }: JobStep,

@@ -1,5 +1,5 @@
 /**
- * Decides an order from its steps and its policy: which steps begin, and when it pauses or ends. Pure, and the same for every kind of order.
+ * Decides a job from its steps and its policy: which steps begin, and when it pauses or ends. Pure, and the same for every kind of job.
  * Recovery after a crash is folding the logs and calling this; there is no other recovery code.
  */
 
@@ -84,7 +84,7 @@ export function decideJob(
 export function decideBlocker(kinds: readonly PolicyKind[], job: Job, index: number, blocker: Blocker): JobEffect[] {
   const step = job.steps[index];
   if (job.status.is !== "running" || !step || step.state === "skipped") return [];
-  // Other work came first while the order rested: the next turn says so.
+  // Other work came first while the job rested: the next turn says so.
   if (blocker.rule === "run-open" && isResting(job, step.kind === "run" ? step.cluster : "")) return [];
   return [append(selectPolicy(kinds, job).block(job, step, blocker))];
 }
@@ -96,13 +96,13 @@ function decideOverdue(job: Job, { kinds, wallMs, countWatchedMs }: Situation): 
   return command ? decideBlocker(kinds, job, command.step, explainOverdue(command)) : [];
 }
 
-/** What a new leader does first: an order that had no leader for long does not simply go on. */
+/** What a new leader does first: a job that had no leader for long does not simply go on. */
 export function decideTakeover(job: Job, { kinds, wallMs, findOpenRun }: Situation): JobEffect[] {
   const commands = listOpenCommands(job);
   const withdrawals = commands.filter(({ last }) => last).map(withdrawCommand);
   const withdrawn = withdrawals.map(append);
   const times = job.steps.filter(isRun).map(({ cluster, work }) => {
-    // A person has resumed the order since that run began, so a clock that was ahead then is no news.
+    // A person has resumed the job since that run began, so a clock that was ahead then is no news.
     const isResumedSince = work?.status.is === "ended" && job.runsBeforeResume && !beganAfterResume(work, job);
     if (isResumedSince && work.lastAtMs > wallMs) return 0;
     const open = work?.status.is === "ended" ? null : findOpenRun(cluster);

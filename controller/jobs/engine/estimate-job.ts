@@ -1,4 +1,4 @@
-/** How long an order takes: its steps, each by its own history, played through as the order would begin them. Pure. */
+/** How long a job takes: its steps, each by its own history, played through as the job would begin them. Pure. */
 
 import { isHostAction, isQuestion } from "../../../shared/config/patching.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -170,7 +170,7 @@ function timeHalf(plan: Plan, { verb, nodes = [] }: RunStep, timed: readonly Tim
 }
 
 /**
- * Null unless the order is running on time, and all that is ahead was measured: earlier, or on its first hosts.
+ * Null unless the job is running on time, and all that is ahead was measured: earlier, or on its first hosts.
  * `findRunLeft`: the time left of an open run.
  */
 export function estimateJobLeft(

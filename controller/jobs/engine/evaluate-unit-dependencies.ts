@@ -1,4 +1,4 @@
-/** An order may stop a node that takes others down with it, if an earlier step has stopped those. Pure. */
+/** A job may stop a node that takes others down with it, if an earlier step has stopped those. Pure. */
 import { refuseDependentUnits } from "../../cluster/plan/checks/dependent-units.ts";
 import type { UnitDependency } from "../../cluster/plan/plan-types.ts";
 import { isPlannedRun, type PlannedStep } from "../../store/jobs/job-events.ts";

@@ -9,25 +9,25 @@ import type { PowerSwitch } from "../../store/jobs/past-jobs.ts";
 import type { OperatorJobRequest } from "./job-request.ts";
 import type { PlannedJob } from "./planned-job.ts";
 
-/** Plans, starts and reads orders, and accepts operator requests for them. */
+/** Plans, starts and reads jobs, and accepts operator requests for them. */
 export interface JobApi {
-  /** The open orders, the last that have ended, and those of unfinished jobs, newest first. */
+  /** The open jobs, the last that have ended, and those of unfinished jobs, newest first. */
   all(): readonly Job[];
   /** Only among `all`. */
   find(id: string): Job | undefined;
-  /** Any order; an old one is read from the journal. To follow one, call it again at each `onChange`. Throws not-found. */
+  /** Any job; an old one is read from the journal. To follow one, call it again at each `onChange`. Throws not-found. */
   read(id: string): Promise<Job>;
-  /** The open orders of a cluster, or of all, and its newest ones. Newest first. Old ones lack their runs. */
+  /** The open jobs of a cluster, or of all, and its newest ones. Newest first. Old ones lack their runs. */
   list(cluster: string | null): Promise<readonly Job[]>;
-  /** By host: how an order has last switched it, however long ago. */
+  /** By host: how a job has last switched it, however long ago. */
   listSwitches(): ReadonlyMap<string, PowerSwitch>;
   /** Whether the run of this step is being planned now. */
   isBeginning(step: ParentJob): boolean;
   /** Why such a step is being planned again; empty at its first attempt. */
   whyRefused(step: ParentJob): string;
-  /** Why a part of this order that is still to be done fits no maintenance window. */
+  /** Why a part of this job that is still to be done fits no maintenance window. */
   refuseUnfitWindows?(job: Job): Refusal | undefined;
-  /** The open order with an unfinished step of this cluster. */
+  /** The open job with an unfinished step of this cluster. */
   findOccupant(cluster: string): Occupant | null;
   /** Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, not-found. */
   plan(clusters: readonly string[], verb: Verb, options: PlanOptions): Promise<PlannedJob>;

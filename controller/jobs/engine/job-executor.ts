@@ -1,4 +1,4 @@
-/** Carries out the decisions of the open orders: writes their events and begins their steps. All state is in the journal, so any leader can continue. */
+/** Carries out the decisions of the open jobs: writes their events and begins their steps. All state is in the journal, so any leader can continue. */
 
 import type { Logger } from "../../../shared/log.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
@@ -37,9 +37,9 @@ export class JobExecutor {
   readonly #orders: JobRegistry;
   /** The steps that are being checked and planned now, with why their last attempt was refused. */
   readonly #beginning = new Map<string, string>();
-  /** By the units of an order, which stay the same object for as long as it is kept. */
+  /** By the units of a job, which stay the same object for as long as it is kept. */
   readonly #causesOf = memoizeLast((_: Job["batches"]) => new Map<number, string>());
-  /** The orders whose hosts are being checked for their verdicts. */
+  /** The jobs whose hosts are being checked for their verdicts. */
   readonly #concluding = new Set<string>();
   /** One turn at a time, so that nothing is decided twice. */
   #turning: Promise<unknown> = Promise.resolve();
@@ -103,7 +103,7 @@ export class JobExecutor {
       else if (effect.do === "begin") this.#begin(job, effect.step);
       else if (effect.do === "ask-job") await this.#answer(effect.job, effect.request);
       else if (effect.do === "decide-again") await this.#carryOut(job, decide);
-      // Not awaited: one run must not hold up the order.
+      // Not awaited: one run must not hold up the job.
       else
         executors
           .of(effect.run)
@@ -112,7 +112,7 @@ export class JobExecutor {
     }
   }
 
-  /** Other orders go on while the hosts are checked. If this one changes meanwhile, the next turn decides again. */
+  /** Other jobs go on while the hosts are checked. If this one changes meanwhile, the next turn decides again. */
   #conclude(job: Job, end: JobEnd): void {
     const { checkHosts, mayIssue, signal, log } = this.#dependencies;
     if (this.#concluding.has(job.id)) return;
@@ -192,7 +192,7 @@ export class JobExecutor {
       steps.follow(job, command, () => mayIssue() && maySend(command.step), record);
   }
 
-  /** An order that is forgotten has ended, whatever was last seen of it. */
+  /** A job that is forgotten has ended, whatever was last seen of it. */
   #reread(job: Job): Job {
     const ended = { is: "ended", how: "aborted", verdict: "", atMs: job.lastAtMs } as const;
     return this.#orders.find(job.id) ?? (job.status.is === "ended" ? job : { ...job, status: ended });

@@ -1,4 +1,4 @@
-/** The history of an order for people: its log, and the timeline of where its time went. Pure. */
+/** The history of a job for people: its log, and the timeline of where its time went. Pure. */
 
 import { formatOptions } from "../../../shared/advice/format-request.ts";
 import { appendSpan, type Span, TIME_KINDS, type TimeKind } from "../../../shared/timeline/spans.ts";
@@ -17,7 +17,7 @@ export const buildJobLog = (job: Job, events: readonly JobEvent[]): LogEntry[] =
 
 /**
  * The log for a reader that has the events up to `after`: numbered, and sorted so that it can go on from any of them. The
- * begin and end of a run are no events of the order, so they have no number and are always listed.
+ * begin and end of a run are no events of the job, so they have no number and are always listed.
  */
 export function listJobNews(job: Job, events: readonly JobEvent[], after: number): LogEntry[] {
   const ends = new Map(events.flatMap((event, i) => (event.type === "host-command-ended" ? [[event.id, i + 1]] : [])));
@@ -140,7 +140,7 @@ export interface TimedRun {
   readonly spans: readonly Span[];
 }
 
-/** In wall time. Without `step` it belongs to the order itself. */
+/** In wall time. Without `step` it belongs to the job itself. */
 interface Period {
   readonly step?: number;
   readonly kind: TimeKind;
@@ -148,7 +148,7 @@ interface Period {
   readonly toMs: number;
 }
 
-/** Ends with the order, even if its runs go on after an abort. */
+/** Ends with the job, even if its runs go on after an abort. */
 export function buildJobTimeline(
   job: Job,
   events: readonly JobEvent[],

@@ -1,4 +1,4 @@
-/** The orders of the journal, and which run or order has a cluster. An order that ended long ago is read from its log. Changes nothing. */
+/** The jobs of the journal, and which run or job has a cluster. A job that ended long ago is read from its log. Changes nothing. */
 
 import type { Clock } from "../../../shared/clock.ts";
 import { findNode } from "../../../shared/cluster/cluster.ts";
@@ -69,7 +69,7 @@ export class JobRegistry implements OpenWork {
 
   findOpenRun = (cluster: string): Run | null => findOpenRun(this.#dependencies.store.state, cluster);
 
-  /** The open orders, the last that have ended, and those of unfinished jobs, newest first. */
+  /** The open jobs, the last that have ended, and those of unfinished jobs, newest first. */
   all = (): readonly Job[] =>
     [...this.#orders.open.values(), ...this.#orders.ended.values()].sort(
       (a, b) => readJobNumber(b.id) - readJobNumber(a.id),
@@ -78,7 +78,7 @@ export class JobRegistry implements OpenWork {
   /** Only among `all`. */
   find = (id: string): Job | undefined => findJob(this.#orders, id);
 
-  /** Any order, with its runs. Throws not-found, bus-away. */
+  /** Any job, with its runs. Throws not-found, bus-away. */
   async read(id: string): Promise<Job> {
     const known = this.find(id) ?? (this.#lastRead?.id === id ? this.#lastRead : undefined);
     if (known) return known;
@@ -94,7 +94,7 @@ export class JobRegistry implements OpenWork {
     return job;
   }
 
-  /** The open orders of a cluster, or of all, and its newest ones. Newest first. Those that are read from the journal lack their runs. */
+  /** The open jobs of a cluster, or of all, and its newest ones. Newest first. Those that are read from the journal lack their runs. */
   async list(cluster: string | null): Promise<Job[]> {
     const { newest, newestOf } = this.#orders;
     const open = this.openJobs.filter(({ clusters }) => cluster === null || clusters.includes(cluster));
@@ -112,12 +112,12 @@ export class JobRegistry implements OpenWork {
   nextId = (): ReturnType<typeof numberNext> =>
     numberNext(JOB_LOG, this.#orders.newest[0] ?? 0, this.#dependencies.store.state.restored?.skipTo ?? 0);
 
-  /** What the orders have last done to a host. */
+  /** What the jobs have last done to a host. */
   traceHost = (host: string): ReturnType<typeof traceHost> => traceHost(this.#orders, this.openJobs, host);
 
   listSwitches = (): ReturnType<typeof listSwitches> => listSwitches(this.#orders, this.openJobs);
 
-  /** Those that an order has run a command on, or powered. */
+  /** Those that a job has run a command on, or powered. */
   listTracedHosts = (): string[] => [
     ...new Set([
       ...this.#orders.hosts.keys(),
@@ -166,7 +166,7 @@ export class JobRegistry implements OpenWork {
     };
   }
 
-  /** The nodes that the order has taken down, also those that the cluster file no longer has. */
+  /** The nodes that the job has taken down, also those that the cluster file no longer has. */
   listStoppedNodes = (jobId: string, cluster: string): string[] =>
     listStoppedBy(readDesiredState(this.#dependencies.store.state, cluster), jobId);
 
@@ -188,7 +188,7 @@ export class JobRegistry implements OpenWork {
     if (refusal) throw refusal;
   }
 
-  /** Whether the order still runs, and has neither skipped the step nor given it up. */
+  /** Whether the job still runs, and has neither skipped the step nor given it up. */
   wants({ id, step }: ParentJob): boolean {
     const { status, steps } = this.find(id) ?? {};
     return status?.is === "running" && steps?.[step] !== undefined && isWanted(steps[step]);

@@ -1,4 +1,4 @@
-/** Validates what operators ask of an order, and returns the event to record. Pure. */
+/** Validates what operators ask of a job, and returns the event to record. Pure. */
 
 import { MusterError } from "../../../shared/errors.ts";
 import { isPower, type Job, type JobStep, pickSteps } from "../../store/jobs/job.ts";
@@ -7,7 +7,7 @@ import { endJob, listInState, mayCutPower, nameSubject } from "../../store/jobs/
 import { type PolicyKind, selectPolicy } from "./policy.ts";
 
 export type OperatorJobRequest =
-  /** `rule`: Muster itself pauses the order. */
+  /** `rule`: Muster itself pauses the job. */
   | { readonly do: "pause"; readonly who: string; readonly reason: string; readonly rule?: JobPauseRule }
   | { readonly do: "resume"; readonly who: string; readonly reason?: string }
   | { readonly do: "retry"; readonly who: string; readonly cluster: string }

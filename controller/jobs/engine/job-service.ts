@@ -1,4 +1,4 @@
-/** Plans and creates orders, and passes the API's other calls on to the registry and the executor. */
+/** Plans and creates jobs, and passes the API's other calls on to the registry and the executor. */
 
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -39,7 +39,7 @@ type StartedJob = Awaited<ReturnType<JobApi["start"]>>;
 export class JobService implements JobApi {
   readonly #dependencies: JobServiceDependencies;
   readonly #keys = new RequestKeys<StartedJob>();
-  /** One order is created at a time, so that no two take the same cluster. */
+  /** One job is created at a time, so that no two take the same cluster. */
   #creating: Promise<unknown> = Promise.resolve();
 
   constructor(dependencies: JobServiceDependencies) {
@@ -71,7 +71,7 @@ export class JobService implements JobApi {
     return started;
   }
 
-  /** Throws not-found, run-open, in-order. An order with a deadline waits for its clusters instead. */
+  /** Throws not-found, run-open, in-order. A job with a deadline waits for its clusters instead. */
   mustAdmit({ clusters: names, verb, options }: JobScope): void {
     const { jobRegistry, clusters } = this.#dependencies;
     jobRegistry.mustAdmitUndo(options.undo);
@@ -152,7 +152,7 @@ export async function planJob(context: JobContext, scope: JobScope): Promise<Pla
   const { kinds, jobRegistry, runs, clusters } = context;
   const kind = getKind(kinds, scope);
   const sequenced = await kind.plan(context, kind.resolveScope ? resolveScope(kinds, scope, clusters.all()) : scope);
-  // An order with a deadline has no tasks, waits for no window, and has its forecast as an estimate.
+  // A job with a deadline has no tasks, waits for no window, and has its forecast as an estimate.
   if (sequenced.deadline) return sequenced;
   const planned = evaluateUnitDependencies(sequenced, scope.options.overrides);
   const situation = jobRegistry.readSituation();

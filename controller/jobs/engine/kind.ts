@@ -29,7 +29,7 @@ import type { PlannedJob } from "./planned-job.ts";
 import type { PolicyKind } from "./policy.ts";
 import type { Services, UpsSetup } from "./services.ts";
 
-/** What the plans and steps of orders work with. */
+/** What the plans and steps of jobs work with. */
 export interface JobContext {
   /** Of this controller: by default its host's. */
   readonly name: string;

@@ -1,4 +1,4 @@
-/** What the plan of an order consists of. Pure. */
+/** What the plan of a job consists of. Pure. */
 
 import { hash } from "node:crypto";
 import { HOOK_POINTS, hasTasks } from "../../../shared/tasks.ts";
@@ -21,7 +21,7 @@ export interface PlannedJob {
   readonly waitsForWindow?: boolean;
   /** Missing with a deadline, which has its forecast, and in a plan made from files. */
   readonly estimate?: Estimate;
-  /** With a deadline: what is shown of it, and what the order records. */
+  /** With a deadline: what is shown of it, and what the job records. */
   readonly forecast?: Forecast;
   readonly deadline?: Omit<Deadline, "atMs">;
 }
@@ -40,7 +40,7 @@ export interface Forecast {
   readonly held: { cluster: string; reason: string }[];
 }
 
-/** A task that is limited to some of the order's clusters leaves the others out. */
+/** A task that is limited to some of the job's clusters leaves the others out. */
 export function pinTasks(planned: PlannedJob, options: PlanOptions): PlannedJob {
   if (!hasTasks(options)) return planned;
   const byCluster = new Map(planned.plans.map(({ cluster, tasks = [] }) => [cluster, tasks]));

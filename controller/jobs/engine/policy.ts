@@ -1,4 +1,4 @@
-/** What may differ from one order to another, and how an order behaves that asks for nothing special. Pure. */
+/** What may differ from one job to another, and how a job behaves that asks for nothing special. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -33,7 +33,7 @@ export type JobEffect =
 
 export const append = (event: JobEventBody): JobEffect => ({ do: "append", event });
 
-/** All that a decision reads beside its order, at one moment. */
+/** All that a decision reads beside its job, at one moment. */
 export interface Situation extends OpenWork {
   readonly kinds: readonly PolicyKind[];
   readonly wallMs: number;
@@ -51,7 +51,7 @@ export interface Situation extends OpenWork {
   /** By the UPS. Its stop may then have less time than the deadline says. */
   readonly isShutdownForced: boolean;
   readonly isStoppedOnPurpose: (cluster: string) => boolean;
-  /** Why autostart's order for this cluster must not go on; null if it may. */
+  /** Why autostart's job for this cluster must not go on; null if it may. */
   readonly findAutostartChange: (cluster: string) => string | null;
   /** Undefined if its agent has not been heard. */
   readonly findBoot: (host: string) => string | undefined;

@@ -1,4 +1,4 @@
-/** Holds up an order if nodes that it has taken down, or has planned a task for, have left their cluster file since. */
+/** Holds up a job if nodes that it has taken down, or has planned a task for, have left their cluster file since. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";

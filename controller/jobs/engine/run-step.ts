@@ -46,7 +46,7 @@ export function selectStepOptions({ kinds, clusters }: JobContext, job: Job, ste
   return addTaskJob(getKind(kinds, job).selectRunOptions(job, cluster, step.nodes), job, step, cluster);
 }
 
-/** What the order's last run of the cluster has passed on. A run of somebody else may have restarted the servers since. */
+/** What the job's last run of the cluster has passed on. A run of somebody else may have restarted the servers since. */
 function recallTurns({ runs }: JobContext, job: Job, cluster: string): RolloutMemory | undefined {
   const [last] = listRuns(job)
     .filter((run) => run.cluster === cluster && run.rollout)

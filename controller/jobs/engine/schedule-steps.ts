@@ -1,4 +1,4 @@
-/** When each step of an order would begin, if each took a given time: by what it waits for, and by how many hosts may go at once. Pure. */
+/** When each step of a job would begin, if each took a given time: by what it waits for, and by how many hosts may go at once. Pure. */
 
 import type { Job, JobStep } from "../../store/jobs/job.ts";
 import type { JobKind } from "./kind.ts";

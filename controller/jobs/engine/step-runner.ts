@@ -12,7 +12,7 @@ import type { Attempt } from "./begin-step.ts";
 import type { HostStepHandler, JobContext } from "./kind.ts";
 import { attemptRun } from "./run-step.ts";
 
-/** Lets those who watch an order receive its end before the controller's host goes down. */
+/** Lets those who watch a job receive its end before the controller's host goes down. */
 const LAST_DELAY_MS = 1_000;
 /** From its intent: a last power-off that has not been sent by then never is. */
 const LAST_WITHIN_MS = 15_000;
@@ -71,7 +71,7 @@ export class StepRunner {
       });
   }
 
-  /** The order has ended: its agents start none of its commands any more, and may forget those that have ended. */
+  /** The job has ended: its agents start none of its commands any more, and may forget those that have ended. */
   close(job: Job): void {
     const { agents, jobRegistry, log } = this.#dependencies;
     const { id, steps, status } = job;

@@ -1,5 +1,5 @@
 /**
- * Applies maintenance windows to orders: says whether a unit may begin. A unit that has begun is never held. It is asked at every turn and
+ * Applies maintenance windows to jobs: says whether a unit may begin. A unit that has begun is never held. It is asked at every turn and
  * sets no timer, so a stepped clock or a new freeze takes effect at once. Pure.
  */
 
@@ -47,7 +47,7 @@ import { append, type JobEffect, type Policy, pauseAt, type Situation } from "./
 
 interface WaitReason {
   readonly reason: string;
-  /** Set if waiting does not help: the order pauses by this rule. */
+  /** Set if waiting does not help: the job pauses by this rule. */
   readonly rule?: JobPauseRule;
 }
 
@@ -84,7 +84,7 @@ function decideWaits(job: Job, situation: Situation): JobEffect[] {
 /** By step, for those of `due` that must not begin now. */
 function findWaitReasons(job: Job, due: readonly JobStep[], situation: Situation): Map<number, WaitReason> {
   const waits = new Map<number, WaitReason>();
-  // The first steps of such an order begin together, right after its plans passed the rule.
+  // The first steps of such a job begin together, right after its plans passed the rule.
   const isFirst = job.lastAtMs === job.startedAtMs && due.every(({ after }) => after.length === 0);
   const isAdmitted = !job.options.inWindow && !changesHosts(job.verb) && isFirst;
   if (isAdmitted) return waits;
@@ -149,14 +149,14 @@ function evaluateBatch(job: Evaluated, batch: Batch, situation: Situation): Wind
   return evaluateWindow(clusters, planned === undefined ? measured : Math.max(planned, measured ?? 0), wallMs);
 }
 
-/** For an order that waits for windows, or its resume: the parts that it has done show how long the others take. */
+/** For a job that waits for windows, or its resume: the parts that it has done show how long the others take. */
 export function refuseUnfitWindows(job: Job, situation: Situation): Refusal | undefined {
   const left = job.batches.filter(({ steps }) => !pickSteps(job, steps).every(isResolved));
   const verdict = left.map((batch) => evaluateBatch(job, batch, situation)).find(({ is }) => is === "never");
   return verdict?.is === "never" ? { ...refuseByWindow(verdict, job.verb), override: null } : undefined;
 }
 
-/** Adds to a plan when the order would wait, and refuses one that could never finish. */
+/** Adds to a plan when the job would wait, and refuses one that could never finish. */
 export function reviewWindows(
   planned: PlannedJob,
   options: PlanOptions,
@@ -233,7 +233,7 @@ function listSoakedPhases(step: PlannedStep | undefined, plans: readonly Plan[])
   return phases.filter(({ nodes }) => !step.nodes || nodes.some((node) => step.nodes?.includes(node)));
 }
 
-/** By cluster: a digest of what a person agreed to, for an order that may begin days later. */
+/** By cluster: a digest of what a person agreed to, for a job that may begin days later. */
 export function digestClusters(
   job: Pick<Job, "verb" | "batches" | "options">,
   situation: Situation,
@@ -245,7 +245,7 @@ export function digestClusters(
   ]);
 }
 
-/** The left-out nodes that run, although they were down when a person last agreed to the order. */
+/** The left-out nodes that run, although they were down when a person last agreed to the job. */
 export const listNewlyRunning = (job: Job, clusters: readonly Cluster[], situation: Situation): string[] =>
   listLeftOutRunning(job, clusters, situation).flatMap(({ node, key, digest }) =>
     job.digests && hasStartedSince(job.digests[key], digest) ? node : [],
@@ -280,7 +280,7 @@ const digestCluster = (cluster: Cluster, verb: Verb, { isStoppedOnPurpose }: Sit
 
 const listHosts = memoizeLast(({ nodes }: Cluster) => new Set(nodes.map(({ host }) => host)));
 
-/** What the steps of an order were derived from. Each run reads the options again. */
+/** What the steps of a job were derived from. Each run reads the options again. */
 const digestLayout = memoizeLast(({ product, nodes, needs }: Cluster) =>
   hash("sha256", JSON.stringify([product, nodes, needs])).slice(0, 12),
 );

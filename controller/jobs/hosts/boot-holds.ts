@@ -13,7 +13,7 @@ import { getKind } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 
-/** By the units of an order, which stay the same object. Each request resolves to the reason of its failure. */
+/** By the units of a job, which stay the same object. Each request resolves to the reason of its failure. */
 const recallHolds = memoizeLast((_: Job["batches"]) => ({
   requests: new Map<string, Promise<string | null>>(),
   placed: new Set<string>(),

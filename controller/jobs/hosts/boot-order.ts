@@ -85,7 +85,7 @@ async function askInterlock(context: JobContext, job: Job, step: CommandStep, na
 
 const MEMBER_STATES: Readonly<Record<string, MemberState>> = { up: "up", stopped: "down", unknown: "unknown" };
 
-/** Only orders of earlier releases reboot in no order without a hold. The patch may have enabled a unit. */
+/** Only jobs of earlier releases reboot in no order without a hold. The patch may have enabled a unit. */
 async function refuseEnabledUnits(
   context: JobContext,
   { steps }: Job,

@@ -63,7 +63,7 @@ export function resolveHosts<T extends JobScope>(request: T, fleet: readonly { r
   };
 }
 
-/** The order's options as they apply to a run of one of its clusters. The last argument is what the kind of job adds. */
+/** The job's options as they apply to a run of one of its clusters. The last argument is what the kind of job adds. */
 export function selectHostRunOptions(
   options: PlanOptions,
   cluster: Cluster,

@@ -34,7 +34,7 @@ function findUnplannedNode(
   return undefined;
 }
 
-/** An order that leaves its hosts drained is also checked at its end, which is taken as leave to reboot. */
+/** A job that leaves its hosts drained is also checked at its end, which is taken as leave to reboot. */
 function listGuardedSteps(job: Job): JobStep[] {
   if (leavesDown(job.verb) && job.steps.every(({ state }) => state === "done")) return job.steps.slice(-1);
   return listDue(job).filter((step) => isVerbAmong(step.verb, ["drain", "patch", "reboot"]));

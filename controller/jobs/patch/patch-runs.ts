@@ -19,12 +19,12 @@ export async function checkPatchBatch(context: JobContext, job: Job, first: RunS
     if (step.verb === "patch")
       return (await inspectHost(agents, step.host, ACTIONS_FOR[job.options.reboot ?? "if-needed"])).refused;
     if (step.verb !== "drain" || step === first) return [];
-    // The host that an earlier order has left drained returns before the next one goes down.
+    // The host that an earlier job has left drained returns before the next one goes down.
     if (job.options.resumes && step.host !== first.host) return [];
     const { cluster, verb } = step;
     jobRegistry.mustBeFree(cluster, { job: job.id });
     const options = selectStepOptions(context, job, step);
-    // The order checks windows itself, and not for a drain that is repeated.
+    // The job checks windows itself, and not for a drain that is repeated.
     return (await planner.plan(cluster, verb, { ...options, inWindow: true }, new Set(job.clusters))).refused;
   });
   return (await Promise.all(checks)).flat();

@@ -6,7 +6,7 @@ import { type JobScope, listNodesOn } from "../../store/jobs/scope.ts";
 import { selectHostRunOptions } from "../hosts/host-scope.ts";
 
 /**
- * The clusters whose present state refuses nothing that needs them, because the order stops or starts them first. A resumed patch also returns
+ * The clusters whose present state refuses nothing that needs them, because the job stops or starts them first. A resumed patch also returns
  * the hosts that it has left drained.
  */
 export const listHandledClusters = ({ clusters, options }: JobScope): readonly string[] =>

@@ -111,7 +111,7 @@ async function draftPatch(context: JobContext, scope: JobScope): Promise<HostsDr
   return { steps, plans, warnings };
 }
 
-/** What the earlier orders of a resumed patch have done. A host that they have begun must be finished, with or without updates. */
+/** What the earlier jobs of a resumed patch have done. A host that they have begun must be finished, with or without updates. */
 function readProgress(
   { jobRegistry, clusters, readClusterRecord }: JobContext,
   scope: JobScope,

@@ -14,7 +14,7 @@ import { BOOT_POLICY } from "../hosts/boot-order.ts";
 import { MAX_REPEATS, repeatUndoneDrains } from "../hosts/undone-drains.ts";
 import { pauseForUnplannedNode } from "../hosts/unplanned-nodes.ts";
 
-/** Bounds how many hosts a bad patch reaches before its first failure pauses the order. */
+/** Bounds how many hosts a bad patch reaches before its first failure pauses the job. */
 const HOSTS_AT_ONCE = 10;
 export const PATCH_POLICY: Policy = {
   ...BASE_POLICY,

@@ -56,9 +56,9 @@ export interface PatchLayout {
   readonly parallel?: number | undefined;
   /** The hosts are only drained and returned. */
   readonly isUndo?: boolean;
-  /** Those that an earlier order of the same job has begun. They may be down, so they go first. */
+  /** Those that an earlier job of the same job has begun. They may be down, so they go first. */
   readonly begunHosts?: ReadonlySet<string>;
-  /** By host: the commands that an earlier order of the same job has finished. */
+  /** By host: the commands that an earlier job of the same job has finished. */
   readonly finished?: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
@@ -223,7 +223,7 @@ function listBatches(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a
       group.map(({ cluster }) => cluster),
       layout.needs,
     ).map(({ name }) => name);
-    // Without reboots that order is free, and a neighbour may spare no host before its stopped node is back.
+    // Without reboots that job is free, and a neighbour may spare no host before its stopped node is back.
     const urgent = layout.reboot === "never" ? [...all].filter((one) => hasNodeDown(onHost, one)) : [];
     const hosts = [...new Set([...urgent, ...all])].filter((one) => sorted.includes(one));
     return [{ batch: `outage of ${stopped.join(", ")}`, hosts, stopped }];

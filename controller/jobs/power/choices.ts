@@ -1,4 +1,4 @@
-/** What a person can do about a paused order that switches power. Pure. */
+/** What a person can do about a paused job that switches power. Pure. */
 import { askFor, type Choice } from "../../cluster/run/base/choice.ts";
 import { isPower, type Job, type JobPause, type PowerStep } from "../../store/jobs/job.ts";
 import { mayCutPower } from "../../store/jobs/steps.ts";

@@ -244,7 +244,7 @@ function evaluateShutdown(
   return end("done", "unconfirmed", `unconfirmed: it ${told} and is silent, but ${device.reason}`);
 }
 
-/** Waits for the end of the order, which aborts the signal, for as long as the command's checks hold. */
+/** Waits for the end of the job, which aborts the signal, for as long as the command's checks hold. */
 export async function deferCommand(
   delivery: CommandDelivery,
   command: HostCommand,

@@ -1,4 +1,4 @@
-/** Begins the runs of an unattended order: it decides in a person's place which nodes to leave out, and when to give up. */
+/** Begins the runs of an unattended job: it decides in a person's place which nodes to leave out, and when to give up. */
 
 import { isUnattendedRequest, type Origin, readStepOrigin } from "../../cluster/plan/origin.ts";
 import type { Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
@@ -59,7 +59,7 @@ export async function startUnattendedRun(
   const isUpsStart = isByUps(job) && step.verb === "start";
   if (!isUpsStart || !needsLeaderlessStop(context.clusters.get(step.cluster).definition, plan, waitedMs))
     return { refused: plan.refused };
-  // Waiting would not help. The UPS stops those nodes, and orders the start again.
+  // Waiting would not help. The UPS stops those nodes, and jobs the start again.
   const reason = "some of its nodes run without a leader";
   return { refused: [], event: { type: "order-gave-up", step: step.index, reason } };
 }

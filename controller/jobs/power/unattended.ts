@@ -1,4 +1,4 @@
-/** What an unattended order does in a person's place. It never repeats a command that has begun, skips a node or declares a host dead. Pure. */
+/** What an unattended job does in a person's place. It never repeats a command that has begun, skips a node or declares a host dead. Pure. */
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -32,7 +32,7 @@ export const UNATTENDED_POLICY: Partial<Policy> = {
   decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherJobs, cutWaitsShort, answerRuns, makeWay],
 };
 
-/** The nodes that autostart has chosen are right only for the facts of that moment. It chooses again once its order has ended. */
+/** The nodes that autostart has chosen are right only for the facts of that moment. It chooses again once its job has ended. */
 export const AUTOSTART_POLICY: Partial<Policy> = {
   decisions: [endIfOutdated, decideDeadline, answerRuns],
   findWaitReason: ({ clusters: [cluster = ""] }, _, { findAutostartChange }) => findAutostartChange(cluster),
@@ -45,7 +45,7 @@ function endIfOutdated(job: Job, { findAutostartChange, findOpenRun }: Situation
   const reason = isOver ? null : findAutostartChange(cluster);
   if (reason === null) return [];
   const run = findOpenRun(cluster);
-  // The run ends first, so that none is left without its order.
+  // The run ends first, so that none is left without its job.
   if (run?.parentJob?.id !== job.id) return [append(endJob(job, "failed", `Given up, because ${reason}`))];
   if (run.status.is === "aborting" || (run.status.is === "paused" && isCausedBy(run.status, "person"))) return [];
   return [{ do: "ask-run", run: run.id, request: { do: "abort", who: job.who, reason } }];

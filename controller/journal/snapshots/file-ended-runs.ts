@@ -1,5 +1,5 @@
 /**
- * Copies the runs and orders that had ended before a snapshot to this controller's disk. A takeover does not wait for it: nothing is added to their
+ * Copies the runs and jobs that had ended before a snapshot to this controller's disk. A takeover does not wait for it: nothing is added to their
  * logs any more. The copy is there in case NATS loses its store.
  */
 import type { Bus } from "../../../shared/bus/bus.ts";
@@ -48,7 +48,7 @@ export async function fileEndedRuns(ports: FilingPorts, snapshot: Snapshot): Pro
 function takeWhole(reading: Runs, beginning: string): Runs {
   const after = ({ series, number }: ReturnType<typeof numberOf>) => `${series}.${(number ?? 0) + 1}`;
   const whole = [...reading].filter(([log, entries]) => {
-    // Orders overlap.
+    // Jobs overlap.
     if (!isRunLog(log)) return entries.at(-1)?.body.includes('"type":"order-ended"');
     const next = after(numberOf(log));
     return next === beginning || reading.has(next);

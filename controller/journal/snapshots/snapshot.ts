@@ -23,7 +23,7 @@ const snapshotSchema = z.object({
   heads: z.record(z.string(), z.int()),
   /** By cluster: the number of its newest run. */
   newest: z.record(z.string(), z.int()),
-  /** Orders up to this number have ended long ago, except those in `heads`. */
+  /** Jobs up to this number have ended long ago, except those in `heads`. */
   forgottenJobs: z.int(),
   /** The runs that had not ended. */
   open: z.array(z.string()),
@@ -42,7 +42,7 @@ export function parseSnapshot(text: string): Snapshot | null {
 
 /**
  * Whether a run had ended and another one of its cluster had begun, so that nothing can follow in its log. The end of the newest run is
- * secured once more before the next one begins. An order is over once it is forgotten.
+ * secured once more before the next one begins. A job is over once it is forgotten.
  */
 export function isOver({ newest, forgottenJobs, heads, open, waiting }: Snapshot, log: string): boolean {
   const { series, number } = numberOf(log);

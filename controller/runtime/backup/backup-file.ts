@@ -31,7 +31,7 @@ const headerSchema = z.object({
   journal: z.string().min(1),
   epoch: z.int().min(0).max(LIMITS.epochs),
   clusters: z.array(z.string()),
-  /** Runs and orders. */
+  /** Runs and jobs. */
   open: z.array(z.string()),
 });
 const recordSchema = z.union([

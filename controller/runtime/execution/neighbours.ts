@@ -64,7 +64,7 @@ export class Neighbours {
     this.#sources = sources;
   }
 
-  /** For a run that is about to begin: the baselines that its order does not have yet. */
+  /** For a run that is about to begin: the baselines that its job does not have yet. */
   async recordBaselines(
     planner: Pick<Planner, "probe">,
     run: NewRun,
@@ -203,7 +203,7 @@ const listBaselines = (job: Job | undefined): NeighbourBaseline[] =>
     .flatMap(({ neighbourBaselines = [] }) => neighbourBaselines)
     .sort((a, b) => a.token - b.token);
 
-/** The clusters whose baseline still holds. Once a person has answered a loss, the order goes on from the state that it finds next. */
+/** The clusters whose baseline still holds. Once a person has answered a loss, the job goes on from the state that it finds next. */
 function listKeptBaselines(job: Job | undefined): Set<string> {
   const newest = new Map(listBaselines(job).map(({ cluster, token }) => [cluster, token]));
   for (const { answeredClusters = [], watermark } of job ? listRuns(job) : [])

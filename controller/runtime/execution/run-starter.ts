@@ -86,7 +86,7 @@ export class RunStarter {
     );
   }
 
-  /** A plan for an order that has ended may still wait for probes, but starts nothing. */
+  /** A plan for a job that has ended may still wait for probes, but starts nothing. */
   isStarting(cluster: string): boolean {
     const claim = this.#starting.get(cluster);
     return claim !== undefined && this.#dependencies.jobRegistry.find(claim.plansFor ?? "")?.status.is !== "ended";
@@ -109,7 +109,7 @@ export class RunStarter {
     if (!request.parentJob) validateWindowOptions(request);
     if ((request.options.manual || request.options.step) && request.onPause === "abort")
       throw new MusterError("bad-input", "--manual and --step wait for a person; leave out --on-pause abort");
-    // Only an order covers every cluster of the host, and keeps older controllers from misreading the journal.
+    // Only a job covers every cluster of the host, and keeps older controllers from misreading the journal.
     if (
       isRollHalf(request.verb) &&
       !request.parentJob &&
@@ -141,7 +141,7 @@ export class RunStarter {
         planner.plan(name, request.verb, request.options, new Set(), pin),
         this.#dependencies.neighbours.recordBaselines(planner, about, () => lease.nextToken()),
       ]);
-      // An order checks windows before each unit, and finishes a unit that it has begun. One with a deadline has no units.
+      // A job checks windows before each unit, and finishes a unit that it has begun. One with a deadline has no units.
       const isOfUnit = request.parentJob && !jobRegistry.find(request.parentJob.id)?.deadline;
       const plan = isOfUnit ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };

@@ -41,7 +41,7 @@ export async function askDependentNodes(agents: Sources["agents"], host: string)
   }
 }
 
-/** `isOfOrder`: the plan stands for steps of an order, which judges what it finds by their sequence. */
+/** `isOfOrder`: the plan stands for steps of a job, which judges what it finds by their sequence. */
 export async function addDependentUnits(
   sources: Sources,
   { cluster, definition }: KnownCluster,

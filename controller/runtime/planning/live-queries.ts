@@ -21,7 +21,7 @@ export interface FleetReader {
   drainedHosts(cluster?: string): ReadonlyMap<string, DrainedHost>;
   /** Null in a rehearsal. */
   redundancy(): Redundancy | null;
-  /** The error that names the open run or order of this cluster and who started it. Null if the cluster is free. */
+  /** The error that names the open run or job of this cluster and who started it. Null if the cluster is free. */
   occupied(cluster: string): MusterError | null;
 }
 

@@ -128,11 +128,11 @@ export class Planner {
       known: clusters.known,
       unusable: clusters.listUnusable(),
       openRun: (other: string) => runs.openOf(other)?.id ?? null,
-      // Two orders of the UPS keep the sequence that a single one would have.
+      // Two jobs of the UPS keep the sequence that a single one would have.
       findStartingJob: (other: string) =>
         findUpsStart(jobRegistry.openJobs, name) && findUpsStart(jobRegistry.openJobs, other)?.id,
     };
-    // A plan may show what an order would wait for.
+    // A plan may show what a job would wait for.
     mustFitRun(verb, { ...options, inWindow: false });
     await awaitRest(clock, runs.all(name)[0], options, () => this.observeNodes(name));
     clusters.review(name);

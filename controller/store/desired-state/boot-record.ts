@@ -100,7 +100,7 @@ export function countStarts(record: DesiredState, event: RunEvent): DesiredState
   });
 }
 
-/** Why the order of the last try must not go on; null if it may. `findBoot`: of a host, if its agent has been heard. */
+/** Why the job of the last try must not go on; null if it may. `findBoot`: of a host, if its agent has been heard. */
 export function findChangeSinceTry(
   { nodes, tried }: BootRecord,
   findBoot: (host: string) => string | undefined,

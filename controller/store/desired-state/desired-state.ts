@@ -15,7 +15,7 @@ export interface NodeIntent {
   /** Empty if it was only observed. */
   readonly who: string;
   readonly sinceMs: number;
-  /** The run or order that has taken the node down, or may at any moment; or the UPS. */
+  /** The run or job that has taken the node down, or may at any moment; or the UPS. */
   readonly stoppedBy?: string;
   /** Only with autostart: the boot in which it last ran, or was to be started. Without it, no reboot starts the node. */
   readonly ranIn?: DesiredNode;
@@ -23,7 +23,7 @@ export interface NodeIntent {
 
 export interface DesiredState extends Omit<BootRecord, "nodes"> {
   readonly nodes: Readonly<Record<string, NodeIntent>>;
-  /** The last run that autostart has aborted, unless an order continues its work. */
+  /** The last run that autostart has aborted, unless a job continues its work. */
   readonly interrupted?: string;
 }
 
@@ -35,7 +35,7 @@ const NEVER_SEEN: NodeIntent = { desired: "unknown", who: "", sinceMs: 0 };
 export const readIntent = ({ nodes }: DesiredState, node: string): NodeIntent =>
   (Object.hasOwn(nodes, node) && nodes[node]) || NEVER_SEEN;
 
-/** The run or order that holds the node. The UPS does not count: its own rules say when a start may follow. */
+/** The run or job that holds the node. The UPS does not count: its own rules say when a start may follow. */
 export const findStoppingWork = ({ stoppedBy }: NodeIntent): string | undefined =>
   stoppedBy === UPS_ACTOR ? undefined : stoppedBy;
 
@@ -47,7 +47,7 @@ export const isWatched = memoizeLast(({ nodes }: DesiredState): boolean =>
   Object.values(nodes).some(({ ranIn }) => ranIn !== undefined),
 );
 
-/** The nodes that autostart may start: those that are wanted up, and held by no run or order. */
+/** The nodes that autostart may start: those that are wanted up, and held by no run or job. */
 export const selectStartable = memoizeLast((record: DesiredState): BootRecord => {
   const nodes = Object.entries(record.nodes).flatMap(([name, intent]) =>
     intent.desired === "up" && intent.ranIn && findStoppingWork(intent) === undefined
@@ -131,13 +131,13 @@ export type BootEventBody =
     }
   /** Without autostart: nodes that Muster had stopped were seen up. `afterRun`: the number of the newest run then. */
   | { readonly type: "nodes-serving"; readonly nodes: readonly string[]; readonly afterRun: number }
-  /** An order follows. `boots`: by node that it includes. `due`: those of them that it must bring back. */
+  /** A job follows. `boots`: by node that it includes. `due`: those of them that it must bring back. */
   | {
       readonly type: "autostart-tried";
       readonly boots: Readonly<Record<string, HostBoot>>;
       readonly due: readonly string[];
     }
-  /** After a reboot, a paused order gives up its hold on these nodes, which are owed a start. `hosts`: by node. */
+  /** After a reboot, a paused job gives up its hold on these nodes, which are owed a start. `hosts`: by node. */
   | { readonly type: "nodes-released"; readonly job: string; readonly hosts: Readonly<Record<string, string>> }
   /** Autostart was turned off, or the journal has lost the runs up to `lostRun`. */
   | { readonly type: "nodes-forgotten"; readonly lostRun?: number };

@@ -1,4 +1,4 @@
-/** What the events of runs, orders and the UPS change in the record of what should run. Pure. */
+/** What the events of runs, jobs and the UPS change in the record of what should run. Pure. */
 
 import { findNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { bringsBack, isVerbAmong, leavesUp, type Verb } from "../../../shared/verbs.ts";
@@ -36,7 +36,7 @@ export interface RunChange {
   readonly event: RunEvent;
   /** Before the event. */
   readonly status: RunStatus | undefined;
-  /** The verb of its order, if it has one. */
+  /** The verb of its job, if it has one. */
   readonly jobVerb: Verb | undefined;
 }
 
@@ -112,7 +112,7 @@ function followPersonsRun(record: DesiredState, change: RunChange): DesiredState
   }
 }
 
-/** An order holds a node from the step that takes it down to the step that brings it back. */
+/** A job holds a node from the step that takes it down to the step that brings it back. */
 function nameStoppingWork({ run, jobVerb }: RunChange): string {
   const spansRuns = halfOf(run) !== null || (jobVerb !== undefined && bringsBack(jobVerb) && run.plan.verb !== "roll");
   return spansRuns ? (run.parentJob?.id ?? run.id) : run.id;
@@ -238,7 +238,7 @@ export function learnDesiredStateFromJob(
   if (!isReboot && event.type !== "order-ended") return;
   for (const cluster of clusters) {
     const record = records.get(cluster) ?? NO_DESIRED_STATE;
-    // The order expects the reboot that it has asked for. What it still holds at its end, it has left down.
+    // The job expects the reboot that it has asked for. What it still holds at its end, it has left down.
     const change = (intent: NodeIntent): NodeIntent => {
       if (!isReboot) return { desired: "down", who, sinceMs: event.atMs };
       return intent.ranIn?.host === event.host ? forgetBoot(intent) : intent;

@@ -1,5 +1,5 @@
 /**
- * The events of an order. Its log, `order.N`, is the source of truth for the order. The run of a step is recorded in
+ * The events of a job. Its log, `order.N`, is the source of truth for the job. The run of a step is recorded in
  * that run's own `run-created`, so that no crash can separate the two. A change of an event needs a conversion in
  * controller/cluster/codec/.
  */
@@ -15,14 +15,14 @@ import type { PlannedTask } from "../../cluster/plan/tasks/task-types.ts";
 import type { PauseRule } from "../../cluster/run/model/pause-reasons.ts";
 import type { Ended } from "../../cluster/run/model/run-events.ts";
 
-/** Those that an order can carry out over several clusters. */
+/** Those that a job can carry out over several clusters. */
 export const CLUSTER_VERBS = ["stop", "start", "restart", "roll"] as const satisfies readonly Procedure[];
 export type ClusterVerb = (typeof CLUSTER_VERBS)[number];
 
 export type RunVerb = ClusterVerb | "drain" | "return";
 export type StepVerb = RunVerb | HostAction | "power-on";
 
-/** An order has reasons of its own. A refusal that holds up a step is named here only if code asks for it. */
+/** A job has reasons of its own. A refusal that holds up a step is named here only if code asks for it. */
 export type JobPauseRule =
   | PauseRule
   | "cannot-finish"
@@ -67,7 +67,7 @@ export interface PlannedRun extends PlannedPlace {
   readonly nodes?: readonly string[];
   /** The run is refused if a host has another command for one of them by then. */
   readonly tasks?: readonly PlannedTask[];
-  /** Rules that the run goes against, besides those of the order. */
+  /** Rules that the run goes against, besides those of the job. */
   readonly overrides?: readonly string[];
   /** Of a roll that reboots shared hosts: all clusters on those. */
   readonly clusters?: readonly string[];
@@ -96,7 +96,7 @@ export interface PlannedCommand extends PlannedOnHost {
   readonly staggerMs?: number;
   /** Of a reboot: what the nodes of earlier hosts must have reached, if they start at boot. */
   readonly gates?: readonly BootGate[];
-  /** Of a reboot that keeps no order: the units of its host must be held, or else be seen disabled. */
+  /** Of a reboot that keeps no job: the units of its host must be held, or else be seen disabled. */
   readonly needsDisabledUnits?: true;
 }
 
@@ -130,7 +130,7 @@ export interface BootGate {
 /** How journals and messages write a step that is no run. */
 export const NO_CLUSTER = { cluster: "" } as const;
 
-/** What an order with a deadline records of it. */
+/** What a job with a deadline records of it. */
 export interface Deadline {
   /** Wall time. */
   readonly atMs: number;
@@ -150,10 +150,10 @@ export type JobEventBody =
       readonly runsBefore?: RunsBefore;
       readonly job: string;
       readonly deadline?: Deadline;
-      /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
+      /** Only if numbers were skipped: the number of the job before, 0 if there is none. */
       readonly follows?: number;
       readonly verb: Verb;
-      /** Of an order of hosts: every cluster on them. */
+      /** Of a job of hosts: every cluster on them. */
       readonly clusters?: readonly string[];
       readonly steps: readonly PlannedStep[];
       readonly options: PlanOptions;
@@ -180,7 +180,7 @@ export type JobEventBody =
     }
   /** A step that is due does not begin, and needs nobody. An empty `reason` ends that. */
   | { readonly type: "order-waiting"; readonly step: number; readonly reason: string }
-  /** With a deadline: the order no longer tries this step. A run or command that is open stays so. */
+  /** With a deadline: the job no longer tries this step. A run or command that is open stays so. */
   | { readonly type: "order-gave-up"; readonly step: number; readonly reason: string }
   /** With a deadline: the stops that follow no longer wait for this one. */
   | { readonly type: "order-overtook"; readonly step: number; readonly reason: string }
@@ -252,7 +252,7 @@ export interface IssuedCommand {
   readonly host: string;
   /** The agent runs a HostAction. The controller carries out the others. */
   readonly action: HostAction | "power-on" | "hard-off" | "await-agent";
-  /** Sent only after the order has ended, because the journal goes down with this host. */
+  /** Sent only after the job has ended, because the journal goes down with this host. */
   readonly last?: true;
   readonly hasDevice?: boolean;
   /** Of await-agent: why nothing is switched. */
@@ -272,7 +272,7 @@ export const nameStep = (step?: { readonly verb: string; readonly cluster?: stri
 export const isPowerStep = ({ verb }: { readonly verb: string }): boolean =>
   verb === "power-off" || verb === "power-on";
 
-/** Orders are named order.1, order.2 …, so no cluster may have this name. */
+/** Jobs are named order.1, order.2 …, so no cluster may have this name. */
 export const JOB_LOG = "order";
 export const isJobId = (name: string): boolean => /^order\.\d+$/.test(name);
 

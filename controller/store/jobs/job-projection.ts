@@ -1,5 +1,5 @@
 /**
- * The orders of the folded state: the open ones, and a bounded memory of those that have ended. Whatever else is asked about an old order is
+ * The jobs of the folded state: the open ones, and a bounded memory of those that have ended. Whatever else is asked about an old job is
  * read from its log. Pure.
  */
 
@@ -13,11 +13,11 @@ import type { JobEvent } from "./job-events.ts";
 import { isByUps } from "./occupancy.ts";
 import { learnFromJob, type PastJobs, readJobNumber } from "./past-jobs.ts";
 
-/** So many orders are listed, of the fleet or of a cluster, and so many ended ones are kept whole. */
+/** So many jobs are listed, of the fleet or of a cluster, and so many ended ones are kept whole. */
 export const JOBS_REMEMBERED = 50;
 /** Fewer are kept if they have more steps than this together: a patch has five for each host. */
 const STEPS_REMEMBERED = 10_000;
-/** A request is recognised by its key for so many orders with a key: a drain and a return of every host of the largest order. */
+/** A request is recognised by its key for so many jobs with a key: a drain and a return of every host of the largest job. */
 export const KEYS_REMEMBERED = 2 * LIMITS.hostsPerJob;
 
 export interface JobIndex extends PastJobs {
@@ -25,14 +25,14 @@ export interface JobIndex extends PastJobs {
   readonly open: Map<string, Job>;
   /** In the order of their ends. */
   readonly ended: Map<string, Job>;
-  /** The highest number of an order that is no longer kept. */
+  /** The highest number of a job that is no longer kept. */
   forgotten: number;
-  /** The numbers of the newest orders, highest first: of the fleet, and by cluster. */
+  /** The numbers of the newest jobs, highest first: of the fleet, and by cluster. */
   newest: readonly number[];
   readonly newestOf: Map<string, readonly number[]>;
-  /** By the key of its request: the id of an order. */
+  /** By the key of its request: the id of a job. */
   readonly keys: Map<string, string>;
-  /** By order: runs that are stored before it. NATS may lose events, which are then written again by their time. */
+  /** By job: runs that are stored before it. NATS may lose events, which are then written again by their time. */
   readonly earlyRuns: Map<string, readonly RunSummary[]>;
 }
 
@@ -51,7 +51,7 @@ export const emptyJobs = (): JobIndex => ({
 
 export const findJob = ({ open, ended }: JobIndex, id: string): Job | undefined => open.get(id) ?? ended.get(id);
 
-/** Returns whether the order has ended with this event. */
+/** Returns whether the job has ended with this event. */
 export function applyJobEvent(jobs: JobIndex, id: string, event: JobEvent): boolean {
   const before = findJob(jobs, id) ?? null;
   const job = (jobs.earlyRuns.get(id) ?? []).reduce(recordRun, evolveJob(before, event));
@@ -71,7 +71,7 @@ export function applyRunChange(jobs: JobIndex, run: RunSummary): void {
   else if (readJobNumber(id) > jobs.forgotten) jobs.earlyRuns.set(id, [...(jobs.earlyRuns.get(id) ?? []), run]);
 }
 
-/** The result of a host's command that outlived its order. A resume must know whether it has succeeded. */
+/** The result of a host's command that outlived its job. A resume must know whether it has succeeded. */
 export function resolveJobCommand(
   jobs: JobIndex,
   { id, ended, atMs }: Extract<ClusterRecordEvent, { type: "command-settled" }>,
@@ -101,8 +101,8 @@ function indexJob(jobs: JobIndex, { id, key, clusters }: Job): void {
 }
 
 /**
- * Returns the ids of the orders that are forgotten now. The newest order stays, because the next one names the hash of its last event; and so
- * does the one that has just ended. `outage`: the UPS decides by the orders that it has made for it.
+ * Returns the ids of the jobs that are forgotten now. The newest job stays, because the next one names the hash of its last event; and so
+ * does the one that has just ended. `outage`: the UPS decides by the jobs that it has made for it.
  */
 export function forgetOldJobs(jobs: JobIndex, outage: Outage | null, inUse: ReadonlySet<Job>): string[] {
   const forgotten: string[] = [];

@@ -1,4 +1,4 @@
-/** Carries the tasks of an order from its plan to its runs, so that each runs the command that was approved. Pure. */
+/** Carries the tasks of a job from its plan to its runs, so that each runs the command that was approved. Pure. */
 
 import { type Cluster, findNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { extendStepOrigin } from "../../cluster/plan/origin.ts";
@@ -54,7 +54,7 @@ function listPresentNames(steps: readonly RunStep[], declared: Cluster, node: st
   return unplanned.length > 0 ? unplanned : [node];
 }
 
-/** The nodes that a person has skipped at a task, in any run of the order. */
+/** The nodes that a person has skipped at a task, in any run of the job. */
 export function listLeftOut(job: Job, cluster?: string): LeftOutNode[] {
   return listRuns(job).flatMap((run) => ((cluster ?? run.cluster) === run.cluster && run.leftOut) || []);
 }

@@ -1,4 +1,4 @@
-/** The state of an order: its typed steps, folded from its own events and from the outlines of its runs. Pure. */
+/** The state of a job: its typed steps, folded from its own events and from the outlines of its runs. Pure. */
 
 import { type Backing, RIGHTS_LOST } from "../../cluster/approvals/lost-rights.ts";
 import type { PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
@@ -103,7 +103,7 @@ export interface PowerStep extends AnyStep, Omit<PlannedSwitch, "cluster"> {
 
 export type JobStep = RunStep | CommandStep | PowerStep;
 
-/** Steps that are finished once one has begun. An order rests only between units. */
+/** Steps that are finished once one has begun. A job rests only between units. */
 export interface Batch {
   readonly name: string;
   /** Indexes in the order. */
@@ -336,7 +336,7 @@ export const hasWork = ({ state }: JobStep): boolean => state === "open" || stat
 /** Whether it was neither skipped nor given up. */
 export const isWanted = ({ skipped, givenUp }: JobStep): boolean => skipped === undefined && givenUp === undefined;
 
-/** Those that the order waits for, oldest first. */
+/** Those that the job waits for, oldest first. */
 export const listOpenCommands = ({ steps }: Job): HostCommand[] =>
   steps
     .flatMap((step) => (step.work?.status.is === "running" && isWanted(step) && findCommand(step)) || [])
@@ -355,7 +355,7 @@ export function nameAttempt(
 /** The rule of the pause in which an order gives way to autostart. */
 export const INTERRUPTED_RULE = "host-rebooted";
 
-/** Whether the run began after the order was created. Run numbers decide where they are recorded, because the clock may have been set. */
+/** Whether the run began after the job was created. Run numbers decide where they are recorded, because the clock may have been set. */
 export function beganAfter(
   run: RunSummary,
   { runsBefore, startedAtMs }: Pick<Job, "runsBefore" | "startedAtMs">,
@@ -364,6 +364,6 @@ export function beganAfter(
   return newest === undefined ? run.startedAtMs >= startedAtMs : (numberOf(run.id).number ?? 0) > newest;
 }
 
-/** Whether the run began after the order was created, and after its last resume. */
+/** Whether the run began after the job was created, and after its last resume. */
 export const beganAfterResume = (run: RunSummary, job: Job): boolean =>
   beganAfter(run, job) && beganAfter(run, { runsBefore: job.runsBeforeResume ?? {}, startedAtMs: job.resumedAtMs });

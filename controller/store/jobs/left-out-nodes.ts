@@ -1,4 +1,4 @@
-/** Tells from the digests of an order whether a node that it leaves out has started since. Pure. */
+/** Tells from the digests of a job whether a node that it leaves out has started since. Pure. */
 import type { Job } from "./job.ts";
 
 /** The digest of a running node whose boot is not known. */
@@ -10,7 +10,7 @@ export const hasStartedSince = (before: string | undefined, now: string | undefi
 
 export const nameLeftOutKey = (cluster: string, node: string): string => `${cluster}/${node}`;
 
-/** The left-out nodes that a pause has found running, and that were down when the order was asked for. */
+/** The left-out nodes that a pause has found running, and that were down when the job was asked for. */
 export const listLeftOutStartedSince = ({ clusters, options, digests, firstDigests }: Job): string[] =>
   options.without.filter((node) =>
     clusters

@@ -1,4 +1,4 @@
-/** Which run or order has a cluster, the errors for somebody else who wants it, and which of them can be waited out. Pure. */
+/** Which run or job has a cluster, the errors for somebody else who wants it, and which of them can be waited out. Pure. */
 
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
@@ -22,11 +22,11 @@ export interface OpenWork {
 export interface Occupant {
   readonly job: Job;
   readonly step: JobStep;
-  /** The order waits for windows, and leaves the cluster to others until its next unit there begins. */
+  /** The job waits for windows, and leaves the cluster to others until its next unit there begins. */
   readonly rests?: boolean;
 }
 
-/** Who wants a cluster: a new order, or a run, possibly as a step of the order with this id. */
+/** Who wants a cluster: a new order, or a run, possibly as a step of the job with this id. */
 export type Claimant = "a job" | "a return" | "a removal" | { readonly job: string | null };
 
 export const waitsForWindows = ({ verb, options }: { readonly verb: Verb } & Pick<Job, "options">): boolean =>
@@ -53,10 +53,10 @@ export function isUnderWay(job: Job, cluster = ""): boolean {
 
 export const isResting = (job: Job, cluster?: string): boolean => waitsForWindows(job) && !isUnderWay(job, cluster);
 
-/** The open order with an unfinished step of this cluster; one that rests only if there is no other. */
+/** The open job with an unfinished step of this cluster; one that rests only if there is no other. */
 export function findOccupant(openJobs: readonly Job[], cluster: string): Occupant | null {
   let resting: Occupant | null = null;
-  // An order with a deadline is admitted beside older ones, and waits for those that run.
+  // A job with a deadline is admitted beside older ones, and waits for those that run.
   let queued: Occupant | null = null;
   const isOwnRun = (step: JobStep) => step.kind === "run" && step.cluster === cluster;
   for (const job of openJobs) {
@@ -74,7 +74,7 @@ export function findOccupant(openJobs: readonly Job[], cluster: string): Occupan
   return queued ?? resting;
 }
 
-/** Null if the cluster is free. A paused order leaves its clusters to others, so that a person can fix what paused it. */
+/** Null if the cluster is free. A paused job leaves its clusters to others, so that a person can fix what paused it. */
 export function findRefusal(
   { openJobs, findOpenRun }: OpenWork,
   cluster: string,
@@ -89,7 +89,7 @@ export function findRefusal(
   if (claimant === "a return" && isPaused && listOpenCommands(job).length === 0) return null;
   if (claimant === "a removal" && isPaused) return null;
   if (typeof claimant !== "string") {
-    // A person may stop by hand what an order with a deadline cannot.
+    // A person may stop by hand what a job with a deadline cannot.
     const isStuck = job.deadline && !isUnattendedRequest(job.options) && step.waiting;
     if (isPaused || claimant.job === job.id || (claimant.job === null && isStuck)) return null;
   }
@@ -110,7 +110,7 @@ export function findJobRefusal(work: OpenWork, cluster: string, verb: Verb, own 
   return id ? new MusterError("in-order", `${id} patches ${cluster}; follow it: muster watch ${id}`) : null;
 }
 
-/** An order that is paused, or waits for a window, would later give the other nodes the task that was undone. */
+/** A job that is paused, or waits for a window, would later give the other nodes the task that was undone. */
 export function findUndoRefusal({ openJobs }: OpenWork, jobId: string | undefined): MusterError | null {
   const { id } = openJobs.find((one) => !one.options.undo && nameJob({ ...one, parentJob: null }) === jobId) ?? {};
   if (!id) return null;
@@ -144,7 +144,7 @@ const formatTime = (wallMs: number) => new Date(wallMs).toISOString().slice(11, 
  */
 export const TURN_EVERY_MS = 5_000;
 
-/** Only another request or another file changes these. An order waits for a window by itself, with `inWindow`. */
+/** Only another request or another file changes these. A job waits for a window by itself, with `inWindow`. */
 const LASTING: readonly string[] = [
   "window",
   "cluster-unread",
@@ -161,7 +161,7 @@ export const mayPassLater = (refused: readonly { readonly rule?: string }[]): bo
 export const isOthersTurn = (error: unknown): boolean =>
   error instanceof MusterError && ["run-open", "in-order", "plan-changed"].includes(error.code);
 
-/** An agent closes all earlier orders along with this one, so none of them may still have a command for its host. */
+/** An agent closes all earlier jobs along with this one, so none of them may still have a command for its host. */
 export function mayCloseJob(openJobs: Iterable<Job>, id: string, host: string): boolean {
   const isForHost = (step: JobStep): boolean => step.kind !== "run" && step.host === host;
   return ![...openJobs].some((open) => readJobNumber(open.id) <= readJobNumber(id) && open.steps.some(isForHost));
@@ -173,7 +173,7 @@ export const isByUps = (job: Job | undefined): boolean => job?.approval?.is === 
 export const listOpenUpsJobs = (jobs: readonly Job[]): Job[] =>
   jobs.filter((job) => isByUps(job) && job.status.is !== "ended");
 
-/** The running order of the UPS that has yet to start this cluster. */
+/** The running job of the UPS that has yet to start this cluster. */
 export const findUpsStart = (jobs: readonly Job[], name: string): Job | undefined =>
   listOpenUpsJobs(jobs).find(
     ({ verb, status, steps }) =>

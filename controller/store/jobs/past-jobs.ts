@@ -1,4 +1,4 @@
-/** What later decisions need of the orders that have ended. It grows with the fleet, never with its history. Pure. */
+/** What later decisions need of the jobs that have ended. It grows with the fleet, never with its history. Pure. */
 
 import { LIMITS } from "../../../shared/limits.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
@@ -35,7 +35,7 @@ interface HostTrace {
   readonly switched: HostCommand | null;
 }
 
-/** An order has switched a host on or off. `boot`: the host's boot id when that was planned. */
+/** A job has switched a host on or off. `boot`: the host's boot id when that was planned. */
 export interface PowerSwitch extends Pick<PowerStep, "verb" | "boot"> {
   readonly who: string;
   readonly job: string;
@@ -46,13 +46,13 @@ export interface PastJobs {
   /** By verb and clusters, newest first. */
   readonly samples: Map<string, readonly BatchSample[]>;
   readonly hosts: Map<string, HostTrace>;
-  /** By host: that of the newest order. */
+  /** By host: that of the newest job. */
   readonly switches: Map<string, PowerSwitch>;
 }
 
 export const readJobNumber = (id: string): number => numberOf(id).number ?? 0;
 
-/** Call it once, when the order has ended. */
+/** Call it once, when the job has ended. */
 export function learnFromJob({ samples, hosts, switches }: PastJobs, job: Job): void {
   noteSwitches(switches, job);
   for (const [group, added] of [...measureBatches(job), ...sampleSteps(job)]) {
@@ -67,7 +67,7 @@ export function learnFromJob({ samples, hosts, switches }: PastJobs, job: Job): 
     if (step.kind !== "run" && step.work && !step.asks) hosts.set(step.host, traceStep(hosts.get(step.host), step));
 }
 
-/** By host: how all orders, open ones too, have last switched it. */
+/** By host: how all jobs, open ones too, have last switched it. */
 export function listSwitches(past: PastJobs, openJobs: readonly Job[]): ReadonlyMap<string, PowerSwitch> {
   const switches = new Map(past.switches);
   for (const job of openJobs) noteSwitches(switches, job);
@@ -92,7 +92,7 @@ function hasTakenEffect({ status }: Job, { verb, work, last }: PowerStep): boole
   return work !== null || (Boolean(last) && status.is === "ended" && status.how === "done");
 }
 
-/** What all orders, open ones too, have last done to a host. */
+/** What all jobs, open ones too, have last done to a host. */
 export function traceHost(past: PastJobs, openJobs: readonly Job[], host: string): HostTrace | undefined {
   let trace = past.hosts.get(host);
   for (const job of openJobs.toReversed())
@@ -110,7 +110,7 @@ function traceStep(before: HostTrace | undefined, step: JobStep): HostTrace {
   return { switched };
 }
 
-/** The longer of the unit's own median and that of this order so far, whose patch may be larger than last month's. */
+/** The longer of the unit's own median and that of this job so far, whose patch may be larger than last month's. */
 export function estimateBatch(
   { id, verb }: Pick<Job, "id" | "verb">,
   batch: Batch,

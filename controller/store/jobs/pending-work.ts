@@ -5,7 +5,7 @@ import { findCommand } from "./job.ts";
 
 export interface Pending {
   readonly answer: "yes" | "no" | "unknown";
-  /** Wall time of the command that has shown it, and its order. */
+  /** Wall time of the command that has shown it, and its job. */
   readonly atMs: number;
   readonly order: string;
 }

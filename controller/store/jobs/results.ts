@@ -1,4 +1,4 @@
-/** What a program may rely on after a run or an order. Pure. */
+/** What a program may rely on after a run or a job. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { leavesDown, takesClusters } from "../../../shared/verbs.ts";
@@ -18,7 +18,7 @@ const isDone = ({ status }: Pick<Job | RunSummary, "status">): boolean =>
 const hasBlockers = ({ status }: Pick<Job | RunSummary, "status">): boolean =>
   status.is === "ended" && status.powerObstacles !== undefined;
 
-/** A step of an order does not judge its hosts: the order does. */
+/** A step of a job does not judge its hosts: the job does. */
 export function evaluateRunResult(
   run: Pick<RunSummary, "verb" | "status" | "unverified"> & Partial<Pick<RunSummary, "parentJob">>,
 ): Result {

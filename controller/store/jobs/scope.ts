@@ -1,4 +1,4 @@
-/** What an order is asked to do, which options fit that, and which kind of job takes it. Pure. */
+/** What a job is asked to do, which options fit that, and which kind of job takes it. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -31,11 +31,11 @@ export type RequestedWork = Pick<JobScope, "verb" | "options">;
 
 /** The part of a kind of job that every reader of the table needs. The whole is in controller/jobs/engine/kind.ts. */
 export interface ScopedKind {
-  /** Whether a request, or the order that was made from it, is of this kind. No two kinds take the same. */
+  /** Whether a request, or the job that was made from it, is of this kind. No two kinds take the same. */
   readonly takes: (request: RequestedWork) => boolean;
   /** Adds the hosts and clusters that a request affects without naming them. Resolving twice changes nothing. Throws bad-input, not-found. */
   readonly resolveScope?: <T extends JobScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]) => T;
-  /** The order's options as they apply to a run of one of its clusters. */
+  /** The job's options as they apply to a run of one of its clusters. */
   readonly selectRunOptions: (request: RequestedWork, cluster: Cluster, nodes?: readonly string[]) => PlanOptions;
 }
 
@@ -134,7 +134,7 @@ function mustFitVerb(verb: Verb, options: PlanOptions): void {
     throw new MusterError("bad-input", `--parallel is for patch and restart, not for ${verb}`);
 }
 
-/** The order switches power and holds the units; its runs only warn of what the next boot would not bring back. */
+/** The job switches power and holds the units; its runs only warn of what the next boot would not bring back. */
 export function omitPower(
   { powerOff, powerOn: _on, keepOn: _kept, wholeSite: _all, ...options }: PlanOptions,
   cluster?: Cluster,

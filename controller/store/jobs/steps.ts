@@ -112,7 +112,7 @@ export const endPowerCommand = (
   verdict: string,
 ) => ({ type: "host-command-ended", step, id, ended, tail: [], how, power, verdict }) as const;
 
-/** For a command that waited for the end of its order, and so was never sent. */
+/** For a command that waited for the end of its job, and so was never sent. */
 export const withdrawCommand = (command: HostCommand): JobEventBody =>
   endPowerCommand(command, { outcome: "void" }, "failed", "on", "not sent: its checks are too old");
 
@@ -165,11 +165,11 @@ export const listHostPower = ({ steps }: Job): (KnownPower & { readonly host: st
     ...known,
   }));
 
-/** Only a host with a device that was told to shut down, with its nodes seen stopped, and only once the order has paused. */
+/** Only a host with a device that was told to shut down, with its nodes seen stopped, and only once the job has paused. */
 export function mayCutPower({ status, steps }: Job, step: PowerStep): boolean {
   const command = findCommand(step);
   if (!command?.hasDevice || command.last || step.state === "skipped" || !step.known?.stopped) return false;
   const isStuck = command.status.is === "running" || (command.action === "hard-off" && command.status.how === "failed");
-  // The first such request resumes the order, and must not shut out one for the next host.
+  // The first such request resumes the job, and must not shut out one for the next host.
   return isStuck && (status.is === "paused" || steps.some((one) => "hardOffAtMs" in one));
 }

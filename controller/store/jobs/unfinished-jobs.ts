@@ -1,4 +1,4 @@
-/** Which ended orders stay in memory beyond the newest, because the advice for their clusters still depends on them. Pure. */
+/** Which ended jobs stay in memory beyond the newest, because the advice for their clusters still depends on them. Pure. */
 
 import { changesHosts } from "../../../shared/verbs.ts";
 import type { ClusterRecord, DrainRecord } from "../../cluster/plan/plan-types.ts";
@@ -8,7 +8,7 @@ import type { HostChanges } from "./host-changes.ts";
 import type { Job } from "./job.ts";
 import { readJobNumber } from "./past-jobs.ts";
 
-/** A job that was resumed more often keeps its first order and its newest ones. */
+/** A job that was resumed more often keeps its first job and its newest ones. */
 const MAX_ATTEMPTS_KEPT = 20;
 
 export interface JobRecords extends Pick<HostChanges, "patches"> {
@@ -39,7 +39,7 @@ export function listJobsInUse(records: JobRecords): Set<Job> {
   const kept = [...Map.groupBy(ended.values(), findRootJobId).values()]
     .filter((jobs) => jobs.some(leavesWork))
     .flatMap((jobs) => [...jobs.slice(0, 1), ...jobs.slice(-MAX_ATTEMPTS_KEPT)]);
-  // Without its cluster's newest order, an older one would be taken for the latest work there.
+  // Without its cluster's newest job, an older one would be taken for the latest work there.
   const clusters = new Set(kept.flatMap(listClusters));
   const newest = [...ended.values()].filter((job) =>
     job.clusters.some((cluster) => clusters.has(cluster) && isNewestOf(job, cluster)),

@@ -56,7 +56,7 @@ export interface LastWrites {
 
 const DAMAGES = { torn: "an incomplete command", zeros: "zeros in place of a command", garbled: "an invalid command" };
 
-/** The writes in the last `mostBytes` of the log. `mayBeTorn`: an incomplete last command is no damage. */
+/** The writes in the last `maxBytes` of the log. `mayBeTorn`: an incomplete last command is no damage. */
 export async function readLastWrites(
   host: InspectedHost,
   logs: readonly DataFile[],

@@ -31,7 +31,7 @@ export const planOptions = z
   .prefault({})
   .transform(encodePlanOptions);
 
-/** Of a run or order that is started. */
+/** Of a run or job that is started. */
 export const startShape = {
   plan: z
     .string("make a plan first, and pass its id here")

@@ -1,4 +1,4 @@
-/** What goes on, as it happens: the status of the clusters, a run, and an order. */
+/** What goes on, as it happens: the status of the clusters, a run, and a job. */
 import { z } from "zod";
 import { LIMITS } from "../../../../shared/limits.ts";
 import { isJobId } from "../../../store/jobs/job-events.ts";

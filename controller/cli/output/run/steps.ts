@@ -13,7 +13,7 @@ export const isOver = ({ state }: Step) => ["seen", "already", "skipped", "witho
 /** Wider names would leave no room for the rest. */
 const MAX_LEAD = 24;
 
-/** Nodes with the same finding share a line. Of a node in progress, at most `mostSaid` characters of evidence are shown. */
+/** Nodes with the same finding share a line. Of a node in progress, at most `maxSaid` characters of evidence are shown. */
 export function stepLines(
   steps: readonly Step[],
   sinceMs: number,

@@ -197,7 +197,7 @@ function requested({
   onPause,
 }: EventOf<"run-created">): EntryContent {
   const given = options ?? { overrides: [], without: plan.without, leader: null };
-  const request = halfOf({ plan, order: parentJob })
+  const request = halfOf({ plan, parentJob })
     ? repeatHostRequest(plan.verb, hostsOfHalf({ cluster, options: given }), given)
     : repeatRunRequest(plan.verb, plan.cluster, given);
   const command = `${formatChange(request)}${onPause === "abort" && !parentJob ? " --on-pause abort" : ""}`;

@@ -1,4 +1,4 @@
-/** Carries out the decisions of autostart: records which nodes run, and orders the start of those whose hosts have rebooted. */
+/** Carries out the decisions of autostart: records which nodes run, and jobs the start of those whose hosts have rebooted. */
 
 import type { Clock } from "../../../../shared/clock.ts";
 import type { Logger } from "../../../../shared/log.ts";
@@ -55,7 +55,7 @@ const EVALUATE_AGAIN_MS = 10_000;
 /** A refused plan is made again when a node changes. A mounted volume changes none, so also after this time, doubled up to the longest. */
 const PLAN_AGAIN_MS = 2_000;
 const LONGEST_PLAN_AGAIN_MS = 60_000;
-/** After this an order gives up a start that is refused or paused, and the cluster is free for a person. A running start goes on. */
+/** After this a job gives up a start that is refused or paused, and the cluster is free for a person. A running start goes on. */
 const START_WITHIN_MS = 30_000;
 /** Starts in a row that only put servers back into a proxy. After them, the alarm for the debt stays. */
 const MAX_PROXY_RETRIES = 3;
@@ -193,7 +193,7 @@ export class AutostartExecutor implements AutostartApi {
     else await jobs.request(step.id, { do: "pause", who, reason: step.reason, rule: INTERRUPTED_RULE });
   }
 
-  /** An order keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
+  /** A job keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
   async #start(name: string, start: StartRequest, facts: string): Promise<void> {
     const { clock, clusters } = this.#dependencies;
     const memory = this.#remember(name);
@@ -224,7 +224,7 @@ export class AutostartExecutor implements AutostartApi {
     const { planner, clusters, readClusterRecord, store } = this.#dependencies;
     const recorded = { ...clusters.get(name), clusterRecord: readClusterRecord(name) };
     const startable = selectStartable(readDesiredState(store.state, name));
-    // A node on a drained host is only included if its order has released it.
+    // A node on a drained host is only included if its job has released it.
     const released = Object.entries(startable.nodes).filter(
       ([node, { host }]) => findHostDrain(recorded, host) && !start.without.includes(node),
     );
@@ -234,7 +234,7 @@ export class AutostartExecutor implements AutostartApi {
     const view = this.#view(known);
     const stop = chooseLeaderlessStop(view, known.definition, plan);
     if (stop) {
-      // As its order will: no window holds back the way to a start.
+      // As its job will: no window holds back the way to a start.
       const { refused } = await planner.plan(name, "stop", { ...stop, overrides: [WINDOW_RULE] });
       return { verb: "stop", options: stop, refused: refused.length > 0 ? [...plan.refused, ...refused] : [] };
     }

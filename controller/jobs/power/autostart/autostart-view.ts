@@ -11,14 +11,14 @@ export interface NodeView extends Pick<PlannedNode, "node" | "host" | "isNow"> {
   readonly roles: readonly string[];
   /** Null unless its agent is heard. `isNow` rests on observations of this boot alone. */
   readonly boot: string | null;
-  /** Its host is drained, and no order has released it; or it is down and has a `hold`. `isReturning`: the host's return has begun. */
+  /** Its host is drained, and no job has released it; or it is down and has a `hold`. `isReturning`: the host's return has begun. */
   readonly isDrained: boolean;
   readonly isReturning: boolean;
   /** Its host is silent, and the cluster has run on without it. Never set where a silent host may have the newest data. */
   readonly isSpared?: boolean;
   /** The unfinished change that forbids its start. */
   readonly hold?: Unfinished;
-  /** `personsOrder` could give it up. */
+  /** `personsJob` could give it up. */
   readonly isReleasable: boolean;
   /** Since it was first seen in this state: until now, and until its newest observation. */
   readonly sinceMs: number;
@@ -39,9 +39,9 @@ export interface AutostartView {
   readonly hasDebts: boolean;
   /** A server is still drained in a proxy whose host answers, and a start could try to put it back. */
   readonly owesProxy: boolean;
-  /** The open order that has the cluster. */
+  /** The open job that has the cluster. */
   readonly job: { readonly id: string; readonly isOwn: boolean } | null;
-  /** A person's open order that would give way after a reboot. */
+  /** A person's open job that would give way after a reboot. */
   readonly personsJob: Job | null;
   /** What the UPS makes a start wait for. */
   readonly power: string | null;

@@ -48,7 +48,7 @@ export interface StartRequest {
 export interface AutostartDecision extends AutostartStatus {
   /** To be planned, and ordered if the plan passes. */
   readonly start: StartRequest | null;
-  /** What must happen to a person's run or order first. */
+  /** What must happen to a person's run or job first. */
   readonly interruption?: Interruption;
 }
 
@@ -160,7 +160,7 @@ function findOtherWork(
 ): Finding | null {
   const { run, job, record } = view;
   const open = run?.status.is === "ended" ? null : run;
-  // The next order aborts it.
+  // The next job aborts it.
   const isLeftOver = open?.isUnattended && open.status.is === "paused" && !isCausedBy(open.status, "person");
   if (job?.isOwn && open?.verb === "stop" && open.status.is === "running")
     return {

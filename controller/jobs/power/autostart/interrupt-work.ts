@@ -1,5 +1,5 @@
 /**
- * Decides when a person's roll, restart, start, drain or patch gives way to autostart, because hosts have rebooted under it. Its order is
+ * Decides when a person's roll, restart, start, drain or patch gives way to autostart, because hosts have rebooted under it. Its job is
  * paused, its run is aborted, and the nodes that they held are owed a start. A stop and a manual run never give way. Pure.
  */
 
@@ -22,7 +22,7 @@ export type Interruption =
 export const mayYield = ({ verb, options }: Job): boolean =>
   YIELDING_VERBS.includes(verb) && !isUnattendedRequest(options);
 
-/** Whether the order could give up a node on this host. Not while its reboot is open or has failed, or after a person's finished drain. */
+/** Whether the job could give up a node on this host. Not while its reboot is open or has failed, or after a person's finished drain. */
 export function mayRelease(job: Job, cluster: string, host: string, drain: DrainedHost | undefined): boolean {
   if (drain && (drain.by !== job.id || (job.verb === "drain" && drain.clusters[cluster]?.down))) return false;
   return job.steps.every((step) => {
@@ -91,7 +91,7 @@ function findCause(
   return isNews && isLost && job?.verb !== "start" ? rebooted : [];
 }
 
-/** Whether the order itself has rebooted the host since a person last resumed it. */
+/** Whether the job itself has rebooted the host since a person last resumed it. */
 const hasRebootedHost = (job: Job | null, host: string): boolean =>
   job?.steps.some(
     (step) => step.verb === "reboot" && step.host === host && (step.work?.startedAtMs ?? -1) >= job.resumedAtMs,

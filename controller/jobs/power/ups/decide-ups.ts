@@ -1,4 +1,4 @@
-/** Decides what follows from the state of the power: one event or order at a time, so that a new leader can continue anywhere. Pure. */
+/** Decides what follows from the state of the power: one event or job at a time, so that a new leader can continue anywhere. Pure. */
 
 import { listNames } from "../../../../shared/document/nearest.ts";
 import { isVerbAmong, type Verb } from "../../../../shared/verbs.ts";
@@ -14,7 +14,7 @@ import { FIRST_HEARTBEAT_MS } from "../unattended.ts";
 import { type Battery, findRuntimeLeft, findStartBlocker, findStopReason, isMainsBack } from "./evaluate-battery.ts";
 import type { ClusterView, Site } from "./ups-site.ts";
 
-/** A second order takes what the first did not reach: a battery often outlasts its estimate. */
+/** A second job takes what the first did not reach: a battery often outlasts its estimate. */
 const MAX_DEADLINES = 2;
 /** Also those that ended early, as at a takeover by a controller whose clock is behind. */
 const MAX_STOP_ORDERS = 5;
@@ -186,7 +186,7 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 }
 
 function continueStart(site: Site, outage: Outage): UpsAction | null {
-  // By its runs: an order also lists the clusters that only share a host which it powers on.
+  // By its runs: a job also lists the clusters that only share a host which it powers on.
   const { start: made = [], stop: stops = [] } = Object.groupBy(
     site.jobs.filter((one) => isOfPhase(one, outage)),
     ({ verb }) => verb,
@@ -221,7 +221,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   return owed.some(awaitsHeartbeat) ? null : append(accountForStart(site, outage));
 }
 
-/** `without` names nodes of one cluster, which therefore gets its own order, before those of the clusters that need it. */
+/** `without` names nodes of one cluster, which therefore gets its own job, before those of the clusters that need it. */
 function chooseNextStart(left: readonly OwedCluster[]): OwedCluster[] {
   const partial = left.filter(({ without }) => without.length > 0);
   const ready = left.filter(({ needs = [] }) => !partial.some(({ name }) => needs.includes(name)));

@@ -1,4 +1,4 @@
-/** Carries out the decisions about the UPS: writes their events, and starts and aborts their orders. */
+/** Carries out the decisions about the UPS: writes their events, and starts and aborts their jobs. */
 
 import type { Clock } from "../../../../shared/clock.ts";
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
@@ -52,7 +52,7 @@ import type { ClusterView } from "./ups-site.ts";
 
 /** A host that hangs must not use up the battery: after this, earlier observations count. */
 const PROBE_WITHIN_MS = 3_000;
-/** After an order that could not be created. */
+/** After a job that could not be created. */
 const AGAIN_MS = 5_000;
 
 interface UpsExecutorDependencies {
@@ -133,7 +133,7 @@ export class UpsExecutor implements UpsApi {
   /** Polls until the controller stops. Call it on standbys too, once the journal is read. */
   watch = async (): Promise<void> => await this.#monitor?.watch(this.#dependencies.log, this.#dependencies.signal);
 
-  /** Before orders continue: a stop that the loss of power has interrupted must not go on after the reboot. */
+  /** Before jobs continue: a stop that the loss of power has interrupted must not go on after the reboot. */
   async takeOver(): Promise<void> {
     const stops = listOpenUpsJobs(this.#dependencies.jobs.all()).filter(({ verb }) => verb === "stop");
     if (stops.length === 0) return;
@@ -383,7 +383,7 @@ export class UpsExecutor implements UpsApi {
         isHeld: findStoppingWork(readIntent(readDesiredState(store.state, name), node.name)) !== undefined,
         isNeeded:
           managers.includes(node) || (isNeededAtStart(order, node) && !hasLeftCluster(recorded, order, node.name)),
-        // Reads the open orders, and only the account of a stop needs it.
+        // Reads the open jobs, and only the account of a stop needs it.
         get isBooting() {
           if (isNow === "unknown" && hasBootedSinceRun(node)) return true;
           const command = jobRegistry.traceHost(node.host)?.switched;

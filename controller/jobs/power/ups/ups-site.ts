@@ -12,7 +12,7 @@ export interface ClusterView {
   /** Empty if its file or definition is invalid. */
   readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & {
     readonly isDrained: boolean;
-    /** A run or order of a person has taken it down, and means to bring it back. */
+    /** A run or job of a person has taken it down, and means to bring it back. */
     readonly isHeld?: boolean;
     /** The unfinished change that forbids its start. */
     readonly hold?: Unfinished;
@@ -33,7 +33,7 @@ export interface ClusterView {
   readonly runs: readonly RunSummary[];
   /** Since the last event of the newest run. */
   readonly sinceRunMs: number;
-  /** The verb of the order or run that a person has under way there. */
+  /** The verb of the job or run that a person has under way there. */
   readonly intent: string | null;
 }
 
