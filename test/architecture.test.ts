@@ -15,37 +15,21 @@ const LIST = /(?:Set<string>|string\[\]|Record<string, [^=;]*>)(?: = |\()([^;]*)
 const graph = importGraph();
 const imports = [...graph].flatMap(([from, targets]) => targets.map((to) => ({ from, to })));
 
-/** Folders of the controller, each of which may import only those after it. Files beside them, such as serve.ts, are above all. */
+/** The entries of the controller, each of which may import only those after it. So no folders form a circle. */
 const LAYERS = [
+  "main.ts",
+  "server",
   "console",
   "cli",
-  "http",
-  "metrics",
-  "notifications",
-  "api",
-  "backup",
   "doctor",
-  "orchestrator",
-  "replication",
-  "store",
-  "agents",
-  "history",
+  "api",
+  "jobs",
+  "runtime",
   "health",
-  "advice",
-  "autostart",
-  "ups",
-  "discovery",
-  "orders",
-  "run",
-  "approvals",
-  "windows",
-  "plan",
-  "interlock",
+  "store",
   "rehearsal",
-  "simulator",
-  "identity",
-  "observations",
-  "leadership",
+  "cluster",
+  "access",
   "journal",
 ];
 
@@ -96,19 +80,15 @@ test("nothing that is shipped or installed comes from test/", () => {
 });
 
 test("imports between the controller's folders run downwards", () => {
-  const layer = (file: string) => {
-    const [, folder = "", inside] = file.split("/");
-    return inside === undefined ? -1 : LAYERS.indexOf(folder);
-  };
-  const ours = sources.filter((file) => /^controller\/.+\//.test(file));
-  expect(ours.filter((file) => layer(file) < 0)).toEqual([]);
+  const layer = (file: string) => LAYERS.indexOf(file.split("/")[1] ?? "");
+  expect(files.filter((file) => file.startsWith("controller/") && layer(file) < 0)).toEqual([]);
   const inside = imports.filter(({ from, to }) => from.startsWith("controller/") && to.startsWith("controller/"));
   expect(told(inside.filter(({ from, to }) => layer(to) < layer(from)))).toEqual([]);
 });
 
 test("imports between the folders of controller/cluster/run/ run downwards", () => {
   const isInside = (file: string) => file.startsWith("controller/cluster/run/");
-  const folderOf = (file: string) => file.split("/").slice(2, -1).join("/");
+  const folderOf = (file: string) => file.split("/").slice(3, -1).join("/");
   const layer = (file: string) => ["", ...RUN_LAYERS].indexOf(folderOf(file));
   expect(sources.filter((file) => isInside(file) && layer(file) < 0)).toEqual([]);
   const inside = imports.filter(({ from, to }) => isInside(from) && isInside(to));
@@ -158,9 +138,9 @@ test("only the record's own module reads the fields behind what is unfinished", 
   const fields = "drained|trials|patches|commands|openJobs";
   const reads = [
     /\b(halfChanged|taskRecords)\b/,
-    new RegExp(`\\bfacts(\\([^()]*\\))?\\??\\.(${fields})\\b`),
-    new RegExp(`\\{[^{}]*\\b(${fields})\\b[^{}]*\\}(: Facts\\b| = [\\w.]*facts\\b)`),
-    new RegExp(`\\bfacts: \\{[^{}]*\\b(${fields})\\b`),
+    new RegExp(`\\bclusterRecord(\\([^()]*\\))?\\??\\.(${fields})\\b`),
+    new RegExp(`\\{[^{}]*\\b(${fields})\\b[^{}]*\\}(: ClusterRecord\\b| = [\\w.]*clusterRecord\\b)`),
+    new RegExp(`\\bclusterRecord: \\{[^{}]*\\b(${fields})\\b`),
   ];
   const others = sources.filter(
     (file) => file.startsWith("controller/") && !file.startsWith("controller/cluster/plan/unfinished/"),
@@ -196,7 +176,8 @@ test("only the decoder tells the kind of a planned phase from its other fields",
   ];
   // Clients get messages, whose phases have an action and no kind.
   const others = sources.filter(
-    (file) => /^controller\/(?!cli\/|console\/)/.test(file) && file !== "controller/cluster/codec/stored-plan.ts",
+    (file) =>
+      /^controller\/(?!cli\/|console\/)/.test(file) && !/\/(codec\/stored-plan|phases\/written-kind)\.ts$/.test(file),
   );
   expect(others.filter((file) => guesses.some((pattern) => pattern.test(read(file))))).toEqual([]);
 });
@@ -216,7 +197,7 @@ test("only the model of health decides that something is a problem, and how seve
 test("the interlock knows no verb, option or plan", () => {
   const own = sources.filter((file) => file.startsWith("controller/cluster/interlock/"));
   expect(own).toContain("controller/cluster/interlock/interlock.ts");
-  const allowed = /^(controller\/interlock\/|shared\/definition\/|shared\/memoize-last\.ts$)/;
+  const allowed = /^(controller\/cluster\/interlock\/|shared\/definition\/|shared\/memoize-last\.ts$)/;
   expect(told(imports.filter(({ from, to }) => own.includes(from) && !allowed.test(to)))).toEqual([]);
   expect(own.filter((file) => /\b(verb|options|plan)\b/i.test(readWithoutComments(file)))).toEqual([]);
 });
@@ -228,7 +209,7 @@ test("only the interlock reads the order from a definition's risks", () => {
     /\brisks\b[^;]*\{[^{}]*\bbefore\b[^{}]*\}\]?\) =>/,
   ];
   // The definition's own code only declares and validates them.
-  const others = sources.filter((file) => !/^(controller\/interlock|shared\/definition)\//.test(file));
+  const others = sources.filter((file) => !/^(controller\/cluster\/interlock|shared\/definition)\//.test(file));
   expect(reads.some((pattern) => pattern.test(read("controller/cluster/interlock/risks.ts")))).toBe(true);
   expect(others.filter((file) => reads.some((pattern) => pattern.test(readWithoutComments(file))))).toEqual([]);
 });
@@ -241,10 +222,10 @@ test("only the chooser ranks the choices of a pause", () => {
   const isRanking = (file: string) => ranks.some((pattern) => pattern.test(readWithoutComments(file)));
   expect(sources.filter(isRanking)).toEqual(["controller/cluster/plan/chooser.ts"]);
   expect(imports.flatMap(({ from, to }) => (to === "controller/cluster/plan/chooser.ts" ? from : []))).toEqual([
-    "controller/health/advice/evaluate-offers.ts",
-    "controller/health/advice/paused-job.ts",
     "controller/cluster/run/evaluate-choices.ts",
     "controller/cluster/run/pause-options.ts",
+    "controller/health/advice/evaluate-offers.ts",
+    "controller/health/advice/paused-job.ts",
   ]);
 });
 
@@ -256,7 +237,9 @@ test("the loop of a run and the step of a node name no feature", () => {
 
 test("a verb that arrives as text, in a message or on the command line, is compared only with names that exist", () => {
   const known = new Set([...Object.keys(VERBS), ...Object.keys(PATCHING_KEYS), "power-on", ""]);
-  const others = sources.filter((file) => /^(controller\/(?!simulator\/)|shared\/(?!products\/))/.test(file));
+  const others = sources.filter((file) =>
+    /^(controller\/(?!rehearsal\/simulator\/)|shared\/(?!products\/))/.test(file),
+  );
   const compared = others.flatMap((file) =>
     [...read(file).matchAll(/\bverb [!=]== "([^"]*)"/g)].map(([, name = ""]) => ({ file, name })),
   );
@@ -273,17 +256,18 @@ test("agent/ and shared/ hold nothing that only rehearsals or tests use", () => 
   expect(unused).toEqual([]);
 });
 
-test("the decision and the executor of orders name no verb and no option", () => {
+test("the decision and the executor of jobs name no verb and no option", () => {
   const options =
     /interface PlanOptions [^{]*\{(.*?)\n\}/s.exec(read("controller/cluster/plan/plan-types.ts"))?.[1] ?? "";
   const internal = [...options.matchAll(/^ {2}readonly (?!set\b)(\w+)/gm)].map(([, name]) => name);
-  expect(internal).toContain("unattended");
-  // An order has steps of its own. The option of that name could only be reached through `options`.
-  const names = [...Object.keys(PLAN_OPTIONS), ...internal].filter((name) => name !== "step");
+  expect(internal).toContain("origin");
+  // `job` and `step` are also the engine's own words. The options of these names could only be reached through `options`.
+  const names = [...Object.keys(PLAN_OPTIONS), ...internal].filter((name) => name !== "step" && name !== "job");
   const verbs = [...PROCEDURES, ...Object.keys(PATCHING_KEYS), "drain", "return", "power-on", "hard-off"];
   const named = new RegExp(`"(${verbs.join("|")})"|(?<!-)\\b(verb|options|deadline|${names.join("|")})\\b`, "g");
-  const generic = ["orders/decide-order", "orchestrator/orders/order-executor", "orchestrator/orders/begin-step"];
-  const readCode = (file: string) => read(`controller/${file}.ts`).replaceAll(/\/\*.*?\*\/|\/\/[^\n]*/gs, "");
+  const generic = ["decide-job", "job-executor", "begin-step"];
+  const readCode = (file: string) =>
+    read(`controller/jobs/engine/${file}.ts`).replaceAll(/\/\*.*?\*\/|\/\/[^\n]*/gs, "");
   expect(generic.flatMap((file) => (readCode(file).match(named) ?? []).map((word) => `${file}: ${word}`))).toEqual([]);
 });
 

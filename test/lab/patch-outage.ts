@@ -6,7 +6,8 @@ import { muster, untilPresent } from "./install-muster.ts";
 import { until } from "./until.ts";
 
 const AGENT_CONFIG = "/etc/muster/agent.yaml";
-const RECORD = "/root/patches";
+/** On each host: when its patch began, and when it ended. */
+export const RECORD = "/root/patches";
 const WITHIN_MS = 20 * 60_000;
 /** systemd's id of the message. */
 const STARTED = "MESSAGE_ID=39f53479d3a045ac8e11786248231fbf";

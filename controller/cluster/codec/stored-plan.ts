@@ -3,7 +3,8 @@
  * lacks what later ones added. Pure.
  */
 
-import { findHookKind, isAuxiliary, issuesCommands, readWrittenKind } from "../plan/phase-kinds.ts";
+import { isAuxiliary, issuesCommands } from "../plan/phase-kinds.ts";
+import { findHookKind, readWrittenKind } from "../plan/phases/written-kind.ts";
 import type { CommonPhase, PhaseKind, Plan, PlannedPhase } from "../plan/plan-types.ts";
 
 export interface StoredPlan extends Omit<Plan, "phases"> {

@@ -1,8 +1,6 @@
 /** What each kind of phase is. A new kind does not compile without its row. Pure. */
 
-import { isCheckAction } from "../../../shared/definition/procedures.ts";
-import type { PhaseKind, PlannedPhase, WrittenPhase } from "./plan-types.ts";
-import { ROLL_CALL_ACTION } from "./roll-call.ts";
+import type { PhaseKind, PlannedPhase } from "./plan-types.ts";
 import type { PlannedTask } from "./tasks/task-types.ts";
 
 interface PhaseTraits {
@@ -51,12 +49,3 @@ export function countActive(phase: PlannedPhase): number {
   if (phase.kind === "task" && phase.atOnce) return phase.atOnce;
   return phase.mode === "serial" && issuesCommands(phase) ? 1 : PHASE_KINDS[phase.kind].mostActive;
 }
-
-/** `action`: the `do` of a phase in a definition. */
-export function readWrittenKind(action: string): WrittenPhase["kind"] {
-  if (action === ROLL_CALL_ACTION) return "roll-call";
-  return isCheckAction(action) ? "check" : "action";
-}
-
-export const findHookKind = (kind: WrittenPhase["kind"]): "hook" | "hook-check" =>
-  kind === "action" ? "hook" : "hook-check";

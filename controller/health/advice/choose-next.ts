@@ -31,7 +31,7 @@ import {
 } from "./fleet-state.ts";
 import { listSilent } from "./leave-out.ts";
 import { findLastWork, listResumeStages } from "./list-resumes.ts";
-import type { NextStep, Offer, RequestCheck } from "./next-step.ts";
+import type { NextStep, Offer, RequestCheck, Stage } from "./next-step.ts";
 import {
   mendsAlarm,
   offerNewTrial,
@@ -128,8 +128,10 @@ function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[],
 /** Of the requests for a large cluster, the first that the nodes' states alone do not rule out. */
 function offerUnjudged(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
   const unstartable = [...listSilent(now).map(({ node }) => node), ...(findRivalry(now)?.nodes ?? [])];
-  const isPossible = ({ verb, options }: JobScope): boolean =>
-    verb !== "start" || Boolean(options.powerOn) || unstartable.every((node) => options.without.includes(node));
+  const isPossible = (request: Stage): boolean =>
+    request.verb !== "start" ||
+    Boolean(request.options.powerOn) ||
+    unstartable.every((node) => request.options.without.includes(node));
   const [preview] = offers.flatMap((offer) => offerPreview({ ...offer, requests: offer.requests.filter(isPossible) }));
   const step = preview ?? offerRebuild(now) ?? (listMissing(now).length > 0 ? offerSilentHosts(now) : undefined);
   return step ? [step] : [];

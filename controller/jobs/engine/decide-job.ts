@@ -3,7 +3,6 @@
  * Recovery after a crash is folding the logs and calling this; there is no other recovery code.
  */
 
-import { leavesDown } from "../../../shared/verbs.ts";
 import { REVERIFY_GAP_MS } from "../../cluster/run/decide/reverify.ts";
 import {
   beganAfterResume,
@@ -16,6 +15,7 @@ import {
 } from "../../store/jobs/job.ts";
 import { FAILED_STEP_RULE, nameStep } from "../../store/jobs/job-events.ts";
 import { isResting } from "../../store/jobs/occupancy.ts";
+import { endsWithPowerVerdict } from "../../store/jobs/results.ts";
 import {
   type Blocker,
   describeWait,
@@ -141,7 +141,7 @@ const end = (job: Job, how: "done" | "failed" | "aborted", verdict: string): Job
 });
 
 function conclude(job: Job, how: "done" | "failed", verdict: string): JobDecision {
-  if (!leavesDown(job.verb)) return end(job, how, verdict);
+  if (!endsWithPowerVerdict(job)) return end(job, how, verdict);
   return {
     sentence: "Checking what else runs on each host.",
     effects: [{ do: "conclude", event: endJob(job, how, verdict) }],

@@ -27,6 +27,9 @@ export function evaluateRunResult(
   return { unverified, safeToPowerOff: isComplete && !run.parentJob && !hasBlockers(run) };
 }
 
+/** Whether the job's verdict says if its hosts may lose power. */
+export const endsWithPowerVerdict = ({ verb }: Job): boolean => leavesDown(verb);
+
 /** The hosts that the verdict of a stop or drain is about. */
 export function listJobHosts(
   { options, clusters: names }: Job,

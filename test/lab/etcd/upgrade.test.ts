@@ -8,7 +8,7 @@ import { expectNoLoss, listStops } from "../three-nodes/changes.ts";
 import { ADMIN } from "../three-nodes/database.ts";
 import { judge, listCommands, untilItWrites } from "../three-nodes/judge.ts";
 import { expectExit } from "../three-nodes/proxied.ts";
-import { installRelease, testPausedRoll, useRepository } from "../three-nodes/releases.ts";
+import { installRelease, testOpenPatch, testPausedRoll, useRepository } from "../three-nodes/releases.ts";
 import { muster, sharedCluster, untilItRests } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { readVariant } from "../variant.ts";
@@ -74,6 +74,7 @@ test.skipIf(readVariant().tls)(
 const LAST_RELEASE = "6867ddc";
 
 testPausedRoll(database, LAST_RELEASE);
+testOpenPatch(database, LAST_RELEASE);
 
 test.for(["c831172", LAST_RELEASE])(
   "apt upgrade takes a site from %s to this version, and it rolls afterwards",

@@ -6,6 +6,7 @@ import { type Hosts, REPOSITORY } from "../hosts.ts";
 import { installMuster, installPart } from "../install-muster.ts";
 import type { Packages } from "../muster-packages.ts";
 import { buildRelease, packagesOf } from "../muster-packages.ts";
+import { installPatch, RECORD } from "../patch-outage.ts";
 import { readVariant } from "../variant.ts";
 import { expectNoLoss, listStops } from "./changes.ts";
 import { ADMIN, type Database, type DatabaseOf } from "./database.ts";
@@ -159,6 +160,34 @@ export function testPausedSoak(database: Database, commit: string): void {
     await expect.poll(async () => (await muster(hosts, `resume ${cluster}`)).exitCode, SOON).toBe(0);
     await expectExit(hosts, 0, `watch ${cluster}`);
     expect((await listStops(hosts, database, sinceMs)).toSorted()).toEqual(database.nodes);
+    await expectNoLoss(hosts, database);
+  });
+}
+
+export function testOpenPatch(database: Database, commit: string): void {
+  const hosts = sharedCluster(database);
+  const { nodes } = database;
+  const countRecords = () =>
+    Promise.all(nodes.map(async (host) => Number(await hosts.run(host, ["sh", "-c", `wc -l <${RECORD}`]))));
+
+  test(`a patch that ${commit} has begun is finished by this controller, with the old agents`, {
+    timeout: 4 * WITHIN_MS,
+  }, async () => {
+    const current = await packagesOf(REPOSITORY);
+    const cluster = await installRelease(hosts, database, commit);
+    await installPatch({ hosts, admin: ADMIN, nodes, cluster }, 30);
+    const sinceMs = Date.now();
+    const patch = `patch ${cluster} --reboot never --yes --detach`;
+    await expect.poll(async () => (await muster(hosts, patch)).exitCode, SOON).toBe(130);
+    await expect.poll(countRecords, SOON).toContain(1);
+    await installPart(hosts, ADMIN, "controller", current);
+    expect(await countRecords(), "the upgrade came after the whole patch").toContain(0);
+    await expect.poll(async () => (await muster(hosts, "watch order.1", WITHIN_MS)).exitCode, SOON).toBe(0);
+    expect(await countRecords()).toEqual(nodes.map(() => 2));
+    expect(await expectExit(hosts, 0, "--version")).not.toContain(commit);
+    expect(await expectExit(hosts, 0, "hosts -o json")).toContain(commit);
+    expect((await listStops(hosts, database, sinceMs)).toSorted()).toEqual(nodes);
+    await expectExit(hosts, 0, "audit verify");
     await expectNoLoss(hosts, database);
   });
 }

@@ -11,7 +11,9 @@ import {
   recordObservation,
 } from "../../../controller/cluster/observations/observation-store.ts";
 import { decide } from "../../../controller/cluster/run/decide/decide-run.ts";
+import type { JobKind } from "../../../controller/jobs/engine/kind.ts";
 import type { UpsSetup } from "../../../controller/jobs/engine/services.ts";
+import { JOB_KINDS } from "../../../controller/jobs/kinds.ts";
 import { openJournal } from "../../../controller/journal/journal.ts";
 import type { Journal } from "../../../controller/journal/journal-api.ts";
 import { type Lease, takeLease } from "../../../controller/journal/leadership/lease.ts";
@@ -72,6 +74,8 @@ export class SimController {
   onDisk: OnDisk;
   process: SimProcess;
   askSite: AskSite | undefined;
+  /** Set it before time passes. */
+  kinds: readonly JobKind[] = JOB_KINDS;
   /** Gives each new process its power devices. */
   connectPower: ((process: SimProcess) => PowerSetup) | null = null;
   /** Null: there are no members, and no rights to lose. */
@@ -206,6 +210,7 @@ export class SimController {
     const orchestrator = new Orchestrator({
       fleet: this.fleet,
       askSite: this.askSite,
+      kinds: this.kinds,
       ...(this.connectPower && { power: this.connectPower(process) }),
       ...{
         name,

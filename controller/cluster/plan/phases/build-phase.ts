@@ -4,9 +4,9 @@ import { parseDuration, timeMs } from "../../../../shared/definition/duration.ts
 import { isEnabled } from "../../../../shared/definition/feature-flags.ts";
 import type { PhaseDefinition } from "../../../../shared/definition/schema.ts";
 import { type ClusterSnapshot, evaluateState, readNow } from "../node-states.ts";
-import { readWrittenKind } from "../phase-kinds.ts";
 import type { Part, PlannedPhase, WrittenPhase } from "../plan-types.ts";
 import { ROLL_CALL_ACTION, rollCallCondition } from "../roll-call.ts";
+import { readWrittenKind } from "./written-kind.ts";
 
 export function buildPhase(
   snapshot: ClusterSnapshot,

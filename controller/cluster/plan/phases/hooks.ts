@@ -6,9 +6,9 @@
 import { isEnabled } from "../../../../shared/definition/feature-flags.ts";
 import type { PhaseDefinition } from "../../../../shared/definition/schema.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
-import { findHookKind } from "../phase-kinds.ts";
 import type { Part, PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { buildPhase, goalOf, showsGoal } from "./build-phase.ts";
+import { findHookKind } from "./written-kind.ts";
 
 /** The nodes of a phase. */
 export interface Over {
