@@ -9,7 +9,7 @@ import { z } from "zod";
 import type { Logger } from "../../shared/log.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
 
-/** Entries per call of `drain`, so that a fleet that joins at once does not hold up the leader. */
+/** Entries per call of `drain`, so that a fleet that joins at once does not delay the leader. */
 const BATCH = 200;
 const ENTRY_CHARACTERS = 64 * 1024;
 

@@ -33,7 +33,7 @@ export const formatTokenId = ({ hash }: Pick<UnusedToken, "hash">): string => ha
 
 export class Invitations extends OneTimeSecrets<Invitation> {
   constructor(folder: string) {
-    super({ folder, schema, goodForMs: GOOD_FOR_MS, most: MAX_INVITATIONS, refused });
+    super({ folder, schema, goodForMs: GOOD_FOR_MS, max: MAX_INVITATIONS, refused });
   }
 
   /** Uses it up. Throws MusterError("not-allowed"), which does not say which secrets exist. */
@@ -65,7 +65,7 @@ export interface HostTokenRequest {
 /** Tokens that work once for each of many hosts. */
 export class HostTokens extends OneTimeSecrets<Invitation> {
   constructor(folder: string) {
-    super({ folder, schema, goodForMs: LONGEST_MS, most: MAX_HOST_TOKENS, refused });
+    super({ folder, schema, goodForMs: LONGEST_MS, max: MAX_HOST_TOKENS, refused });
   }
 
   /** Throws MusterError("bad-input"). */

@@ -53,7 +53,7 @@ export async function createAuthority(fleet: string): Promise<Authority> {
   };
 }
 
-/** `publicKey`: DER, as its owner sent it. The answer also holds the authority's certificate, as TLS servers must send it. */
+/** `publicKey`: DER, as its owner sent it. The answer also contains the authority's certificate, as TLS servers must send it. */
 export async function issueCertificate(authority: Authority, identity: Identity, publicKey: Buffer): Promise<string> {
   const issuer = new X509Certificate(authority.certificate);
   const pkcs8 = Buffer.from(authority.key.replace(/-----[^-]+-----|\s/g, ""), "base64");

@@ -1,6 +1,6 @@
 /**
  * Exchanges the list of members with the other controllers over NATS. Each change has a subject of its own, which is created once: whoever
- * was away reads all of them, and adds what only it knows.
+ * was unavailable reads all of them, and adds what only it knows.
  */
 import type { Bus, BusMessage } from "../../shared/bus/bus.ts";
 import { MusterError } from "../../shared/errors.ts";

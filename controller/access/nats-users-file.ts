@@ -15,7 +15,7 @@ import type { MemberList } from "./member-list.ts";
 import { keyDnsName, type Member, type Members, memberId } from "./members.ts";
 
 const CHECK_WITHIN_MS = 10_000;
-/** How soon an old file that somebody restored is replaced: NATS turns away whoever is not in it, also this controller. */
+/** How soon an old file that somebody restored is replaced: NATS refuses whoever is not in it, also this controller. */
 const LOOK_AGAIN_MS = 10_000;
 
 const CANNOT_UPDATE =

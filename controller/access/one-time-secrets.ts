@@ -16,7 +16,7 @@ export interface OneTimeSecretsOptions<Value> {
   readonly schema: z.ZodType<Value>;
   readonly goodForMs: number;
   /** How many there may be at once. */
-  readonly most: number;
+  readonly max: number;
   /** The error that is thrown, with the reason. */
   readonly refused: (why: string) => Error;
 }
@@ -100,7 +100,7 @@ export class OneTimeSecrets<Value extends Limited> {
   }
 
   #sweep(nowMs: number): void {
-    const { folder, goodForMs, most: max, refused } = this.#options;
+    const { folder, goodForMs, max, refused } = this.#options;
     const files = readdirSync(folder).map((name) => join(folder, name));
     const old = files.filter((file) => {
       const stat = statSync(file, { throwIfNoEntry: false });

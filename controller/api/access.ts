@@ -86,7 +86,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   ListTokens: "admin",
   WithdrawToken: "admin",
   RemoveCluster: "admin",
-  // It holds the key of the authority.
+  // A backup contains the key of the authority.
   Backup: "admin",
   Replicate: "admin",
   ExchangeReports: "admin",
@@ -248,7 +248,7 @@ function listAffected(orchestrator: Orchestrator, scope: JobScope): readonly str
   ];
 }
 
-/** The record of a host's patch protects every cluster there, and closing it releases them all. `job`: only of that patch. */
+/** The record of a host's patch protects every cluster there, and closing it releases them all. `jobId`: limits this to the patch with that root job. */
 function listHalfPatchedNeighbours(orchestrator: Orchestrator, clusters: readonly string[], jobId?: string): string[] {
   const fleet = orchestrator.clusters();
   const hosts = fleet

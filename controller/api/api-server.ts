@@ -1,6 +1,6 @@
 /**
  * Serves the controller's API: the Fleet service, joining, health and reflection. To everybody with a certificate, and on a Unix socket to
- * root. It answers before there is a journal: hosts can join while NATS is away, and people learn what the controller waits for.
+ * root. It answers before there is a journal: hosts can join while NATS is unavailable, and people learn what the controller waits for.
  */
 
 import { hostname } from "node:os";
@@ -62,7 +62,7 @@ export interface Api {
   readonly address: string;
   /** The same for other hosts: with this host's name where it listens on every address. */
   readonly reachedAt: string;
-  /** Settles when all servers have stopped completely. */
+  /** Resolves when all servers have stopped completely. */
   readonly closed: Promise<void>;
   /** The same calls for the HTTP API. */
   readonly calls: LocalCalls;

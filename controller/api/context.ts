@@ -78,7 +78,7 @@ function notLeading(orchestrator: OrchestratorApi): MusterError {
 }
 
 /**
- * The message that NATS is away: since when, what still works, what to do. Agents report through NATS, so their
+ * The message that NATS is unavailable: since when, what still works, what to do. Agents report through NATS, so their
  * silence then says nothing. Empty while NATS is connected.
  */
 export function natsUnavailable(orchestrator: Pick<OrchestratorApi, "natsUnavailableSince">): string {

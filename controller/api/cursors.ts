@@ -1,4 +1,4 @@
-/** Cursors of lists. One holds the key of the last row, so it works at any controller, and a change between two pages repeats no row. Pure. */
+/** Cursors of lists. A cursor contains the key of the last row, so it works at any controller, and a change between two pages repeats no row. Pure. */
 import { z } from "zod";
 import { MusterError, tryOr } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
@@ -20,7 +20,7 @@ export function decodeCursor<Parts>(cursor: string, schema: z.ZodType<Parts>): P
 
 const NAME_CURSOR = z.tuple([z.string()]);
 
-/** Without a limit and a cursor: all, in their own job. */
+/** Without a limit and a cursor, it returns all rows in their own order. */
 export function pageByName<Row>(
   rows: readonly Row[],
   nameOf: (row: Row) => string,

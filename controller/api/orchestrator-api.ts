@@ -32,7 +32,7 @@ import type { RunResults } from "../store/run-results.ts";
 export interface OrchestratorApi extends FleetReader, BackupSource {
   /** The state of each node, from new observations. */
   observeNodes(cluster: string): Promise<readonly PlannedNode[]>;
-  /** Closes what a job has left unfinished in a cluster, and returns that. Throws not-found, wrong-run-state. */
+  /** Closes what the root job `jobId`, with its resumes and undos, has left unfinished in a cluster, and returns that. Throws not-found, wrong-run-state. */
   acceptChange(cluster: string, jobId: string, who: string, reason: string): Promise<readonly ClosedChange[]>;
   /** By host. One whose agent is silent, or too old to list them, is left out. */
   listOfferedTasks(hosts: readonly string[]): Promise<ReadonlyMap<string, readonly OfferedTask[]>>;
@@ -48,7 +48,7 @@ export interface OrchestratorApi extends FleetReader, BackupSource {
   busIsLocal(): boolean;
   /** Agents were just asked to announce themselves: more hosts may appear. */
   collecting(): boolean;
-  /** Since when NATS has been away, in milliseconds since 1970. Null while it answers. */
+  /** Since when NATS has been unavailable, in milliseconds since 1970. Null while it answers. */
   natsUnavailableSince(): number | null;
 
   /** Open, and not paused. */

@@ -44,7 +44,7 @@ export class Doctor {
     const access = this.#access;
     const orchestrator = access?.orchestrator;
     const lead = orchestrator?.leading();
-    // Agents accept calls only with an epoch. A leader keeps its own while NATS is away.
+    // Agents accept calls only with an epoch. A leader keeps its own while NATS is unavailable.
     const hasEpoch = (orchestrator?.epoch() ?? 0) > 0;
     if (!hasEpoch && lead?.leads === false && lead.leader !== null && orchestrator?.natsUnavailableSince() === null)
       throw new NotLeaderError(lead.leader);

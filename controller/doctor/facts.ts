@@ -1,4 +1,4 @@
-/** What `muster doctor` has seen, before any of it is judged. */
+/** What `muster doctor` has seen, before any of it is evaluated. */
 
 import type { BootSetup } from "../../shared/definition/boot-setup.ts";
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
@@ -11,7 +11,7 @@ import type { Reading } from "../cluster/observations/observation-reader.ts";
 import type { PlannedNode } from "../cluster/plan/plan-types.ts";
 import type { HostFacts } from "../runtime/agents/agents.ts";
 
-/** `error` is text of other programs: it may hold anything. */
+/** `error` is text of other programs: it may contain anything. */
 export type Attempt<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
 
 export async function attempt<T>(work: () => T | Promise<T>): Promise<Attempt<T>> {

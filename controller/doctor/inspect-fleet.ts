@@ -32,7 +32,7 @@ import type { Planner } from "../runtime/planning/planner.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
 import { attempt, type ClusterFact, type FleetFacts, type HostFact } from "./facts.ts";
 
-/** Each call holds a connection. */
+/** Each call occupies a connection. */
 const HOSTS_AT_ONCE = 64;
 
 export interface FleetAccess {

@@ -3,7 +3,7 @@ import { isCausedBy } from "../cluster/run/model/pause-reasons.ts";
 import type { Run } from "../cluster/run/model/run.ts";
 
 export interface AutostartStatus {
-  /** `ready`: no node waits for a start. `blocked`: it needs a person, and still goes on when the facts change. */
+  /** `ready`: no node waits for a start. `blocked`: it needs a person, and still goes on when the situation changes. */
   readonly state: "ready" | "starting" | "waiting" | "blocked";
   readonly sentence: string;
   /** The nodes that Muster is to bring back. */

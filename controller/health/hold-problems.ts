@@ -6,7 +6,7 @@ import { readNodeCommand } from "../../shared/node-command.ts";
 import { listSome } from "./cluster-view.ts";
 import type { Problem } from "./problem.ts";
 
-/** A hold that is still wanted, and that differs from its host or from the cluster files. */
+/** A hold that is still needed, and that differs from its host or from the cluster files. */
 export interface HoldFault {
   readonly id: string;
   readonly cluster: string;

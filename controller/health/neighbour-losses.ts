@@ -64,7 +64,7 @@ function readServing(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[]): 
   return evaluateServing({ cluster, definition, snapshot, nodes, bindings, hostsOff: new Map() });
 }
 
-/** Null if no node is up, so that it has nothing to lose. `order`: that of the job, if it has one. */
+/** Returns null if no node is up, so that the cluster has nothing to lose. `jobId`: the job that the run is a step of, if any. */
 export function recordBaseline(
   neighbour: Neighbour,
   read: ObservationReader,

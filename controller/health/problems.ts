@@ -22,7 +22,7 @@ const ONE_MINUTE = 60_000;
 /** Longer than the restart of an agent, of NATS or of a controller, after which nothing is known for a while. */
 const TWO_MINUTES = 120_000;
 
-/** The worst first, which is their job in the status. */
+/** The worst problems come first, which is also their order in the status. */
 export const PROBLEMS = {
   "two-leaders": {
     severity: "critical",

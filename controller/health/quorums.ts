@@ -46,7 +46,7 @@ export function describeQuorums(snapshot: ClusterSnapshot, clusterRecord: Cluste
 }
 
 /**
- * The majorities and parities that Muster keeps when it stops a node. A floor such as "another leaf is online" is not among
+ * The majorities and parities that Muster keeps when it stops a node. A minimum such as "another leaf is online" is not among
  * them: it does not mean that all leaves but one may fail. `leaving`: nodes that count as down although they may still be up.
  */
 export function listQuorums(snapshot: ClusterSnapshot, leaving: readonly string[]): QuorumInput[] {

@@ -11,12 +11,12 @@ export interface PendingEvent {
   readonly log: string;
   readonly entry: Entry;
   readonly journalId: string;
-  /** Called if NATS was away: it may have lost events before this one. */
+  /** Called if NATS was unavailable: it may have lost events before this one. */
   readonly mend?: () => Promise<"whole" | "stale">;
 }
 
 /**
- * `written`: the stream holds exactly this event. `stale`: it holds another event of that number, so another controller
+ * `written`: the stream contains exactly this event. `stale`: it contains another event of that number, so another controller
  * leads. Waits for NATS until the signal aborts. Fails with `journal-lost` if NATS came back without this journal.
  */
 export async function writeEvent(

@@ -6,7 +6,7 @@ export interface DurationCounts {
   readonly sumSeconds: number;
 }
 
-/** A disk syncs within 1 to 10 ms. Beyond a second NATS was away or the disk is failing. */
+/** A disk syncs within 1 to 10 ms. Beyond a second NATS was unavailable or the disk is failing. */
 export const BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] as const;
 
 export class Durations {

@@ -18,7 +18,7 @@ export function chainEntries(by: EventWriter, events: readonly object[], n: numb
   });
 }
 
-/** `wh.12` -> `wh.11`; the same for orders. Null for the first one and for other logs. `first`: its first event, which names skipped numbers. */
+/** `wh.12` -> `wh.11`; the same for jobs. Null for the first one and for other logs. `first`: its first event, which names skipped numbers. */
 export function logBefore(log: string, first?: unknown): string | null {
   const { series, number } = numberOf(log);
   const before = readFollows(first) ?? (number ?? 0) - 1;
@@ -38,7 +38,7 @@ export function readFollows(event: unknown): number | undefined {
   return typeof follows === "number" ? follows : undefined;
 }
 
-/** The id of a new run or order, after the `newest` and above all `used` numbers, and what its first event says of a gap. */
+/** The id of a new run or job, after the `newest` and above all `used` numbers, and what its first event says of a gap. */
 export function numberNext(
   series: string,
   newest: number,

@@ -1,5 +1,5 @@
 /**
- * Orders events so that they can be folded: 1, 2, 3 … without a gap in each log. Pure. If the stream lost its tail and
+ * Sorts events so that they can be folded: 1, 2, 3 … without a gap in each log. Pure. If the stream lost its tail and
  * events were created again, an event may precede one with a lower number. If an event was lost for good, its log ends
  * before the gap.
  */

@@ -15,23 +15,23 @@ export interface Journal {
   /**
    * Appends events `n`, n + 1 … to a log, counted from 1. `written`: all are in the stream and fsynced here, so their
    * effects may follow. `stale`: another controller wrote one of these numbers, so this one no longer leads and must
-   * stop. Waits while NATS is away. Fails with `bad-input` if an event is longer than NATS accepts.
+   * stop. Waits while NATS is unavailable. Fails with `bad-input` if an event is longer than NATS accepts.
    */
   append(log: string, n: number, ...events: readonly object[]): Promise<"written" | "stale">;
   /**
-   * Checks that the stream still holds every log as it is known here, and restores what it has lost. `stale`: another
-   * controller wrote in its place. Waits while NATS is away.
+   * Checks that the stream still contains every log as it is known here, and restores what it has lost. `stale`: another
+   * controller wrote in its place. Waits while NATS is unavailable.
    */
   secure(): Promise<"whole" | "stale">;
   /** Call it when a run has ended: closes its file, and forgets the cluster's run before it. */
   finish(run: string): void;
-  /** The same for an order that ended long ago, and is not the newest. */
-  forget(order: string): void;
+  /** Forgets the log of a job that ended long ago, and is not the newest. */
+  forget(jobId: string): void;
   /** One event and its place in the stream; null if there is none. Fails with `bus-away`. */
   peek(log: string, n: number): Promise<{ readonly sequence: number; readonly event: unknown } | null>;
   /** The events of one log, in order. */
   read(log: string): Promise<JournalEvent[]>;
-  /** The same for display, without waiting: if NATS is away, reads this controller's file. Fails with `bus-away`. */
+  /** The same for display, without waiting: if NATS is unavailable, reads this controller's file. Fails with `bus-away`. */
   readForDisplay(log: string): Promise<unknown[]>;
   /** Those after event N of a log. Reads them one by one: for who has the others already. Fails with `bus-away`. */
   readAfter(log: string, n: number): Promise<unknown[]>;

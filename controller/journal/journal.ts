@@ -1,5 +1,5 @@
 /**
- * The event logs of all runs, orders and clusters, stored in a JetStream stream and on this controller's disk. Anyone
+ * The event logs of all runs, jobs and clusters, stored in a JetStream stream and on this controller's disk. Anyone
  * may read. Only the leader writes, after `begin`.
  * An event that was written must never be changed.
  */
@@ -62,7 +62,7 @@ export interface JournalStore {
 
 const ON_DISK: JournalStore = { files: openFiles, id: idFile };
 
-/** Waits for NATS. Fails with `foreign-journal` if NATS holds another journal than this directory. */
+/** Waits for NATS. Fails with `foreign-journal` if NATS contains another journal than this directory. */
 export async function openJournal(options: JournalOptions): Promise<Journal> {
   const { bus, directory, replicas, store = ON_DISK } = options;
   const folder = join(directory, "journal");
@@ -73,7 +73,7 @@ export async function openJournal(options: JournalOptions): Promise<Journal> {
   return new StoredJournal(id, await store.files(folder), options);
 }
 
-/** NATS would refuse it again and again, which looks as if it were away. */
+/** NATS would refuse it again and again, which looks as if it were unavailable. */
 function mustFit(log: string, body: string): void {
   const bytes = Buffer.byteLength(body);
   if (bytes <= LIMITS.messageBytes) return;
@@ -268,7 +268,7 @@ class StoredJournal implements Journal {
     return known && this.#leading ? await this.#readToLead(this.#leading, known) : await this.#readWhole(null);
   }
 
-  /** A leader must know exactly what its files hold: no less after another loss, no more after late writes of the previous leader. */
+  /** A leader must know exactly what its files contain: no less after another loss, no more after late writes of the previous leader. */
   async #readToLead(leading: Leading, known: ReadJournal): Promise<WholeJournal> {
     const { guard, heads } = leading;
     for (;;) {

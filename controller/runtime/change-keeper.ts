@@ -51,7 +51,7 @@ export class ChangeKeeper {
   }
 
   /**
-   * Tells the agents of an ended run that they may delete its ledger entries. Returns at once. An agent that is away keeps them, which does
+   * Tells the agents of an ended run that they may delete its ledger entries. Returns at once. An agent that is unavailable keeps them, which does
    * no harm. Those of an aborted change stay until the next run ends, because a restored journal may lack that change.
    */
   closeRun(run: Run): void {
@@ -82,13 +82,13 @@ export class ChangeKeeper {
       if (boot !== undefined || (job && listOpenCommands(job).some((one) => one.id === id))) continue;
       if (this.#asking.has(id) || agentPresence(observations, host, clock.now()).is !== "present") continue;
       this.#asking.add(id);
-      this.#settle(command)
+      this.#resolve(command)
         .catch((err: unknown) => log.warn({ cmd: id, err }, "cannot learn the result of a command; trying again"))
         .finally(() => this.#asking.delete(id));
     }
   }
 
-  async #settle({ id, job: jobId, host, target }: RunningCommand): Promise<void> {
+  async #resolve({ id, job: jobId, host, target }: RunningCommand): Promise<void> {
     const { store, agents, clusters, clock, mayIssue } = this.#dependencies;
     const cluster = target?.cluster ?? clusters.listOn(host)[0];
     if (cluster === undefined) return;
@@ -109,7 +109,7 @@ export class ChangeKeeper {
     await this.#write(cluster, { type: "lost-tasks-found", atMs: clock.wall(), ignorable: true, ...found });
   }
 
-  /** Closes what a job has left unfinished, and returns that. Throws not-found, wrong-run-state. */
+  /** Closes what a root job, with its resumes and undos, has left unfinished, and returns that. Throws not-found, wrong-run-state. */
   async accept(name: string, jobId: string, who: string, reason: string): Promise<ClosedChange[]> {
     const { clusters, readClusterRecord, clock } = this.#dependencies;
     if (jobId === TWO_LEADERS) {

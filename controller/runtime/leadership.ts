@@ -21,7 +21,7 @@ export class Leadership {
     this.#dependencies = dependencies;
   }
 
-  /** Also returned while NATS is away, when nothing may be started. Null before this controller leads. */
+  /** Also returned while NATS is unavailable, when nothing may be started. Null before this controller leads. */
   get lease(): Lease | null {
     return this.#lease;
   }

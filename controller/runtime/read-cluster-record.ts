@@ -1,4 +1,4 @@
-/** Collects all that is known of a cluster: its stored facts, what is stored about its hosts, and what only its hosts know. */
+/** Collects all that is known of a cluster: its stored cluster record, what is stored about its hosts, and what only its hosts know. */
 
 import type { Clock } from "../../shared/clock.ts";
 import { type Cluster, listNodesOn } from "../../shared/cluster/cluster.ts";

@@ -246,7 +246,7 @@ export function addLostRuns(
       : { ...doubted, lostTasks, changes: lostTasks.reduce(addLostTask, doubted.changes ?? []) };
   if (last === journal.newest && debts.length === clusterRecord.debts.length) return known;
   const unconfirmed = Object.values(clusterRecord.bindings).map(
-    (fact) => [fact.binding, { ...fact, standing: "seen" }] as const,
+    (recorded) => [recorded.binding, { ...recorded, standing: "seen" }] as const,
   );
   return { ...known, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
 }

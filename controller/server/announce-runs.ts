@@ -1,4 +1,4 @@
-/** Tells each simulator by which procedure to judge, since a person may begin any run during a rehearsal. */
+/** Tells each simulator by which procedure to check what happens, since a person may begin any run during a rehearsal. */
 import { join } from "node:path";
 import type { OrchestratorApi } from "../api/orchestrator-api.ts";
 import { isRollHalf } from "../cluster/plan/drain/roll-halves.ts";

@@ -154,7 +154,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
 
 /** What a controller waits for and who leads: for operators, for systemd, and for the fence of its calls to agents. */
 export class ControllerStatus {
-  /** Epoch of the lease that this controller holds. 0 before it has one. */
+  /** Epoch of the lease that this controller owns. 0 before it has one. */
   epoch = 0;
   /** Address of the leader that this controller stands by for, if known. */
   leaderAddress: string | null = null;

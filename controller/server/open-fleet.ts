@@ -73,7 +73,7 @@ export async function openFleet(
   const hasUsers = file !== DEFAULT_NATS_USERS || existsSync(file) || dirname(file) === config.state;
   const keepUsers = () =>
     hasUsers && keepNatsUsers({ members, fleet: certificates.identity.fleet, file, pidFile, log, signal });
-  // A list that was lost is first read from the other controllers: NATS would turn everybody away who is not in it.
+  // A list that was lost is first read from the other controllers: NATS would refuse everybody who is not in it.
   const waits = fleet.listWasLost && knowsUser(file, readFileSync(certificates.config.cert));
   if (!waits) await keepUsers();
   return {

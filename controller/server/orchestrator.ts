@@ -67,8 +67,8 @@ export class Orchestrator implements OrchestratorApi {
   readonly autostart: OrchestratorParts["autostart"];
   readonly #dependencies: OrchestratorDependencies;
   readonly #parts: OrchestratorParts;
-  /** By host: the definitions that it has said it holds. */
-  readonly #heldBy = new Map<string, string>();
+  /** By host: the definitions that it has said it has. */
+  readonly #definitionsByHost = new Map<string, string>();
 
   constructor(dependencies: OrchestratorDependencies) {
     this.#dependencies = dependencies;
@@ -158,13 +158,13 @@ export class Orchestrator implements OrchestratorApi {
   /** Digests of the definitions that open runs were planned with. */
   definitionsInUse = (): ReadonlySet<string> => new Set(this.#parts.runs.allOpen().map(({ digest }) => digest));
 
-  /** Call this after each heartbeat. If the host holds other definitions than before, its clusters may use another one. */
+  /** Call this after each heartbeat. If the host has other definitions than before, its clusters may use another one. */
   reviewDefinitions(host: string): void {
     this.#parts.reassign(host);
     const beat = this.observations.agents.get(host)?.heartbeat;
-    const held = JSON.stringify([beat?.digests, beat?.earlier]);
-    if (this.#heldBy.get(host) === held) return;
-    this.#heldBy.set(host, held);
+    const reported = JSON.stringify([beat?.digests, beat?.earlier]);
+    if (this.#definitionsByHost.get(host) === reported) return;
+    this.#definitionsByHost.set(host, reported);
     for (const name of this.listClustersOn(host)) if (this.#parts.clusters.review(name, host)) this.assignNodes(name);
   }
 

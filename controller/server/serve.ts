@@ -147,7 +147,7 @@ async function prepareRestore(controller: Controller, restore: Restore): Promise
   return null;
 }
 
-/** Resolves when this controller holds the lease. Until then it follows what the leader writes. */
+/** Resolves when this controller owns the lease. Until then it follows what the leader writes. */
 async function standBy(
   controller: Controller,
   at: { readonly address: string; readonly http: string | undefined },

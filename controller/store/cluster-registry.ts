@@ -1,6 +1,6 @@
 /**
- * The known clusters: each stored file, read with one of the definitions that this controller holds. It is that of the cluster's open run, or
- * the newest that all its hosts hold: so a fleet that is upgraded host by host can still be stopped.
+ * The known clusters: each stored file, read with one of the definitions that this controller has. It is that of the cluster's open run, or
+ * the newest that all its hosts have: so a fleet that is upgraded host by host can still be stopped.
  */
 
 import { type Cluster, listNodesOn } from "../../shared/cluster/cluster.ts";
@@ -55,13 +55,13 @@ type Read = Pick<KnownCluster, "cluster" | "definition" | "behind">;
 
 export class ClusterRegistry {
   readonly known = new Map<string, KnownCluster>();
-  /** Stored clusters that fit no definition held here. */
+  /** Stored clusters that fit no definition that this controller has. */
   readonly #unread = new Map<string, Pick<Cluster, "name" | "product" | "needs"> & { readonly reason: string }>();
   readonly #hosts = new Map<string, ReadonlyMap<string, string>>();
   /** By host: the clusters with a node there. */
   readonly #clustersOn = new Map<string, Set<string>>();
   /** The installed digest, if none of these nodes' hosts lacked it at the last review. */
-  readonly #heldByAll = new WeakMap<Cluster["nodes"], string>();
+  readonly #digestOnAllHosts = new WeakMap<Cluster["nodes"], string>();
   readonly #dependencies: ClusterRegistryDependencies;
 
   constructor(dependencies: ClusterRegistryDependencies) {
@@ -158,12 +158,12 @@ export class ClusterRegistry {
   review(name: string, host?: string): boolean {
     const known = this.known.get(name);
     if (!known || (host !== undefined && this.#staysInstalled(known, host))) return false;
-    const wanted = this.#wanted(known.cluster);
-    if (wanted.digest === known.definition.digest && String(wanted.behind) === String(known.behind)) return false;
+    const chosen = this.#chooseDefinition(known.cluster);
+    if (chosen.digest === known.definition.digest && String(chosen.behind) === String(known.behind)) return false;
     // During an upgrade this is reached once for each host, and a large file takes a second to read.
     const read =
-      wanted.digest === known.definition.digest
-        ? { ...known, behind: wanted.behind }
+      chosen.digest === known.definition.digest
+        ? { ...known, behind: chosen.behind }
         : this.#read(name, { ...known, file: `${name}.yaml` });
     this.known.set(name, { ...known, ...read });
     const { product } = known.cluster;
@@ -188,7 +188,7 @@ export class ClusterRegistry {
     for (const { host } of nodes) this.#clustersOn.set(host, new Set(this.#clustersOn.get(host)).add(name));
   }
 
-  /** With the wanted definition; if the file does not fit that, with the newest that it fits. Throws InputError about the installed one. */
+  /** Reads the file with the chosen definition; if the file does not fit that, with the newest that it fits. Throws InputError about the installed one. */
   #read(name: string, { file, text }: Pick<StoredFile, "file" | "text">): Read {
     const { definitions, held } = this.#dependencies;
     let newest: Read | null = null;
@@ -196,7 +196,7 @@ export class ClusterRegistry {
     const readWith = (known: ReadonlyMap<string, Definition>): Read | null => {
       try {
         const read = readCluster(file, text, known);
-        const { digest, behind } = this.#wanted({ ...read.cluster, name });
+        const { digest, behind } = this.#chooseDefinition({ ...read.cluster, name });
         newest ??= { ...read, behind: [] };
         return digest === read.definition.digest ? { ...read, behind } : null;
       } catch (error) {
@@ -220,21 +220,21 @@ export class ClusterRegistry {
   #staysInstalled({ cluster, definition }: KnownCluster, host: string): boolean {
     const own = { ...cluster, nodes: listNodesOn(cluster, host) };
     return (
-      this.#heldByAll.get(cluster.nodes) === definition.digest &&
+      this.#digestOnAllHosts.get(cluster.nodes) === definition.digest &&
       this.#dependencies.without(own, definition.digest).length === 0
     );
   }
 
-  #wanted(cluster: Cluster): { readonly digest: string; readonly behind: readonly string[] } {
+  #chooseDefinition(cluster: Cluster): { readonly digest: string; readonly behind: readonly string[] } {
     const { held, inUse, without } = this.#dependencies;
     const digests = held.digests(cluster.product);
     const [installed = ""] = digests;
     const used = inUse(cluster.name);
-    this.#heldByAll.delete(cluster.nodes);
+    this.#digestOnAllHosts.delete(cluster.nodes);
     if (used !== null && held.find(cluster.product, used)) return { digest: used, behind: [] };
     const behind = without(cluster, installed);
     if (behind.length === 0) {
-      this.#heldByAll.set(cluster.nodes, installed);
+      this.#digestOnAllHosts.set(cluster.nodes, installed);
       return { digest: installed, behind };
     }
     const common = findCommonDigest(held, cluster.product, (digest) => without(cluster, digest).length === 0);

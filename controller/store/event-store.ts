@@ -1,7 +1,7 @@
 /**
- * Holds the state folded from the journal and appends events to it. Only run executors write elsewhere. Writes are
+ * Keeps the state folded from the journal and appends events to it. Only run executors write elsewhere. Writes are
  * sequential, so that two callers never write the same event number.
- * The state must never hold what the journal does not.
+ * The state must never contain what the journal does not.
  */
 
 import { MusterError } from "../../shared/errors.ts";
@@ -185,7 +185,7 @@ export class EventStore {
 
 /**
  * The folded state as JSON, for snapshots, and back. Without the open runs, which are folded from their logs. Pure. Whoever changes what
- * it holds raises `SNAPSHOT_VERSION`, so that a state of an earlier version is never taken for one of this.
+ * it contains raises `SNAPSHOT_VERSION`, so that a state of an earlier version is never taken for one of this.
  */
 export function encodeState(
   state: StoredState,
@@ -203,7 +203,7 @@ export function encodeState(
 /** `open`: the events of each open run. */
 export function decodeState({ heads, newest, state }: Snapshot, open: readonly (readonly unknown[])[]): StoredState {
   const rest = decode(state) as Omit<StoredState, "heads" | "newest" | "runs" | "newer">;
-  // Of what the snapshot holds itself, the version that wrote it has understood everything.
+  // Of what the snapshot contains itself, the version that wrote it has understood everything.
   const newer = open
     .flat()
     .map(newerType)

@@ -1,5 +1,5 @@
 /**
- * The state folded from the whole journal in stream order: clusters, runs, jobs, facts. Of a run that has ended only
+ * The state folded from the whole journal in stream order: clusters, runs, jobs, cluster records. Of a run that has ended only
  * a summary stays, and only the newest of a cluster, so that the state does not grow with the journal. Events that
  * cannot be read are reported, never dropped silently.
  */
@@ -358,7 +358,7 @@ function applyToBoots({ desiredStates, clusterRecords, newest }: StoredState, cl
   if (learnt !== known) clusterRecords.set(cluster, learnt);
 }
 
-/** The journal misses a part of this cluster's life: its leaders may have changed, its nodes been stopped, and its approvals answered. */
+/** The journal misses a part of this cluster's history: its leaders may have changed, its nodes been stopped, and its approvals answered. */
 function doubtCluster({ clusterRecords, approvals, desiredStates }: StoredState, cluster: string, atMs: number): void {
   forgetRunning(desiredStates, cluster);
   const known = clusterRecords.get(cluster);

@@ -14,7 +14,7 @@ export interface StoppedCluster {
   readonly afterRun: number;
   /** Nodes that were down on purpose, and stay down. */
   readonly without: readonly string[];
-  /** Nodes that still ran on a drained host, as in an unfinished drain. One of them may hold the newest data. */
+  /** Nodes that still ran on a drained host, as in an unfinished drain. One of them may have the newest data. */
   readonly draining: readonly string[];
   /** `stopping`: by a person, so it stays down. `unknown`: it is started only if the stop finds it running. */
   readonly was: "running" | "stopping" | "unknown";
@@ -32,7 +32,7 @@ export type UpsEventBody =
     }
   /** In place of a stop, while not armed. */
   | { readonly type: "ups-would-stop"; readonly ignorable: true; readonly verdict: string }
-  /** Names each cluster before a job stops it. `afterOrder`: the number of the newest job then. */
+  /** Names each cluster before a job stops it. `afterJob`: the number of the newest job then. */
   | {
       readonly type: "ups-stop-decided";
       readonly reason: string;

@@ -209,9 +209,9 @@ function placesOf({ clusters, observations }: Source, { product, digest: own }: 
     ...beats.flatMap(({ digests }) => digests[product] ?? []),
   ];
   return [...new Set([own, ...elsewhere])].map((digest) => {
-    const holding = beats.filter((beat) => hasDefinition(beat, product, digest));
-    const hosts = holding.flatMap(({ host, digests }) => (digests[product] === digest ? [host] : []));
-    const kept = holding.flatMap(({ host, digests }) => (digests[product] === digest ? [] : [host]));
+    const withDefinition = beats.filter((beat) => hasDefinition(beat, product, digest));
+    const hosts = withDefinition.flatMap(({ host, digests }) => (digests[product] === digest ? [host] : []));
+    const kept = withDefinition.flatMap(({ host, digests }) => (digests[product] === digest ? [] : [host]));
     const names = using.flatMap(({ cluster, definition }) => (definition.digest === digest ? [cluster.name] : []));
     return { digest, controller: digest === own, hosts: hosts.sort(), kept: kept.sort(), clusters: names };
   });

@@ -123,7 +123,7 @@ function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name
   const isAffected = (work: Backing, clusters: readonly string[]): boolean =>
     [work.who, work.approval?.is === "given" && work.approval.who, ...(work.adoptedBy ?? [])].includes(name) &&
     findLostRights(work, clusters, rightsOf) !== null;
-  const orders = orchestrator.jobs
+  const jobs = orchestrator.jobs
     .all()
     .filter((job) => job.status.is !== "ended" && isAffected(job, job.clusters))
     .map((job) => {
@@ -143,7 +143,7 @@ function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name
     armed && who === name && !(rights && mayAct(rights, "admin", null))
       ? [`${name} armed the UPS. It stays armed, so a power cut still stops the site. To confirm it: muster ups arm`]
       : [];
-  return [...orders, ...runs, ...ups];
+  return [...jobs, ...runs, ...ups];
 }
 
 function encodeToken(token: UnusedToken): TokenInput {

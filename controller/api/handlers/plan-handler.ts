@@ -99,7 +99,7 @@ function viewOf(
 }
 
 /**
- * For a refused plan. It is judged on the plan's results, which have aged if a probe hung meanwhile.
+ * Chooses the advice for a refused plan. It is evaluated on the plan's results, which have aged if a probe hung meanwhile.
  * Advice that only shows a plan would lead back to such a screen.
  */
 export function adviseInstead({ orchestrator, clock }: ApiContext, { refused, cluster, nodes }: Plan): NextStepInput[] {
@@ -167,8 +167,8 @@ async function start(context: ApiContext, request: StartRunRequest): Promise<Sta
   const planned = viewOf(context, known, plan, options);
   await yieldIfLarge(clock, known.cluster);
   if (!run) return { plan: planned };
-  const moment = { now: orchestrator.now(), wallMs: clock.wall() };
-  const started = runView(run, orchestrator.observations, moment, orchestrator.runs(cluster));
+  const instant = { now: orchestrator.now(), wallMs: clock.wall() };
+  const started = runView(run, orchestrator.observations, instant, orchestrator.runs(cluster));
   await yieldIfLarge(clock, known.cluster);
   // A repeated key returns a run that may have ended long ago.
   const power = describeRunPower(orchestrator, { ...run.run, cluster, verb });

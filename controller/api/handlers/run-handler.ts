@@ -171,8 +171,8 @@ function adviseAfter(
 }
 
 function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessage {
-  const moment = { now: orchestrator.now(), wallMs: clock.wall() };
-  const shown = runView(record, orchestrator.observations, moment, orchestrator.runs(record.run.cluster.name));
+  const instant = { now: orchestrator.now(), wallMs: clock.wall() };
+  const shown = runView(record, orchestrator.observations, instant, orchestrator.runs(record.run.cluster.name));
   const old = record.run.status.is !== "ended" && orchestrator.natsUnavailableSince() !== null;
   return {
     ...shown,

@@ -102,7 +102,7 @@ function addMutes(orchestrator: OrchestratorApi, problems: ProblemMessage[], wal
   });
 }
 
-/** Keeps the job within each severity. */
+/** Keeps the order within each severity. */
 export const sortBySeverity = (problems: readonly ProblemMessage[]): ProblemMessage[] =>
   problems.toSorted((a, b) => Number(b.severity === "critical") - Number(a.severity === "critical"));
 

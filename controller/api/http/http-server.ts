@@ -36,7 +36,7 @@ export interface HttpOptions {
 export interface HttpServer {
   /** As a browser opens it, without a slash at its end. */
   readonly url: string;
-  /** Settles when the server has stopped. */
+  /** Resolves when the server has stopped. */
   readonly closed: Promise<void>;
   /** From now on it knows who leads. `leader`: the address of the leader's HTTP API, if another controller leads and is known. */
   begin(orchestrator: OrchestratorApi, leader: () => string | null): void;

@@ -68,12 +68,12 @@ export function runBindings(
  */
 export function statusBindings(
   snapshot: ClusterSnapshot,
-  facts: Readonly<Record<string, RecordedBinding>>,
+  recordedBindings: Readonly<Record<string, RecordedBinding>>,
   wallMs: number,
   speed = 1,
 ): BindingStatusInput[] {
   return Object.keys(snapshot.definition.bindings).map((name) => ({
-    ...statusBinding(snapshot, name, facts[name], wallMs, speed),
+    ...statusBinding(snapshot, name, recordedBindings[name], wallMs, speed),
     title: titleOf(snapshot.definition, name),
   }));
 }
@@ -81,7 +81,7 @@ export function statusBindings(
 function statusBinding(
   snapshot: ClusterSnapshot,
   name: string,
-  fact: RecordedBinding | undefined,
+  recorded: RecordedBinding | undefined,
   wallMs: number,
   speed: number,
 ): BindingStatusInput {
@@ -106,24 +106,26 @@ function statusBinding(
         name,
         node: "",
         standing: "unknown",
-        detail: also(bound.reason, fact),
+        detail: also(bound.reason, recorded),
         ageMs: NO_AGE,
         about: bound.about,
       };
     case "unknown":
-      if (!fact) return { name, node: "", standing: "unknown", detail: bound.reason, ageMs: NO_AGE };
+      if (!recorded) return { name, node: "", standing: "unknown", detail: bound.reason, ageMs: NO_AGE };
       return {
         name,
-        node: fact.node,
-        standing: fact.standing === "confirmed-at-stop" ? "confirmed-at-stop" : "remembered",
-        detail: fact.detail,
-        ageMs: wireAge(wallMs - fact.atMs),
+        node: recorded.node,
+        standing: recorded.standing === "confirmed-at-stop" ? "confirmed-at-stop" : "remembered",
+        detail: recorded.detail,
+        ageMs: wireAge(wallMs - recorded.atMs),
       };
   }
 }
 
-const also = (reason: string, fact: RecordedBinding | undefined) =>
-  fact ? `${reason}; remembered: ${[fact.node, fact.detail].filter((part) => part !== "").join(" ")}` : reason;
+const also = (reason: string, recorded: RecordedBinding | undefined) =>
+  recorded
+    ? `${reason}; remembered: ${[recorded.node, recorded.detail].filter((part) => part !== "").join(" ")}`
+    : reason;
 
 interface Known<Value> {
   readonly definition: Definition;

@@ -90,7 +90,7 @@ export function waitingView(orchestrator: OrchestratorApi, name: string): RunMes
   };
 }
 
-/** The cluster's place in an order, for its status. */
+/** The cluster's place in a job, for its status. */
 export function describePlaceInJob(
   orchestrator: OrchestratorApi,
   name: string,

@@ -1,4 +1,4 @@
-/** The next steps for a cluster, judged on the observations at hand. Starts no probe. */
+/** The next steps for a cluster, evaluated on the observations at hand. Starts no probe. */
 
 import { isLarge, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -103,7 +103,7 @@ function evaluateSafely(check: () => ReturnType<RequestCheck>): ReturnType<Reque
   }
 }
 
-/** The way on first. Empty if there is nothing to do. */
+/** The step that continues the work comes first. The list is empty if there is nothing to do. */
 export function adviseOn(
   orchestrator: OrchestratorApi,
   name: string,
@@ -119,7 +119,7 @@ export function adviseOn(
   return steps;
 }
 
-/** For the screen of a run or a job that has ended unfinished. It also shows how to go on with that job, or to reverse it. */
+/** For the screen of a run or a job that has ended unfinished. It also shows how to go on with that work, or to reverse it. */
 export function adviseAfterWork(orchestrator: OrchestratorApi, name: string, wallMs: number): NextStepInput[] {
   const steps = adviseOn(orchestrator, name, wallMs);
   const fleet = readFleetState(orchestrator);
@@ -150,11 +150,11 @@ function chooseSteps(
   const rebooting = now && findFreshReboot(orchestrator, now, wallMs);
   if (rebooting)
     return [{ command: "muster hosts", says: `Wait: ${rebooting} was just told to go down`, needs: "wait" }];
-  // One plan of such a cluster would hold up every other call.
+  // One plan of such a cluster would block every other call.
   return now ? listNextSteps(fleet, now, isLarge(known.cluster) ? null : createCheck(fleet, wallMs)) : [];
 }
 
-/** An abort waits for commands, but not for their effect. The way on depends on where those nodes end up. */
+/** An abort waits for commands, but not for their effect. The next step depends on where those nodes end up. */
 function findMovingNode(
   orchestrator: OrchestratorApi,
   { known, nodes }: CurrentCluster,

@@ -242,7 +242,7 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, s
     timers: freshTimers,
   };
   // A pause has the same advice in its reason.
-  const holdUps =
+  const delays =
     run.status.is === "paused"
       ? []
       : active.flatMap(({ name }) => describeDelay(run, input, name) || describeBlockedIo(run, input, name) || []);
@@ -267,7 +267,7 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, s
     ...(findSoak(run)?.phase.soak?.setbacks && !findSoak(run)?.phase.soak?.healthyMs
       ? ["The soak has had a setback."]
       : []),
-    ...holdUps.slice(0, MAX_SAID).map(sanitize),
+    ...delays.slice(0, MAX_SAID).map(sanitize),
     ...new Set(logged.map(sanitize)),
   ];
 }

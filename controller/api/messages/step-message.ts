@@ -131,8 +131,8 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
     case "already":
       return { ...step(node, "already", now.evidence), ...still(context, phase, index, node, now.evidence) };
     case "seen": {
-      const held = still(context, phase, index, node, now.evidence);
-      return { ...step(node, "seen", now.evidence), ...held, command: now.command ?? "" };
+      const stillTrue = still(context, phase, index, node, now.evidence);
+      return { ...step(node, "seen", now.evidence), ...stillTrue, command: now.command ?? "" };
     }
     case "skipped":
       return step(node, "skipped", `by ${now.who}: ${now.reason}`);
@@ -143,16 +143,17 @@ type StepEvidence = Pick<RunStepInput, "says" | "lookAgeMs"> & { readonly progre
 
 /**
  * Uses any live observation, for display only. The run itself counts only observations made since its last command.
- * `holdsBack`: no command is given while the goal is unknown, so a person must see since when it is.
+ * `blocksCommand`: no command is given while the goal is unknown, so a person must see since when it is.
  */
-function seen(context: StepViewInput, phase: RunPhase, node: string, holdsBack = false): StepEvidence {
+function seen(context: StepViewInput, phase: RunPhase, node: string, blocksCommand = false): StepEvidence {
   if (phase.plan.until === null) return { says: "", lookAgeMs: NO_AGE };
   const evaluation = evaluateGoal(context, phase, node);
   if (!evaluation) return { says: `the definition has no condition ${phase.plan.until} any more`, lookAgeMs: NO_AGE };
   if (evaluation.verdict.holds === "unknown" && evaluation.movement.untold !== null)
     return unanswered(context, node, evaluation);
   const progress = evaluation.verdict.holds === "no" ? (evaluation.movement.progress ?? "") : "";
-  const seconds = holdsBack && evaluation.verdict.holds === "unknown" ? unknownFor(context, node, evaluation) : null;
+  const seconds =
+    blocksCommand && evaluation.verdict.holds === "unknown" ? unknownFor(context, node, evaluation) : null;
   const parts = [progress, evaluation.verdict.evidence.join(", ")].filter((part) => part !== "");
   const evidence = sanitize(parts.join("; "));
   const says = evaluation.verdict.holds === "yes" ? `reached: ${evidence || phase.plan.gate.condition}` : evidence;
@@ -203,14 +204,14 @@ function unanswered(context: StepViewInput, node: string, evaluation: NodeEvalua
   };
 }
 
-/** Adds what holds up a waiting step, as far as live observations show it. */
+/** Adds what blocks a waiting step, as far as live observations show it. */
 function withBlockingWork(context: StepViewInput, phase: RunPhase, index: number, node: string): StepEvidence {
   const observed = seen(context, phase, node);
   const { definition, observations, now } = context;
   const input = { definition, observations, now, speed: observations.speed, timers: freshTimers };
-  const held = decideOnBlockingWork({ ...context.run, watermark: 0 }, input, phase, index, node);
-  if (held.is === "nothing" || !held.isHeld) return observed;
-  return { ...observed, says: [observed.says, held.says].filter((part) => part !== "").join("; ") };
+  const blocking = decideOnBlockingWork({ ...context.run, watermark: 0 }, input, phase, index, node);
+  if (blocking.is === "nothing" || !blocking.isHeld) return observed;
+  return { ...observed, says: [observed.says, blocking.says].filter((part) => part !== "").join("; ") };
 }
 
 /** A goal is watched while the run is open. If it no longer holds, that is shown next to the evidence from then. */

@@ -1,6 +1,6 @@
 /**
  * All metrics: what `/metrics` says, and what dashboard and alerts may ask for. Names, types and labels never change; new ones may come.
- * A label never holds the id of a run or the name of a person: each value is a series that Prometheus keeps.
+ * A label never contains the id of a run or the name of a person: each value is a series that Prometheus keeps.
  */
 interface Metric {
   readonly type: "gauge" | "counter" | "histogram";

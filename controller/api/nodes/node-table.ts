@@ -157,19 +157,19 @@ class NodeTable {
       const now = this.#orchestrator.now();
       return { now, wallMs: this.#clock.wall(), snapshot: takeSnapshot(this.#orchestrator, known, now) };
     };
-    let moment = look();
+    let instant = look();
     for (const entry of cluster.entries)
       yield () => {
-        if (this.#orchestrator.now() - moment.now > REST_MS) moment = look();
-        if (updateEntry(entry, moment.snapshot, observations, moment)) entry.revision = ++this.revision;
+        if (this.#orchestrator.now() - instant.now > REST_MS) instant = look();
+        if (updateEntry(entry, instant.snapshot, observations, instant)) entry.revision = ++this.revision;
       };
     yield () => {
-      if (this.isLarge && isCalm(cluster, moment.now)) return;
+      if (this.isLarge && isCalm(cluster, instant.now)) return;
       const states = cluster.entries.map(({ state }) => state);
-      cluster.summarized = { states, at: moment.now };
-      cluster.starting = findStartingNodes(moment.snapshot, states, observations, moment.now);
-      cluster.rivalsSince = timeRivals(known, moment.snapshot, moment.now);
-      const leader = findLeader(moment.snapshot, readBindings(moment.snapshot));
+      cluster.summarized = { states, at: instant.now };
+      cluster.starting = findStartingNodes(instant.snapshot, states, observations, instant.now);
+      cluster.rivalsSince = timeRivals(known, instant.snapshot, instant.now);
+      const leader = findLeader(instant.snapshot, readBindings(instant.snapshot));
       if (leader === cluster.leader) return;
       for (const entry of cluster.entries)
         if (entry.node.name === leader || entry.node.name === cluster.leader) entry.revision = ++this.revision;

@@ -1,4 +1,4 @@
-/** What one receiver has taken: the journal's record, and the deliveries that the journal lacks because NATS is away or refuses them. */
+/** What one receiver has taken: the journal's record, and the deliveries that the journal lacks because NATS is unavailable or refuses them. */
 import { tryOr } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";

@@ -1,7 +1,7 @@
 /**
- * Tells receivers what people want to know without looking. Each notice is sent at least once: the journal holds what a receiver has
+ * Tells receivers what people want to know without looking. Each notice is sent at least once: the journal records what a receiver has
  * acknowledged, so the next leader sends the rest.
- * It must never hold up a run: it only reads its state, and waits for nobody but the receivers.
+ * It must never block a run: it only reads its state, and waits for nobody but the receivers.
  */
 
 import type { Clock } from "../../../shared/clock.ts";

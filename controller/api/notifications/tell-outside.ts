@@ -47,7 +47,7 @@ export function tellOutside(
   if (Object.keys(notifications.receivers).length > 0) {
     const readProblems = (): Problems => statusView(orchestrator, "", systemClock.wall(), { summary: true });
     const notifier = new Notifier({ ...shared, readProblems, config: notifications, console: consoleUrl }, signal);
-    // A slow receiver must not hold up the others.
+    // A slow receiver must not delay the others.
     void repeatTurn("notify", async () => {
       await Promise.race([notifier.turn(), systemClock.sleep(0)]);
     });

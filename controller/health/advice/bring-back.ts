@@ -41,30 +41,32 @@ export function lacksNeededNode(now: ClusterNow, { verb, options: { without, whi
 }
 
 /**
- * First of every node, then without those that a drain or an unfinished change holds, and then also without those that no start brings
+ * Lists a start of every node, then one without those that a drain or an unfinished change blocks, and then also without those that no start brings
  * back. Empty if a start would do nothing.
  */
 export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): JobScope[] {
   if (!now.definition.procedures.start) return [];
   const leftOut = options.without.filter((node) => readState(now, node) !== "up");
-  // A start repeats the half done tasks of its own job, but never a patch.
-  const isHolding = ({ kind, job }: Unfinished): boolean =>
+  // A start repeats the half done tasks of its own root job, but never a patch.
+  const isBlocking = ({ kind, job }: Unfinished): boolean =>
     kind === "drain" ||
     kind === "half-patched" ||
     (kind !== "mixed-outage" && kind !== "two-leaders" && job !== options.resumes);
-  const held = listUnfinished(now, { effect: "blocksStart" })
-    .filter(isHolding)
+  const blocked = listUnfinished(now, { effect: "blocksStart" })
+    .filter(isBlocking)
     .flatMap(({ nodes }) => nodes)
     .filter((node) => !leftOut.includes(node) && !isBack(now, node));
   // The planner does not probe a left-out node, but no other node comes online without a manager that is seen stopped.
-  const lacksManager = listManagers(now).some(({ name }) => held.includes(name) && readState(now, name) === "stopped");
-  const maySpare =
-    held.length > 0 &&
+  const lacksManager = listManagers(now).some(
+    ({ name }) => blocked.includes(name) && readState(now, name) === "stopped",
+  );
+  const mayExcludeBlocked =
+    blocked.length > 0 &&
     !lacksManager &&
-    evaluateStartWithout(now, held).length === 0 &&
-    !isNeededForDebts(now, [...held, ...leftOut]);
-  const spared = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
-  const choices = [...spared, ...listWithoutUnstartable(now, spared)];
+    evaluateStartWithout(now, blocked).length === 0 &&
+    !isNeededForDebts(now, [...blocked, ...leftOut]);
+  const exclusions = mayExcludeBlocked ? [leftOut, [...new Set([...leftOut, ...blocked])]] : [leftOut];
+  const choices = [...exclusions, ...listWithoutUnstartable(now, exclusions)];
   // Beside nodes that are seen, one that is unknown for a moment is no reason for a start.
   const seen = now.nodes.filter(({ isNow }) => isNow !== "unknown");
   const missing = (seen.length > 0 ? seen : now.nodes).flatMap(({ node }) => (isBack(now, node) ? [] : node));
@@ -101,7 +103,7 @@ function listWithoutUnstartable(now: ClusterNow, choices: readonly (readonly str
 }
 
 /**
- * Adds a way for nodes that have run on without a leader: they are stopped first, by a stop that the definition refuses while any node takes
+ * Adds a suggestion for nodes that have run on without a leader: they are stopped first, by a stop that the definition refuses while any node takes
  * writes. Started around them, an older copy could be elected.
  */
 export function addLeaderlessSuggestions<Request extends JobScope>(
@@ -116,7 +118,7 @@ export function addLeaderlessSuggestions<Request extends JobScope>(
     const now = isFitting ? fleet.readCluster(clusters[0] ?? "") : undefined;
     const remembered = now && findLastLeader(now);
     if (!now?.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp(now)) return [];
-    // A store that still names a leader works, and holds an election once that leader's key expires.
+    // A store that still names a leader works, and elects another once that leader's key expires.
     if (resolveBinding(now.cluster, now.definition, remembered.binding, now.readObservation).is === "seen") return [];
     return listLeaderChoices(now, remembered).map((leader) => ({
       ...request,

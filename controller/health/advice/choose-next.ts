@@ -44,7 +44,8 @@ import { offerNeeded } from "./suggest-needed.ts";
 import { offerAcceptance, offerReversal, offerUndo } from "./suggest-reversal.ts";
 
 /**
- * The way on first, then a start of fallen nodes and the undo, if those pass too. Empty if there is nothing to do. Without a judge, only a
+ * The step that continues the work comes first, then a start of the nodes that are unexpectedly down and the undo, if those pass too.
+ * The list is empty if there is nothing to do. Without `planner`, only a
  * plan is advised. `asked`: the clusters whose advice is being chosen already, so that two which block each other end the search.
  */
 export function listNextSteps(
@@ -58,7 +59,7 @@ export function listNextSteps(
   const jobs = listJobs(fleet, now);
   const start = offerStart(fleet, now, listWork(fleet, now)[0]);
   const offers = listOffers(fleet, now, jobs, start);
-  if (!planner) return offerUnjudged(now, offers);
+  if (!planner) return offerUnchecked(now, offers);
   const check: RequestCheck = (request) => planner({ ...request, isAdvice: true });
   const first =
     choosePassing([...offers, ...offerNeeded(fleet, now, offers, check)], check) ??
@@ -86,7 +87,7 @@ export function listOtherSuggestions(fleet: FleetState, now: ClusterNow, check: 
   return suggestions.flatMap((suggestion) => suggestion ?? []);
 }
 
-/** The latest first. That may have been on a shared host, and have changed nothing here. */
+/** Lists the ids of the root jobs that concern the cluster, the latest first. The latest may have been on a shared host, and have changed nothing here. */
 function listJobs(fleet: FleetState, now: ClusterNow): string[] {
   const lastRun = findLastDecisiveRun(now.runs);
   const ids = [
@@ -115,7 +116,7 @@ function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[],
     ...neighbours.map((other) => offerStart(fleet, other, listWork(fleet, other)[0])),
     ...listHostDrains(now).map((drain) => offerReturn(drain, [now])),
     ...[now, ...neighbours].map(offerStartBeforeReturn),
-    // A trial that was only interrupted matters if it holds what is left of a job.
+    // A trial that was only interrupted matters if it blocks what is left of a job.
     ...[...new Set(requests.flatMap(({ clusters }) => [now.cluster.name, ...clusters]))]
       .flatMap((name) => fleet.readCluster(name) ?? [])
       .map(offerNewTrial),
@@ -126,7 +127,7 @@ function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[],
 }
 
 /** Of the requests for a large cluster, the first that the nodes' states alone do not rule out. */
-function offerUnjudged(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
+function offerUnchecked(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
   const unstartable = [...listSilent(now).map(({ node }) => node), ...(findRivalry(now)?.nodes ?? [])];
   const isPossible = ({ verb, options }: JobScope): boolean =>
     verb !== "start" || Boolean(options.powerOn) || unstartable.every((node) => options.without.includes(node));
@@ -135,7 +136,7 @@ function offerUnjudged(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
   return step ? [step] : [];
 }
 
-/** No offer passes. Another cluster may have to move first; otherwise a person removes the obstacle, or closes the change by hand. */
+/** No offer passes. Another cluster may have to move first; otherwise a person removes the blocker, or closes the change by hand. */
 function offerFallback(
   fleet: FleetState,
   now: ClusterNow,
@@ -157,7 +158,7 @@ function findWaitOfNeighbour(fleet: FleetState, now: ClusterNow, { request, need
   return neighbours.flatMap((one) => (one === now ? [] : (findWait(fleet, one) ?? [])))[0];
 }
 
-/** Another cluster that refuses the request, or is tied to it by `needs`, has its own way on, such as the resume of its job. */
+/** Another cluster that refuses the request, or is tied to it by `needs`, has its own next step, such as the resume of its job. */
 function findStepOfBlocker(
   fleet: FleetState,
   request: JobScope,

@@ -1,4 +1,4 @@
-/** Turns offers into the candidates of the chooser, which the planner's rules and its walk judge. Pure. */
+/** Turns offers into the candidates of the chooser, which the planner's rules and its walk evaluate. Pure. */
 
 import { formatChange, formatPreview, formatSteering } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";

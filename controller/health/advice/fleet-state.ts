@@ -1,4 +1,4 @@
-/** All that advice is chosen from, and which runs and jobs belong to one job. Pure. */
+/** All that advice is chosen from, and which runs and jobs belong to one root job. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -44,7 +44,7 @@ export interface AdvisedKind extends ScopedKind {
   readonly previewRun?: (fleet: FleetState, now: ClusterNow, scope: JobScope) => RunPreview;
   /** The requests that could continue an ended job, best first. Empty if nothing is left. `now`: any of its clusters. */
   readonly listResumes: (fleet: FleetState, now: ClusterNow, job: Job) => Stage[];
-  /** The same for a job whose clusters each continue alone; undefined for any other. `first`: the job that began it. */
+  /** Like `listResumes`, for a job whose clusters each continue alone; undefined for any other. `first`: the root job, before any resume. */
   readonly listResumesByCluster?: (fleet: FleetState, first: Job) => Stage[] | undefined;
   /** Why a paused job has nothing left to do. */
   readonly explainSuperseded?: (job: Job, clusters: readonly ClusterNow[]) => string | undefined;
@@ -67,7 +67,10 @@ export type Work = RunSummary | Job;
 
 export const isJob = (work: Work): work is Job => "steps" in work;
 
-/** A resume and an undo belong to the job that they continue. */
+/**
+ * Returns the id of the root job: the run or job that began the work. A resume and an undo are runs or jobs of their own, and share the
+ * root job of what they continue. A root job is only ever passed as an id, because it may be a single run, which has no `Job` object.
+ */
 export const findRootJobId = (work: Work): string =>
   isJob(work) ? nameJob({ ...work, parentJob: null }) : (work.job ?? work.parentJob?.id ?? work.id);
 
@@ -100,7 +103,7 @@ export function listWork({ jobs }: FleetState, { cluster, runs }: ClusterNow): W
   return [...work, ...own];
 }
 
-/** A job precedes the runs that belong to it or continue it, and so does every older job. `orders`: newest first. */
+/** A job precedes the runs that belong to it or continue it, and so does every older job. `jobs`: newest first. */
 function omitEarlierJobs(jobs: readonly Job[], runs: readonly RunSummary[]): readonly Job[] {
   const index = jobs.findIndex(({ id }) =>
     runs.some(({ parentJob, job: jobId }) => parentJob?.id === id || jobId === id),
@@ -121,7 +124,7 @@ export function listNeighboursOnDrains(fleet: FleetState, now: ClusterNow): Clus
   });
 }
 
-/** A host's patch is on record under its job, which may have resumed another. */
+/** Returns the root job's id for the id of a `Job`. A host's patch is on record under the job that ran it, which may be a resume. */
 export function findRootJobIdOf({ jobs }: FleetState, id: string): string {
   const job = jobs.find((one) => one.id === id);
   return job ? findRootJobId(job) : id;

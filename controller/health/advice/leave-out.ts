@@ -51,11 +51,11 @@ function listPossiblyNewest(now: ClusterNow, without: readonly string[]): string
   const givenUp = rivalry?.kept.length ? rivalry.nodes : [];
   return Object.entries(definition.bindings).flatMap(([name, { among }]) => {
     if (resolveBinding(cluster, definition, name, readObservation).is === "seen") return [];
-    const fact = clusterRecord.bindings[name];
-    const leader = fact?.standing === "confirmed-at-stop" ? fact.node : undefined;
-    const blockingWork = now.nodes.filter(({ node, roles }) =>
+    const recorded = clusterRecord.bindings[name];
+    const leader = recorded?.standing === "confirmed-at-stop" ? recorded.node : undefined;
+    const possiblyNewest = now.nodes.filter(({ node, roles }) =>
       leader ? node === leader : roles.some((role) => among.includes(role)),
     );
-    return blockingWork.flatMap(({ node }) => (without.includes(node) && !givenUp.includes(node) ? node : []));
+    return possiblyNewest.flatMap(({ node }) => (without.includes(node) && !givenUp.includes(node) ? node : []));
   });
 }

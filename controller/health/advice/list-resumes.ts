@@ -1,4 +1,4 @@
-/** What is left of a job, from its runs and jobs and from the present state. Pure. */
+/** Finds what is left of a root job, from the runs and jobs that belong to it and from the present state. Pure. */
 
 import { dropUnset } from "../../../shared/plan-options.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
@@ -29,7 +29,7 @@ import { addAfterwards, continueRun, listRepairStarts } from "./resume-run.ts";
 
 export const isUndo = (work: Work): boolean => Boolean(isJob(work) ? work.options.undo : work.isUndo);
 
-/** The job's last run or job in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
+/** Finds the last run or job of the root job `jobId` in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
 export function findLastWork(fleet: FleetState, now: ClusterNow, jobId: string): Work | undefined {
   const own = listWork(fleet, now).filter((work) => findRootJobId(work) === jobId);
   const isOfRestart = own.some((work) => work.verb === "restart" && !isUndo(work));
@@ -37,7 +37,7 @@ export function findLastWork(fleet: FleetState, now: ClusterNow, jobId: string):
   return own.find((work) => work.verb !== "start" && !isTrial(work)) ?? own[0];
 }
 
-/** The requests that could continue the job now, best first. Empty if nothing is left. `now`: any of its clusters. */
+/** The requests that could continue the root job `jobId` now, best first. Empty if nothing is left. `now`: any of its clusters. */
 export function listResumeStages(fleet: FleetState, now: ClusterNow, jobId: string): Stage[] {
   const last = findLastWork(fleet, now, jobId);
   if (last && isUndo(last)) return continueUndo(now, last);
@@ -74,7 +74,7 @@ function fitToFiles(fleet: FleetState, stage: Stage): Stage[] {
   ];
 }
 
-/** Whether this request of several clusters would run the job's tasks in one where a person has undone them. */
+/** Whether this request of several clusters would run the root job's tasks in one where a person has undone them. */
 function revivesUndoneTasks(fleet: FleetState, { clusters, options }: Stage, jobId: string): boolean {
   if (options.undo || !hasTasks(options)) return false;
   return (options.taskClusters ?? clusters).some((name) => {
@@ -84,7 +84,7 @@ function revivesUndoneTasks(fleet: FleetState, { clusters, options }: Stage, job
   });
 }
 
-/** The job then continues with its undo in the other clusters. */
+/** Once a root job was undone in one cluster, it continues with its undo in the others. */
 function listUndos(now: ClusterNow, jobId: string): Stage[] {
   if (listUndoable(now.clusterRecord.changes, jobId).length === 0) return [];
   return listUndoRequests(now, jobId).map((undo) => ({ ...undo, clusters: [now.cluster.name] }));
@@ -101,10 +101,10 @@ function includeReturned(fleet: FleetState, stage: Stage, last: Work | undefined
     clusters.some((now) => {
       const intent = readIntent(now.desiredState, node);
       const state = readState(now, node);
-      const isWanted = state === "up" && intent.desired === "up" && intent.sinceMs > last.startedAtMs;
-      // Merely seeing a spared node again changes nothing.
-      if (unfinished.some(({ spared }) => spared?.includes(node))) return isWanted && intent.who !== "";
-      return unfinished.length > 0 ? state === "up" : isWanted;
+      const isDesiredUp = state === "up" && intent.desired === "up" && intent.sinceMs > last.startedAtMs;
+      // Merely seeing an excluded, running node again changes nothing.
+      if (unfinished.some(({ spared }) => spared?.includes(node))) return isDesiredUp && intent.who !== "";
+      return unfinished.length > 0 ? state === "up" : isDesiredUp;
     });
   if (stage.verb !== "stop" && stage.verb !== "restart" && !stage.options.outage?.length) return stage;
   return {
@@ -113,7 +113,7 @@ function includeReturned(fleet: FleetState, stage: Stage, last: Work | undefined
   };
 }
 
-/** The last resort where the newest copy starts first: that of a left-out node is not read, so the others may not settle which it is. */
+/** The last resort where the newest copy starts first: that of a left-out node is not read, so the others may not show which copy is the newest. */
 function includeCopies(fleet: FleetState, stage: Stage): Stage[] {
   const { without } = stage.options;
   const includes = stage.clusters.flatMap((name) => {

@@ -31,7 +31,7 @@ export interface JobChecks {
 /** These pass with time, or with the resume itself. */
 const PASSING_RULES: readonly JobPauseRule[] = ["asked", "window", "cluster-changed", "run-open", "still-starting"];
 
-/** The choices of a paused job, the best first. The resume is the first candidate, and the abort is the way out. */
+/** The choices of a paused job, the best first. The resume is the first candidate, and the abort is the fallback. */
 export function rankJobChoices(fleet: FleetState, job: Job, choices: Choice[], checks: JobChecks): Choice[] {
   const { id, status } = job;
   const clusters = job.clusters.flatMap((name) => fleet.readCluster(name) ?? []);
@@ -116,7 +116,7 @@ function isRefusedAgain({ status, steps, resumedFrom }: Job): boolean {
   return step?.kind === "run" && step.state === "ahead" && !PASSING_RULES.includes(status.rule);
 }
 
-/** What a paused job may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
+/** What a paused job may need first: the return of a host that others have drained, or the start of nodes that it has not stopped itself. */
 function findPrerequisite(
   fleet: FleetState,
   job: Job,
@@ -162,7 +162,7 @@ function findPrerequisite(
   );
 }
 
-/** The planner's walk refuses the job's next run, and ending the job opens a way on. Otherwise it may as well wait for the repair. */
+/** The planner's walk refuses the job's next run, and ending the job makes another request possible. Otherwise it may as well wait for the repair. */
 function explainRefusedStep(fleet: FleetState, job: Job, { evaluateStep, createCheck }: JobChecks): string | undefined {
   for (const step of [...listInState(job, "broken"), ...listDue(job)].filter(isRun)) {
     const [refusal] = evaluateStep(step);

@@ -23,7 +23,7 @@ interface ResumeBasis {
 export function readResumeBasis(fleet: FleetState, job: Job): ResumeBasis {
   const jobId = findRootJobId(job);
   const without = job.options.without.filter((node) => !listLeftOutStartedSince(job).includes(node));
-  // A run knows whether its named leader still holds.
+  // A run knows whether its named leader is still valid.
   const start = job.options.leader ? listRuns(job).findLast((run) => run.verb === "start")?.left : undefined;
   const options = { ...inheritOptions(job.options, jobId), without, ...(start && { leader: start.options.leader }) };
   return { job: jobId, options, clusters: listOwnClusters(job).flatMap((name) => fleet.readCluster(name) ?? []) };
@@ -46,7 +46,7 @@ export function wasStartedSince({ runs }: ClusterNow, work: Work): boolean {
   return later.some((run) => (run.verb === "start" || run.verb === "restart") && isDone(run) && isWhole(run));
 }
 
-/** Nodes that are down elsewhere come back before the work on a host goes on. `hasFallen`: that work cannot go first. */
+/** Nodes that are down elsewhere come back before the work on a host goes on. `isUnexpectedlyDown`: that work cannot go first. */
 export function addStarts(
   stage: Stage,
   clusters: readonly ClusterNow[],

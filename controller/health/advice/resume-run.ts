@@ -23,10 +23,10 @@ export interface EndedWork {
   readonly wasStartedSince: boolean;
 }
 
-/** The options that a person could have given, for the same job. */
+/** The options that a person could have given, to resume the root job whose id is `job`. */
 export function inheritOptions(options: PlanOptions, job: string): PlanOptions {
   const { withinMs } = options;
-  // That there was no leader, and who was taken for it, held only then.
+  // That there was no leader, and who was taken for it, was true only then.
   const { [LEADERLESS]: wasLeaderless, ...set } = options.set ?? {};
   const typed = dropUnset({
     ...options,
@@ -62,7 +62,7 @@ export function continueRun(now: ClusterNow, work: EndedWork): Stage[] {
 const isWhole = (now: ClusterNow): boolean =>
   !now.clusterRecord.isStoppedOnPurpose && now.nodes.every(({ node }) => isBack(now, node));
 
-/** Without the nodes that something else holds. */
+/** Lists the starts that leave out the nodes which something else blocks. */
 function listPartialStarts(now: ClusterNow, options: PlanOptions): Stage[] {
   const partial = listStarts(now, options).filter((one) =>
     one.options.without.some((node) => !options.without.includes(node)),
@@ -70,8 +70,13 @@ function listPartialStarts(now: ClusterNow, options: PlanOptions): Stage[] {
   return addAfterwards(partial, "the start of the other nodes");
 }
 
-function lacksTask({ clusterRecord }: ClusterNow, { job, left }: EndedWork, moment: HookPoint, node: string): boolean {
-  const name = left.options[moment];
+function lacksTask(
+  { clusterRecord }: ClusterNow,
+  { job, left }: EndedWork,
+  hookPoint: HookPoint,
+  node: string,
+): boolean {
+  const name = left.options[hookPoint];
   return Boolean(name) && !hasHadTask(clusterRecord.changes, job, { name: name ?? "", isUndo: false }, node);
 }
 
@@ -93,9 +98,9 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   const isComplete = (node: string): boolean =>
     !lacksChange(node) && !lacksAfter(node) && (isBack(now, node) || wasStartedSince);
   // Only a whole turn ends an open trial.
-  const isSpared = (node: string): boolean => halfway.includes(node) && !Object.hasOwn(trials, node);
-  const rolled = unfinished.filter((node) => !(isSpared(node) && isComplete(node)));
-  const later = rolled.filter((node) => !isSpared(node));
+  const needsNoStop = (node: string): boolean => halfway.includes(node) && !Object.hasOwn(trials, node);
+  const rolled = unfinished.filter((node) => !(needsNoStop(node) && isComplete(node)));
+  const later = rolled.filter((node) => !needsNoStop(node));
 
   const taskNodes = halfway.filter((node) => lacksChange(node) || lacksAfter(node));
   const isOnceDue = hasOnceAfter && later.length === 0 && lacksTask(now, work, "after", "");
@@ -119,7 +124,7 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   };
   const roll: Stage = { verb: "roll", clusters: [now.cluster.name], options };
   const stages = later.length > 0 ? addAfterwards(starts, `the roll of ${listNames(later)}`) : starts;
-  const wouldStopAgain = rolled.some((node) => isSpared(node) && readState(now, node) !== "stopped");
+  const wouldStopAgain = rolled.some((node) => needsNoStop(node) && readState(now, node) !== "stopped");
   const isOtherDown = now.nodes.some(({ node, isNow }) => isNow === "stopped" && !halfway.includes(node));
   return wouldStopAgain || isOtherDown ? [...stages, roll] : [roll, ...stages];
 }
@@ -137,7 +142,7 @@ function wasStoppedOnPurpose({ definition }: ClusterNow, { progress, options }: 
 function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
   const { left, job, wasStartedSince } = work;
   const nodes = now.nodes.flatMap(({ node }) => (left.options.without.includes(node) ? [] : node));
-  const isOwed = (moment: HookPoint): boolean => nodes.some((node) => lacksTask(now, work, moment, node));
+  const isOwed = (hookPoint: HookPoint): boolean => nodes.some((node) => lacksTask(now, work, hookPoint, node));
   const restrictions = { ...keepRestrictions(left.options), resumes: job };
   const isChangeable = nodes.every(
     (node) => !lacksTask(now, work, "whileDown", node) || readState(now, node) === "stopped",
@@ -184,14 +189,14 @@ function listNewTrials(now: ClusterNow, options: PlanOptions): Stage[] {
   return [{ verb: "roll", clusters: [now.cluster.name], options: { ...options, nodes }, afterwards: "the restart" }];
 }
 
-/** The options with which a start first repeats the job's task on the stopped nodes where it is half done. */
+/** The options with which a start first repeats the root job's task on the stopped nodes where it is half done. */
 export function listHalfDoneTasks(now: ClusterNow, job: string): Partial<PlanOptions> {
   const halfDone = listUnfinished(now, { kind: "half-changed" }).filter(
     ({ change, attempt, nodes }) =>
       change.job === job &&
       change.moment === "whileDown" &&
       !attempt.isUndo &&
-      // Of a task that only a host's ledger knows, the moment is a guess.
+      // Of a task that only a host's ledger knows, the hook point is a guess.
       attempt.digest !== "" &&
       nodes.every((node) => readState(now, node) === "stopped"),
   );
@@ -199,7 +204,7 @@ export function listHalfDoneTasks(now: ClusterNow, job: string): Partial<PlanOpt
   return first ? { whileDown: first.change.task, taskNodes: halfDone.map(({ node }) => node) } : {};
 }
 
-/** The starts that first repeat the job's half done task. Empty if it has none. */
+/** The starts that first repeat the root job's half done task. Empty if it has none. */
 export function listRepairStarts(now: ClusterNow, options: PlanOptions, job: string): Stage[] {
   const tasks = listHalfDoneTasks(now, job);
   return tasks.whileDown ? listStarts(now, { ...keepRestrictions(options), ...tasks, resumes: job }) : [];

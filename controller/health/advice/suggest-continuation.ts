@@ -54,7 +54,7 @@ export function offerResume(fleet: FleetState, now: ClusterNow, jobId: string): 
 }
 
 /**
- * A resume is advice only if it does no more than bring nodes back, or if an alarm is about that very job: it has left a change or a
+ * A resume is advice only if it does no more than bring nodes back, or if an alarm is about that very root job: it has left a change or a
  * trial unfinished, or a cluster down in the middle of its patch.
  */
 export function mendsAlarm(fleet: FleetState, now: ClusterNow, jobId: string, stages: readonly Stage[]): boolean {
@@ -104,11 +104,11 @@ export function offerNewTrial(now: ClusterNow): Offer {
   };
 }
 
-/** `isOwed`: also if every node is stopped and wanted down. */
+/** `isOwed`: offers the start even if every node is stopped and its desired state is down. */
 export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | undefined, isOwed = false): Offer {
   const missing = listMissing(now);
   const isStopped = !isOwed && now.nodes.every(({ node, isNow }) => isNow === "stopped" && isDesiredDown(now, node));
-  // An unfinished change on a stopped cluster still needs a way on.
+  // An unfinished change on a stopped cluster still needs a next step.
   const isWanted =
     missing.some(({ isNow }) => isNow !== "unknown") &&
     (!isStopped || listUnfinished(now, { effect: "raisesAlarm" }).some(({ kind }) => kind !== "debt"));

@@ -4,14 +4,19 @@ import { listMissing, listStarts } from "./bring-back.ts";
 import type { ClusterNow, FleetState } from "./fleet-state.ts";
 import type { Offer, RequestCheck, Stage } from "./next-step.ts";
 
-/** The start of a cluster without which the way on is refused. */
-export function offerNeeded(fleet: FleetState, now: ClusterNow, ways: readonly Offer[], check: RequestCheck): Offer[] {
+/** Offers the start of a needed cluster, if one of `offers` is refused without it. */
+export function offerNeeded(
+  fleet: FleetState,
+  now: ClusterNow,
+  offers: readonly Offer[],
+  check: RequestCheck,
+): Offer[] {
   const { name, needs = [] } = now.cluster;
   const down = needs
     .flatMap((one) => fleet.readCluster(one) ?? [])
     .filter((one) => listMissing(one).length > 0 || one.nodes.some(({ isNow }) => isNow === "stopped"));
   const isBlocked = (request: Stage): boolean => check(request).some(({ rule }) => rule === "needs-down");
-  if (down.length === 0 || !ways.some(({ requests }) => requests.some(isBlocked))) return [];
+  if (down.length === 0 || !offers.some(({ requests }) => requests.some(isBlocked))) return [];
   return down.map((needed) => ({
     requests: listStarts(needed),
     describe: () => `First starts ${needed.cluster.name}, which ${name} needs`,

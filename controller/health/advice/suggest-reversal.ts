@@ -22,7 +22,7 @@ import {
 } from "./fleet-state.ts";
 import type { NextStep, Offer, RequestCheck, Stage } from "./next-step.ts";
 
-/** One command undoes the job in all its clusters, so the others must allow that too. */
+/** One command undoes the root job, whose id is `job`, in all its clusters, so the others must allow that too. */
 export function offerUndo(fleet: FleetState, now: ClusterNow, job: string, check: RequestCheck): Offer {
   const listUndos = (one: ClusterNow): Stage[] =>
     listUndoable(one.clusterRecord.changes, job).length > 0
@@ -60,7 +60,7 @@ export function offerReversal(now: ClusterNow, latest: Work | undefined): Offer 
 
 /**
  * For a change that no command can finish: its job has nothing left, no longer fits, would take down another cluster, or waits for the
- * very nodes that it holds back.
+ * very nodes that it blocks.
  * `refused`: of the first request. While a node is not seen at rest, that refusal may yet pass.
  */
 export function offerAcceptance(now: ClusterNow, refused: readonly Refusal[]): NextStep | undefined {
@@ -69,10 +69,10 @@ export function offerAcceptance(now: ClusterNow, refused: readonly Refusal[]): N
   const isHopeless =
     refused.length === 0 ||
     refused.some(({ rule, isPermanent }) => [...UNFIT_RULES, "needed-by"].includes(rule) || (isPermanent && isAtRest));
-  const holding = changes.find(
+  const blocking = changes.find(
     ({ kind, nodes }) => kind !== "incomplete" && nodes.some((node) => readState(now, node) !== "up"),
   );
-  const change = isHopeless ? changes[0] : isAtRest ? holding : undefined;
+  const change = isHopeless ? changes[0] : isAtRest ? blocking : undefined;
   if (!change) return undefined;
   const why = refused[0]
     ? ` It cannot go on: ${refused[0].message.replace(/\.$/, "")}. That passes when ${refused[0].passesWhen}.`

@@ -42,7 +42,7 @@ function continueRestart(job: Job, clusters: readonly ClusterNow[], options: Pla
   // A cluster that is back may need one that still has to stop.
   const ofAll =
     left.length < clusters.length ? [{ ...restart, clusters: clusters.map(({ cluster }) => cluster.name) }] : [];
-  // The host of a half changed node cannot return, and while it is drained no canary may be spared.
+  // The host of a half changed node cannot return, and while it is drained no canary may be taken down.
   return [...addStarts(restart, left, findRootJobId(job)), ...ofAll, ...addAfterwards(repairs, "the restart")];
 }
 
@@ -60,7 +60,7 @@ export function continueLatest(fleet: FleetState, now: ClusterNow, job: Job): St
 const isClusterByCluster = ({ verb, steps }: Job): boolean =>
   verb === "roll" || (verb === "restart" && steps.some((step) => step.verb === verb));
 
-/** `first`: the job that began the job. Each of its clusters continues alone, in the same sequence. */
+/** `first`: the root job, before any resume. Each of its clusters continues alone, in the same sequence. */
 export function continueEachCluster(fleet: FleetState, first: Job): Stage[] | undefined {
   if (!isClusterByCluster(first)) return undefined;
   const continueSteps = (now: ClusterNow, job: Job): Stage[] =>

@@ -39,7 +39,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
   const about = { needs: needsAmong(clusters.known), fixed: Object.keys(set) };
   const estimate = (stopped: readonly string[]) =>
     estimateStop(verb === "stop" ? known : [], (name) => runs.all(name), options.powerOff, { ...about, stopped });
-  const held = new Map(unread.map((name) => [name, "its file or definition cannot be read; see muster status"]));
+  const blocked = new Map(unread.map((name) => [name, "its file or definition cannot be read; see muster status"]));
   const refusals = new Map<string, Plan["refused"]>();
   const silences: string[] = [];
   const assumed = estimate([]).clusters;
@@ -57,7 +57,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
     const awaited = silent.filter((node) => !own.without.includes(node));
     if (awaited.length > 0) silences.push(warnOfSilence(name, awaited, scope.clusters.length === 1));
     if (!unattended)
-      held.set(name, live ? describeRefusals(live.refused) : (busy?.message ?? "its probes have not answered yet"));
+      blocked.set(name, live ? describeRefusals(live.refused) : (busy?.message ?? "its probes have not answered yet"));
     const { cluster, definition } = clusters.get(name);
     const fromFile = { cluster: withRunOptions(cluster, definition, own.set), definition, verb, options: own };
     const shown =
@@ -78,7 +78,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
   const forecast = forecastStop(
     { ...estimate(stopped), clusters: Object.fromEntries(shown) },
     withinMs,
-    [...held].map(([cluster, reason]) => ({ cluster, reason: describeDelay(runs.openOf(cluster), reason) })),
+    [...blocked].map(([cluster, reason]) => ({ cluster, reason: describeDelay(runs.openOf(cluster), reason) })),
     (name, rule) => overridesOf({ overridden: plans.get(name)?.overridden ?? [] }).some((one) => one.rule === rule),
   );
   const isRefused = refusals.size === names.length;

@@ -112,12 +112,12 @@ export function decideTakeover(job: Job, { kinds, wallMs, findOpenRun }: Situati
   if (job.status.is === "paused" || (gapMs >= 0 && gapMs < REVERIFY_GAP_MS) || isResting(job)) return withdrawn;
   // The command may have restarted this controller, or rebooted its host.
   if (commands.some((one) => wallMs < findTimeLimit(job, one))) return withdrawn;
-  const settled = withdrawals.reduce((earlier, event) => evolveJob(earlier, { ...event, atMs: wallMs }), job);
+  const afterWithdrawals = withdrawals.reduce((earlier, event) => evolveJob(earlier, { ...event, atMs: wallMs }), job);
   const reason =
     gapMs < 0
       ? "the clock ran backwards since its last event, so it is unknown how long no controller was active"
       : `no controller was active: ${Math.round(gapMs / 60_000)} min have passed since its last event`;
-  return [...withdrawn, ...selectPolicy(kinds, job).answerGap(settled, reason).map(append)];
+  return [...withdrawn, ...selectPolicy(kinds, job).answerGap(afterWithdrawals, reason).map(append)];
 }
 
 /** No other step begins until a person has decided. */

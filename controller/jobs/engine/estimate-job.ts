@@ -94,7 +94,7 @@ const delay = ({ ms, unmeasured, fromMs = null, untilMs = null }: TimedStep, byM
   untilMs: untilMs === null ? null : untilMs + byMs,
 });
 
-/** The plan of a cluster stands for all its runs in the order. */
+/** The plan of a cluster stands for all its runs in the job. */
 function timeRuns(
   plan: Plan,
   steps: readonly RunStep[],

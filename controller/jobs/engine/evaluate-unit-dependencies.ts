@@ -31,7 +31,7 @@ function isStoppedBefore(steps: readonly PlannedStep[], step: PlannedStep, { clu
   for (const index of earlier) {
     const one = steps[index];
     if (one?.cluster === cluster && actsOn(one, node)) return one.verb === "stop" || one.verb === "drain";
-    // Each unit leaves its clusters whole.
+    // Each batch leaves its clusters whole.
     if (one && one.batch === step.batch) for (const next of one.after) earlier.add(next);
   }
   return false;

@@ -31,7 +31,7 @@ export interface JobApi {
   findOccupant(cluster: string): Occupant | null;
   /** Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, not-found. */
   plan(clusters: readonly string[], verb: Verb, options: PlanOptions): Promise<PlannedJob>;
-  /** `order` is null if a plan is refused. Throws run-open, in-order, plan-changed, and the errors of `plan`. */
+  /** `job` is null if a plan is refused. Throws run-open, in-order, plan-changed, and the errors of `plan`. */
   start(request: StartJobRequest): Promise<{ readonly job: Job | null; readonly plan: PlannedJob }>;
   request(id: string, ask: OperatorJobRequest): Promise<Job>;
 }

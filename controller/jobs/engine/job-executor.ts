@@ -15,7 +15,7 @@ import { type OperatorJobRequest, validateJobRequest } from "./job-request.ts";
 import { type Decide, type PolicyKind, selectPolicy } from "./policy.ts";
 import type { StepRunner } from "./step-runner.ts";
 
-/** A command that was not sent this soon after its checks is settled, and checked again. */
+/** A command that was not sent this soon after its checks is resolved, and checked again. */
 const SEND_WITHIN_MS = 10_000;
 
 export interface JobExecutorDependencies extends AttemptClocks {
@@ -34,10 +34,10 @@ export interface JobExecutorDependencies extends AttemptClocks {
 
 export class JobExecutor {
   readonly #dependencies: JobExecutorDependencies;
-  readonly #orders: JobRegistry;
+  readonly #jobs: JobRegistry;
   /** The steps that are being checked and planned now, with why their last attempt was refused. */
   readonly #beginning = new Map<string, string>();
-  /** By the units of a job, which stay the same object for as long as it is kept. */
+  /** The key is a job's list of batches, which stays the same object for as long as the job is kept. */
   readonly #causesOf = memoizeLast((_: Job["batches"]) => new Map<number, string>());
   /** The jobs whose hosts are being checked for their verdicts. */
   readonly #concluding = new Set<string>();
@@ -46,7 +46,7 @@ export class JobExecutor {
 
   constructor(dependencies: JobExecutorDependencies) {
     this.#dependencies = dependencies;
-    this.#orders = dependencies.jobRegistry;
+    this.#jobs = dependencies.jobRegistry;
   }
 
   whyRefused = (of: ParentJob): string => this.#beginning.get(keyOf(of)) ?? "";
@@ -54,7 +54,7 @@ export class JobExecutor {
 
   /** Resolves when the request is in the journal. Throws not-found, wrong-run-state. */
   async request(id: string, request: OperatorJobRequest): Promise<Job> {
-    const known = this.#orders.find(id) ?? (await this.#orders.read(id));
+    const known = this.#jobs.find(id) ?? (await this.#jobs.read(id));
     return await this.#inTurn(async () => {
       await this.#answer(known, request);
       this.turn();
@@ -64,13 +64,13 @@ export class JobExecutor {
 
   /** Call it before runs are taken over. */
   async takeOver(): Promise<void> {
-    for (const job of this.#orders.openJobs) await this.#carryOut(job, decideTakeover);
+    for (const job of this.#jobs.openJobs) await this.#carryOut(job, decideTakeover);
   }
 
-  /** Decides again. Call it when a run has ended, a step did not begin, or the lease is held again. */
+  /** Decides again. Call it when a run has ended, a step did not begin, or the lease is valid again. */
   turn(): void {
     this.#inTurn(async () => {
-      for (const job of this.#orders.openJobs) {
+      for (const job of this.#jobs.openJobs) {
         if (!this.#dependencies.mayIssue() || this.#reread(job).status.is === "ended") continue;
         this.#followCommands(job);
         for (const decide of listDecisions(this.#dependencies.kinds, job)) await this.#carryOut(job, decide);
@@ -82,14 +82,14 @@ export class JobExecutor {
     const { store, clock, log, steps, announce } = this.#dependencies;
     await store.write(id, { atMs: clock.wall(), ...this.#addRunsBefore(id, event) });
     log.info({ order: id, type: event.type }, event.type);
-    const job = this.#orders.find(id);
+    const job = this.#jobs.find(id);
     if (job?.status.is === "ended") steps.close(job);
     announce();
   }
 
   #addRunsBefore(id: string, event: JobEventBody): JobEventBody {
     if (!("steps" in event) && event.type !== "order-resumed") return event;
-    const clusters = "steps" in event ? listClusters(event) : (this.#orders.find(id)?.clusters ?? []);
+    const clusters = "steps" in event ? listClusters(event) : (this.#jobs.find(id)?.clusters ?? []);
     const { newest } = this.#dependencies.store.state;
     return { ...event, runsBefore: Object.fromEntries(clusters.map((name) => [name, newest.get(name) ?? 0])) };
   }
@@ -97,13 +97,13 @@ export class JobExecutor {
   async #carryOut(known: Job, decide: Decide): Promise<void> {
     const { executors, log } = this.#dependencies;
     const job = this.#reread(known);
-    for (const effect of decide(job, this.#orders.readSituation(this.isBeginning))) {
+    for (const effect of decide(job, this.#jobs.readSituation(this.isBeginning))) {
       if (effect.do === "append") await this.write(job.id, effect.event);
       else if (effect.do === "conclude") this.#conclude(job, effect.event);
       else if (effect.do === "begin") this.#begin(job, effect.step);
       else if (effect.do === "ask-job") await this.#answer(effect.job, effect.request);
       else if (effect.do === "decide-again") await this.#carryOut(job, decide);
-      // Not awaited: one run must not hold up the job.
+      // Not awaited: one run must not block the job.
       else
         executors
           .of(effect.run)
@@ -139,7 +139,7 @@ export class JobExecutor {
     const [step, of] = [job.steps[index], { id: job.id, step: index }];
     if (!step || this.isBeginning(of)) return;
     this.#beginning.set(keyOf(of), "");
-    const isWanted = () => this.#orders.wants(of);
+    const isWanted = () => this.#jobs.wants(of);
     const recordWait = (reason: string) =>
       this.#inTurn(async () => {
         if (isWanted() && mayIssue()) await this.write(job.id, { type: "order-waiting", step: index, reason });
@@ -152,8 +152,8 @@ export class JobExecutor {
       recordWait,
     })
       .then(async (blocker) => {
-        // A stopping controller cannot probe any more, which says nothing about the step. A new hold is for the next turn to record.
-        if (!blocker || signal.aborted || this.#orders.findWaitReason(of) !== null) return;
+        // A stopping controller cannot probe any more, which says nothing about the step. A new reason to wait is for the next turn to record.
+        if (!blocker || signal.aborted || this.#jobs.findWaitReason(of) !== null) return;
         await this.#inTurn(() => this.#carryOut(job, (current) => decideBlocker(kinds, current, index, blocker)));
       })
       .catch((err: unknown) => log.error({ order: job.id, err }, "cannot begin a step"))
@@ -169,10 +169,10 @@ export class JobExecutor {
     const { event, refused } = attempt;
     this.#beginning.set(keyOf(of), refused[0]?.message ?? "");
     const checkedMs = clock.wall();
-    const maySend = () => this.#orders.wants(of) && Math.abs(clock.wall() - checkedMs) < SEND_WITHIN_MS;
+    const maySend = () => this.#jobs.wants(of) && Math.abs(clock.wall() - checkedMs) < SEND_WITHIN_MS;
     if (event)
       await this.#inTurn(async () => {
-        if (!this.#orders.wants(of) || this.#orders.findWaitReason(of) !== null || !mayIssue()) return;
+        if (!this.#jobs.wants(of) || this.#jobs.findWaitReason(of) !== null || !mayIssue()) return;
         await this.write(job.id, event);
         this.#followCommands(job, (step) => step === of.step && maySend());
         this.turn();
@@ -180,7 +180,7 @@ export class JobExecutor {
     return attempt;
   }
 
-  /** Only whoever has just issued a command sends it. All others are settled. */
+  /** Only whoever has just issued a command sends it. All others are resolved. */
   #followCommands(job: Job, maySend: (step: number) => boolean = () => false): void {
     const { steps, mayIssue } = this.#dependencies;
     const record = (end: JobEventBody) =>
@@ -195,7 +195,7 @@ export class JobExecutor {
   /** A job that is forgotten has ended, whatever was last seen of it. */
   #reread(job: Job): Job {
     const ended = { is: "ended", how: "aborted", verdict: "", atMs: job.lastAtMs } as const;
-    return this.#orders.find(job.id) ?? (job.status.is === "ended" ? job : { ...job, status: ended });
+    return this.#jobs.find(job.id) ?? (job.status.is === "ended" ? job : { ...job, status: ended });
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {

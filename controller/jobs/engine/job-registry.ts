@@ -51,7 +51,7 @@ export interface JobRegistryDependencies {
 
 export class JobRegistry implements OpenWork {
   readonly #dependencies: JobRegistryDependencies;
-  /** A screen asks for the same order several times. */
+  /** A screen asks for the same job several times. */
   #lastRead: Job | undefined;
   readonly #watchedSinceMs = new WeakMap<HostCommand, number>();
 
@@ -59,31 +59,31 @@ export class JobRegistry implements OpenWork {
     this.#dependencies = dependencies;
   }
 
-  get #orders(): JobIndex {
+  get #index(): JobIndex {
     return this.#dependencies.store.state.jobs;
   }
 
   get openJobs(): readonly Job[] {
-    return [...this.#orders.open.values()].reverse();
+    return [...this.#index.open.values()].reverse();
   }
 
   findOpenRun = (cluster: string): Run | null => findOpenRun(this.#dependencies.store.state, cluster);
 
   /** The open jobs, the last that have ended, and those of unfinished jobs, newest first. */
   all = (): readonly Job[] =>
-    [...this.#orders.open.values(), ...this.#orders.ended.values()].sort(
+    [...this.#index.open.values(), ...this.#index.ended.values()].sort(
       (a, b) => readJobNumber(b.id) - readJobNumber(a.id),
     );
 
   /** Only among `all`. */
-  find = (id: string): Job | undefined => findJob(this.#orders, id);
+  find = (id: string): Job | undefined => findJob(this.#index, id);
 
   /** Any job, with its runs. Throws not-found, bus-away. */
   async read(id: string): Promise<Job> {
     const known = this.find(id) ?? (this.#lastRead?.id === id ? this.#lastRead : undefined);
     if (known) return known;
     const { journal, runs } = this.#dependencies;
-    const isOld = isJobId(id) && readJobNumber(id) <= this.#orders.forgotten;
+    const isOld = isJobId(id) && readJobNumber(id) <= this.#index.forgotten;
     const events = isOld ? await journal.readForDisplay(id) : [];
     let job = foldJob(events);
     if (!job) throw new MusterError("not-found", `there is no job "${id}"`);
@@ -96,7 +96,7 @@ export class JobRegistry implements OpenWork {
 
   /** The open jobs of a cluster, or of all, and its newest ones. Newest first. Those that are read from the journal lack their runs. */
   async list(cluster: string | null): Promise<Job[]> {
-    const { newest, newestOf } = this.#orders;
+    const { newest, newestOf } = this.#index;
     const open = this.openJobs.filter(({ clusters }) => cluster === null || clusters.includes(cluster));
     const numbers = new Set([
       ...(cluster === null ? newest : (newestOf.get(cluster) ?? [])),
@@ -107,20 +107,20 @@ export class JobRegistry implements OpenWork {
     return (await Promise.all(jobs)).filter((job) => job !== null);
   }
 
-  findIdByKey = (key: string): string | undefined => this.#orders.keys.get(key);
+  findIdByKey = (key: string): string | undefined => this.#index.keys.get(key);
 
   nextId = (): ReturnType<typeof numberNext> =>
-    numberNext(JOB_LOG, this.#orders.newest[0] ?? 0, this.#dependencies.store.state.restored?.skipTo ?? 0);
+    numberNext(JOB_LOG, this.#index.newest[0] ?? 0, this.#dependencies.store.state.restored?.skipTo ?? 0);
 
   /** What the jobs have last done to a host. */
-  traceHost = (host: string): ReturnType<typeof traceHost> => traceHost(this.#orders, this.openJobs, host);
+  traceHost = (host: string): ReturnType<typeof traceHost> => traceHost(this.#index, this.openJobs, host);
 
-  listSwitches = (): ReturnType<typeof listSwitches> => listSwitches(this.#orders, this.openJobs);
+  listSwitches = (): ReturnType<typeof listSwitches> => listSwitches(this.#index, this.openJobs);
 
   /** Those that a job has run a command on, or powered. */
   listTracedHosts = (): string[] => [
     ...new Set([
-      ...this.#orders.hosts.keys(),
+      ...this.#index.hosts.keys(),
       ...this.openJobs.flatMap(({ steps }) => steps.filter(isPower).map(({ host }) => host)),
     ]),
   ];
@@ -137,7 +137,7 @@ export class JobRegistry implements OpenWork {
       },
       clusters: clusters.known,
       openJobs: this.openJobs,
-      past: this.#orders,
+      past: this.#index,
       findOpenRun: this.findOpenRun,
       isBeginning,
       rightsOf: fleet ? (who) => rightsOfActor(fleet.members.all, who) : null,

@@ -54,7 +54,7 @@ export interface JobContext {
 export interface JobKind extends AdvisedKind, PolicyKind {
   /** Probes the clusters and puts the steps in sequence. The engine adds tasks, windows and estimates. Changes nothing. */
   readonly plan: (context: JobContext, scope: JobScope) => Promise<PlannedJob>;
-  /** How many units may be under way at once. `hasSolitary`: one of them must run alone. Default: any number. */
+  /** How many batches may be under way at once. `hasSolitary`: one of them must run alone. Default: any number. */
   readonly countBatchesAtOnce?: (options: PlanOptions, hasSolitary: boolean) => number;
   readonly runSteps?: RunStepHooks;
   /** Missing if all its steps are runs. */
@@ -68,7 +68,7 @@ export interface JobKind extends AdvisedKind, PolicyKind {
 
 /** What a kind adds when a step's run begins. */
 export interface RunStepHooks {
-  /** Further checks before the first run of a unit is planned. */
+  /** Further checks before the first run of a batch is planned. */
   readonly checkBatch?: (context: JobContext, job: Job, step: RunStep) => Promise<Refusal[]>;
   readonly adaptOptions?: (context: JobContext, job: Job, step: RunStep, options: PlanOptions) => PlanOptions;
   /** Calls `startRun`, possibly with other options, and decides what follows from a refusal. */

@@ -26,7 +26,7 @@ export interface PlannedJob {
   readonly deadline?: Omit<Deadline, "atMs">;
 }
 
-/** The id of a planned order, from all that decides what it does. */
+/** The id of a planned job, from all that decides what it does. */
 export const digestPlan = (...decisive: readonly unknown[]): string =>
   hash("sha256", JSON.stringify(decisive)).slice(0, 8);
 
@@ -46,7 +46,8 @@ export function pinTasks(planned: PlannedJob, options: PlanOptions): PlannedJob 
   const byCluster = new Map(planned.plans.map(({ cluster, tasks = [] }) => [cluster, tasks]));
   const found = [...byCluster.values()].flat();
   const isEachUsed =
-    found.length > 0 && HOOK_POINTS.every((moment) => !options[moment] || found.some((task) => task.moment === moment));
+    found.length > 0 &&
+    HOOK_POINTS.every((hookPoint) => !options[hookPoint] || found.some((task) => task.moment === hookPoint));
   const steps = planned.steps.map((step) => {
     if (!isPlannedRun(step)) return step;
     const tasks = byCluster

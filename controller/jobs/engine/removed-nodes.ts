@@ -1,4 +1,4 @@
-/** Holds up a job if nodes that it has taken down, or has planned a task for, have left their cluster file since. */
+/** Blocks a job if nodes that it has taken down, or has planned a task for, have left their cluster file since. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
@@ -13,7 +13,7 @@ import type { JobContext } from "./kind.ts";
 export function refuseUncheckedHost(context: JobContext, job: Job, step: CommandStep): Refusal[] {
   const runs = job.steps.filter(isRun).filter(({ batch }) => batch === step.batch);
   const removed = new Set(runs.flatMap((run) => listRemovedNodes(context, job, run)));
-  // A resume may stop nothing, and then holds no node.
+  // A resume may stop nothing, and then has no node on record as stopped by it.
   if (removed.size === 0 && runs.length > 0 && context.clusters.listOn(step.host).length === 0) removed.add(step.host);
   return refuseRemoved([...removed], "Muster cannot check what runs there");
 }

@@ -1,4 +1,4 @@
-/** Begins a step that is a run. Before the first step of a unit, the whole unit is checked. */
+/** Begins a step that is a run. Before the first step of a batch, the whole batch is checked. */
 
 import { bringsBack, leavesDown, restartsClusters } from "../../../shared/verbs.ts";
 import { extendStepOrigin } from "../../cluster/plan/origin.ts";
@@ -27,7 +27,7 @@ export async function attemptRun(
     step.verb === "start" ? refusePartialStart(context, job, step) : refusePartialChange(context, job, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
   const afterWait = await recheckBatch(context, job, step);
-  // A stop that is repeated in the middle of an outage finds hosts that the unit itself has drained.
+  // A stop that is repeated in the middle of an outage finds hosts that the batch itself has drained.
   const isMidway = job.steps.some(({ batch, state, asks }) => batch === step.batch && state === "done" && !asks);
   const opensBatch = afterWait.length === 0 && step.opens && !isMidway;
   const ofBatch = opensBatch && checkBatch ? await checkBatch(context, job, step) : afterWait;
@@ -76,7 +76,7 @@ function chooseOptions(context: JobContext, job: Job, step: RunStep): PlanOption
   return { ...options, overrides: [...options.overrides, ...overrides] };
 }
 
-/** After a wait for a window, no cluster of a unit goes down if another one would be refused. */
+/** After a wait for a window, no cluster of a batch goes down if another one would be refused. */
 async function recheckBatch(context: JobContext, job: Job, { index }: RunStep): Promise<Refusal[]> {
   const batch = waitsForWindows(job) && job.batches.find(({ steps }) => steps.includes(index));
   if (!batch || batch.steps.length === 1 || hasBegun(job, batch)) return [];

@@ -21,7 +21,7 @@ export function scheduleSteps(
   const beginsMs = steps.map(() => 0);
   const findEnd = ({ index }: JobStep): number => (beginsMs[index] ?? 0) + (durations[index] ?? 0);
   const running: JobStep[] = [];
-  /** By unit: when its last staggered reboot began. */
+  /** For each batch, the time at which its last staggered reboot began. */
   const staggeredMs = new Map<JobStep["batch"], number>();
   let due = steps.filter(({ after }) => after.length === 0);
   let nowMs = 0;

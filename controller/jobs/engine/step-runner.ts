@@ -84,7 +84,7 @@ export class StepRunner {
     const issued = steps.flatMap((step) => findCommand(step) ?? []).sort((a, b) => a.startedAtMs - b.startedAtMs);
     const others = jobRegistry.readSituation().openJobs.filter((one) => one.id !== id);
     for (const [host, own] of Map.groupBy(issued, (one) => one.host)) {
-      // Settling also keeps a command that is still on its way from starting.
+      // Resolving also keeps a command that is still on its way from starting.
       const open = own.flatMap((one) => (mayReachAgent(one) ? one.id : []));
       if (!switchesPower(job.options) && mayCloseJob(others, id, host)) agents.closeRun(host, id).catch(warn(host));
       else if (open.length > 0) agents.resolveCommands(host, open).catch(warn(host));

@@ -1,5 +1,5 @@
 /**
- * Applies maintenance windows to jobs: says whether a unit may begin. A unit that has begun is never held. It is asked at every turn and
+ * Applies maintenance windows to jobs: says whether a batch may begin. A batch that has begun never waits. This module is asked at every turn and
  * sets no timer, so a stepped clock or a new freeze takes effect at once. Pure.
  */
 
@@ -61,7 +61,7 @@ export const WINDOW_POLICY: Partial<Policy> = {
     findWaitReasons(job, pickSteps(job, [step]), situation).get(step)?.reason ?? null,
 };
 
-/** Records which steps wait. A pause is put off while a unit is under way: it would leave that host down. */
+/** Records which steps wait. A pause is put off while a batch is under way: it would leave that host down. */
 function decideWaits(job: Job, situation: Situation): JobEffect[] {
   if (job.status.is !== "running") return [];
   const due = listDue(job);
@@ -188,7 +188,7 @@ export function reviewWindows(
   return { ...planned, steps, plans, waitsForWindow, warnings: [...warnings] };
 }
 
-/** From earlier runs with the same plan, each shared out among the units of its cluster. */
+/** The times come from earlier runs with the same plan, each shared out among the batches of its cluster. */
 function addEstimates(
   { verb, steps, plans }: PlannedJob,
   batches: readonly Batch[],
@@ -219,7 +219,7 @@ function addEstimates(
   });
 }
 
-/** A measured unit may have had a soak of its own, so it can only lower what is assumed. */
+/** A measured batch may have had a soak of its own, so it can only lower what is assumed. */
 function estimateUnsoaked(verb: Job["verb"], batch: Batch, situation: Situation): number {
   const assumedMs = assumeDuration(findClusters(batch, situation), situation.wallMs);
   const measuredMs = estimateBatch({ id: "", verb }, batch, situation.past, situation.openJobs);

@@ -13,7 +13,7 @@ export interface FiledJournal {
   readonly damage: readonly Finding[];
 }
 
-/** `folder`: with the files, or with the folder `journal` that holds them. Throws MusterError("not-found"). */
+/** `folder`: with the files, or with the folder `journal` that contains them. Throws MusterError("not-found"). */
 export function readJournalFolder(folder: string): FiledJournal {
   const inside = join(folder, "journal");
   const place = existsSync(inside) ? inside : folder;

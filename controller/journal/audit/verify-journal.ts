@@ -51,7 +51,7 @@ function notChained(log: string, links: readonly Link[]): Verified["notChained"]
   return [{ log, events: links.filter(({ after }) => after === null).length }];
 }
 
-/** Runs of a cluster, and orders, are numbered from 1 without a gap, unless the one after it says so. */
+/** Runs of a cluster, and jobs, are numbered from 1 without a gap, unless the one after it says so. */
 function missingRuns(logs: ReadonlyMap<string, readonly Link[]>): Finding[] {
   const numbered = Map.groupBy(logs.keys().map(numberOf), ({ series }) => series);
   return [...numbered].flatMap(([series, found]) => {
@@ -67,8 +67,8 @@ function missingRuns(logs: ReadonlyMap<string, readonly Link[]>): Finding[] {
 }
 
 /**
- * Compares the end of a run's log with the hash that the cluster's next run names in its first event. The same for
- * orders. Pure.
+ * Compares the end of a run's log with the hash that the cluster's next run names in its first event. It does the same for
+ * jobs. Pure.
  * `log`: the later one.
  */
 function verifyBeginning(log: string, logs: ReadonlyMap<string, readonly Link[]>): Finding[] {
@@ -90,7 +90,7 @@ function verifyBeginning(log: string, logs: ReadonlyMap<string, readonly Link[]>
   const named = before.findIndex(({ hash }) => hash === first.after);
   if (named < 0) return [{ log: name, n: null, says: `its end was changed or cut: ${log} began after another event` }];
   const added = before[named + 1];
-  // Orders may be open at the same time; a cluster has one run at a time.
+  // Jobs may be open at the same time; a cluster has one run at a time.
   if (!added || numberOf(log).series === "order") return [];
   return [{ log: name, n: added.n, says: `was added after ${log} had begun` }];
 }
@@ -133,14 +133,14 @@ function verifyLink(
   return [[before.n, `was changed, or what followed it was removed: event ${n} was written after another one`]];
 }
 
-// Seals: lines of the controllers' system log that hold the hash of a log's last event. Whoever rewrites the journal with all its hashes
+// Seals: lines of the controllers' system log that contain the hash of a log's last event. Whoever rewrites the journal with all its hashes
 // still differs from them. Pure.
 
 const sealSchema = z.object({ seal: z.object({ log: z.string(), n: z.int(), hash: z.string() }) });
 
 export type Seal = z.infer<typeof sealSchema>["seal"];
 
-/** Null if the line holds none. Whatever journalctl or syslog puts before the JSON is skipped. */
+/** Returns null if the line contains no seal. Whatever journalctl or syslog puts before the JSON is skipped. */
 export function parseSeal(line: string): Seal | null {
   if (!line.includes('"seal":')) return null;
   return tryOr(() => sealSchema.parse(JSON.parse(line.slice(line.indexOf("{")))).seal, null);

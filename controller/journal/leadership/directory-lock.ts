@@ -1,5 +1,5 @@
 /**
- * Allows one controller per state directory. The folder `controller.lock` holds numbered files, each naming one
+ * Allows one controller per state directory. The folder `controller.lock` contains numbered files, each naming one
  * controller instance; the highest number counts. Files are created, never replaced, so of two controllers that start
  * together only one gets the next number. The file stays when the process ends, so that the next one knows whether the
  * last leader was its own predecessor, which is certainly dead.
@@ -45,7 +45,7 @@ export async function assertUnlocked(directory: string): Promise<{ newest: numbe
   return { newest, before };
 }
 
-/** Fails with `controller-running` if another process, or another part of this one, holds the lock. */
+/** Fails with `controller-running` if another process, or another part of this one, owns the lock. */
 export async function lockDirectory(directory: string, instance: string): Promise<DirectoryLock> {
   const folder = join(directory, "controller.lock");
   await mkdir(folder, { recursive: true });

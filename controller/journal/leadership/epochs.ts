@@ -40,7 +40,7 @@ export async function newestClaim(bus: Bus): Promise<Claim | null> {
   return newest;
 }
 
-/** Throws `newer-journal` before anything is created or changed in NATS. Waits while NATS is away. */
+/** Throws `newer-journal` before anything is created or changed in NATS. Waits while NATS is unavailable. */
 export async function checkStoredFormat(bus: Bus, retryOptions: RetryOptions): Promise<void> {
   const allowNew = (error: unknown): void => {
     if (!(error instanceof MusterError && error.code === "no-stream")) throw error;
@@ -68,7 +68,7 @@ export async function claimStatus(bus: Bus, claim: Claim): Promise<ClaimStatus> 
   }
 }
 
-/** True if this instance owns the epoch now, false if another does. Waits while NATS is away. */
+/** True if this instance owns the epoch now, false if another does. Waits while NATS is unavailable. */
 export async function claimEpoch(bus: Bus, claim: Claim, retryOptions: RetryOptions): Promise<boolean> {
   const subject = leaseSubject(claim.epoch);
   return await retryWhileUnavailable(async () => {

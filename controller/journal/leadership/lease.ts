@@ -164,7 +164,7 @@ class OwnedLease implements Lease {
   readonly #log: Logger;
   readonly #ended = new AbortController();
   readonly #beating: Promise<void>;
-  #heldUntilMs = Number.NEGATIVE_INFINITY;
+  #ownedUntilMs = Number.NEGATIVE_INFINITY;
   #tokens = 0;
   #missing = false;
 
@@ -183,7 +183,7 @@ class OwnedLease implements Lease {
   }
 
   held(now: number): boolean {
-    return !this.lost.aborted && now < this.#heldUntilMs;
+    return !this.lost.aborted && now < this.#ownedUntilMs;
   }
 
   nextToken(): number {
@@ -215,7 +215,7 @@ class OwnedLease implements Lease {
   async #beat(sequence: number): Promise<number> {
     const beganMs = this.#clock.now();
     try {
-      this.#heldUntilMs = (await sendHeartbeat(this.#bus, this.#clock, this.#claim, sequence)) + HOLD_MS;
+      this.#ownedUntilMs = (await sendHeartbeat(this.#bus, this.#clock, this.#claim, sequence)) + HOLD_MS;
       this.#missing = false;
       return Math.max(0, HEARTBEAT_MS - (this.#clock.now() - beganMs));
     } catch (error) {

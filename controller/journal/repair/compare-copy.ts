@@ -32,7 +32,7 @@ export interface CopyComparison {
 /** So many events are in memory while they are copied. */
 const COPIED_TOGETHER = 100_000;
 
-/** Holds only the hashes in memory. */
+/** Keeps only the hashes in memory. */
 export async function compareCopy(ports: CopyPorts): Promise<CopyComparison> {
   const { bus, folder, signal } = ports;
   const stored = new Map<string, Link[]>();

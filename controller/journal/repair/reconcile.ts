@@ -9,7 +9,7 @@ export interface Reconciliation {
   /** Events missing in the stream, to be created again in this order. */
   readonly recreate: readonly Entry[];
   /**
-   * Events of the file that are dropped, because the stream holds another event of that number or of an earlier one.
+   * Events of the file that are dropped, because the stream contains another event of that number or of an earlier one.
    */
   readonly overruled: readonly Entry[];
   /** The log from now on: the new content of the file. */

@@ -20,7 +20,7 @@ export interface Recovery {
   readonly report: Recovered;
   /** The last event of each log. Without the runs that a snapshot covers: `fileEndedRuns` sees to them. */
   readonly heads: Map<string, Entry>;
-  /** What the stream held before the last events were restored. */
+  /** What the stream contained before the last events were restored. */
   readonly read: ReadJournal;
   readonly watermark: Watermark;
 }

@@ -29,13 +29,13 @@ interface Comparison {
   readonly read: ReadJournal;
   readonly texts: ReadonlyMap<string, string>;
   readonly logs: ReadonlyMap<string, Reconciliation>;
-  /** The stream holds another controller's event in place of one in the files. */
+  /** The stream contains another controller's event in place of one in the files. */
   readonly isOverruled: boolean;
   /** Covers what was read and what was restored. */
   readonly watermark: Watermark;
 }
 
-/** `ifOverruled`: a new leader continues with what the stream holds. One that has acted on its own events must stop. */
+/** `ifOverruled`: a new leader continues with what the stream contains. One that has acted on its own events must stop. */
 export async function restoreStream(
   sources: RestoreSources,
   ifOverruled: "stop" | "continue",
@@ -69,7 +69,7 @@ export async function restoreStream(
 const FEW = 50;
 const BATCH = { events: 1_000, bytes: 2 * 1024 ** 2 };
 
-/** Returns how many were created before a batch was refused. Null if NATS went away. */
+/** Returns how many were created before a batch was refused. Null if NATS became unavailable. */
 async function createInBatches(bus: Bus, lost: readonly StoredEvent[], signal: AbortSignal): Promise<number | null> {
   let created = 0;
   while (lost.length > FEW && created < lost.length) {
@@ -113,7 +113,7 @@ async function compareWithStream(
   return { read, texts, logs, isOverruled, watermark };
 }
 
-// What the stream holds of each log that may still grow, without reading the events that a snapshot covers again.
+// What the stream contains of each log that may still grow, without reading the events that a snapshot covers again.
 
 /** Logs that are asked about at the same time. */
 const LANES = 64;
@@ -162,7 +162,7 @@ async function readFirstEvents(
   return entries;
 }
 
-// Reconciles all logs together, because a run depends on the one before it, and facts on the order of events across logs. Pure.
+// Reconciles all logs together, because a run depends on the one before it, and a cluster record on the order of events across logs. Pure.
 
 type Logs = ReadonlyMap<string, readonly Entry[]>;
 

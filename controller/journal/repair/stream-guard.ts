@@ -26,7 +26,7 @@ export class StreamGuard {
     this.#unverified.push({ events, filed });
   }
 
-  /** `whole`: at some time after the call the stream held all events. `stale`: another controller wrote in place of a lost one. */
+  /** `whole`: at some time after the call the stream contained all events. `stale`: another controller wrote in place of a lost one. */
   secure(): Promise<"whole" | "stale"> {
     if (this.#next) return this.#next;
     this.#next = this.#current.then(() => {

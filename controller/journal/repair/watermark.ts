@@ -21,7 +21,7 @@ export class Watermark {
     this.#mark = mark;
   }
 
-  /** Whether the stream holds these events, those of earlier calls and all before the first mark. If so, raises the mark. */
+  /** Whether the stream contains these events, those of earlier calls and all before the first mark. If so, raises the mark. */
   async verify(events: readonly StoredEvent[] = []): Promise<boolean> {
     this.#above = [...this.#above, ...events];
     const newest = this.#above.at(-1);

@@ -9,7 +9,7 @@ interface WrittenAt {
 }
 
 /**
- * By each event's epoch and time. Within a log, and across the runs of a cluster, the order is kept whatever the clock did. An order that
+ * By each event's epoch and time. Within a log, and across the runs of a cluster, the order is kept whatever the clock did. A job that
  * ends in the same millisecond as its run ends after it. `events` are in order within each log.
  */
 export function sortAsWritten<E extends StoredEvent>(events: readonly E[]): E[] {

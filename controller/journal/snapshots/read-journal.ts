@@ -42,7 +42,7 @@ export async function readOn(bus: Bus, journal: string, known: ReadJournal | nul
   const [again, ...later] = await readEvents(bus, ALL_JOURNAL, log, last.sequence);
   const isSame =
     again?.sequence === last.sequence && again.log === last.log && hashOf(again.body) === hashOf(last.body);
-  // Otherwise the stream has lost its end since, and may hold other events there.
+  // Otherwise the stream has lost its end since, and may contain other events there.
   return isSame ? { ...known, events: [...known.events, ...later] } : await readJournal(bus, journal, log);
 }
 
@@ -59,7 +59,7 @@ async function usable(bus: Bus, journal: string, log: Logger): Promise<Snapshot 
 }
 
 /**
- * The events of the runs that were open at a snapshot. It does not hold such a run itself: what a run is follows from
+ * The events of the runs that were open at a snapshot. The snapshot does not contain such a run itself: what a run is follows from
  * its log alone, whatever version of Muster made the snapshot.
  * Oldest first. Null if the stream lacks one.
  */

@@ -15,7 +15,7 @@ const snapshotSchema = z.object({
   version: z.literal(SNAPSHOT_VERSION),
   /** Id of the journal. */
   journal: z.string(),
-  /** The last event that it covers. The stream must still hold it there: then it holds all before it too. */
+  /** The last event that it covers. The stream must still contain it there: then it contains all before it too. */
   until: z.object({ sequence: z.int(), log: z.string(), n: z.int(), hash: z.string() }),
   /** Events until then that follow a gap in their log, which may still be filled. */
   waiting: z.array(waitingSchema),

@@ -2,7 +2,7 @@
 
 import { Turns } from "./turns.ts";
 
-/** Each call holds a connection, which a controller otherwise opens to the hosts of a run only. */
+/** Each call occupies a connection, which a controller otherwise opens to the hosts of a run only. */
 const AT_ONCE = 64;
 
 /** Each call has a deadline of its own. A host that does not answer is left out. */

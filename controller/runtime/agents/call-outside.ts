@@ -89,7 +89,7 @@ async function readSome({ body }: Response, maxBytes: number): Promise<string> {
   return Buffer.concat(parts).toString("utf8");
 }
 
-/** Only the code: Node's messages may hold the whole URL. */
+/** Only the error's code is used, because Node's messages may contain the whole URL. */
 function reasonOf(error: unknown): string {
   const { code, cause } = error as { readonly code?: unknown; readonly cause?: unknown };
   if (typeof code === "string") return code;

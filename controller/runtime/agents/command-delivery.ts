@@ -35,7 +35,7 @@ export interface CommandDelivery {
 }
 
 /**
- * Null if the signal aborted first. If `mayIssue` turns false (a pause), the command is settled instead of sent again.
+ * Null if the signal aborted first. If `mayIssue` turns false (a pause), the command is resolved instead of sent again.
  * So it is if the host has left the boot in which the command was decided.
  */
 export async function sendCommand(
@@ -83,11 +83,11 @@ export async function resolveCommand(delivery: CommandDelivery): Promise<Outcome
 /** The agent refused the call. Only its ledger knows whether an earlier delivery started the command. */
 async function refused(delivery: CommandDelivery, refusal: MusterError): Promise<Outcome | null> {
   mustStillLead(refusal);
-  const settled = await resolveCommand(delivery);
+  const resolved = await resolveCommand(delivery);
   // An agent that was suspended refuses for a while: without a pause each refusal would journal the next attempt at once.
   if (refusal.code === "too-late") await awaitRetry(delivery);
   // "too-late": the command never ran, so the run decides again from fresh observations.
-  if (settled?.ended.outcome !== "void" || refusal.code === "too-late") return settled;
+  if (resolved?.ended.outcome !== "void" || refusal.code === "too-late") return resolved;
   return {
     ended: { outcome: "refused", code: refusal.code, reason: `${refusal.message}. ${refusal.remedy}` },
     tail: [],

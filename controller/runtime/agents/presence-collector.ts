@@ -33,7 +33,7 @@ export class PresenceCollector {
     return this.#dependencies.clock.now() < this.#answeredAt;
   }
 
-  /** Does nothing while NATS is away; the reconnect sends the request. */
+  /** Does nothing while NATS is unavailable; the reconnect sends the request. */
   request(): void {
     const { bus, clock } = this.#dependencies;
     if (!bus.connected) return;

@@ -254,7 +254,7 @@ function observationId(observations: ObservationStore, key: string): string {
 // Keeps the agents' watches equal to what runs wait for: starts, renews and ends them. A watch only makes observations arrive sooner, so
 // a failed call is harmless: that host is polled, as an older agent is.
 
-/** How long an agent goes on after the controller has gone away. */
+/** How long an agent goes on after the controller has become unavailable. */
 export const WATCH_FOR_MS = 10_000;
 const RENEW_AFTER_MS = WATCH_FOR_MS / 2;
 /** A value with a counter in it changes at every probe. This limits a run to about 500 such reports a second, down to one a second each. */

@@ -96,7 +96,7 @@ export async function subscribe(
   }
 }
 
-// Asks NATS every two seconds from which hosts a pulse has come: a stream holds the last one of each for some seconds. To receive each pulse would
+// Asks NATS every two seconds from which hosts a pulse has come: a stream keeps the last one of each for some seconds. To receive each pulse would
 // take a controller of 5,000 hosts more than all else that it does at rest.
 // No answer never means silence: until the stream answers, pulses are received one by one.
 
@@ -104,7 +104,7 @@ const ASK_MS = 2_000;
 /** While the stream does not answer. */
 const ASK_AGAIN_MS = 10_000;
 /** As often as a host sends one, so that a controller that was busy for a moment still finds everybody. */
-const HELD_MS = 3_000;
+const PULSE_KEPT_MS = 3_000;
 
 export interface PulseHearing {
   readonly bus: Pick<Bus, "connected" | "subjects" | "subscribe" | "ensureStream">;
@@ -122,7 +122,7 @@ export async function hearPulses({ bus, observations, clock, log }: PulseHearing
     const askedAt = clock.now();
     try {
       // The last pulse of a host is found for the last time when it is up to ASK_MS younger than HELD_MS.
-      for (const host of await heardHosts(bus)) recordPulse(observations, host, askedAt - HELD_MS + ASK_MS / 2);
+      for (const host of await heardHosts(bus)) recordPulse(observations, host, askedAt - PULSE_KEPT_MS + ASK_MS / 2);
       direct?.abort();
       direct = null;
       pauseMs = ASK_MS;
@@ -150,7 +150,7 @@ async function heardHosts(bus: PulseHearing["bus"]): Promise<readonly string[]> 
   } catch (error) {
     if (!(error instanceof MusterError && error.code === "no-stream")) throw error;
     // The first time, and after a restart of the only server.
-    await bus.ensureStream(pulseStream(HELD_MS));
+    await bus.ensureStream(pulseStream(PULSE_KEPT_MS));
     return [];
   }
 }

@@ -19,7 +19,7 @@ const FORMAT = 1;
 /** The longest line is the list of members: 10,000 hosts take 3 MB. */
 const LINE_BYTES = 32 * 1024 * 1024;
 
-/** What a backup holds of the state folder. Never tokens or console links: a restore would make used ones valid again. */
+/** What a backup contains of the state folder. It never has tokens or console links: a restore would make used ones valid again. */
 const STATE_FILE =
   /^(identity\/(authority\.(key|pem)|certificate\.(key|pem)|members\.json|nats-servers)|journal\/(id|format)|definitions\/(index\.json|[\w-]{1,100}\/[0-9a-f]{12}\.yaml))$/;
 
@@ -137,7 +137,7 @@ async function* readLines(file: string): AsyncIterable<Buffer> {
 
 export interface BackupSource {
   readonly name: string;
-  /** Records who takes a backup. `heads`: how many events of these logs it must hold at least. */
+  /** Records who takes a backup. `heads`: how many events of these logs it must contain at least. */
   beginBackup(who: string): Promise<{
     takenMs: number;
     journal: string;

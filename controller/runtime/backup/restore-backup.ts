@@ -27,7 +27,7 @@ const FOLDERS = ["definitions", "journal", "identity"];
 export interface RestoreOptions {
   /** Move existing state aside. */
   readonly replace?: boolean;
-  /** Only check the file and say what it holds. */
+  /** Only check the file and say what it contains. */
   readonly check?: boolean;
   /** Members that must not belong again, as KIND/NAME. */
   readonly without?: readonly string[];
@@ -168,7 +168,7 @@ function installDraft(
   used: readonly string[],
 ): string | null {
   const { state, natsUsers } = config;
-  // A controller that was started on the new host has made a journal of its own, which this host's NATS holds too.
+  // A controller that was started on the new host has made a journal of its own, which this host's NATS contains too.
   const previous = readIfPresent(join(state, "journal/id"));
   const isForeign = previous !== "" && previous !== journal && hasFiles(join(state, "nats"));
   const pid = Number(readIfPresent(natsUsers.pidFile));

@@ -30,7 +30,7 @@ export class CommandDeliveries {
   readonly #dependencies: CommandDeliveriesDependencies;
   readonly #open = new Map<string, Delivery>();
   readonly #results: CommandResult[] = [];
-  readonly #away = new Map<string, string>();
+  readonly #unavailable = new Map<string, string>();
 
   constructor(dependencies: CommandDeliveriesDependencies) {
     this.#dependencies = dependencies;
@@ -46,9 +46,9 @@ export class CommandDeliveries {
     const { agents, callClock, onAnswer, onChange } = this.#dependencies;
     const onUnavailable = (reason: string | null) => {
       if (reason === null) {
-        this.#away.delete(id);
+        this.#unavailable.delete(id);
         onAnswer(id);
-      } else this.#away.set(id, `${host}: ${reason}`);
+      } else this.#unavailable.set(id, `${host}: ${reason}`);
       onChange();
     };
     const stop = new AbortController();
@@ -72,7 +72,7 @@ export class CommandDeliveries {
 
   /** For people: which agents cannot be reached now, and why. Empty if all can. */
   hindrances(): string {
-    return [...this.#away.values()].map((reason) => ` Cannot be asked now: ${reason}.`).join("");
+    return [...this.#unavailable.values()].map((reason) => ` Cannot be asked now: ${reason}.`).join("");
   }
 
   /** Stops the deliveries of all other commands. */
@@ -91,7 +91,7 @@ export class CommandDeliveries {
 
   #finished(id: string): void {
     this.#open.delete(id);
-    this.#away.delete(id);
+    this.#unavailable.delete(id);
     this.#dependencies.onChange();
   }
 }

@@ -15,7 +15,7 @@ import { evaluateNode } from "../../cluster/run/nodes/evaluate-node.ts";
 /** Observations keep arriving, so the nodes that changed during one pass get another, shorter one. */
 const PASSES = 3;
 
-type Question = readonly [node: string, condition: string | null, floor: number];
+type Question = readonly [node: string, condition: string | null, watermark: number];
 
 /** `readInput` is called for each evaluation. */
 export async function evaluateAhead(

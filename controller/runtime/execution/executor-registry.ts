@@ -1,5 +1,5 @@
 /**
- * Holds one run executor per open run. Wakes it when something of its cluster is observed, and removes it when the run
+ * Keeps one run executor per open run. Wakes it when something of its cluster is observed, and removes it when the run
  * has ended.
  */
 

@@ -102,7 +102,7 @@ export class Neighbours {
     });
   }
 
-  /** `floor`: null if the newest observations are enough. */
+  /** `watermark`: null if the newest observations are enough. */
   inspect = (run: Run, watermark: number | null): NeighbourReport => {
     const { observations, clock, speed, clusters } = this.#sources;
     const job = this.#findJob(run.parentJob?.id);

@@ -108,7 +108,7 @@ const STALLED_MS = 5_000;
 /** Lower limit in real time. */
 const STALLED_FLOOR_MS = 2_000;
 
-/** Notices that a loop stood still because the process was suspended or NATS was away. */
+/** Notices that a loop stood still because the process was suspended or NATS was unavailable. */
 export class StallDetector {
   readonly #clock: Pick<Clock, "now">;
   readonly #stalledMs: number;

@@ -10,7 +10,7 @@ import type { CommandDeliveries } from "./command-deliveries.ts";
 
 /** A proxy is no node of its host: its agent neither keeps it nor probes it at heartbeats. */
 export const FOR_PROXY = { raw: false, once: true } as const;
-/** A command that reaches its agent later is no longer wanted: a late pause would hold clients for nothing. Real time. */
+/** A command that reaches its agent later is no longer wanted: a late pause would block clients for nothing. The limit is in real time. */
 export const SENT_WITHIN_MS = 3_000;
 
 export class ProxyCalls {

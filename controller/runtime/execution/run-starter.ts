@@ -141,9 +141,9 @@ export class RunStarter {
         planner.plan(name, request.verb, request.options, new Set(), pin),
         this.#dependencies.neighbours.recordBaselines(planner, about, () => lease.nextToken()),
       ]);
-      // A job checks windows before each unit, and finishes a unit that it has begun. One with a deadline has no units.
-      const isOfUnit = request.parentJob && !jobRegistry.find(request.parentJob.id)?.deadline;
-      const plan = isOfUnit ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
+      // A job checks windows before each batch, and finishes a batch that it has begun. One with a deadline has no batches.
+      const isOfBatch = request.parentJob && !jobRegistry.find(request.parentJob.id)?.deadline;
+      const plan = isOfBatch ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };
       const record = approval?.is === "autostart" && selectStartable(readDesiredState(store.state, name));
       const refused = record ? refuseStoppedSinceTry(record, plan) : [];

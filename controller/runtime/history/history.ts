@@ -241,7 +241,7 @@ export class History {
     }
   }
 
-  /** Never rejects: a stream that cannot be corrected now, such as while one of three servers is away, may still take messages. */
+  /** Never rejects: a stream that cannot be corrected now, such as while one of three servers is unavailable, may still take messages. */
   async #ensureStream(isStoreFilling: boolean): Promise<void> {
     const { bus, replicas, clock } = this.#dependencies;
     const shape = this.#shape;

@@ -16,7 +16,7 @@ import { listSome } from "../../health/cluster-view.ts";
 import { type FoundHold, isOfRival } from "./evaluate-holds.ts";
 import type { HoldKeeper } from "./hold-keeper.ts";
 
-/** In place of a job: all holds of a cluster. */
+/** A request gives this in place of a root job's id, to mean all holds of a cluster. */
 export const HOLDS = "holds";
 
 const COST = "a boot may start them in any order, and without Muster's checks";

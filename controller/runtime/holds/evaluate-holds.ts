@@ -1,4 +1,4 @@
-/** Compares the record of holds with what the agents report, and decides whether each hold is still wanted. Changes nothing. */
+/** Compares the record of holds with what the agents report, and decides whether each hold is still needed. Changes nothing. */
 
 import { nameBootHold } from "../../../shared/boot-holds.ts";
 import type { Clock } from "../../../shared/clock.ts";
@@ -43,7 +43,7 @@ export interface FoundHold {
   readonly isInForce: boolean;
 }
 
-/** `released`: a start of its node is under way. The hold is wanted again if that ends with the node stopped. */
+/** `released`: a start of its node is under way. The hold is needed again if that ends with the node stopped. */
 export type HoldVerdict = "wanted" | "released" | "ended";
 
 export function listHoldingHosts({ store, observations }: HoldSources): string[] {

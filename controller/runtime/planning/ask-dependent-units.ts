@@ -20,7 +20,7 @@ import type { Agents } from "../agents/agents.ts";
 import { Turns } from "../agents/turns.ts";
 import { needsAmong } from "./related-clusters.ts";
 
-/** Each call holds a connection. */
+/** Each call occupies a connection. */
 const HOSTS_AT_ONCE = 128;
 const ERROR_CHARACTERS = 200;
 
@@ -41,7 +41,7 @@ export async function askDependentNodes(agents: Sources["agents"], host: string)
   }
 }
 
-/** `isOfOrder`: the plan stands for steps of a job, which judges what it finds by their sequence. */
+/** `isOfJob`: the plan stands for steps of a job, which evaluates what it finds by their sequence. */
 export async function addDependentUnits(
   sources: Sources,
   { cluster, definition }: KnownCluster,

@@ -1,4 +1,4 @@
-/** Writes to the journal which nodes hold a binding, when observations outside a run show a change. */
+/** Writes to the journal which nodes have a binding, when observations outside a run show a change. */
 
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";

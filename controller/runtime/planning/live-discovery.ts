@@ -152,7 +152,7 @@ async function surveyProduct(
     }
     const site = reading.seen ? readSite(reading.value) : null;
     if (reading.seen) searched.set(node.host, site !== null);
-    strays.push(...(site?.strays ?? []).map((stray) => ({ ...stray, host: node.host })));
+    strays.push(...(site?.strays ?? []).map((server) => ({ ...server, host: node.host })));
     return site && definition.servers ? listServerNodes(definition, node, site, given) : [node];
   });
   const cluster = createCluster(nodes);

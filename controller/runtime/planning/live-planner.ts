@@ -231,7 +231,7 @@ export async function probeForPlan(
   const { baseline } = clusterRecord;
   const trials = listTrials({ cluster, clusterRecord });
   const listings = Object.values(definition.bindings).map((binding) => binding.probe);
-  // A volume that hangs must not hold up a stop with a deadline.
+  // A volume that hangs must not block a stop with a deadline.
   const isSkipped = (probe: string) =>
     verb === "stop" && skipsStartChecks(options) && "needs" in (definition.probes[probe] ?? {});
   const verbs: Verb[] = verb === "restart" && resolveRollout(cluster, options, trials).canary ? [verb, "roll"] : [verb];

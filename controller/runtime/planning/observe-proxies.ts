@@ -10,7 +10,7 @@ import { listProxyTargets } from "../../cluster/plan/proxies/proxy-target.ts";
 import { FOR_PROXY } from "../execution/proxy-calls.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
 
-/** Each with the newest definition that its host holds. */
+/** Each proxy is observed with the newest definition that its host has. */
 export async function observeProxies(
   dependencies: ProbeAllDependencies & { readonly held?: AvailableDefinitions },
   cluster: Cluster,
@@ -19,8 +19,8 @@ export async function observeProxies(
 ): Promise<ObservedProxy[]> {
   const { held, observations } = dependencies;
   const targets = listProxyTargets(cluster, ({ product, host }) => {
-    const isHeld = (digest: string): boolean => hostsWithout(observations, [host], product, digest).length === 0;
-    return held?.find(product, findCommonDigest(held, product, isHeld) ?? held.digests(product)[0] ?? "");
+    const isOnHost = (digest: string): boolean => hostsWithout(observations, [host], product, digest).length === 0;
+    return held?.find(product, findCommonDigest(held, product, isOnHost) ?? held.digests(product)[0] ?? "");
   });
   return await Promise.all(
     targets.map(async (target) => {

@@ -106,7 +106,7 @@ export class Planner {
   }
 
   /**
-   * `handled`: clusters that the same order stops or starts first, so that their current state causes no refusal. `pin`: the plan that is
+   * `handled`: clusters that the same job stops or starts first, so that their current state causes no refusal. `pin`: the plan that is
    * being started. If it was made a moment ago, the nodes are not probed a second time; the run probes before each command anyway.
    */
   async plan(

@@ -139,7 +139,7 @@ export async function probeAll(
       return missing.some((probe) => waitedMs <= findDeadline(probe)) && !isEnough?.(declared, missing, read);
     };
   };
-  /** From the first node that is awaited: judging all the others at each poll would be quadratic. */
+  /** The search begins at the first node that is awaited: evaluating all the others at each poll would be quadratic. */
   const skipAnswered = async (among: typeof wanted): Promise<typeof wanted> => {
     const isAwaited = createCheck();
     let first = among.length;

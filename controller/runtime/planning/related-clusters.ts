@@ -26,7 +26,7 @@ interface DependencyCheckDependencies extends LivePlannerDependencies {
 interface PlanParameters {
   readonly verb: Verb;
   readonly options: PlanOptions;
-  /** Clusters that the same order stops or starts first: they are not probed. */
+  /** Clusters that the same job stops or starts first: they are not probed. */
   readonly handled: ReadonlySet<string>;
 }
 

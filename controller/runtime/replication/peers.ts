@@ -1,4 +1,4 @@
-/** Exchanges reports with the other controllers over gRPC, which works while NATS is away. A new NATS group spreads this way too. */
+/** Exchanges reports with the other controllers over gRPC, which works while NATS is unavailable. A new NATS group spreads this way too. */
 import { systemClock, trySleep } from "../../../shared/clock.ts";
 import type { ControllerConfig } from "../../../shared/config/controller.ts";
 import { isLoopback } from "../../../shared/config/endpoint.ts";

@@ -20,7 +20,7 @@ import type { ThreadMessage } from "./main.ts";
 const SOURCE = new URL("./main.ts", import.meta.url);
 /** An installation has only the bundled program. */
 const PROGRAM = existsSync(SOURCE) ? SOURCE : new URL("./main.js", import.meta.url);
-/** Each holds a copy of its cluster's readings. With two, one slow plan holds up no other cluster. */
+/** Each thread has a copy of its cluster's readings. With two, one slow plan blocks no other cluster. */
 const THREADS = 2;
 /** Less than a client waits for a plan. */
 const JOB_WITHIN_MS = 20 * 60_000;

@@ -1,6 +1,7 @@
 /**
- * The one record of what should run: for each node whether it is wanted up or down, by whom, and who holds it. A stop and a start set what
- * is wanted. A roll, a restart, a drain, a patch and the UPS only hold a node. Autostart, the UPS, drains and the status read it. Pure.
+ * The one record of what should run: for each node whether its desired state is up or down, who set that, and which work has stopped it.
+ * A stop and a start set the desired state. A roll, a restart, a drain, a patch and the UPS only stop a node for a while (`stoppedBy`).
+ * Autostart, the UPS, drains and the status read it. Pure.
  */
 
 import { memoizeLast } from "../../../shared/memoize-last.ts";
@@ -10,7 +11,7 @@ import { UPS_ACTOR } from "../ups-state.ts";
 export const START_OWED = "";
 
 export interface NodeIntent {
-  /** `unknown`: it has stopped without a request, or a person has left it out. It is wanted again once it is seen up. */
+  /** `unknown`: it has stopped without a request, or a person has left it out. Its desired state is up again once it is seen up. */
   readonly desired: "up" | "down" | "unknown";
   /** Empty if it was only observed. */
   readonly who: string;
@@ -35,19 +36,19 @@ const NEVER_SEEN: NodeIntent = { desired: "unknown", who: "", sinceMs: 0 };
 export const readIntent = ({ nodes }: DesiredState, node: string): NodeIntent =>
   (Object.hasOwn(nodes, node) && nodes[node]) || NEVER_SEEN;
 
-/** The run or job that holds the node. The UPS does not count: its own rules say when a start may follow. */
+/** Finds the run or job that has stopped the node for a while. The UPS does not count: its own rules say when a start may follow. */
 export const findStoppingWork = ({ stoppedBy }: NodeIntent): string | undefined =>
   stoppedBy === UPS_ACTOR ? undefined : stoppedBy;
 
-export const listStoppedBy = ({ nodes }: DesiredState, holder: string): string[] =>
-  Object.keys(nodes).filter((node) => nodes[node]?.stoppedBy === holder);
+export const listStoppedBy = ({ nodes }: DesiredState, workId: string): string[] =>
+  Object.keys(nodes).filter((node) => nodes[node]?.stoppedBy === workId);
 
 /** Whether autostart would bring this cluster back. */
 export const isWatched = memoizeLast(({ nodes }: DesiredState): boolean =>
   Object.values(nodes).some(({ ranIn }) => ranIn !== undefined),
 );
 
-/** The nodes that autostart may start: those that are wanted up, and held by no run or job. */
+/** The nodes that autostart may start: those whose desired state is up, and that no run or job has stopped. */
 export const selectStartable = memoizeLast((record: DesiredState): BootRecord => {
   const nodes = Object.entries(record.nodes).flatMap(([name, intent]) =>
     intent.desired === "up" && intent.ranIn && findStoppingWork(intent) === undefined
@@ -69,7 +70,7 @@ export function changeNodes(
 
 export const releaseNode = ({ stoppedBy: _, ...intent }: NodeIntent): NodeIntent => intent;
 
-/** Nothing is known to be wanted up any more. What a person has stopped stays stopped. */
+/** No node's desired state is known to be up any more. What a person has stopped stays stopped. */
 export function forgetRunning(records: DesiredStates, cluster: string): void {
   const record = records.get(cluster);
   if (!record) return;
@@ -137,7 +138,7 @@ export type BootEventBody =
       readonly boots: Readonly<Record<string, HostBoot>>;
       readonly due: readonly string[];
     }
-  /** After a reboot, a paused job gives up its hold on these nodes, which are owed a start. `hosts`: by node. */
+  /** After a reboot, a paused job releases these nodes, which are owed a start. `hosts`: by node. */
   | { readonly type: "nodes-released"; readonly job: string; readonly hosts: Readonly<Record<string, string>> }
   /** Autostart was turned off, or the journal has lost the runs up to `lostRun`. */
   | { readonly type: "nodes-forgotten"; readonly lostRun?: number };

@@ -70,7 +70,7 @@ function followUnattendedRun(record: DesiredState, { run, event }: RunChange): D
   const isStop = run.plan.verb === "stop";
   if (event.type === "run-created" && !isStop)
     return changeNodes(record, listStoppedBy(record, UPS_ACTOR), releaseNode);
-  // The nodes that an aborted patch has left down are wanted again once the UPS has started them, also if nobody sees them up afterwards.
+  // The nodes that an aborted patch has left down get the desired state up again once the UPS has started them, also if nobody sees them up afterwards.
   if (event.type === "run-ended" && event.how === "done" && !isStop) {
     const started = [...run.issued.keys()].filter((node) => readIntent(record, node).desired === "down");
     return changeNodes(record, started, () => ({ desired: "up", who: run.who, sinceMs: run.lastAtMs }));
@@ -112,7 +112,7 @@ function followPersonsRun(record: DesiredState, change: RunChange): DesiredState
   }
 }
 
-/** A job holds a node from the step that takes it down to the step that brings it back. */
+/** A node counts as stopped by a job from the step that takes it down to the step that brings it back. */
 function nameStoppingWork({ run, jobVerb }: RunChange): string {
   const spansRuns = halfOf(run) !== null || (jobVerb !== undefined && bringsBack(jobVerb) && run.plan.verb !== "roll");
   return spansRuns ? (run.parentJob?.id ?? run.id) : run.id;
@@ -160,13 +160,13 @@ function noteCommand(record: DesiredState, run: Run, { node, remedy, boot }: Iss
   if (plan.verb !== "roll") return changeNodes(record, [node], () => ({ desired: "unknown", who, sinceMs }));
   if (readIntent(record, node).stoppedBy === id && boot === undefined) return record;
   return changeNodes(record, [node], (intent) => {
-    const held: NodeIntent = {
+    const stoppedByWork: NodeIntent = {
       ...intent,
       ...(intent.desired !== "up" && { desired: "up", who, sinceMs }),
       stoppedBy: id,
     };
     // The run expects the reboot that it has asked for.
-    return boot === undefined ? held : forgetBoot(held);
+    return boot === undefined ? stoppedByWork : forgetBoot(stoppedByWork);
   });
 }
 
@@ -180,35 +180,37 @@ function endPhase(record: DesiredState, change: RunChange, index: number): Desir
   const { run } = change;
   const phase = run.phases[index];
   if (!phase) return record;
-  const isHeld = (node: string): boolean => readIntent(record, node).stoppedBy === nameStoppingWork(change);
+  const isStoppedByWork = (node: string): boolean => readIntent(record, node).stoppedBy === nameStoppingWork(change);
   const turn =
     run.plan.verb === "roll" && phase.plan.turn !== run.phases[index + 1]?.plan.turn ? findTurn(run, phase) : undefined;
   if (turn?.isFinished)
-    return changeNodes(record, turn.nodes.filter(isHeld), (intent, node) => noteBoot(run, releaseNode(intent), node));
+    return changeNodes(record, turn.nodes.filter(isStoppedByWork), (intent, node) =>
+      noteBoot(run, releaseNode(intent), node),
+    );
   const hasObserved = !issuesCommands(phase.plan) || phase.plan.until !== null;
   const observed = run.cluster.autostart && hasObserved ? [...phase.steps.keys()] : [];
-  const unnoted = observed.filter((node) => isHeld(node) && !readIntent(record, node).ranIn);
+  const unnoted = observed.filter((node) => isStoppedByWork(node) && !readIntent(record, node).ranIn);
   return changeNodes(record, unnoted, (intent, node) => noteBoot(run, intent, node));
 }
 
 function finishRun(record: DesiredState, change: RunChange): DesiredState {
   const { run } = change;
   if (run.plan.verb === "stop" || halfOf(run) === "drain") return record;
-  const held = listStoppedBy(record, nameStoppingWork(change)).filter(
+  const stoppedByWork = listStoppedBy(record, nameStoppingWork(change)).filter(
     (node) => !halfOf(run) || run.options?.nodes?.includes(node),
   );
-  return changeNodes(record, held, (intent, node) => noteBoot(run, releaseNode(intent), node));
+  return changeNodes(record, stoppedByWork, (intent, node) => noteBoot(run, releaseNode(intent), node));
 }
 
-/** `keepsWanted`: older versions, and a restore, gave up every node that the run had touched. */
+/** `keepsDesiredState` is false for older versions and for a restore, which gave up every node that the run had touched. */
 function abandonRun(record: DesiredState, change: RunChange, keepsDesiredState: boolean): DesiredState {
   const { run, status } = change;
-  const held = listStoppedBy(record, nameStoppingWork(change));
-  const unsettled = run.phases.flatMap(({ steps }) =>
+  const stoppedByWork = listStoppedBy(record, nameStoppingWork(change));
+  const unresolved = run.phases.flatMap(({ steps }) =>
     [...steps].flatMap(([node, step]) => (step.is === "ended" && step.ended.outcome === "unknown" ? node : [])),
   );
   const isKept = keepsDesiredState && !run.options?.manual;
-  const givenUp = isKept ? unsettled : [...held, ...run.issued.keys()];
+  const givenUp = isKept ? unresolved : [...stoppedByWork, ...run.issued.keys()];
   const givenUpIntent: NodeIntent = { desired: "unknown", who: run.who, sinceMs: run.lastAtMs };
   // After a person's abort, a node that is stopped stays so, unless its host has rebooted since it ran.
   const isOwed = status?.is === "aborting" && isMuster(status.who) && isWatched(record);
@@ -226,7 +228,7 @@ function abandonRun(record: DesiredState, change: RunChange, keepsDesiredState: 
   );
 }
 
-/** `order`: its state after the event. */
+/** `job`: its state after the event. */
 export function learnDesiredStateFromJob(
   records: DesiredStates,
   job: Job,
@@ -238,7 +240,7 @@ export function learnDesiredStateFromJob(
   if (!isReboot && event.type !== "order-ended") return;
   for (const cluster of clusters) {
     const record = records.get(cluster) ?? NO_DESIRED_STATE;
-    // The job expects the reboot that it has asked for. What it still holds at its end, it has left down.
+    // The job expects the reboot that it has asked for. It has left down the nodes that still count as stopped by it at its end.
     const change = (intent: NodeIntent): NodeIntent => {
       if (!isReboot) return { desired: "down", who, sinceMs: event.atMs };
       return intent.ranIn?.host === event.host ? forgetBoot(intent) : intent;

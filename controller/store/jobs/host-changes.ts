@@ -26,7 +26,7 @@ export interface HostChanges {
 
 type Records = HostChanges & { readonly clusterRecords: Map<string, ClusterRecord> };
 
-/** `order`: its state after the event. */
+/** `job`: its state after the event. */
 export function learnChangesFromJob(records: Records, job: Job, event: JobEvent): void {
   if (event.type === "host-command-issued") beginCommand(records, job, event);
   else if (event.type === "host-command-ended") endCommand(records, event.id, evaluateEnding(event.ended));
@@ -117,7 +117,7 @@ export function learnChangesFromRecord(records: HostChanges, event: ClusterRecor
   for (const host of event.hosts) records.patches.delete(host);
 }
 
-/** `run`: its state after the event. `life`: before it. */
+/** `run`: its state after the event. `status`: its status before the event. */
 export function learnChangesFromRun(
   { commands, patches }: HostChanges,
   run: Run,

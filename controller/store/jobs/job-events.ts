@@ -22,7 +22,7 @@ export type ClusterVerb = (typeof CLUSTER_VERBS)[number];
 export type RunVerb = ClusterVerb | "drain" | "return";
 export type StepVerb = RunVerb | HostAction | "power-on";
 
-/** A job has reasons of its own. A refusal that holds up a step is named here only if code asks for it. */
+/** A job has reasons of its own. A refusal that blocks a step is named here only if code asks for it. */
 export type JobPauseRule =
   | PauseRule
   | "cannot-finish"
@@ -45,11 +45,11 @@ export interface PlannedPlace {
   readonly after: readonly number[];
   /** Shared by the steps that lead from whole clusters to whole clusters: those of one host, or of one outage. */
   readonly batch?: string;
-  /** The first step of its unit. */
+  /** The first step of its batch. */
   readonly opens?: boolean;
-  /** No other unit may be under way beside the one that it opens. */
+  /** No other batch may be under way beside the one that it opens. */
   readonly alone?: boolean;
-  /** On the first step of a unit that waits for a window: how long earlier runs suggest that the unit takes. */
+  /** On the first step of a batch that waits for a window: how long earlier runs suggest that the batch takes. */
   readonly usualMs?: number;
   /** How long it usually takes, if that was known when it was planned. Only for the time left; no plan id hashes it. */
   readonly expectedMs?: number;
@@ -86,9 +86,9 @@ interface PlannedOnHost extends PlannedPlace {
 /** A command of a patch, which the host's agent runs. */
 export interface PlannedCommand extends PlannedOnHost {
   readonly verb: Exclude<HostAction, "power-off">;
-  /** A question to a host before anything of it is touched. Its questions form a unit of their own. */
+  /** A question to a host before anything of it is touched. Its questions form a batch of their own. */
   readonly asks?: boolean;
-  /** Shared by the commands of a unit's hosts that may run side by side. */
+  /** Shared by the commands of a batch's hosts that may run side by side. */
   readonly wave?: number;
   /** In an outage with a canary: until a command with its verb has succeeded, it runs alone. */
   readonly triesOneFirst?: true;
@@ -96,7 +96,7 @@ export interface PlannedCommand extends PlannedOnHost {
   readonly staggerMs?: number;
   /** Of a reboot: what the nodes of earlier hosts must have reached, if they start at boot. */
   readonly gates?: readonly BootGate[];
-  /** Of a reboot that keeps no job: the units of its host must be held, or else be seen disabled. */
+  /** Set on a reboot that keeps no order among the nodes: the units of its host must be held, or else be seen disabled. */
   readonly needsDisabledUnits?: true;
 }
 
@@ -111,7 +111,7 @@ export interface PlannedSwitch extends PlannedOnHost {
   readonly leftOn?: string;
   /** Of a power-off: a controller or NATS runs there. */
   readonly last?: boolean;
-  /** Of a power-on: earlier hosts that hold the newest copy of one of its clusters. */
+  /** For a power-on, these are the earlier hosts that have the newest copy of one of its clusters. */
   readonly leaderHosts?: readonly string[];
 }
 

@@ -63,7 +63,7 @@ export function applyJobEvent(jobs: JobIndex, id: string, event: JobEvent): bool
   return true;
 }
 
-/** Call it whenever the life of a run has changed. */
+/** Call it whenever the status of a run has changed. */
 export function applyRunChange(jobs: JobIndex, run: RunSummary): void {
   const { id = "" } = run.parentJob ?? {};
   const job = findJob(jobs, id);

@@ -1,4 +1,4 @@
-/** The state of a job: its typed steps, folded from its own events and from the outlines of its runs. Pure. */
+/** The state of a job: its typed steps, folded from its own events and from the summaries of its runs. Pure. */
 
 import { type Backing, RIGHTS_LOST } from "../../cluster/approvals/lost-rights.ts";
 import type { PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
@@ -103,10 +103,10 @@ export interface PowerStep extends AnyStep, Omit<PlannedSwitch, "cluster"> {
 
 export type JobStep = RunStep | CommandStep | PowerStep;
 
-/** Steps that are finished once one has begun. A job rests only between units. */
+/** Steps that are finished once one has begun. A job rests only between batches. */
 export interface Batch {
   readonly name: string;
-  /** Indexes in the order. */
+  /** The indexes of its steps in the job. */
   readonly steps: readonly number[];
   /** Those in which it has a run. */
   readonly clusters: readonly string[];
@@ -145,7 +145,7 @@ export function evolveJob(job: Job | null, event: JobEvent): Job {
   return { ...applyEvent(job, event), lastAtMs: event.atMs };
 }
 
-/** Call it whenever the life of one of its runs has changed. */
+/** Call it whenever the status of one of its runs has changed. */
 export const recordRun = (job: Job, run: RunSummary): Job =>
   changeSteps(job, [run.parentJob?.step ?? -1], (step) => {
     if (step.kind !== "run") return step;
@@ -182,7 +182,7 @@ export const readSteps = (planned: readonly PlannedStep[]): JobStep[] =>
 
 const omitCluster = <Step extends PlannedStep>({ cluster: _, ...step }: Step): Omit<Step, "cluster"> => step;
 
-/** Steps that name no unit form one with all that they wait for: clusters that need each other go down and up together. */
+/** Steps that name no batch form one with all that they wait for: clusters that need each other go down and up together. */
 export function listBatches(steps: readonly JobStep[]): Batch[] {
   let names: string[] = [];
   for (const step of steps) {
@@ -352,7 +352,7 @@ export function nameAttempt(
   return { id: `${id}/${index + 1}/host/${action}/${attempt}`, attempt };
 }
 
-/** The rule of the pause in which an order gives way to autostart. */
+/** The rule of the pause in which a job gives way to autostart. */
 export const INTERRUPTED_RULE = "host-rebooted";
 
 /** Whether the run began after the job was created. Run numbers decide where they are recorded, because the clock may have been set. */

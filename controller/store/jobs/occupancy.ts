@@ -22,11 +22,11 @@ export interface OpenWork {
 export interface Occupant {
   readonly job: Job;
   readonly step: JobStep;
-  /** The job waits for windows, and leaves the cluster to others until its next unit there begins. */
+  /** The job waits for windows, and leaves the cluster to others until its next batch there begins. */
   readonly rests?: boolean;
 }
 
-/** Who wants a cluster: a new order, or a run, possibly as a step of the job with this id. */
+/** Who wants a cluster: a new job, or a run, possibly as a step of the job with this id. */
 export type Claimant = "a job" | "a return" | "a removal" | { readonly job: string | null };
 
 export const waitsForWindows = ({ verb, options }: { readonly verb: Verb } & Pick<Job, "options">): boolean =>
@@ -42,7 +42,7 @@ export const hasBegun = (job: Job, { steps }: Batch): boolean =>
     step.kind === "run" ? step.runs.some((run) => !wasWithoutEffect(job, run)) : step.work !== null,
   );
 
-/** Whether a unit has begun and is not finished; with `cluster`, one that may concern it. */
+/** Whether a batch has begun and is not finished; with `cluster`, one that may concern it. */
 export function isUnderWay(job: Job, cluster = ""): boolean {
   // A patch has no run of a stopped cluster.
   const own = job.batches.filter(({ clusters }) => clusters.includes(cluster));
@@ -63,7 +63,7 @@ export function findOccupant(openJobs: readonly Job[], cluster: string): Occupan
     if (!job.clusters.includes(cluster) || (queued && job.status.is === "paused")) continue;
     const step = job.steps.find((one) => {
       if (!isOwnRun(one) && !(one.verb === "power-off" && !one.leftOn && one.clusters.includes(cluster))) return false;
-      // A cluster that only shares the host is held while that host goes down.
+      // A cluster that only shares the host is occupied while that host goes down.
       return one.state === "open" || (one.state === "ahead" && job.steps.some(isOwnRun));
     });
     if (!step) continue;
@@ -99,7 +99,7 @@ export function findRefusal(
   return new MusterError("in-order", `${text}; ${next}`);
 }
 
-/** For a new order, or one that has rested. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */
+/** Finds why a new job, or one that has rested, cannot have the cluster. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */
 export function findJobRefusal(work: OpenWork, cluster: string, verb: Verb, own = ""): MusterError | null {
   const refusal = findRefusal(work, cluster, takesHosts(verb) && leavesUp(verb) ? "a return" : "a job");
   if (refusal || !changesHosts(verb)) return refusal;
@@ -110,7 +110,7 @@ export function findJobRefusal(work: OpenWork, cluster: string, verb: Verb, own 
   return id ? new MusterError("in-order", `${id} patches ${cluster}; follow it: muster watch ${id}`) : null;
 }
 
-/** A job that is paused, or waits for a window, would later give the other nodes the task that was undone. */
+/** A job that is paused, or waits for a window, would later give the other nodes the task that was undone. `jobId`: the root job to undo. */
 export function findUndoRefusal({ openJobs }: OpenWork, jobId: string | undefined): MusterError | null {
   const { id } = openJobs.find((one) => !one.options.undo && nameJob({ ...one, parentJob: null }) === jobId) ?? {};
   if (!id) return null;
@@ -139,7 +139,7 @@ const DOING: Readonly<Record<string, string>> = {
 const formatTime = (wallMs: number) => new Date(wallMs).toISOString().slice(11, 16);
 
 /**
- * Each attempt of a waiting drain or return probes every node of the host's clusters. Waiting holds nothing and is not journalled, so that a
+ * Each attempt of a waiting drain or return probes every node of the host's clusters. Waiting occupies nothing and is not journalled, so that a
  * caller who has left never drains a host, and a waiting drain never blocks the return that it waits for.
  */
 export const TURN_EVERY_MS = 5_000;

@@ -23,7 +23,7 @@ const LONGEST_GAP_MS = 60_000;
 /** Of one verb and set of clusters. Drains of ever other groups of hosts would otherwise add samples without end. */
 const MAX_SAMPLES = RUNS_COUNTED * LIMITS.hostsPerJob;
 
-/** A unit, or a step on a host, that was finished without a person. `order`: its number. */
+/** A batch, or a step on a host, that was finished without a person. `job`: the number of its job. */
 interface BatchSample {
   readonly job: number;
   readonly batch: string;
@@ -110,7 +110,7 @@ function traceStep(before: HostTrace | undefined, step: JobStep): HostTrace {
   return { switched };
 }
 
-/** The longer of the unit's own median and that of this job so far, whose patch may be larger than last month's. */
+/** The longer of the batch's own median and that of this job so far, whose patch may be larger than last month's. */
 export function estimateBatch(
   { id, verb }: Pick<Job, "id" | "verb">,
   batch: Batch,

@@ -30,16 +30,16 @@ export function findPendingWork(jobs: readonly Job[]): ReadonlyMap<string, Pendi
 function readAnswers({ action, status, exit }: HostCommand): Partial<Record<keyof PendingWork, Pending["answer"]>> {
   const isDone = status.is === "ended" && status.how === "done";
   const answered = !isDone ? "unknown" : exit === 0 ? "yes" : "no";
-  const settled = isDone ? "no" : "unknown";
+  const answerAfterwards = isDone ? "no" : "unknown";
   switch (action) {
     case "has-updates":
       return { updates: answered };
     case "patch":
-      return { updates: settled, reboot: "unknown" };
+      return { updates: answerAfterwards, reboot: "unknown" };
     case "reboot-needed":
       return { reboot: answered };
     case "reboot":
-      return { reboot: settled };
+      return { reboot: answerAfterwards };
     default:
       return {};
   }

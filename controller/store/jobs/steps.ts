@@ -31,7 +31,7 @@ export const listInState = ({ steps }: Job, state: StepState): JobStep[] =>
 /** Whether later steps need not wait for it. */
 export const isResolved = ({ state }: JobStep): boolean => state !== "ahead" && state !== "open" && state !== "broken";
 
-/** A step of a unit is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
+/** A step of a batch is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
 export function listDue({ steps }: Job): JobStep[] {
   const passed = new Set<number>();
   return steps.filter((step) => {
@@ -54,7 +54,7 @@ export function describeWait(job: Job, step: JobStep): string {
   return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${nameSubject(step)} is touched`;
 }
 
-/** A step that has not begun is not named while an earlier one of its unit runs, or has failed. */
+/** A step that has not begun is not named while an earlier one of its batch runs, or has failed. */
 function listAwaited(job: Job, { batch }: JobStep, before: readonly JobStep[]): readonly JobStep[] {
   const unfinished = before.filter(({ state }) => state !== "done");
   const isFurtherAhead = unfinished.length > 0 && unfinished.every(({ state }) => state === "ahead");

@@ -8,7 +8,7 @@ import type { HostChanges } from "./host-changes.ts";
 import type { Job } from "./job.ts";
 import { readJobNumber } from "./past-jobs.ts";
 
-/** A job that was resumed more often keeps its first job and its newest ones. */
+/** Of the jobs that share a root job, the first is kept, and this many of the newest. */
 const MAX_ATTEMPTS_KEPT = 20;
 
 export interface JobRecords extends Pick<HostChanges, "patches"> {
@@ -23,6 +23,7 @@ export interface JobRecords extends Pick<HostChanges, "patches"> {
   };
 }
 
+/** Returns the id of the run or job that this job resumes or undoes, or else its own id. */
 const findRootJobId = (job: Job): string => nameJob({ ...job, parentJob: null });
 
 /** The result grows with the fleet, and not with its history. */

@@ -23,7 +23,7 @@ export interface OpenServerOptions {
   readonly signal: AbortSignal;
 }
 
-/** A caller who sends headers or a body slowly would hold a connection. A body of 1 MiB may come over a slow line. */
+/** A caller who sends headers or a body slowly would occupy a connection. A body of 1 MiB may come over a slow line. */
 const SLOW_CALLERS = { headersTimeout: 10_000, requestTimeout: 30_000, connectionsCheckingInterval: 5_000 };
 /** Of HTTP/2. A browser needs some dozens of streams at once. */
 const SETTINGS = { maxConcurrentStreams: 100, maxHeaderListSize: LIMITS.httpHeaderBytes };

@@ -1,5 +1,5 @@
 /**
- * One entry in the table of routes: method, path, what the request may hold, and the call of the Fleet service that answers it. Documentation and
+ * One entry in the table of routes: method, path, what the request may contain, and the call of the Fleet service that answers it. Documentation and
  * checks follow from the same entry.
  */
 import { z } from "zod";
@@ -45,7 +45,7 @@ export interface Route {
   readonly rpc: FleetMethod | null;
   /** Its operationId. Default: the name of the call. */
   readonly name?: string;
-  /** What a good answer holds: a message of the Fleet service, or a schema. Default: what the call answers. */
+  /** What a good answer contains: a message of the Fleet service, or a schema. Default: what the call answers. */
   readonly answers?: string | z.ZodType;
   /** Answers also those who have not proved who they are. */
   readonly open?: true;

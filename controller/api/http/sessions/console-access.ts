@@ -48,7 +48,7 @@ export class ConsoleAccess {
     this.#options = options;
     const folder = join(options.state, "console-links");
     this.#links = new OneTimeSecrets({
-      ...{ folder, schema: linkSchema, goodForMs: LINK_MS, most: MAX_LINKS },
+      ...{ folder, schema: linkSchema, goodForMs: LINK_MS, max: MAX_LINKS },
       refused: (why) => new MusterError("no-session", `this link ${why}`),
     });
     this.#handovers = join(options.state, "console-handovers");

@@ -95,7 +95,7 @@ async function follow(
   };
   const log = async () => {
     for await (const data of calls.watch("WatchLog", { run: id, after: from }, caller, signal)) {
-      // In an order a further entry tells of a command's end, and a reader must not resume past that one.
+      // In the log of a job, a further entry tells of a command's end, and a reader must not resume past that one.
       const isResumable = event === "run" || (data.n > 0 && data.n === data.last);
       await to.send({ event: "entry", ...(isResumable && { id: data.last }), data });
     }

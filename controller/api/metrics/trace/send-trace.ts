@@ -93,7 +93,7 @@ function spanOf(traceId: string, { id, parent, name, startMs, endMs, failed, att
   };
 }
 
-/** 64 bits, which JSON's numbers do not hold. */
+/** The value has 64 bits, which do not fit into a JSON number. */
 const nanos = (ms: number) => `${BigInt(Math.round(ms)) * 1_000_000n}`;
 
 const attributesOf = (values: Readonly<Record<string, string | number>>) =>

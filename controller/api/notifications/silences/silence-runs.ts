@@ -1,7 +1,7 @@
 /**
- * While a run moves, silences the alerts of its cluster in Alertmanager: nobody is woken for what is done on purpose. Alertmanager itself holds
+ * While a run moves, silences the alerts of its cluster in Alertmanager: nobody is woken for what is done on purpose. Alertmanager itself stores
  * which silences there are, so the next leader goes on with them. One that nobody prolongs ends by itself.
- * It must never hold up a run: it only reads which runs move.
+ * It must never block a run: it only reads which runs move.
  */
 
 import type { Clock } from "../../../../shared/clock.ts";
@@ -15,7 +15,7 @@ import { Alertmanager, matchersOf, type Silence } from "./alertmanager.ts";
 
 /** Without a controller alerts come back after this time at the latest. */
 const SILENCED_MS = 20 * 60_000;
-/** Time for many attempts while Alertmanager is away. */
+/** This leaves time for many attempts while Alertmanager is unavailable. */
 const PROLONGED_BEFORE_MS = 10 * 60_000;
 /** In `createdBy`, before the run's id: shows people and the next leader whose silence it is. */
 const BY = "muster ";
@@ -126,7 +126,7 @@ export class RunSilences {
   }
 }
 
-/** A change that Alertmanager refuses holds up no other. Throws the first error, at once if every call would fail. */
+/** A change that Alertmanager refuses blocks no other. Throws the first error, at once if every call would fail. */
 async function attemptAll(changes: readonly (() => Promise<void>)[]): Promise<void> {
   let refusal: RefusedError | undefined;
   for (const change of changes)

@@ -1,4 +1,4 @@
-/** Carries out the decisions of autostart: records which nodes run, and jobs the start of those whose hosts have rebooted. */
+/** Carries out the decisions of autostart: records which nodes run, and creates a job to start those whose hosts have rebooted. */
 
 import type { Clock } from "../../../../shared/clock.ts";
 import type { Logger } from "../../../../shared/log.ts";
@@ -96,12 +96,12 @@ interface NextRun {
 /** What only this controller knows of a cluster. The next leader finds it out again. Times are monotonic. */
 interface Memory {
   readonly states: Map<string, NodeState>;
-  /** The last refused plan. `facts`: the states of the nodes then. */
+  /** The last refused plan. `nodeStates`: the states of the nodes then. */
   refusal: {
     readonly refused: readonly Refusal[];
     readonly isStopAhead: boolean;
     readonly nodes: number;
-    readonly facts: string;
+    readonly nodeStates: string;
     readonly atMs: number;
     readonly againMs: number;
   } | null;
@@ -109,8 +109,8 @@ interface Memory {
   probedAtMs: number;
   /** Starts that had no node to bring back, since the last one that had. */
   idleStarts: number;
-  /** The start that is being planned or ordered. */
-  attempt: { readonly without: readonly string[]; isOrdering: boolean } | null;
+  /** The start that is being planned or whose job is being created. */
+  attempt: { readonly without: readonly string[]; isCreatingJob: boolean } | null;
   said: string;
 }
 
@@ -176,11 +176,12 @@ export class AutostartExecutor implements AutostartApi {
     }
     if (interruption) return await this.#interrupt(name, interruption);
     const { refusal, attempt } = memory;
-    const isResting = refusal?.facts === describeFacts(view) && clock.now() - refusal.atMs < refusal.againMs;
+    const isResting = refusal?.nodeStates === describeNodeStates(view) && clock.now() - refusal.atMs < refusal.againMs;
     // A host has returned that the plan under way leaves out.
-    const isOutdated = attempt?.isOrdering === false && attempt.without.some((node) => !start?.without.includes(node));
+    const isOutdated =
+      attempt?.isCreatingJob === false && attempt.without.some((node) => !start?.without.includes(node));
     // Not awaited: a plan may take a minute, and other clusters go on.
-    if (start && (!attempt || isOutdated) && !isResting) void this.#start(name, start, describeFacts(view));
+    if (start && (!attempt || isOutdated) && !isResting) void this.#start(name, start, describeNodeStates(view));
   }
 
   async #interrupt(name: string, step: Interruption): Promise<void> {
@@ -194,10 +195,10 @@ export class AutostartExecutor implements AutostartApi {
   }
 
   /** A job keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
-  async #start(name: string, start: StartRequest, facts: string): Promise<void> {
+  async #start(name: string, start: StartRequest, nodeStates: string): Promise<void> {
     const { clock, clusters } = this.#dependencies;
     const memory = this.#remember(name);
-    const attempt = { without: start.without, isOrdering: false };
+    const attempt = { without: start.without, isCreatingJob: false };
     memory.attempt = attempt;
     // The refusal of a plan with fewer nodes says nothing about this one.
     const nodes = (clusters.known.get(name)?.cluster.nodes.length ?? 0) - start.without.length;
@@ -207,15 +208,16 @@ export class AutostartExecutor implements AutostartApi {
     try {
       const { verb, options, ...planned } = await this.#plan(name, start);
       ({ refused, isStopAhead = false } = planned);
-      attempt.isOrdering = refused.length === 0 && memory.attempt === attempt;
-      if (attempt.isOrdering) await this.#startJob(name, start, verb, options);
+      attempt.isCreatingJob = refused.length === 0 && memory.attempt === attempt;
+      if (attempt.isCreatingJob) await this.#startJob(name, start, verb, options);
     } catch (error) {
       refused = [refuse("plan-failed", describeError(error), "the start can be planned")];
     }
     if (memory.attempt !== attempt) return;
-    const before = memory.refusal?.facts === facts ? memory.refusal.againMs : 0;
+    const before = memory.refusal?.nodeStates === nodeStates ? memory.refusal.againMs : 0;
     const againMs = Math.min(Math.max(PLAN_AGAIN_MS, 2 * before), LONGEST_PLAN_AGAIN_MS);
-    memory.refusal = refused.length > 0 ? { refused, isStopAhead, nodes, facts, atMs: clock.now(), againMs } : null;
+    memory.refusal =
+      refused.length > 0 ? { refused, isStopAhead, nodes, nodeStates, atMs: clock.now(), againMs } : null;
     memory.attempt = null;
   }
 
@@ -234,7 +236,7 @@ export class AutostartExecutor implements AutostartApi {
     const view = this.#view(known);
     const stop = chooseLeaderlessStop(view, known.definition, plan);
     if (stop) {
-      // As its job will: no window holds back the way to a start.
+      // The plan overrides windows, as its job will: no window blocks a stop that a start needs.
       const { refused } = await planner.plan(name, "stop", { ...stop, overrides: [WINDOW_RULE] });
       return { verb: "stop", options: stop, refused: refused.length > 0 ? [...plan.refused, ...refused] : [] };
     }
@@ -287,9 +289,9 @@ export class AutostartExecutor implements AutostartApi {
     const { store, runs, jobs, ups, readClusterRecord, clock } = this.#dependencies;
     const { name, needs } = known.cluster;
     const { refusal, stuckSinceMs, idleStarts } = this.#remember(name);
-    const [run, held, own] = [runs.last(name), jobs.findOccupant(name), readClusterRecord(name)];
-    const hasYielded = held?.job.status.is === "paused" && mayYield(held.job);
-    const job = held && !held.rests && !hasYielded ? held.job : null;
+    const [run, occupant, own] = [runs.last(name), jobs.findOccupant(name), readClusterRecord(name)];
+    const hasYielded = occupant?.job.status.is === "paused" && mayYield(occupant.job);
+    const job = occupant && !occupant.rests && !hasYielded ? occupant.job : null;
     const isPaused = (one: Job): boolean => one.status.is === "paused" && one.clusters.includes(name) && mayYield(one);
     const personsJob = job && mayYield(job) ? job : ([...store.state.jobs.open.values()].findLast(isPaused) ?? null);
     const intents = readDesiredState(store.state, name);
@@ -387,5 +389,5 @@ export class AutostartExecutor implements AutostartApi {
   }
 }
 
-const describeFacts = ({ nodes, run }: AutostartView): string =>
+const describeNodeStates = ({ nodes, run }: AutostartView): string =>
   JSON.stringify([run?.id, nodes.map(({ boot, isNow }) => [boot, isNow])]);

@@ -46,7 +46,7 @@ export interface StartRequest {
 }
 
 export interface AutostartDecision extends AutostartStatus {
-  /** To be planned, and ordered if the plan passes. */
+  /** The start to plan. A job is created for it if the plan passes. */
   readonly start: StartRequest | null;
   /** What must happen to a person's run or job first. */
   readonly interruption?: Interruption;
@@ -60,15 +60,17 @@ export const recordsItsNodes = ({ verb, parentJob }: RunSummary): boolean =>
 export function decideRecord(view: AutostartView): BootEventBody | null {
   const { record, nodes, run } = view;
   if (view.lostRun !== null) return { type: "nodes-forgotten", lostRun: view.lostRun };
-  // A run that holds no node may be about to stop one that is still up.
+  // A run whose nodes are not on record may be about to stop one that is still up.
   const mayStop = view.isPowerFailing || (run !== null && run.status.is !== "ended" && !recordsItsNodes(run));
   const stable = nodes.flatMap(({ node, isNow, sinceMs }) =>
     record.nodes[node]?.tries && isNow === "up" && sinceMs >= STABLE_AFTER_MS ? node : [],
   );
   const up = nodes.flatMap(({ node, host, boot, isNow, isDrained }) => {
     const isKnown = record.nodes[node]?.boot === boot && record.nodes[node]?.host === host && !stable.includes(node);
-    const isHeld = isDrained || findStoppingWork(readIntent(view.intents, node)) !== undefined;
-    return isNow === "up" && boot !== null && !isKnown && !isHeld && !mayStop ? [[node, { host, boot }] as const] : [];
+    const isStoppedByWork = isDrained || findStoppingWork(readIntent(view.intents, node)) !== undefined;
+    return isNow === "up" && boot !== null && !isKnown && !isStoppedByWork && !mayStop
+      ? [[node, { host, boot }] as const]
+      : [];
   });
   const byName = new Map(nodes.map((one) => [one.node, one]));
   const down = Object.entries(record.nodes).flatMap(([name, { host, boot }]) => {
@@ -121,7 +123,7 @@ export function listDoubtedHosts({ record, nodes, run, wallMs }: AutostartView):
 }
 
 /** A node that should be running. */
-type Wanted = NodeView & { readonly known: DesiredNode };
+type DesiredUpNode = NodeView & { readonly known: DesiredNode };
 
 /** What a decision says, with the defaults left out. `waitsFor` stands for a state and a sentence. */
 type Finding = Partial<AutostartDecision> &
@@ -129,19 +131,19 @@ type Finding = Partial<AutostartDecision> &
 
 export function decideAutostart(view: AutostartView): AutostartDecision {
   const { cluster, record, nodes } = view;
-  const wanted = nodes.flatMap((one): Wanted[] => {
+  const desiredUp = nodes.flatMap((one): DesiredUpNode[] => {
     const known = record.nodes[one.node];
     return known?.host === one.host && !one.isDrained && view.lostRun === null ? [{ ...one, known }] : [];
   });
-  const due = wanted.filter(({ boot, known, isNow }) => boot !== null && boot !== known.boot && isNow !== "up");
+  const due = desiredUp.filter(({ boot, known, isNow }) => boot !== null && boot !== known.boot && isNow !== "up");
   const names = nameNodes(due) || cluster;
   const found =
-    findOtherWork(view, wanted, due, names) ??
-    findWait(view, wanted, due, names) ??
-    chooseNodes(view, wanted, due, names);
+    findOtherWork(view, desiredUp, due, names) ??
+    findWait(view, desiredUp, due, names) ??
+    chooseNodes(view, desiredUp, due, names);
   const defaults = {
     due: due.map(({ node }) => node),
-    watched: wanted.length,
+    watched: desiredUp.length,
     command: "",
     isStuck: false,
     start: null,
@@ -154,8 +156,8 @@ export function decideAutostart(view: AutostartView): AutostartDecision {
 /** Whether nothing is to be started, or the cluster is not free for it. */
 function findOtherWork(
   view: AutostartView,
-  wanted: readonly Wanted[],
-  due: readonly Wanted[],
+  desiredUp: readonly DesiredUpNode[],
+  due: readonly DesiredUpNode[],
   names: string,
 ): Finding | null {
   const { run, job, record } = view;
@@ -171,7 +173,7 @@ function findOtherWork(
   if (isStarting || (job?.isOwn && (!open || isLeftOver)))
     return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? job?.id}` };
   // Its nodes may have come up after all. One more start then finishes the phases that are left.
-  const mustFinish = isLeftOver && record.tried?.due.length && wanted.every(({ isNow }) => isNow === "up");
+  const mustFinish = isLeftOver && record.tried?.due.length && desiredUp.every(({ isNow }) => isNow === "up");
   const mustRestore = (isInterrupted(view) || isProxyRetryDue(view)) && view.nodes.every(({ isNow }) => isNow === "up");
   const interruption = decideInterruption(
     view,
@@ -179,7 +181,8 @@ function findOtherWork(
   );
   if (interruption)
     return { state: "starting", sentence: `Muster interrupts ${interruption.id} to start ${names}`, interruption };
-  if (due.length === 0 && !mustFinish && !mustRestore) return { state: "ready", sentence: describeReady(view, wanted) };
+  if (due.length === 0 && !mustFinish && !mustRestore)
+    return { state: "ready", sentence: describeReady(view, desiredUp) };
   const busy = job ?? (isLeftOver ? null : open);
   if (view.power !== null) return { waitsFor: view.power };
   return (
@@ -205,14 +208,14 @@ function isProxyRetryDue({ owesProxy, run, wallMs, nodes, personsJob }: Autostar
 
 function findWait(
   view: AutostartView,
-  wanted: readonly Wanted[],
-  due: readonly Wanted[],
+  desiredUp: readonly DesiredUpNode[],
+  due: readonly DesiredUpNode[],
   names: string,
 ): Finding | null {
   const { cluster, run, awaited, wallMs } = view;
   const spent = due.find((one) => explainLimit(one, wallMs) !== null);
   // The first start of a cluster includes a node that keeps failing, so each further try would start that one again.
-  const max = spent && !isServing(view, wanted) ? MAX_STARTS : MAX_TRIES;
+  const max = spent && !isServing(view, desiredUp) ? MAX_STARTS : MAX_TRIES;
   const left = due.filter((one) => explainLimit(one, wallMs, max) === null);
   if (spent && left.length === 0) {
     const start = formatVerb("start", cluster);
@@ -222,8 +225,8 @@ function findWait(
     return { state: "blocked", sentence, command: hasSucceeded ? start : `muster why ${run?.id ?? cluster}` };
   }
   if (awaited.length > 0) return { waitsFor: `${listed(awaited)}, which ${cluster} needs` };
-  const silent = wanted.filter(({ boot, isSpared }) => boot === null && !isSpared);
-  if (silent.length > 0 && !isServing(view, wanted)) {
+  const silent = desiredUp.filter(({ boot, isSpared }) => boot === null && !isSpared);
+  if (silent.length > 0 && !isServing(view, desiredUp)) {
     const waitsFor = `${nameHosts(silent)}: a silent host may have the newest data`;
     if (view.stuckForMs < PATIENCE_MS) return { waitsFor, isStuck: true };
     const plan = formatPlanCommand(
@@ -241,16 +244,21 @@ function findWait(
   if (left.every(({ isNow, sinceMs }) => isNow !== "stopped" && sinceMs < OWN_START_MS))
     return { state: "waiting", sentence: `Muster waits to see whether the boot itself brings ${names} up` };
   // The first start of a cluster includes the node that keeps failing, so the others wait as long as it does.
-  const failing = isServing(view, wanted) ? [] : left.filter(({ known }) => (known.tries?.starts ?? 0) > 1);
+  const failing = isServing(view, desiredUp) ? [] : left.filter(({ known }) => (known.tries?.starts ?? 0) > 1);
   const mustRest = failing.some((one) => isResting(one, wallMs)) || left.every((one) => isResting(one, wallMs));
   return mustRest ? { waitsFor: "the time of its next try" } : null;
 }
 
-function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readonly Wanted[], names: string): Finding {
+function chooseNodes(
+  view: AutostartView,
+  desiredUp: readonly DesiredUpNode[],
+  due: readonly DesiredUpNode[],
+  names: string,
+): Finding {
   const { cluster, nodes, refused, wallMs } = view;
-  // A node that keeps failing must not hold up one that can join. The first start of a cluster compares all copies.
-  const started = isServing(view, wanted) ? due.filter((one) => explainLimit(one, wallMs) === null) : due;
-  const running = wanted.filter(({ boot, known, isNow }) => boot === known.boot && isNow !== "stopped");
+  // A node that keeps failing must not block one that can join. The first start of a cluster compares all copies.
+  const started = isServing(view, desiredUp) ? due.filter((one) => explainLimit(one, wallMs) === null) : due;
+  const running = desiredUp.filter(({ boot, known, isNow }) => boot === known.boot && isNow !== "stopped");
   const included = new Set([...started, ...running].map(({ node }) => node));
   const isKept = ({ node, isNow }: NodeView): boolean => isNow === "up" || included.has(node);
   const start: StartRequest = {
@@ -296,7 +304,7 @@ export function listAllowances(
   return refused.flatMap(({ rule, override }) => (override === rule && requirements[rule]?.allBut ? rule : []));
 }
 
-function explainStart(started: readonly Wanted[]): string {
+function explainStart(started: readonly DesiredUpNode[]): string {
   if (started.length === 0) return "every node is up, and the last run has left work unfinished";
   const rebooted = started.filter(({ known }) => known.boot !== START_OWED);
   return rebooted.length > 0
@@ -305,12 +313,12 @@ function explainStart(started: readonly Wanted[]): string {
 }
 
 /** Whether a node is up, or has run all along: the others join it, so this is not the first start of the cluster. */
-const isServing = ({ nodes }: AutostartView, wanted: readonly Wanted[]): boolean =>
+const isServing = ({ nodes }: AutostartView, desiredUp: readonly DesiredUpNode[]): boolean =>
   nodes.some(({ isNow }) => isNow === "up") ||
-  wanted.some(({ isNow, boot, known }) => isNow === "partial" && boot === known.boot);
+  desiredUp.some(({ isNow, boot, known }) => isNow === "partial" && boot === known.boot);
 
 /** Null if the node may be tried once more. */
-function explainLimit({ node, host, boot, known }: Wanted, wallMs: number, maxTries = MAX_TRIES): string | null {
+function explainLimit({ node, host, boot, known }: DesiredUpNode, wallMs: number, maxTries = MAX_TRIES): string | null {
   const { count, starts, boots } = countTry(known.tries, boot ?? "", wallMs);
   if (starts === 0 && boots >= MAX_BOOTS)
     return `${host} keeps rebooting, and it was started after ${MAX_BOOTS} boots in a row`;
@@ -318,7 +326,7 @@ function explainLimit({ node, host, boot, known }: Wanted, wallMs: number, maxTr
   return count > maxTries ? `${count - 1 - starts} tries ended before ${node} got a command` : null;
 }
 
-const isResting = ({ boot, known: { tries } }: Wanted, wallMs: number): boolean =>
+const isResting = ({ boot, known: { tries } }: DesiredUpNode, wallMs: number): boolean =>
   tries?.boot === boot && Math.abs(wallMs - tries.atMs) < BETWEEN_TRIES_MS * Math.max(1, tries.starts);
 
 const formatPlanCommand = (cluster: string, without: readonly string[]): string =>
@@ -326,12 +334,13 @@ const formatPlanCommand = (cluster: string, without: readonly string[]): string 
 
 const nameHosts = (nodes: readonly NodeView[]): string => listed([...new Set(nodes.map(({ host }) => host))]);
 
-function describeReady({ nodes, intents, run }: AutostartView, wanted: readonly NodeView[]): string {
+function describeReady({ nodes, intents, run }: AutostartView, desiredUp: readonly NodeView[]): string {
   const isInRun = ({ node }: NodeView): boolean =>
     run !== null && !run.isManual && readIntent(intents, node).stoppedBy === run.id;
-  const held = nodes.filter(({ hold }) => hold);
-  if (held[0]?.hold) return `Muster does not start ${nameNodes(held)}, because ${describeUnfinished(held[0].hold)}`;
-  const names = new Set([...wanted, ...nodes.filter(isInRun)].map(({ node }) => node));
+  const blocked = nodes.filter(({ hold }) => hold);
+  if (blocked[0]?.hold)
+    return `Muster does not start ${nameNodes(blocked)}, because ${describeUnfinished(blocked[0].hold)}`;
+  const names = new Set([...desiredUp, ...nodes.filter(isInRun)].map(({ node }) => node));
   if (names.size === 0) return "Muster starts no node after a reboot until it has seen it up";
   const others = nodes.filter(({ node }) => !names.has(node));
   return `After a reboot Muster starts every node${others.length > 0 ? ` except ${nameNodes(others)}` : ""}`;

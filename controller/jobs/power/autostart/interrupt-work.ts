@@ -1,6 +1,6 @@
 /**
  * Decides when a person's roll, restart, start, drain or patch gives way to autostart, because hosts have rebooted under it. Its job is
- * paused, its run is aborted, and the nodes that they held are owed a start. A stop and a manual run never give way. Pure.
+ * paused, its run is aborted, and the nodes that they had stopped are owed a start. A stop and a manual run never give way. Pure.
  */
 
 import { isUnattendedRequest } from "../../../cluster/plan/origin.ts";
@@ -31,14 +31,14 @@ export function mayRelease(job: Job, cluster: string, host: string, drain: Drain
   });
 }
 
-/** The next step towards a free cluster. Null if it is free, or the work goes on. `due`: the rebooted nodes that nothing holds. */
+/** The next step towards a free cluster. Null if it is free, or the work goes on. `due`: the rebooted nodes that no run or job has stopped. */
 export function decideInterruption(view: AutostartView, due: readonly NodeView[]): Interruption | null {
   const { personsJob: job, intents, nodes } = view;
   const run = view.run?.status.is === "ended" ? null : view.run;
   const isOfJob = job !== null && run?.parentJob?.id === job.id;
   if (run ? run.isUnattended || run.isManual || !(isOfJob || YIELDING_VERBS.includes(run.verb)) : !job) return null;
   const isServing = nodes.some(({ isNow }) => isNow === "up");
-  const held = nodes.filter((one) => {
+  const stoppedByWork = nodes.filter((one) => {
     const { node, isDrained, isReturning, isReleasable } = one;
     const { desired, stoppedBy } = readIntent(intents, node);
     if (desired !== "up") return false;
@@ -46,13 +46,15 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
     if (isDrained) return isReleasable && (!isServing || isReturning || (due.length > 0 && isLastOfRole(one, nodes)));
     return stoppedBy !== undefined && (stoppedBy === run?.id || (stoppedBy === job?.id && isReleasable));
   });
-  const cause = findCause(view, run, due.filter(isStayingDown), held);
+  const cause = findCause(view, run, due.filter(isStayingDown), stoppedByWork);
   if (cause.length === 0 || view.power !== null) return null;
   const reason = `${listed([...new Set(cause.map(({ host }) => host))])} rebooted, and autostart starts ${view.cluster}`;
   if (job?.status.is === "running") return { do: "pause-job", id: job.id, reason: `${reason}; resume when it is up` };
   if (run) return run.status.is === "aborting" ? null : { do: "abort-run", id: run.id, reason };
   // A drained node that has come up since its release is owed nothing.
-  const owed = held.filter(({ node, isNow }) => isNow !== "up" || readIntent(intents, node).stoppedBy !== undefined);
+  const owed = stoppedByWork.filter(
+    ({ node, isNow }) => isNow !== "up" || readIntent(intents, node).stoppedBy !== undefined,
+  );
   return job && owed.length > 0 ? { do: "release", id: job.id, nodes: owed } : null;
 }
 
@@ -68,18 +70,18 @@ function findCause(
   view: AutostartView,
   run: RunSummary | null,
   due: readonly NodeView[],
-  held: readonly NodeView[],
+  stoppedByWork: readonly NodeView[],
 ): readonly NodeView[] {
   const { personsJob: job, intents, nodes, wallMs } = view;
   const hasRebooted = ({ node, boot }: NodeView): boolean =>
     boot !== null && boot !== (readIntent(intents, node).ranIn?.boot ?? boot);
-  const rebooted = [...due, ...held.filter((one) => hasRebooted(one) && isStayingDown(one))];
+  const rebooted = [...due, ...stoppedByWork.filter((one) => hasRebooted(one) && isStayingDown(one))];
   const pause = [run?.status, job?.status].find((status) => status?.is === "paused");
   if (pause?.is === "paused" && (run?.status.is !== "running" || pause.rule === INTERRUPTED_RULE)) {
     // A person who has paused the work may be rebooting the hosts that it has taken down.
     const isAttended = isCausedBy(pause, "person", "step");
-    const wanted = nodes.filter(({ node }) => readIntent(intents, node).desired === "up");
-    return !isAttended || due.length > 0 || wanted.every(hasRebooted) ? rebooted : [];
+    const desiredUp = nodes.filter(({ node }) => readIntent(intents, node).desired === "up");
+    return !isAttended || due.length > 0 || desiredUp.every(hasRebooted) ? rebooted : [];
   }
   // Work that is still running gives way only to the loss of the whole cluster, unless a person has begun or resumed it after that.
   const isDown = (one: NodeView): boolean => one.isNow !== "up" && (one.isNow !== "unknown" || hasRebooted(one));
