@@ -48,10 +48,11 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
   if (!now.definition.procedures.start) return [];
   const leftOut = options.without.filter((node) => readState(now, node) !== "up");
   // A start repeats the half done tasks of its own root job, but never a patch.
-  const isBlocking = ({ kind, job }: Unfinished): boolean =>
-    kind === "drain" ||
-    kind === "half-patched" ||
-    (kind !== "mixed-outage" && kind !== "two-leaders" && job !== options.resumes);
+  const isBlocking = ({ kind, job }: Unfinished): boolean => {
+    const isWorkOnHost = kind === "drain" || kind === "half-patched";
+    const concernsSingleNodes = kind !== "mixed-outage" && kind !== "two-leaders";
+    return isWorkOnHost || (concernsSingleNodes && job !== options.resumes);
+  };
   const blocked = listUnfinished(now, { effect: "blocksStart" })
     .filter(isBlocking)
     .flatMap(({ nodes }) => nodes)
@@ -60,11 +61,9 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
   const lacksManager = listManagers(now).some(
     ({ name }) => blocked.includes(name) && readState(now, name) === "stopped",
   );
-  const mayExcludeBlocked =
-    blocked.length > 0 &&
-    !lacksManager &&
-    evaluateStartWithout(now, blocked).length === 0 &&
-    !isNeededForDebts(now, [...blocked, ...leftOut]);
+  const canStartWithoutBlocked = (): boolean =>
+    evaluateStartWithout(now, blocked).length === 0 && !isNeededForDebts(now, [...blocked, ...leftOut]);
+  const mayExcludeBlocked = blocked.length > 0 && !lacksManager && canStartWithoutBlocked();
   const exclusions = mayExcludeBlocked ? [leftOut, [...new Set([...leftOut, ...blocked])]] : [leftOut];
   const choices = [...exclusions, ...listWithoutUnstartable(now, exclusions)];
   // Beside nodes that are seen, one that is unknown for a moment is no reason for a start.
@@ -77,10 +76,9 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
   // A manual run uses no proxy. A stepwise one also does nothing unasked.
   const owesOnlyProxies = (node: string): boolean =>
     readState(now, node) === "up" && listUnfinished(now, { kind: "debt", node }).every(({ debt }) => debt.proxy);
+  const isManualWithoutTasks = (): boolean => Boolean(options.manual) && !hasTasks(options);
   const isForProxies = (without: readonly string[]): boolean =>
-    Boolean(options.manual) &&
-    !hasTasks(options) &&
-    missing.every((node) => without.includes(node) || owesOnlyProxies(node));
+    isManualWithoutTasks() && missing.every((node) => without.includes(node) || owesOnlyProxies(node));
   return choices.filter(hasEffect).map((without) => ({
     verb: "start",
     clusters: [now.cluster.name],

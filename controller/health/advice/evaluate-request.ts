@@ -120,9 +120,10 @@ function refuseWaitingStart(now: ClusterNow, { phases, without }: Plan): Refusal
   const needsStopped = now.nodes.some(({ node, isNow }) => isNow === "stopped" && !without.includes(node));
   const isAhead = (name: string): boolean =>
     phases.findIndex(({ kind, nodes }) => kind !== "roll-call" && nodes.includes(name)) <= first;
+  const delaysCommands = (name: string): boolean => isAwaited(name) && (!needsStopped || isAhead(name));
   return listAiling(now)
     .filter(({ node }) => !without.includes(node))
-    .filter(({ node }) => first < 0 || (isRunningOn(now) && isAwaited(node) && (!needsStopped || isAhead(node))))
+    .filter(({ node }) => first < 0 || (isRunningOn(now) && delaysCommands(node)))
     .map(({ node, evidence }) => ({
       rule: ONLY_WAITS,
       message: `it would only wait for ${node}, which runs but is not up (${evidence})`,

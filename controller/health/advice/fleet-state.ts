@@ -85,7 +85,9 @@ export const findLastDecisiveRun = (runs: readonly RunSummary[]): RunSummary | u
 /** A quiesce concerns single nodes. On a stopped cluster, work on a host changes nothing, and neither does a stop of the UPS. */
 function isDecisive({ verb, foundStopped, byUps }: RunSummary): boolean {
   if (verb === "quiesce") return false;
-  return !foundStopped || !(verb === "drain" || verb === "return" || (byUps && verb === "stop"));
+  const isWorkOnHost = verb === "drain" || verb === "return";
+  const isUpsStop = byUps && verb === "stop";
+  return !foundStopped || !(isWorkOnHost || isUpsStop);
 }
 
 /** What people have asked of a cluster, newest first. A job stands for its runs. */
@@ -142,7 +144,9 @@ export function findUnfinishedOutage(
   // A patch has no start for a cluster that it leaves stopped.
   const hasStart =
     work && "steps" in work && work.steps.some((step) => step.verb === "start" && step.cluster === cluster);
-  const wasToReturn =
-    work && (restartsClusters(work.verb) || (changesHosts(work.verb) && (hasStart || !run?.foundStopped)));
+  const wasMeantToRun = hasStart || !run?.foundStopped;
+  const bringsClusterBack = (verb: Work["verb"]): boolean =>
+    restartsClusters(verb) || (changesHosts(verb) && wasMeantToRun);
+  const wasToReturn = work && bringsClusterBack(work.verb);
   return isUnfinished && wasToReturn ? work.id : undefined;
 }

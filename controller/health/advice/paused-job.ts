@@ -94,7 +94,9 @@ const offerHostRepair = (hosts: readonly string[]): Choice => ({
 /** The silent hosts without which the step of this pause cannot go on. A host that was told to power off is meant to be silent. */
 function listAwaitedHosts(job: Job, clusters: readonly ClusterNow[], pause: Job["resumedFrom"]): string[] {
   const step = job.steps[pause?.step ?? -1];
-  if (!pause || !step || isResolved(step) || [...PASSING_RULES, "still-on"].includes(pause.rule)) return [];
+  if (!pause || !step || isResolved(step)) return [];
+  const needsNoHost = [...PASSING_RULES, "still-on"].includes(pause.rule);
+  if (needsNoHost) return [];
   const listHosts = (concerned: readonly ClusterNow[]): string[] => {
     const nodes = concerned.flatMap(listSilent).filter(({ node }) => !job.options.without.includes(node));
     return [...new Set(nodes.map((node) => node.host))];
@@ -146,13 +148,12 @@ function findPrerequisite(
     isReturnBlocked ||
     rule === CANNOT_FINISH ||
     evaluateHosts("return", ownHosts).some((one) => one.rule === CANNOT_FINISH);
-  const unexpectedlyDown = clusters.filter(
-    (now) =>
-      !takesClusters(job.verb) &&
-      !job.options.outage?.includes(now.cluster.name) &&
-      now.runs.every(({ status }) => status.is === "ended") &&
-      listMissing(now).some(({ node }) => needsEveryNode || !isDesiredDown(now, node)),
-  );
+  const isMeantToRun = (now: ClusterNow): boolean =>
+    !takesClusters(job.verb) && !job.options.outage?.includes(now.cluster.name);
+  const isIdle = (now: ClusterNow): boolean => now.runs.every(({ status }) => status.is === "ended");
+  const lacksNode = (now: ClusterNow): boolean =>
+    listMissing(now).some(({ node }) => needsEveryNode || !isDesiredDown(now, node));
+  const unexpectedlyDown = clusters.filter((now) => isMeantToRun(now) && isIdle(now) && lacksNode(now));
   return choosePassing(
     [
       ...[...foreignDrains, ...finishedDrains].map((drain) => offerReturn(drain, clusters)),
@@ -191,18 +192,14 @@ function explainOvertaken(fleet: FleetState, job: Job): string | undefined {
   if (outdated) return outdated;
   const [unexpectedlyUp] = listLeftOutStartedSince(job);
   if (unexpectedlyUp && listRuns(job).length === 0) return `it leaves out ${unexpectedlyUp}, which runs again`;
+  const isUnfinishedTurn = (step: RunStep): boolean => isVerbAmong(step.verb, ["return", "roll"]) && !isResolved(step);
   const isRolling = (cluster: string): boolean =>
-    job.steps.some(
-      (step) =>
-        step.kind === "run" &&
-        step.cluster === cluster &&
-        isVerbAmong(step.verb, ["return", "roll"]) &&
-        !isResolved(step),
-    );
+    job.steps.some((step) => step.kind === "run" && step.cluster === cluster && isUnfinishedTurn(step));
   for (const name of bringsBack(job.verb) && !takesClusters(job.verb) ? job.clusters.filter(isRolling) : []) {
     const [last] = fleet.readCluster(name)?.runs ?? [];
-    const isOfOthers = last && last.parentJob?.id !== job.id && !last.isUnattended && beganAfter(last, job);
-    if (isOfOthers && last.verb === "stop") return `${last.id} has stopped ${name} in the meantime`;
+    const isOfOthers = last && last.parentJob?.id !== job.id && !last.isUnattended;
+    if (isOfOthers && beganAfter(last, job) && last.verb === "stop")
+      return `${last.id} has stopped ${name} in the meantime`;
   }
   return undefined;
 }

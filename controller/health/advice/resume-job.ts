@@ -43,7 +43,8 @@ export function wasStartedSince({ runs }: ClusterNow, work: Work): boolean {
   const later = index < 0 ? runs : runs.slice(0, index);
   const leftOut = (isJob(work) ? work.options : work.left?.options)?.without ?? [];
   const isWhole = ({ unverified = [] }: RunSummary): boolean => unverified.every((node) => leftOut.includes(node));
-  return later.some((run) => (run.verb === "start" || run.verb === "restart") && isDone(run) && isWhole(run));
+  const startsNodes = ({ verb }: RunSummary): boolean => verb === "start" || verb === "restart";
+  return later.some((run) => startsNodes(run) && isDone(run) && isWhole(run));
 }
 
 /** Nodes that are down elsewhere come back before the work on a host goes on. `isUnexpectedlyDown`: that work cannot go first. */
@@ -82,7 +83,9 @@ export function listUnstarted(job: Job, clusters: readonly ClusterNow[]): Cluste
   return clusters.filter((now) => {
     const hasStopped = listSteps(job, now, "stop").every(isResolved);
     const isOpen = listSteps(job, now, "start").some((step) => !isResolved(step));
-    return isOpen && (!hasStopped || !wasStartedSince(now, job) || isAfterDue(now));
+    if (!isOpen) return false;
+    const isBackUp = hasStopped && wasStartedSince(now, job);
+    return !isBackUp || isAfterDue(now);
   });
 }
 

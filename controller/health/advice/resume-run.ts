@@ -41,7 +41,10 @@ export const keepParallel = (
   { parallel, canary }: PlanOptions,
   tasks: Partial<PlanOptions>,
   isTried = false,
-): Partial<PlanOptions> => (parallel && hasTasks(tasks) && (isTried || !canary) ? { parallel } : {});
+): Partial<PlanOptions> => {
+  const needsNoTrial = isTried || !canary;
+  return parallel && hasTasks(tasks) && needsNoTrial ? { parallel } : {};
+};
 
 export const addAfterwards = (stages: readonly Stage[], afterwards: string): Stage[] =>
   stages.map((stage) => ({ afterwards, ...stage }));
@@ -95,8 +98,8 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   const halfway = unfinished.filter(
     (node) => wasStoppedOnPurpose(now, left, node) && (!lacksChange(node) || readState(now, node) === "stopped"),
   );
-  const isComplete = (node: string): boolean =>
-    !lacksChange(node) && !lacksAfter(node) && (isBack(now, node) || wasStartedSince);
+  const lacksAnyTask = (node: string): boolean => lacksChange(node) || lacksAfter(node);
+  const isComplete = (node: string): boolean => !lacksAnyTask(node) && (isBack(now, node) || wasStartedSince);
   // Only a whole turn ends an open trial.
   const needsNoStop = (node: string): boolean => halfway.includes(node) && !Object.hasOwn(trials, node);
   const rolled = unfinished.filter((node) => !(needsNoStop(node) && isComplete(node)));
@@ -114,8 +117,7 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
 
   // A node that another job has restarted since no longer needs a restart, and still lacks the task. Nor does a stopped one, which must come back.
   const { ifNeeded, ...unconditional } = inheritOptions(left.options, job);
-  const isOwedTurn =
-    Boolean(ifNeeded) && rolled.some((node) => lacksChange(node) || lacksAfter(node) || !isBack(now, node));
+  const isOwedTurn = Boolean(ifNeeded) && rolled.some((node) => lacksAnyTask(node) || !isBack(now, node));
   const isUntouched = !left.hasFinishedTurn && rolled.length === left.turns.length && !isOwedTurn;
   const options = {
     ...unconditional,
@@ -191,15 +193,12 @@ function listNewTrials(now: ClusterNow, options: PlanOptions): Stage[] {
 
 /** The options with which a start first repeats the root job's task on the stopped nodes where it is half done. */
 export function listHalfDoneTasks(now: ClusterNow, job: string): Partial<PlanOptions> {
-  const halfDone = listUnfinished(now, { kind: "half-changed" }).filter(
-    ({ change, attempt, nodes }) =>
-      change.job === job &&
-      change.moment === "whileDown" &&
-      !attempt.isUndo &&
-      // Of a task that only a host's ledger knows, the hook point is a guess.
-      attempt.digest !== "" &&
-      nodes.every((node) => readState(now, node) === "stopped"),
-  );
+  const halfDone = listUnfinished(now, { kind: "half-changed" }).filter(({ change, attempt, nodes }) => {
+    const isOwnWhileDown = change.job === job && change.moment === "whileDown";
+    // Of a task that only a host's ledger knows, the hook point is a guess.
+    const isRepeatable = !attempt.isUndo && attempt.digest !== "";
+    return isOwnWhileDown && isRepeatable && nodes.every((node) => readState(now, node) === "stopped");
+  });
   const [first] = halfDone;
   return first ? { whileDown: first.change.task, taskNodes: halfDone.map(({ node }) => node) } : {};
 }

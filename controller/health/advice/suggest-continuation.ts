@@ -64,14 +64,12 @@ export function mendsAlarm(fleet: FleetState, now: ClusterNow, jobId: string, st
   const hasPatched = fleet.jobs.some(
     (job) => findRootJobId(job) === jobId && job.steps.some((step) => step.verb === "patch" && step.work),
   );
+  const hasNoChange = ({ clusterRecord }: ClusterNow): boolean =>
+    !clusterRecord.changes?.some((change) => findRootJobIdOf(fleet, change.job) === jobId);
+  const hasOnlyUnbegunTasks =
+    !hasPatched && stages.some(({ options }) => hasTasks(options)) && clusters.every(hasNoChange);
   // A new trial mends that alarm too, without the tasks of a job that was given up before any of them began.
-  const isGivenUp =
-    !hasPatched &&
-    stages.some(({ options }) => hasTasks(options)) &&
-    clusters.every(
-      ({ clusterRecord }) => !clusterRecord.changes?.some((change) => findRootJobIdOf(fleet, change.job) === jobId),
-    ) &&
-    offerNewTrial(now).requests.length > 0;
+  const isGivenUp = hasOnlyUnbegunTasks && offerNewTrial(now).requests.length > 0;
   const isOfJob = (one: Unfinished): boolean =>
     one.kind === "trial"
       ? one.trial.is === "failed" && !isGivenUp
@@ -85,10 +83,9 @@ export function mendsAlarm(fleet: FleetState, now: ClusterNow, jobId: string, st
     ({ attempt, change }) => isKnownOnlyToHost(attempt) || (change.moment === "byTask" && !change.isUndo),
   );
   if (forPerson.some(isOfJob)) return false;
-  return (
-    stages.every(onlyStarts) ||
-    clusters.some((one) => listUnfinished(one).some(isOfJob) || (hasPatched && isLeftDown(one)))
-  );
+  const hasAlarmOfJob = (one: ClusterNow): boolean =>
+    listUnfinished(one).some(isOfJob) || (hasPatched && isLeftDown(one));
+  return stages.every(onlyStarts) || clusters.some(hasAlarmOfJob);
 }
 
 export function offerNewTrial(now: ClusterNow): Offer {
@@ -137,8 +134,8 @@ export function offerStartBeforeReturn(now: ClusterNow): Offer {
   const wasRunning = listHostDrains(now).some(({ clusters }) => clusters[now.cluster.name]?.stopped === false);
   // With every host drained, no node counts as missing.
   const isUnexpectedlyDown = wasRunning && canDrain(now.definition) && listMissing(now).length === 0;
-  const isWanted =
-    down.length > 0 && mayNeedStart && (isUnexpectedlyDown || now.nodes.some(({ isNow }) => isNow === "up"));
+  const isMeantToRun = (): boolean => isUnexpectedlyDown || now.nodes.some(({ isNow }) => isNow === "up");
+  const isWanted = down.length > 0 && mayNeedStart && isMeantToRun();
   return {
     requests: isWanted ? listStarts(now).slice(0, 1) : [],
     describe: () => `Brings back ${listNames(down.map(({ node }) => node))}, so that the host can return`,

@@ -30,9 +30,10 @@ export function offerUndo(fleet: FleetState, now: ClusterNow, job: string, check
       : [];
   const names = fleet.jobs.find(({ id }) => id === job)?.clusters ?? [];
   const others = names.flatMap((name) => (name === now.cluster.name ? [] : (fleet.readCluster(name) ?? [])));
-  const isPossible =
-    listUnfinished(now).some((one) => isUnfinishedChange(one) || one.kind === "failed-check") &&
-    others.map(listUndos).every((undos) => undos.length === 0 || undos.some((undo) => check(undo).length === 0));
+  const hasWorkToUndo = listUnfinished(now).some((one) => isUnfinishedChange(one) || one.kind === "failed-check");
+  const isAllowed = (undos: readonly Stage[]): boolean =>
+    undos.length === 0 || undos.some((undo) => check(undo).length === 0);
+  const isPossible = hasWorkToUndo && others.map(listUndos).every(isAllowed);
   return {
     requests: isPossible ? listUndos(now) : [],
     describe: () => `Undoes the tasks of ${job} instead`,
@@ -66,9 +67,9 @@ export function offerReversal(now: ClusterNow, latest: Work | undefined): Offer 
 export function offerAcceptance(now: ClusterNow, refused: readonly Refusal[]): NextStep | undefined {
   const changes = listUnfinished(now).filter(isUnfinishedChange);
   const isAtRest = now.nodes.every(({ isNow }) => isNow !== "unknown" && isNow !== "moving");
-  const isHopeless =
-    refused.length === 0 ||
-    refused.some(({ rule, isPermanent }) => [...UNFIT_RULES, "needed-by"].includes(rule) || (isPermanent && isAtRest));
+  const willNeverPass = ({ rule, isPermanent }: Refusal) =>
+    [...UNFIT_RULES, "needed-by"].includes(rule) || (isPermanent && isAtRest);
+  const isHopeless = refused.length === 0 || refused.some(willNeverPass);
   const blocking = changes.find(
     ({ kind, nodes }) => kind !== "incomplete" && nodes.some((node) => readState(now, node) !== "up"),
   );

@@ -180,8 +180,9 @@ export class AutostartExecutor implements AutostartApi {
     // A host has returned that the plan under way leaves out.
     const isOutdated =
       attempt?.isCreatingJob === false && attempt.without.some((node) => !start?.without.includes(node));
+    const needsPlan = !attempt || isOutdated;
     // Not awaited: a plan may take a minute, and other clusters go on.
-    if (start && (!attempt || isOutdated) && !isResting) void this.#start(name, start, describeNodeStates(view));
+    if (start && needsPlan && !isResting) void this.#start(name, start, describeNodeStates(view));
   }
 
   async #interrupt(name: string, step: Interruption): Promise<void> {
@@ -339,11 +340,10 @@ export class AutostartExecutor implements AutostartApi {
     const { baseline } = clusterRecord;
     const { observations, clock } = this.#dependencies;
     const [now, { states }] = [clock.now(), this.#remember(cluster.name)];
+    const bringsNodesBack = (one: NonNullable<typeof run>): boolean =>
+      one.status.is === "ended" ? one.verb !== "stop" && one.status.how === "done" : recordsItsNodes(one);
     // What was seen before a run took nodes down must not show them up.
-    const endsUp =
-      !run ||
-      run.verb === "start" ||
-      (run.status.is === "ended" ? run.verb !== "stop" && run.status.how === "done" : recordsItsNodes(run));
+    const endsUp = !run || run.verb === "start" || bringsNodesBack(run);
     const watermark = endsUp ? 0 : run.watermark;
     const latest = latestObservations(observations, cluster.name, now, { watermark, digest: definition.digest });
     const readObservation: ObservationReader = (node, probe) => {

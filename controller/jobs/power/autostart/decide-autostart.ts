@@ -60,17 +60,17 @@ export const recordsItsNodes = ({ verb, parentJob }: RunSummary): boolean =>
 export function decideRecord(view: AutostartView): BootEventBody | null {
   const { record, nodes, run } = view;
   if (view.lostRun !== null) return { type: "nodes-forgotten", lostRun: view.lostRun };
+  const isRunOpen = run !== null && run.status.is !== "ended";
   // A run whose nodes are not on record may be about to stop one that is still up.
-  const mayStop = view.isPowerFailing || (run !== null && run.status.is !== "ended" && !recordsItsNodes(run));
+  const mayStop = view.isPowerFailing || (isRunOpen && !recordsItsNodes(run));
   const stable = nodes.flatMap(({ node, isNow, sinceMs }) =>
     record.nodes[node]?.tries && isNow === "up" && sinceMs >= STABLE_AFTER_MS ? node : [],
   );
   const up = nodes.flatMap(({ node, host, boot, isNow, isDrained }) => {
     const isKnown = record.nodes[node]?.boot === boot && record.nodes[node]?.host === host && !stable.includes(node);
     const isStoppedByWork = isDrained || findStoppingWork(readIntent(view.intents, node)) !== undefined;
-    return isNow === "up" && boot !== null && !isKnown && !isStoppedByWork && !mayStop
-      ? [[node, { host, boot }] as const]
-      : [];
+    const isNewlyUp = isNow === "up" && boot !== null && !isKnown;
+    return isNewlyUp && !isStoppedByWork && !mayStop ? [[node, { host, boot }] as const] : [];
   });
   const byName = new Map(nodes.map((one) => [one.node, one]));
   const down = Object.entries(record.nodes).flatMap(([name, { host, boot }]) => {
@@ -117,7 +117,8 @@ export function listDoubtedHosts({ record, nodes, run, wallMs }: AutostartView):
   const hasEnded = run?.status.is === "ended" && Math.abs(wallMs - run.status.atMs) < STOPPED_FOR_MS;
   return nodes.flatMap(({ node, host, boot, isNow, sinceMs, isDrained }) => {
     const known = record.nodes[node];
-    if (!known) return hasEnded && run.verb !== "stop" && boot !== null && !isDrained ? host : [];
+    const mayHaveComeUp = hasEnded && run.verb !== "stop";
+    if (!known) return mayHaveComeUp && boot !== null && !isDrained ? host : [];
     return known.boot === boot && isNow === "stopped" && sinceMs >= STOPPED_FOR_MS ? host : [];
   });
 }
@@ -170,7 +171,8 @@ function findOtherWork(
       sentence: `Muster stops the nodes that run without a leader, and then starts ${view.cluster} in order: ${open.id}`,
     };
   const isStarting = open?.isUnattended && open.verb === "start" && open.status.is === "running";
-  if (isStarting || (job?.isOwn && (!open || isLeftOver)))
+  const isAboutToStart = job?.isOwn && (!open || isLeftOver);
+  if (isStarting || isAboutToStart)
     return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? job?.id}` };
   // Its nodes may have come up after all. One more start then finishes the phases that are left.
   const mustFinish = isLeftOver && record.tried?.due.length && desiredUp.every(({ isNow }) => isNow === "up");
@@ -185,23 +187,24 @@ function findOtherWork(
     return { state: "ready", sentence: describeReady(view, desiredUp) };
   const busy = job ?? (isLeftOver ? null : open);
   if (view.power !== null) return { waitsFor: view.power };
-  return (
-    busy && { waitsFor: `the end of ${busy.id}`, ...(!job?.isOwn && !open?.isUnattended && { waitsForPerson: true }) }
-  );
+  const isPersonsWork = !job?.isOwn && !open?.isUnattended;
+  return busy && { waitsFor: `the end of ${busy.id}`, ...(isPersonsWork && { waitsForPerson: true }) };
 }
 
 /** Whether autostart has aborted the last run with work left. Its nodes may come up all the same, but only a start does the rest. */
 function isInterrupted({ run, hasDebts, intents, record }: AutostartView): boolean {
   if (hasDebts && run?.id === intents.interrupted) return true;
+  const isUnattendedStart = run?.verb === "start" && run.isUnattended;
   // A person's abort clears the try.
-  const isOwnStart = run?.verb === "start" && run.isUnattended && !run.byUps && record.tried?.due.length;
+  const isOwnStart = isUnattendedStart && !run.byUps && record.tried?.due.length;
   return Boolean(isOwnStart) && run?.status.is === "ended" && run.status.how === "aborted";
 }
 
 /** A start waits for no proxy, and after a blackout the proxy's host may be the last to boot. */
 function isProxyRetryDue({ owesProxy, run, wallMs, nodes, personsJob }: AutostartView): boolean {
   if (!owesProxy || run?.status.is !== "ended" || !isVerbAmong(run.verb, ["start", "restart", "return"])) return false;
-  const isLeftToPerson = run.isManual || run.unverified || personsJob || nodes.some(({ isDrained }) => isDrained);
+  const wasRestricted = run.isManual || run.unverified;
+  const isLeftToPerson = wasRestricted || personsJob || nodes.some(({ isDrained }) => isDrained);
   if (isLeftToPerson && !run.isUnattended) return false;
   return run.status.how === "done" && Math.abs(wallMs - run.status.atMs) >= BETWEEN_TRIES_MS;
 }

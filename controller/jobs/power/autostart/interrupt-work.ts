@@ -24,7 +24,10 @@ export const mayYield = ({ verb, options }: Job): boolean =>
 
 /** Whether the job could give up a node on this host. Not while its reboot is open or has failed, or after a person's finished drain. */
 export function mayRelease(job: Job, cluster: string, host: string, drain: DrainedHost | undefined): boolean {
-  if (drain && (drain.by !== job.id || (job.verb === "drain" && drain.clusters[cluster]?.down))) return false;
+  const isDrainedByOther = drain && drain.by !== job.id;
+  if (isDrainedByOther) return false;
+  const isFinishedDrain = job.verb === "drain" && drain?.clusters[cluster]?.down;
+  if (isFinishedDrain) return false;
   return job.steps.every((step) => {
     if (step.verb !== "reboot" || step.host !== host || !step.work) return true;
     return step.work.status.is === "ended" && step.work.status.how === "done";
@@ -36,15 +39,22 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
   const { personsJob: job, intents, nodes } = view;
   const run = view.run?.status.is === "ended" ? null : view.run;
   const isOfJob = job !== null && run?.parentJob?.id === job.id;
-  if (run ? run.isUnattended || run.isManual || !(isOfJob || YIELDING_VERBS.includes(run.verb)) : !job) return null;
+  const isYielding = ({ isUnattended, isManual, verb }: RunSummary): boolean => {
+    if (isUnattended || isManual) return false;
+    return isOfJob || YIELDING_VERBS.includes(verb);
+  };
+  if (run ? !isYielding(run) : !job) return null;
   const isServing = nodes.some(({ isNow }) => isNow === "up");
   const stoppedByWork = nodes.filter((one) => {
     const { node, isDrained, isReturning, isReleasable } = one;
     const { desired, stoppedBy } = readIntent(intents, node);
     if (desired !== "up") return false;
+    const isNeeded = (): boolean => due.length > 0 && isLastOfRole(one, nodes);
     // A cluster that serves can do without a drained node, on whose host somebody may be working.
-    if (isDrained) return isReleasable && (!isServing || isReturning || (due.length > 0 && isLastOfRole(one, nodes)));
-    return stoppedBy !== undefined && (stoppedBy === run?.id || (stoppedBy === job?.id && isReleasable));
+    if (isDrained && !isReleasable) return false;
+    if (isDrained) return !isServing || isReturning || isNeeded();
+    if (stoppedBy === undefined) return false;
+    return stoppedBy === run?.id || (stoppedBy === job?.id && isReleasable);
   });
   const cause = findCause(view, run, due.filter(isStayingDown), stoppedByWork);
   if (cause.length === 0 || view.power !== null) return null;
