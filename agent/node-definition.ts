@@ -1,5 +1,5 @@
 /**
- * Which definition a node is probed and commanded with: the one that its controller names, if this host holds it.
+ * Which definition a node is probed and commanded with: the one that its controller names, if this host has it.
  */
 import type { Definition } from "../shared/definition/schema.ts";
 import type { AvailableDefinitions } from "../shared/products/available-definitions.ts";
@@ -12,7 +12,7 @@ export interface HostDefinitions {
   readonly held?: AvailableDefinitions | undefined;
 }
 
-/** The installed one if the host does not hold the one that is named: its digest, in every observation, says so. */
+/** The installed one if the host does not have the one that is named: its digest, in every observation, says so. */
 export function nodeDefinition(
   { product, digest }: Pick<NodeRef, "product" | "digest">,
   { definitions, held }: HostDefinitions,

@@ -36,8 +36,8 @@ export const trySleep = (clock: Pick<Clock, "sleep">, ms: number, signal: AbortS
   );
 
 /**
- * A clock that runs `speed` times as fast, for rehearsals: intervals, hold times and deadlines shrink together. Its wall clock is the real
- * one, because the log must match what the person watching sees. Technical timeouts (RPCs, probes) are not compressed.
+ * A clock that runs `speed` times as fast, for rehearsals: intervals, steady times and deadlines shrink together. Its wall clock is the real
+ * one, because the log must match what the person watching sees. Real-time timeouts (RPCs, probes) are not compressed.
  */
 export function compressedClock(speed: number, base: Clock = systemClock): Clock {
   if (speed === 1) return base;

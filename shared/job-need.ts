@@ -1,4 +1,4 @@
-/** Whether a request is a run or an order. The command line and the console choose their call by it, and the controller refuses the wrong one. */
+/** Whether a request is a run or a job. The command line and the console choose their call by it, and the controller refuses the wrong one. */
 
 import type { HostAction } from "./config/patching.ts";
 import { isVerbAmong, type Verb } from "./verbs.ts";
@@ -20,7 +20,7 @@ interface Asked {
 export const isDisruptive = (verb: Verb | "power-on" | HostAction): boolean =>
   !isVerbAmong(verb, ["start", "return", "power-on"]);
 
-/** Why only an order can do it; null if a run can. */
+/** Why only a job can do it; null if a run can. */
 export function findJobNeed({
   verb,
   clusters,

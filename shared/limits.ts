@@ -113,7 +113,7 @@ export const LIMITS = {
   responseBytes: 64 * MIB,
   /** Calls that one connection may have open. A controller follows each open command of a host with one. */
   openCalls: 1000,
-  /** How long an agent holds back the answer about a command because its caller asked to be told of its end. */
+  /** How long an agent delays the answer about a command because its caller asked to be told of its end. */
   answerWaitsMs: 1000,
   /** How long an agent repeats probes without hearing from the controller. */
   watchMs: 30_000,
@@ -179,7 +179,7 @@ export const LIMITS = {
   snapshotsBytes: 64 * MIB,
   /** All retained observations. A fleet of a thousand nodes has 30 MB. Beyond this NATS drops the oldest, which are only for display. */
   retainedBytes: 256 * MIB,
-  /** All pulses that NATS holds. One has about 100 bytes. Beyond this it drops the oldest. */
+  /** All pulses that NATS keeps. One has about 100 bytes. Beyond this it drops the oldest. */
   pulsesBytes: 8 * MIB,
   /** Observations that a controller keeps: one for each probe of each node. A thousand nodes have 15,000. */
   observations: 150_000,

@@ -19,7 +19,7 @@ interface PacedClock extends Clock {
   rate(): number;
 }
 
-/** A pace holds this long. Time then stands still, as when the whole rehearsal is suspended. */
+/** A pace lasts this long. Time then stands still, as when the whole rehearsal is suspended. */
 const HOLDS_MS = 1_000;
 const READ_EVERY_MS = 100;
 

@@ -1,7 +1,7 @@
 /**
  * The options of a plan, each declared once. Its flag, its types, its JSON schema, the console's address and the commands
  * that Muster suggests follow from its row. A new option needs a row here and in verbs.ts, and a field of the same name in fleet.proto.
- * `set` is not here: the definitions declare what it holds.
+ * `set` is not here: the definitions declare what it contains.
  */
 import { formatDuration } from "./duration-text.ts";
 import { LIMITS } from "./limits.ts";
@@ -266,7 +266,7 @@ export const PLAN_OPTIONS = {
 } as const satisfies Record<string, PlanOption>;
 
 export type OptionName = keyof typeof PLAN_OPTIONS;
-/** As a request holds them: every option, set or not. */
+/** As a request contains them: every option, set or not. */
 export type OptionValues = { readonly [Name in OptionName]: (typeof UNSET)[(typeof PLAN_OPTIONS)[Name]["kind"]] };
 type OptionValue = OptionValues[OptionName];
 type SomeValues = { readonly [Name in OptionName]?: OptionValues[Name] | null | undefined };

@@ -25,7 +25,7 @@ export async function replaceFile(path: string, content: string | Uint8Array, fi
   await files.syncFolder(dirname(path));
 }
 
-/** How many files are written at the same time: the file system then syncs several at once. More would only hold more files open. */
+/** How many files are written at the same time: the file system then syncs several at once. More would only keep more files open. */
 const LANES = 16;
 
 /**

@@ -33,7 +33,7 @@ export function splitItems(text: string): string[] {
 const MAX_CLOSED = 8;
 
 /**
- * Ends the text with the last word that fits in `most` characters. A quotation or bracket that is open there is kept
+ * Ends the text with the last word that fits in `max` characters. A quotation or bracket that is open there is kept
  * whole if it ends within twice that length. A longer one gets the ellipsis, and is closed after it.
  */
 export function shortenText(text: string, max: number, ellipsis = "…"): string {

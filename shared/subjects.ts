@@ -14,7 +14,7 @@ export const ALL_STATES = "muster.state.>";
 /** `muster.agent.HOST`: an agent's heartbeat. */
 export const agentSubject = (host: string) => `muster.agent.${token(host)}`;
 export const ALL_AGENTS = "muster.agent.*";
-/** `muster.pulse.HOST`: an empty message that shows that the agent lives. A stream holds it for some seconds. */
+/** `muster.pulse.HOST`: an empty message that shows that the agent lives. A stream keeps it for some seconds. */
 export const pulseSubject = (host: string) => `muster.pulse.${token(host)}`;
 export const ALL_PULSES = "muster.pulse.*";
 /** The host of a `pulseSubject`. */
@@ -29,10 +29,10 @@ export const CONTROLLER_HEARTBEAT = "muster.beat";
 export const journalSubject = (log: string, n: number) => `muster.journal.${log}.${n}`;
 /** All events of one log. */
 export const logSubject = (log: string) => `muster.journal.${log}.*`;
-/** All events of one cluster: of its runs, facts and files. */
+/** All events of one cluster: of its runs, its record and its files. */
 export const clusterSubject = (cluster: string) => `muster.journal.${cluster}.>`;
 export const ALL_JOURNAL = "muster.journal.>";
-/** `muster.lease.N`: epoch N belongs to whoever creates it; N = 0 holds the journal's id. */
+/** `muster.lease.N`: epoch N belongs to whoever creates it; N = 0 contains the journal's id. */
 export const leaseSubject = (epoch: number) => `muster.lease.${epoch}`;
 export const ALL_LEASES = "muster.lease.*";
 /** `muster.snapshot.whole.N`: what the journal adds up to until its event at position N in the stream; complete once this is there. */

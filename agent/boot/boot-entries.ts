@@ -139,7 +139,7 @@ const isUserOf =
   (name = ""): boolean =>
     users.includes(name);
 
-/** An init script that systemd has turned into a service was judged as that. */
+/** An init script that systemd has turned into a service was evaluated as that. */
 async function searchStarters(search: Search): Promise<string[]> {
   const generated = listFiles(search, ["run/systemd/generator.late/*.service"]).map(nameService);
   const found: string[] = [];

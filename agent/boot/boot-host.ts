@@ -41,7 +41,7 @@ export interface BootHost {
 
 interface ScriptLine {
   readonly file: string;
-  /** It may hold a secret, so it is never reported. */
+  /** It may contain a secret, so it is never reported. */
   readonly text: string;
   /** A unit of the node runs it. */
   readonly isOwn: boolean;

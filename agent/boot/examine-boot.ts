@@ -118,7 +118,7 @@ const reportFailure =
   (check: BootCheck, path: string) =>
   (error: unknown): BootFinding[] => [{ check, known: false, says: `${path}: ${describeError(error)}` }];
 
-/** A log or a tablespace may have its own volume in the data folder. Hidden folders hold snapshots. */
+/** A log or a tablespace may have its own volume in the data folder. Hidden folders contain snapshots. */
 const listMountsInside = ({ mounts }: BootHost, folder: string): string[] =>
   mounts
     .map(({ target }) => target)

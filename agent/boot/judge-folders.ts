@@ -1,4 +1,4 @@
-/** Judges whether a path that a reboot erases is created again. It reads the host only through `BootHost`. */
+/** Evaluates whether a path that a reboot erases is created again. It reads the host only through `BootHost`. */
 import { dirname } from "node:path";
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import type { UnitProperties } from "../systemd/read-units.ts";

@@ -1,4 +1,4 @@
-/** Judges all of /etc/fstab with `findmnt --verify`. Of its errors, only those count that would leave the host in emergency mode. */
+/** Evaluates all of /etc/fstab with `findmnt --verify`. Of its errors, only those count that would leave the host in emergency mode. */
 
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import type { BootHost } from "./boot-host.ts";
@@ -46,7 +46,7 @@ const COMMON_WORDS =
   "defaults noatime nodiratime relatime nofail noexec nosuid nodev discard _netdev ext4 xfs btrfs".split(" ");
 const sortLetters = (word: string): string => [...word].sort().join("");
 
-/** findmnt judges no options, and only a mount could judge them all. Swapped letters in a common one are a certain mistake. */
+/** findmnt checks no options, and only a mount could check them all. Swapped letters in a common one are a certain mistake. */
 function findMisspelling(entries: BootHost["fstab"]): string | undefined {
   for (const word of entries.flatMap(({ type, options }) => [type, ...options])) {
     const meant = COMMON_WORDS.find((one) => one !== word && sortLetters(one) === sortLetters(word));

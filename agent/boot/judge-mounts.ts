@@ -1,4 +1,4 @@
-/** Judges whether the next boot mounts a volume as it is mounted now. It reads the host only through `BootHost`. */
+/** Evaluates whether the next boot mounts a volume as it is mounted now. It reads the host only through `BootHost`. */
 import { relative, resolve } from "node:path";
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import type { BootUnit } from "../systemd/read-boot-unit.ts";
@@ -13,7 +13,7 @@ const OF_SYSTEM = ["/", "/usr", "/run", "/run/lock", "/dev", "/dev/shm", "/tmp"]
 /** A daemon or a cluster manager usually mounts these. */
 const MANAGED_TYPE = /^(autofs|gpfs|gfs2|ocfs2|acfs|vxfs|fuse\..*)$/;
 
-/** `visited`: the bind mounts whose source this volume holds. */
+/** `visited`: the bind mounts whose source this volume contains. */
 export async function evaluateMount(
   host: BootHost,
   mount: Mount,

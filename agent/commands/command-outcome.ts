@@ -15,7 +15,7 @@ export type Ended =
 export type Outcome =
   | { readonly outcome: "running" }
   | Ended
-  /** Settled before it arrived: rejected forever. */
+  /** The command was resolved before it arrived, so it is rejected forever. */
   | { readonly outcome: "void" }
   /** May be running. */
   | { readonly outcome: "unknown"; readonly reason: string; readonly code?: ErrorCode };

@@ -1,5 +1,5 @@
 /**
- * Accepts, runs and settles commands. Requests for one id are handled one after the other. Nothing starts before its intent is in the
+ * Accepts, runs and resolves commands. Requests for one id are handled one after the other. Nothing starts before its intent is in the
  * ledger, and nothing starts twice.
  * It must never guess how a command ended.
  */
@@ -213,7 +213,7 @@ export class Commands {
     return going.length;
   }
 
-  /** Commands without a settled outcome. */
+  /** Commands without a resolved outcome. */
   open(): Command[] {
     return [...this.#open.keys()].map((id) => this.#known(id));
   }

@@ -134,7 +134,7 @@ export function listProductTraces(
   const context = templateContext(definition, optionsHere(node, definition, rules), { node: node.node, ...node.keys });
   const resolve = (template: string | undefined): string[] => (template ? [resolveTemplate(template, context)] : []);
   const searches = Object.values(definition.probes).flatMap((probe) => ("processes" in probe ? probe.processes : []));
-  // A folder such as /opt holds other products too.
+  // A folder such as /opt contains other products too.
   const folders = searches.flatMap(({ under }) => resolve(under)).filter((folder) => folder.lastIndexOf("/") > 0);
   const { start } = definition.procedures;
   const phases = start && "phases" in start ? start.phases : [];

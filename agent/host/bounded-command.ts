@@ -82,7 +82,7 @@ export async function runBounded(
   }
 }
 
-/** The error's code if execa refuses the arguments. Its messages quote the command line, which may hold secrets: only codes are passed on. */
+/** The error's code if execa refuses the arguments. Its messages quote the command line, which may contain secrets: only codes are passed on. */
 function launch({ argv: [file, ...args], input, talk }: BoundedCommand) {
   try {
     return execa(file, args, {
@@ -205,7 +205,7 @@ class CappedText {
   }
 }
 
-// The environment of all that the agent starts: what programs expect to have, and nothing else of the agent's own, which may hold secrets and
+// The environment of all that the agent starts: what programs expect to have, and nothing else of the agent's own, which may contain secrets and
 // would be passed on to a database.
 
 /** `language`: parsers need the one language that all tools have; a database may need the host's. */

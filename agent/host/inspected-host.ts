@@ -116,7 +116,7 @@ async function askSocketOf(
   return await askSocket(path, request, signal, `/proc/self/fd/${socket.fd}`);
 }
 
-/** The environment of a unit, which may hold secrets, is never given to the user of another service. */
+/** The environment of a unit, which may contain secrets, is never given to the user of another service. */
 function chooseUser({ user }: InspectedServer, start: NextStart | null): string | null {
   if (!start || !user) return user || (start?.user ?? null);
   if (start.user === user || start.account?.uid === 0) return user;

@@ -1,4 +1,4 @@
-/** Reads the small files that hold secrets, keys and certificates. */
+/** Reads the small files that contain secrets, keys and certificates. */
 import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 

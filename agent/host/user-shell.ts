@@ -50,7 +50,7 @@ export function openShell(argv: Argv, groups: ProbeProcessGroups): UserShell {
     const stuck = ending.kind === "overdue" ? findStuckProcess(ending.pid) : undefined;
     if (stuck) return { kind: "overdue", pid: stuck, gone: false };
     if (ending.kind !== "exited") return ending;
-    // The shell's status is not a program's, and its output holds what earlier programs printed.
+    // The shell's status is not a program's, and its output contains what earlier programs printed.
     return { ...ending, raw: { exit: NOT_RUN, stdout: "", stderr: hasAnswered ? SHELL_ENDED : ending.raw.stderr } };
   });
   return {

@@ -1,6 +1,6 @@
 /**
  * Which processes belong to a product, and what is published of each (pure): its program, and what the definition asks for. Never its
- * command line, which may hold secrets in too many notations to recognise them.
+ * command line, which may contain secrets in too many notations to recognise them.
  */
 
 import { basename, isAbsolute, join, normalize } from "node:path";

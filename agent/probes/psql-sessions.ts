@@ -13,7 +13,7 @@ import { commandProbe, type PreparedCommand, prepareCommand } from "./kinds/comm
 import type { ProbeAnswer } from "./probe-answer.ts";
 import type { CommandSessions, Look } from "./probe-dependencies.ts";
 
-/** At most this long, a session holds up a smart shutdown, or answers although new logins fail. */
+/** At most this long, a session blocks a smart shutdown, or answers although new logins fail. */
 export const SESSION_MS = 5_000;
 /** Of the probe's deadline. The rest is left for a new psql. */
 const SESSION_SHARE = 0.1;

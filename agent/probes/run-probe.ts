@@ -79,7 +79,7 @@ const shareUnits = memoizeLast((dependencies: ProbeDependencies): ProbeDependenc
   return { readUnits, ...dependencies };
 });
 
-/** A log that does not answer must not hold up a command. A length that is recorded later only leaves out some of its lines. */
+/** A log that does not answer must not block a command. A length that is recorded later only leaves out some of its lines. */
 const MARKED_WITHIN_MS = 1_000;
 
 /** Records where the node's log files end, right before a command. */

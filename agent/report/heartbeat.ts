@@ -98,7 +98,7 @@ const PAUSE_CHANGED = "another pause";
 
 const clamp = (value: number, low: number, high: number) => Math.min(Math.max(value, low), Math.max(low, high));
 
-// Shows every few seconds that this agent lives, with an empty message that NATS holds for some seconds: a host without power is noticed soon although
+// Shows every few seconds that this agent lives, with an empty message that NATS keeps for some seconds: a host without power is noticed soon although
 // heartbeats are rare.
 
 /** After three missed ones the host counts as silent: within ten seconds. */

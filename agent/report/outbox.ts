@@ -7,7 +7,7 @@ import { stateSubject } from "../../shared/subjects.ts";
 import type { ReportBus } from "./report-types.ts";
 
 /**
- * An observation held longer than this is sent without its token. On arrival it would look fresh, but it must not open a gate. It only
+ * An observation that has waited longer than this is sent without its token. On arrival it would look fresh, but it must not open a gate. It only
  * informs people; a fresh observation follows.
  */
 export const HELD_TRUST_MS = 2_000;
@@ -48,7 +48,7 @@ export class Outbox {
     }
   }
 
-  /** Number of held subjects. */
+  /** The number of subjects whose messages wait. */
   get size(): number {
     return this.#held.size;
   }

@@ -31,7 +31,7 @@ const factsSchema: z.ZodType<HostFacts> = z.object({
   }),
 });
 
-/** It takes a third of a second. A disk that does not answer must not hold up a person. */
+/** It takes a third of a second. A disk that does not answer must not block a person. */
 const WITHIN_MS = 4_000;
 
 /** In a clone, and in an installation. */

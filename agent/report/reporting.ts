@@ -260,7 +260,7 @@ function probeDependencies(options: ReportingOptions): ProbeDependencies {
   };
 }
 
-/** `PRODUCT@DIGEST` of all that this host holds besides the installed ones. */
+/** `PRODUCT@DIGEST` of all that this host has besides the installed ones. */
 function earlierDefinitions({ definitions: { definitions }, held }: ReportingOptions): string[] {
   const valid = [...definitions].filter(([product]) => !definitions.invalid?.has(product));
   return valid.flatMap(([product, { digest }]) =>

@@ -44,7 +44,7 @@ export class MemberNames {
   /** By CLUSTER/NODE. */
   readonly #resolved: Map<string, ResolvedNames>;
   readonly #turns = new Map<string, { readMs: number; resolvedMs: number; names: string }>();
-  /** A resolver that does not answer holds a thread of the agent, so only one lookup runs at a time. */
+  /** A resolver that does not answer occupies a thread of the agent, so only one lookup runs at a time. */
   #isResolving = false;
 
   constructor(file: string, clock: Pick<Clock, "now">, lookUp: LookUp = (name) => lookup(name, { all: true })) {

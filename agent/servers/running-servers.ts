@@ -32,7 +32,7 @@ export async function findRunningServers(
   const servers = new Map<string, RunningServer>();
   let isHidden = !isVisible(proc, 1);
   try {
-    // A proxy holds no data.
+    // A proxy has no data.
     const known = [...definitions.values()]
       .filter(({ proxy }) => !proxy)
       .map((definition) => ({ product: definition.product, matchers: listMatchers(definition, dependencies) }));

@@ -53,7 +53,7 @@ export interface Search {
 /** See sd_booted(3). */
 export const BOOTED_BY_SYSTEMD = "/run/systemd/system";
 
-/** Of units that are examined, of strays that are reported, and of programs in one unit. */
+/** The limit for units that are examined, for unmatched servers that are reported, and for programs in one unit. */
 const MAX = 32;
 const SCRIPT_BYTES = 64 * 1024;
 

@@ -16,7 +16,7 @@ export interface NextStart {
   /** Null if this host does not tell who that user is. */
   readonly account: Account | null;
   readonly folder: string;
-  /** Without SHELL and what differs at each start, such as INVOCATION_ID. It may hold secrets, and so may the command. */
+  /** Without SHELL and what differs at each start, such as INVOCATION_ID. It may contain secrets, and so may the command. */
   readonly environment: Variables;
   /** The program of ExecStart, and its arguments. */
   readonly command: readonly string[];

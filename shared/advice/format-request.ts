@@ -16,7 +16,7 @@ export interface ChangeRequest {
   readonly options: RequestOptions;
 }
 
-/** `target`: a run, an order or a cluster. */
+/** `target`: a run, a job or a cluster. */
 export type SteeringRequest =
   | { readonly do: "pause" | "abort"; readonly target: string }
   | { readonly do: "resume" | "undo"; readonly target: string; readonly overrides?: readonly string[] }

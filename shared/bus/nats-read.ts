@@ -25,7 +25,7 @@ const LANES = 64;
 /** So many are requested before a consumer is tried again: an election may be over by then. */
 const BLOCK = 10_000;
 
-/** Reads at least up to the message that was last at the time of the call. `connected`: throws while NATS is away. */
+/** Reads at least up to the message that was last at the time of the call. `connected`: throws while NATS is unavailable. */
 export async function* readMessages(
   connected: () => NatsConnection,
   stream: string,

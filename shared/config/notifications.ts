@@ -37,7 +37,7 @@ const filters = {
     .default([...NOTICE_EVENTS]),
   /** Default: all. */
   clusters: z.array(z.string()).min(1).optional(),
-  /** Also send what Muster quotes of logs, commands and queries. That may hold rows of a database. */
+  /** Also send what Muster quotes of logs, commands and queries. That may contain rows of a database. */
   quotes: z.boolean().default(false),
 };
 

@@ -40,7 +40,7 @@ export const BUNDLED_PRODUCTS = fileURLToPath(new URL("../products", import.meta
 export const productsSchema = z.array(z.string()).default([BUNDLED_PRODUCTS, "/etc/muster/products.d"]);
 
 export const rehearsalSchema = z.strictObject({
-  /** Divides heartbeat intervals, hold times and deadlines. */
+  /** The speed divides heartbeat intervals, steady times and deadlines. */
   speed: z.number().min(1).max(1000).default(1),
   /** A file by which the rehearsal slows time down on a busy machine. */
   pace: z.string().startsWith("/").optional(),

@@ -1,4 +1,4 @@
-/** `checks` in controller.yaml: how the site itself judges whether a cluster is well. Cluster files only name them. */
+/** `checks` in controller.yaml: how the site itself checks whether a cluster is well. Cluster files only name them. */
 
 import { z } from "zod";
 import { siteCheckName } from "../cluster/rollout.ts";

@@ -40,7 +40,7 @@ export const upsSchema = z
     reserve: duration.prefault("2m"),
     /** Time on battery before the stop, if the runtime or the stop's duration is unknown. */
     onBatteryFor: duration.prefault("1m"),
-    /** How long mains power must hold to count as back. */
+    /** How long mains power must last to count as back. */
     onlineFor: duration.prefault("1m"),
     /** In percent. */
     startAtCharge: percentSchema.default(80),

@@ -9,7 +9,7 @@ import { deflateSync, inflateSync } from "node:zlib";
 import { BUNDLED_PRODUCTS } from "../config/parts.ts";
 import type { Definition } from "./schema.ts";
 
-/** An agent holds the definitions of all products, and reads these sections of few. They stay compressed until their first use. */
+/** An agent keeps the definitions of all products, and reads these sections of few. They stay compressed until their first use. */
 const PACKED: readonly string[] = [
   "values",
   "actions",

@@ -44,7 +44,7 @@ export function fitSchema(root: YamlNode, rootSchema: Schema, forgiving: boolean
       );
     if (!isObject(def)) return readMisfit(node, def);
     const fields = listEntries(node).flatMap(([name, value]) => {
-      // Such a key only holds an anchor, as in Compose files.
+      // Such a key only contains an anchor, as in Compose files.
       if (forgiving && node === root && name.startsWith("x-")) return [];
       const field = Object.hasOwn(def.shape, name) ? def.shape[name] : (def.catchall ?? z.unknown());
       return !field || (forgiving && isEmptySection(value, field)) ? [] : [[name, fitNode(value, field)]];

@@ -18,7 +18,7 @@ export function boundService(definition: ServiceDefinition): ServiceDefinition {
 
 function boundMethod(method: MethodDefinition<unknown, unknown>): MethodDefinition<unknown, unknown> {
   const requestDeserialize = (bytes: Buffer): unknown => {
-    // Only reflection streams its requests. Each holds one name, and its codec is the library's.
+    // Only reflection streams its requests. Each contains one name, and its codec is the library's.
     if (method.requestStream) {
       requireAtMost("the request", bytes.length, "bytes", LIMITS.pathCharacters);
       return method.requestDeserialize(bytes);

@@ -23,7 +23,7 @@ export const BUSY_TIMEOUT_MS = 20_000;
 /** Finds a restarted daemon within this time; the library's own back-off grows to two minutes. */
 const MAX_RECONNECT_MS = 1_000;
 
-/** No web proxy of the environment, and no TXT lookup, which a silent DNS server would hold up. */
+/** No web proxy of the environment, and no TXT lookup, which a silent DNS server would block. */
 export const DIRECT: ChannelOptions = { "grpc.enable_http_proxy": 0, "grpc.service_config_disable_resolution": 1 };
 
 const OPTIONS: ChannelOptions = {
@@ -63,7 +63,7 @@ const UNANSWERED = new Set([status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status
 const STREAM_BROKE = /^(Received RST_STREAM|Received HTTP status code|Write error|Bandwidth exhausted)/;
 
 /**
- * The catalogue error that the daemon raised. If no daemon answered (unreachable, deadline, broken stream): `away`, which names
+ * The catalogue error that the daemon raised. If no daemon answered (unreachable, deadline, broken stream): `unavailable`, which names
  * the daemon that was called.
  */
 export function fromServiceError(error: unknown, unavailable: ErrorCode): MusterError {

@@ -52,7 +52,7 @@ const listenersOf = (server: Server): Iterable<Http2Server> =>
 
 /**
  * Lets every call of a connection use the certificate that its first call has read. A connection keeps its certificate,
- * because HTTP/2 allows no second handshake; whether its holder may still call is asked at each call.
+ * because HTTP/2 allows no second handshake; whether its owner may still call is asked at each call.
  */
 function readCertificateOnce(socket: TLSSocket): void {
   const read = socket.getPeerCertificate.bind(socket) as () => ReturnType<TLSSocket["getPeerCertificate"]>;

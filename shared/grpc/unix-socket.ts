@@ -7,7 +7,7 @@ import { type Server, ServerCredentials } from "@grpc/grpc-js";
 import { MusterError } from "../errors.ts";
 
 const PREFIX = "unix:";
-/** What the kernel's address structure holds, without the zero at its end. */
+/** What the kernel's address structure has room for, without the zero at its end. */
 const MAX_PATH_BYTES = 107;
 /** A listening process on the same host accepts at once. */
 const ANSWER_WITHIN_MS = 1_000;

@@ -8,7 +8,7 @@ import { type Identity, identityIn } from "./identity.ts";
 export type Caller =
   /** Over a Unix socket that only root and the daemon's own user can open. */
   | { readonly is: "local" }
-  /** Holds the key of a certificate that the fleet's authority signed. */
+  /** The caller owns the key of a certificate that the fleet's authority signed. */
   | { readonly is: "certified"; readonly identity: Identity; readonly key: string }
   /** Showed no certificate, or one of another authority, or one that names nobody. */
   | { readonly is: "stranger" };

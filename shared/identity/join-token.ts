@@ -23,7 +23,7 @@ export const tokenText = ({ authority, secret }: JoinToken): string => `${VERSIO
 
 const hasToken = (text: string): boolean => FORMAT.test(text);
 
-/** Also finds it among other words. Throws MusterError("bad-input"), which never repeats the text: it may hold the secret. */
+/** Also finds it among other words. Throws MusterError("bad-input"), which never repeats the text: it may contain the secret. */
 export function parseToken(text: string): JoinToken {
   const [, authority, secret] = FORMAT.exec(text) ?? [];
   if (authority === undefined || secret === undefined)

@@ -7,14 +7,14 @@ import type { RawOutput } from "../state/observation.ts";
 
 export type Variables = Readonly<Record<string, string>>;
 
-/** The result is published, so it must hold no secret. An error makes the probe unknown, with its message as the reason. */
+/** The result is published, so it must contain no secret. An error makes the probe unknown, with its message as the reason. */
 export type Inspection<Value = object> = (host: InspectedHost, inputs: Variables) => Promise<Value>;
 
 export interface InspectedHost {
   readonly user: string;
   /** The unit's working directory, where relative paths begin. */
   readonly folder: string;
-  /** What systemd would give the unit's next start. It may hold secrets. */
+  /** What systemd would give the unit's next start. It may contain secrets. */
   readonly environment: Variables;
   /** Aborts at the probe's deadline. */
   readonly signal: AbortSignal;
@@ -45,7 +45,7 @@ export interface InspectedHost {
 export interface Validator<Result> {
   /** What its programs run with. A `ServerCommand` counts with all its fields. */
   readonly command: Pick<ServerCommand, "environment" | "folder">;
-  /** Tells it from other validators, and holds whatever else it is given. */
+  /** Tells it from other validators, and contains whatever else it is given. */
   readonly question: readonly string[];
   run(): Promise<Result>;
   /** Null unless the result is a pass, and all its inputs are known. */

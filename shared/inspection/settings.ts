@@ -1,4 +1,4 @@
-/** Reads a server's settings by key from YAML, INI or JSON. Pure. An error never quotes the file, which may hold secrets. */
+/** Reads a server's settings by key from YAML, INI or JSON. Pure. An error never quotes the file, which may contain secrets. */
 import { parse as parseIni } from "ini";
 import { parseJson } from "../document/parse-json.ts";
 import { parseYaml, toData } from "../document/parse-yaml.ts";

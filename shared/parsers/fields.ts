@@ -5,7 +5,7 @@ import type { ParseResult } from "./parser.ts";
 import { sanitizeLines } from "./sanitize.ts";
 
 /**
- * Texts by key; the last one wins. A key may hold blanks, and ends at the first colon. Skips other lines and those that begin with #. Output of
+ * Texts by key; the last one wins. A key may contain blanks, and ends at the first colon. Skips other lines and those that begin with #. Output of
  * a failed program does not count.
  */
 export function readFields(raw: RawOutput): ParseResult<Readonly<Record<string, string>>> {

@@ -7,7 +7,7 @@ import type { RawOutput, Yield } from "../state/observation.ts";
 
 /**
  * The result of a parser: a value, or why there is none. `doubt`: the value itself says that nothing is known (its shape is fixed, so
- * people see it), and the probe yields unknown. `shown`: what `muster parse` prints, if that has a fixed shape and the value holds more.
+ * people see it), and the probe yields unknown. `shown`: what `muster parse` prints, if that has a fixed shape and the value contains more.
  */
 export type ParseResult<T> =
   | { readonly ok: true; readonly value: T; readonly doubt?: string; readonly shown?: unknown }

@@ -11,7 +11,7 @@ export function withoutSecrets(text: string): string {
 const NAME = String.raw`(?:pass(?:word|wd|phrase|code)|\bpass\b|_pass\b|pwd|secret|token|credential|(?:api|access|private)[-_]?key|identified\s+by)[\w.-]{0,40}`;
 /** Quoted, also within a JSON text, or up to the next space. */
 const QUOTED = String.raw`\\"(?:[^"\\]|\\[^"])*\\"|"(?:[^"\\]|\\.)*"?|'[^']*'?`;
-/** "password authentication failed" says why, and holds no secret. */
+/** "password authentication failed" says why, and contains no secret. */
 const PLAIN = String.raw`(?:authentication|changed|expired|failed|file|for|from|has|in|is|not|of|or|required|was|with)\b`;
 
 const BLANKS: readonly (readonly [RegExp, string])[] = [

@@ -1,6 +1,6 @@
 /**
- * The definitions that a host or a controller holds: the installed one of each product, and earlier ones, by digest. While a fleet is
- * upgraded host by host, each cluster goes on with one that all of its hosts hold.
+ * The definitions that a host or a controller has: the installed one of each product, and earlier ones, by digest. While a fleet is
+ * upgraded host by host, each cluster goes on with one that all of its hosts have.
  */
 import type { Definition } from "../definition/schema.ts";
 
@@ -24,7 +24,7 @@ export const onlyInstalled = (installed: ReadonlyMap<string, Definition>): Avail
   },
 });
 
-/** The newest definition, kept or released, that some hosts all hold. */
+/** The newest definition, kept or released, that some hosts all have. */
 export function findCommonDigest(
   held: AvailableDefinitions,
   product: string,
@@ -35,7 +35,7 @@ export function findCommonDigest(
   if (kept !== undefined && kept === digests[0]) return kept;
   const released = held.listReleased?.(product) ?? [];
   if (kept !== undefined && !released.includes(kept)) return kept;
-  // This controller may have skipped a newer release that the hosts hold too.
+  // This controller may have skipped a newer release that the hosts have too.
   return released.find((digest) => isCommon(digest) && held.find(product, digest));
 }
 

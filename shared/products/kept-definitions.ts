@@ -1,6 +1,6 @@
 /**
  * Keeps each definition that was installed here, in `STATE/definitions/PRODUCT/DIGEST.yaml`, because a package replaces the file that an
- * open run was planned with. One with scripts gets a folder, `DIGEST/`. `index.json` holds their order, and which of them this version of Muster can read.
+ * open run was planned with. One with scripts gets a folder, `DIGEST/`. `index.json` contains their order, and which of them this version of Muster can read.
  * It must never take a definition from anywhere but the folders of this host.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
@@ -104,7 +104,7 @@ export class KeptDefinitions implements AvailableDefinitions {
     if (pruned) this.#save();
   }
 
-  /** The bundled definitions of the previous release are shipped for hosts that never kept them. One is held only once a run or a node names it. */
+  /** The bundled definitions of the previous release are shipped for hosts that never kept them. One becomes available only once a run or a node names it. */
   #findReleased(product: string, digest: string): Definition | null {
     const name = definitionName(product, digest);
     const definition = this.#released.get(name) ?? readReleasedDefinition(product, digest);

@@ -43,7 +43,7 @@ export const linesResult = z.object({
   searchedFrom: z.number(),
 });
 
-/** It holds nothing of the command line but the definition's own words. */
+/** It contains nothing of the command line but the definition's own words. */
 const processActivity = z.object({
   pid: z.number(),
   parent: z.number(),

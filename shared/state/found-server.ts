@@ -1,4 +1,4 @@
-/** What an agent reports of the servers on its host. It is part of the roll call, and never holds a secret. */
+/** What an agent reports of the servers on its host. It is part of the roll call, and never contains a secret. */
 import { z } from "zod";
 import { memoizeLast } from "../memoize-last.ts";
 

@@ -31,7 +31,7 @@ export interface Observation {
 
 /** The result of a probe: a value, or unknown. Unknown is never read as up or down. */
 export type Yield =
-  /** `options`: those that the agent has found or pinned for this node. The value must be judged with them. */
+  /** `options`: those that the agent has found or pinned for this node. The value must be evaluated with them. */
   | { readonly result: "seen"; readonly value: unknown; readonly options?: Readonly<Record<string, unknown>> }
   /**
    * `notAsked`: the definition forbids the probe in the node's current state. `cannotAsk`: no answer can come until somebody changes the host
@@ -99,7 +99,7 @@ export function decodeObservation(bytes: Uint8Array, parse: (json: string) => un
           ...(notAsked ? { notAsked } : {}),
           ...(cannotAsk ? { cannotAsk } : {}),
         };
-  // A spread is slower, and its result larger: a controller holds tens of thousands.
+  // A spread is slower, and its result larger: a controller keeps tens of thousands.
   const observation = { cluster, node, host, probe, token, asker, boot, start, sequence, atMs, tookMs, digest, yields };
   return raw ? { ...observation, raw } : observation;
 }

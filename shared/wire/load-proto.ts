@@ -46,7 +46,7 @@ export function normalizeMessage(type: protobuf.Type, message: object): object {
   return repairStrings(type.toObject(type.fromObject(message), SHAPE));
 }
 
-/** UTF-8 cannot hold half of a surrogate pair. */
+/** UTF-8 cannot encode half of a surrogate pair. */
 function repairStrings(message: Record<string, unknown>): object {
   for (const [key, value] of Object.entries(message)) {
     if (typeof value === "string") message[key] = value.toWellFormed();

@@ -50,7 +50,7 @@ export function describeShutdowns(
 
 const HOSTS_NAMED = 6;
 
-/** Of a run or an order. */
+/** This applies to a run or a job. */
 export const nameResult = ({
   state,
   unverified,
@@ -64,7 +64,7 @@ export const nameVerdictState = (
   ended: Parameters<typeof nameResult>[0] & { readonly powerObstacles: readonly unknown[] },
 ): string => (ended.state === "done" && ended.powerObstacles.length > 0 ? "not verified" : nameResult(ended));
 
-/** The steps of an order or its plan, for people: the only rolls of a restart are its canaries. */
+/** The steps of a job or its plan, for people: the only rolls of a restart are its canaries. */
 export const showSteps = <Step extends { readonly verb: string }>(job: {
   readonly verb: string;
   readonly steps: readonly Step[];

@@ -10,7 +10,7 @@ export function listSecretFiles({ definitions, pinnedOptions }: HostRules): stri
   ]);
 }
 
-/** Like `output.read`, with the same offsets. The last bytes are held back until it is known that they do not begin a secret. */
+/** Like `output.read`, with the same offsets. The last bytes are withheld until it is known that they do not begin a secret. */
 export function readMasked(
   output: Pick<OutputFile, "read" | "size">,
   offset: number,

@@ -18,7 +18,7 @@ export interface RunningCommand {
   readonly changes: ChangeSignal;
   /** Why the state is not known now; null while the command is seen running. */
   unclear: { readonly reason: string; readonly unwritten: boolean } | null;
-  /** It was reported as unknown, or the agent was away, so its run may have stopped waiting for it. */
+  /** The command was reported as unknown, or the agent was unavailable, so its run may have stopped waiting for it. */
   wasUnclear?: true;
 }
 

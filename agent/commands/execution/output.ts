@@ -132,7 +132,7 @@ function takeEnd(file: number): { end: Buffer; size: number } {
   return { end, size: at };
 }
 
-/** One file holds both the line `BASE` and the saved bytes, so that they stay consistent after a crash. */
+/** One file contains both the line `BASE` and the saved bytes, so that they stay consistent after a crash. */
 const cutFile = (path: string) => `${path}.cut`;
 
 function save(path: string, base: number, kept: Buffer): boolean {

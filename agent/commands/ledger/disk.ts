@@ -87,7 +87,7 @@ export function decodeChecksummed<T>(area: Uint8Array, schema: z.ZodType<T>): T 
 // Allows one agent per state folder: a second one with the same ledger could run a command twice.
 
 /**
- * Held until `release` or until the process ends for any reason: the lock is an abstract socket, which the kernel closes. Throws
+ * The lock is owned until `release` or until the process ends for any reason: the lock is an abstract socket, which the kernel closes. Throws
  * MusterError("state-in-use").
  */
 export async function lockState(folder: string): Promise<{ release(): Promise<void> }> {

@@ -67,12 +67,12 @@ export class Ledger {
     await this.#add(intent, { kind: "intent", intent, ending: null });
   }
 
-  /** Durable when it returns: from now on the id is rejected forever. Throws like `writeIntent`: then the id is not settled. */
+  /** Durable when it returns: from now on the id is rejected forever. Throws like `writeIntent`: then the id is not resolved. */
   async writeTombstone(tombstone: Tombstone): Promise<void> {
     await this.#add(tombstone, { kind: "void", tombstone });
   }
 
-  /** Needs no free space. Rejects if the disk does not allow it: then the ending is not settled. */
+  /** Needs no free space. Rejects if the disk does not allow it: then the ending is not resolved. */
   async writeEnding(id: string, ending: Ending): Promise<void> {
     const record = this.#records.get(id);
     if (record?.kind !== "intent") throw new TypeError(`${id} has no intent to end`);

@@ -26,7 +26,7 @@ export interface FileOwnershipScan {
 
 /** Enough for a person to see who owns them. */
 const SHOWN = 20;
-/** The folders, their entries and one level more. Deeper levels hold data files by the million. */
+/** The folders, their entries and one level more. Deeper levels contain data files by the million. */
 const DEPTH = 2;
 
 export async function fileOwnershipProbe(

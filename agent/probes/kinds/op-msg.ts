@@ -101,7 +101,7 @@ async function logIn(send: Send, socket: Socket, { question, mayServe }: SqlServ
   });
 }
 
-// Writes and reads messages of the OP_MSG wire protocol that hold one BSON document.
+// Writes and reads messages of the OP_MSG wire protocol that contain one BSON document.
 
 const OP_MSG = 2013;
 /** Length, id, id of the request, opcode and flags, then the section's kind. */

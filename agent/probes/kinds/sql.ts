@@ -143,7 +143,7 @@ const rowOf = (row: unknown): SqlRow =>
     Object.entries(row as Record<string, unknown>).map(([column, cell]) => [column.toLowerCase(), cellOf(cell)]),
   );
 
-/** As JSON can hold it: unsafe numbers become text. */
+/** Converts a value to what JSON can represent: unsafe numbers become text. */
 function cellOf(cell: unknown): string | number | boolean | null {
   if (cell === null || cell === undefined) return null;
   if (typeof cell === "boolean") return cell;

@@ -16,7 +16,7 @@ export interface TlsFiles {
   readonly key?: Buffer;
 }
 
-/** Read for each connection, so that a renewed certificate is used at once. Without `key`, the certificate's file holds it too. */
+/** Read for each connection, so that a renewed certificate is used at once. Without `key`, the certificate's file contains it too. */
 export async function readTlsFiles({ authority, certificate, key = certificate }: TlsSettings): Promise<TlsFiles> {
   if (certificate === undefined && key !== undefined)
     throw new CannotAsk(`the key ${key} has no client certificate: set both`, "tls-other");

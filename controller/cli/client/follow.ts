@@ -25,7 +25,7 @@ export interface FollowOptions<T> {
   readonly signal: AbortSignal;
 }
 
-/** Ends after the last view, or silently if the signal aborts. Throws MusterError if the controller stays away. */
+/** Ends after the last view, or silently if the signal aborts. Throws MusterError if the controller stays unavailable. */
 export async function* follow<T>({
   open,
   isLast,

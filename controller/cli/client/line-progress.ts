@@ -1,4 +1,4 @@
-/** The progress of a run or an order in a pipe or a CI log: a line when something happens, and a long wait now and then. */
+/** The progress of a run or a job in a pipe or a CI log: a line when something happens, and a long wait now and then. */
 import { type Clock, trySleep } from "../../../shared/clock.ts";
 import type { RunOrJob } from "../output/run/run-or-job.ts";
 import { timeOfDay } from "../output/text/times.ts";
@@ -23,7 +23,7 @@ export function openLineProgress(
   write: (line: string) => void,
   keys = new Map<string, string>(),
 ): Progress {
-  /** Null at first, and while the controller is away. */
+  /** Null at first, and while the controller is unavailable. */
   let current: RunOrJob | null = null;
   let isUnavailable = false;
   let silence = new AbortController();
@@ -43,7 +43,7 @@ export function openLineProgress(
 
   return {
     show: (state) => {
-      // After an absence the present is printed again, so that the last line does not say that the controller is away.
+      // After an outage the present is printed again, so that the last line does not say that the controller is unavailable.
       const isFirst = current === null && (isUnavailable || keys.size === 0);
       const events = state.events();
       const news = events.filter(({ subject, key, isPast }) => (isFirst ? !isPast : keys.get(subject) !== key));

@@ -1,4 +1,4 @@
-/** `muster pause|resume|retry|skip|abort`: sends the operator request to a run or an order and prints the result. */
+/** `muster pause|resume|retry|skip|abort`: sends the operator request to a run or a job and prints the result. */
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { ResponseOf } from "../../../shared/wire/fleet-methods.ts";
@@ -15,7 +15,7 @@ export type OperatorRequest =
   | { readonly what: "pause" | "abort"; readonly reason: string }
   | { readonly what: "resume"; readonly accept: readonly string[]; readonly reason?: string }
   | { readonly what: "retry"; readonly node: string }
-  /** `node`: of an order, the cluster whose next step is left out. */
+  /** `node`: for a job, the cluster whose next step is left out. */
   | { readonly what: "skip" | "hard-off"; readonly node: string; readonly reason: string };
 
 export async function sendRequest(context: CliContext, name: string, request: OperatorRequest): Promise<number> {
@@ -29,7 +29,7 @@ export async function sendRequest(context: CliContext, name: string, request: Op
 export const isOutOfPlace = (error: unknown): error is MusterError =>
   error instanceof MusterError && (error.code === "wrong-run-state" || error.code === "not-found");
 
-/** An order, its run and their cluster all reach the one that waits for this request. */
+/** A job, its run and their cluster all reach the one that waits for this request. */
 async function askWhatIsPaused(
   fleet: FleetSession,
   name: string,
@@ -72,7 +72,7 @@ async function askJobOrItsRuns(
   // An override names a rule, and the runs of other clusters may have one of the same name.
   if (request.what === "resume" && request.accept.length > 0 && paused.length > 1)
     throw new UsageError(`${paused.join(" and ")} are paused`, "name the run that the override is for");
-  // The order goes first, so that it begins no other run after an abort.
+  // The job goes first, so that it begins no other run after an abort.
   const ofJob = request.what === "resume" ? { ...request, accept: [] } : request;
   if (endedMs === 0 && (pause || request.what === "abort")) await askRunOrJob(fleet, name, ofJob, who);
   for (const run of paused) await askRun(fleet, run, request, who);

@@ -1,4 +1,4 @@
-/** The states of a run or an order, by its name: only here does it matter which of the two it is. */
+/** The states of a run or a job, by its name: only here does it matter which of the two it is. */
 import { isJobId } from "../../store/jobs/job-events.ts";
 import type { RunOrJob } from "../output/run/run-or-job.ts";
 import { shownJob } from "../output/run/shown-job.ts";

@@ -1,4 +1,4 @@
-/** Watches a run or an order until it ends or pauses, or until Ctrl-C, across restarts of the controller. */
+/** Watches a run or a job until it ends or pauses, or until Ctrl-C, across restarts of the controller. */
 import { MusterError } from "../../../shared/errors.ts";
 import { type CliContext, catchInterrupt } from "../context/cli-context.ts";
 import { EXIT, exitOf } from "../context/exit-codes.ts";
@@ -13,9 +13,9 @@ import type { FleetSession } from "./session.ts";
 import { kindOf, watchStates } from "./states.ts";
 
 interface WatchOptions {
-  /** CLUSTER.42, the name of a cluster, or order.7. */
+  /** CLUSTER.42, the name of a cluster, or `order.7`. */
   readonly name: string;
-  /** It is known to exist: retries even if the controller is away at first. */
+  /** The run or job is known to exist, so the watch retries even if the controller is unavailable at first. */
   readonly known: boolean;
   /** False if it ends a pause by itself (`--on-pause abort`). */
   readonly endsAtPause: boolean;
@@ -24,7 +24,7 @@ interface WatchOptions {
   readonly also?: WatchResult["also"];
 }
 
-/** Prints the outcome and returns the exit code. Throws MusterError if the controller stays away. */
+/** Prints the outcome and returns the exit code. Throws MusterError if the controller stays unavailable. */
 export async function watch(context: CliContext, fleet: FleetSession, options: WatchOptions): Promise<number> {
   const { name, known, also } = options;
   using detach = catchInterrupt(context.terminal);
@@ -50,10 +50,10 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
   }
 }
 
-/** An order that waits for one of its runs has no choices of its own. */
+/** A job that waits for one of its runs has no choices of its own. */
 async function explainPausedRun({ terminal }: CliContext, fleet: FleetSession, last: RunOrJob): Promise<void> {
   if (!last.pausedRun) return;
-  // Without an answer, the order's last line has named the command that shows them.
+  // Without an answer, the job's last line has named the command that shows them.
   const run = await fleet.call("GetRun", { run: last.pausedRun }).catch(() => null);
   if (run) terminal.out(`\n${renderExplain(run, terminal.clock.wall(), terminal.style())}`);
 }

@@ -70,7 +70,7 @@ async function ask(context: CliContext, cluster: string | null): Promise<FiledJo
 /** `bi-prod.42` -> bi-prod; `bi-prod` -> bi-prod; `order.7` -> order. */
 const clusterOf = (name: string): string => numberOf(name).series || name;
 
-// Reads the seals out of a system log, line by line: it may hold years.
+// Reads the seals out of a system log, line by line: it may contain years.
 
 /** `file`: `-` for stdin. Throws InputError, also if there are none: it must not look as if they had been compared. */
 export async function readSeals(file: string): Promise<Seal[]> {

@@ -1,4 +1,4 @@
-/** Drains or returns a host: waits for its turn, shows the plan, starts the order and follows it. Repeating it changes nothing. */
+/** Drains or returns a host: waits for its turn, shows the plan, starts the job and follows it. Repeating it changes nothing. */
 import { formatChange } from "../../../shared/advice/format-request.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
@@ -129,7 +129,7 @@ function waitIfRefused({ mayWait }: Attempt, { plans }: OrderPlan): void {
   if (mayWait && mayPassLater(refused)) throw new NotYet(`${cluster}: ${message}`, `${cluster} ${rule}`);
 }
 
-/** Then no order is made, so neither a window nor a second person is needed. */
+/** Whether nothing is left to do. Then no job is made, so neither a window nor a second person is needed. */
 function isSettled({ verb, flags }: Attempt, { plans }: OrderPlan, drain: DrainedHost | null): boolean {
   const isRecorded = verb === "return" ? !drain : drain?.state === "drained" && drain.job === (flags.job ?? "");
   return (
@@ -150,7 +150,7 @@ async function reportUnchanged({ context, fleet, verb, host }: Attempt, why: str
   );
 }
 
-/** Scripts reboot on exit code 0. An order is also done if a person skipped a node, or a cluster was added meanwhile. */
+/** Scripts reboot on exit code 0. A job is also done if a person skipped a node, or a cluster was added meanwhile. */
 async function verify(attempt: Attempt, exit: number): Promise<number> {
   if (exit !== EXIT.done) return exit;
   const { context, verb, host } = attempt;

@@ -1,5 +1,5 @@
 /**
- * Plans a change of several clusters, which the controller carries out as an order: each in its turn, by what they
+ * Plans a change of several clusters, which the controller carries out as a job: each in its turn, by what they
  * need.
  */
 

@@ -1,4 +1,4 @@
-/** What a change would do now: to one cluster as a run, or to several as an order. */
+/** What a change would do now: to one cluster as a run, or to several as a job. */
 
 import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import type { RunOrJob } from "../output/run/run-or-job.ts";

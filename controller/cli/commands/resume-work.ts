@@ -23,7 +23,7 @@ export async function resumeWork(context: CliContext, name: string, flags: Resum
     try {
       return await sendRequest(context, name, { what: "resume", accept: overrides, reason });
     } catch (error) {
-      // A cluster has no run yet if its order has ended before its turn.
+      // A cluster has no run yet if its job has ended before its turn.
       if (!isOutOfPlace(error)) throw error;
       refusal = error;
     }

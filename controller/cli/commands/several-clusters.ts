@@ -1,4 +1,4 @@
-/** Whether a command line asks for an order or for a run. */
+/** Whether a command line asks for a job or for a run. */
 
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { findJobNeed } from "../../../shared/job-need.ts";
@@ -39,7 +39,7 @@ export const SELECTOR_FLAG = [
   "only clusters with these labels, such as env=prod,site!=b",
 ] as const;
 
-/** As `severalOf`. A selector is resolved here, once, so that the plan, its approval and the order all have the same clusters. */
+/** As `severalOf`. A selector is resolved here, once, so that the plan, its approval and the job all have the same clusters. */
 export async function selectSeveral(
   context: CliContext,
   verb: Procedure | "patch",

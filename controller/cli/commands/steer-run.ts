@@ -1,4 +1,4 @@
-/** The commands with which a person steers a run or an order: pause, resume, retry, skip and abort. */
+/** The commands with which a person steers a run or a job: pause, resume, retry, skip and abort. */
 import type { OperatorRequest } from "../client/operator-request.ts";
 import type { CliContext, MusterCommand } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";
@@ -22,7 +22,7 @@ export function addPause(program: MusterCommand): void {
     );
 }
 
-/** `muster resume`: continues what is paused, or plans what is left of an aborted run or order. */
+/** `muster resume`: continues what is paused, or plans what is left of an aborted run or job. */
 export function addResume(program: MusterCommand): void {
   const command = program
     .command("resume")
@@ -85,7 +85,7 @@ export function addSkip(program: MusterCommand): void {
     });
 }
 
-/** `muster abort`: settles open commands, pays what debts it can, frees the cluster. Undoes nothing unless asked. */
+/** `muster abort`: resolves open commands, pays what debts it can, frees the cluster. Undoes nothing unless asked. */
 export function addAbort(program: MusterCommand): void {
   program
     .command("abort")

@@ -7,7 +7,7 @@ import type { Problem } from "../../../shared/errors.ts";
 import { type ClusterType, hasNoUnit, isAddress, QUESTIONS, TYPES, type Typed } from "./questions.ts";
 import { NODE_VALUES } from "./search-text.ts";
 
-/** A question to a node, and the text that a good answer holds; empty: any will do. */
+/** A question to a node, and the text that a good answer contains; empty: any will do. */
 export interface Sign {
   readonly ask: { readonly run: Argv } | { readonly http: string };
   readonly shows: string;

@@ -1,4 +1,4 @@
-/** CEL that searches a probe's answer for a typed text, which may hold placeholders. Pure. */
+/** CEL that searches a probe's answer for a typed text, which may contain placeholders. Pure. */
 
 /** The CEL for each placeholder. Any other text in braces is literal: answers are often JSON. */
 export const NODE_VALUES: ReadonlyMap<string, string> = new Map([

@@ -1,4 +1,4 @@
-/** Pieces of YAML and CEL that hold what somebody typed. Pure. */
+/** Pieces of YAML and CEL that contain what somebody typed. Pure. */
 import type { Answers, Sign } from "./answers.ts";
 import { writeSearch } from "./search-text.ts";
 
@@ -24,7 +24,7 @@ export function probeText({ ask }: Sign, { user, service }: Answers): string {
 /** Else it is a pattern of command lines. */
 export const isFolder = (processes: string): boolean => /^\/[\w./-]+$/.test(processes);
 
-/** An expression that is true if the probe's answer holds the text. */
+/** An expression that is true if the probe's answer contains the text. */
 export function sees(probe: string, { ask, shows }: Sign): string {
   if (shows !== "") return writeSearch(`${probe}.${"http" in ask ? "body" : "text"}`, shows);
   return "http" in ask ? `${probe}.status == 200` : `size(${probe}.text) >= 0`;

@@ -37,7 +37,7 @@ import { loadSite, type SiteFile } from "./site-files.ts";
 
 export interface OfflineRequest {
   readonly verb: Verb;
-  /** The cluster file, or the capture itself if it holds one. */
+  /** The cluster file, or the capture itself if it contains one. */
   readonly file: string;
   readonly capture: string | null;
   readonly options: PlanOptions;

@@ -13,7 +13,7 @@ import type { Attendant, CliContext } from "../context/cli-context.ts";
 import type { Settings } from "../context/settings.ts";
 import type { Terminal } from "../context/terminal.ts";
 
-/** What runs and orders have in common. */
+/** What runs and jobs have in common. */
 export type Progress = Pick<Run, "id" | "state" | "verdict" | "pause"> & Partial<Pick<Order, "hosts" | "verb">>;
 
 export interface RecordingSession {
@@ -86,7 +86,7 @@ export function recordSession({ terminal, output, session, signal, attendant }: 
   };
 }
 
-/** An order also counts as paused while one of its runs is. */
+/** A job also counts as paused while one of its runs is. */
 export async function addRunPause(session: FleetSession, job: Order): Promise<Progress> {
   const run = job.steps.find(({ state }) => state === "paused")?.run;
   return run && !job.pause ? { ...job, pause: (await session.call("GetRun", { run })).pause } : job;

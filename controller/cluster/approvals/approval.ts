@@ -9,7 +9,7 @@ export const APPROVAL_WITHIN_MS = 60 * 60_000;
 const OVER_REMEMBERED = 100;
 
 export interface Approval {
-  /** Of the plan, or of the planned order: it counts for nothing else. */
+  /** The id of the run's or job's plan: the approval counts for nothing else. */
   readonly id: string;
   readonly wants: RequestedChange;
   readonly askedAtMs: number;
@@ -21,7 +21,7 @@ export interface Approval {
 
 export type ApprovalStatus =
   | { readonly is: "waiting" }
-  /** `run`: what it has become, a run or an order. */
+  /** `run`: what it has become, a run or a job. */
   | { readonly is: "approved"; readonly who: string; readonly atMs: number; readonly run: string }
   | { readonly is: "declined"; readonly who: string; readonly atMs: number; readonly reason: string }
   /** The plan has changed since. */
@@ -80,7 +80,7 @@ function forget(approvals: Map<string, Approval>, atMs: number): void {
   for (const { id } of over.slice(0, Math.max(0, over.length - OVER_REMEMBERED))) approvals.delete(id);
 }
 
-// The events of CLUSTER.approvals, and of order.approvals: who asks for a second person's approval, and how it ended without one. That somebody
+// The events of `CLUSTER.approvals` and `order.approvals`: who asks for a second person's approval, and how it ended without one. That somebody
 // approved is part of `run-created` or `order-created`, so that no crash can separate the two. Event shapes never change.
 
 /** What starts as soon as it is approved. */
@@ -98,7 +98,7 @@ export interface RequestedChange {
 /** `ignorable`: versions of Muster that know no approvals can still lead. */
 export type ApprovalEvent = { readonly atMs: number; readonly ignorable: true } & ApprovalEventBody;
 
-/** `id`: of the plan, or of the planned order. */
+/** `id`: of the plan, or of the planned job. */
 export type ApprovalEventBody =
   | {
       readonly type: "approval-asked";
@@ -107,7 +107,7 @@ export type ApprovalEventBody =
       readonly untilMs: number;
     }
   | { readonly type: "approval-declined"; readonly id: string; readonly who: string; readonly reason: string }
-  /** Somebody wanted to approve it, and the plan was another one by then. */
+  /** Somebody wanted to approve the request, and the plan was another one by then. */
   | { readonly type: "approval-outdated"; readonly id: string };
 
 /** Part of `run-created` and `order-created` where a cluster needs a second person. `without`: root went past it. */

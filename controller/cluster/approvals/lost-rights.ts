@@ -1,4 +1,4 @@
-/** Whether the people behind an order may still have it carried out. It may begin days after they asked and approved. Pure. */
+/** Whether the people behind a job may still have it carried out. It may begin days after they asked and approved. Pure. */
 import { mayAct, type Rights, type Role } from "../../access/roles.ts";
 import { type GivenApproval, isStanding } from "./approval.ts";
 import { isSamePerson } from "./second-person.ts";

@@ -1,4 +1,4 @@
-/** Which definitions each host holds, as its agent said last. Pure. */
+/** Which definitions each host has, as its agent said last. Pure. */
 import { definitionName } from "../../../shared/products/available-definitions.ts";
 import { isOutdated } from "../../../shared/version.ts";
 import type { AgentBeat } from "../../../shared/wire/codecs.ts";

@@ -14,7 +14,7 @@ export interface Evaluation {
   readonly unmet?: readonly string[] | undefined;
 }
 
-/** Without its reader, which may hold a copy of all observations. */
+/** Without its reader, which may contain a copy of all observations. */
 type Question = Omit<ConditionInput, "readObservation">;
 
 interface Known {

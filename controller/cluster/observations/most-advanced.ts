@@ -24,11 +24,11 @@ export interface Copy {
   readonly of: string | null;
   /** Most significant first. Empty with `set`. */
   readonly by: readonly number[];
-  /** The transactions that it holds, where copies are only partly ordered. */
+  /** The transactions that it contains, where copies are only partly ordered. */
   readonly set?: string;
   /** The copy may be more recent than the last value of `by` says. */
   readonly atLeast: boolean;
-  /** It holds the record with which the writer shut down: the last value of `by` that a copy can have, unless writing went on. */
+  /** It contains the record with which the writer shut down: the last value of `by` that a copy can have, unless writing went on. */
   readonly endsAt?: number;
   /** For display. */
   readonly says: string;
@@ -38,14 +38,14 @@ export interface Copies {
   /** Most recent first, as far as it can be compared. */
   readonly read: readonly Copy[];
   readonly unread: readonly UnreadCopy[];
-  /** Those of stopped nodes that are left out, and hold nothing that the most recent of `read` lacks. */
+  /** Those of stopped nodes that are left out, and contain nothing that the most recent of `read` lacks. */
   readonly spared?: readonly Copy[];
 }
 
 /** A copy that cannot be compared with the others. */
 interface UnreadCopy {
   readonly node: string;
-  /** `needed`: it is left out, was read, and may hold data that the others lack. */
+  /** `needed`: it is left out, was read, and may contain data that the others lack. */
   readonly is: "unread" | "empty" | "left-out" | "needed" | "outdated";
   readonly reason: string;
   /** A probe has no observation that is fresh enough. */
@@ -93,7 +93,7 @@ export function copiesOf(
   return stopped.length > 0 ? setAside(all, stopped) : all;
 }
 
-/** Takes these nodes out of the choice. Each is spared if a copy that remains is known to hold all of its data. */
+/** Takes these nodes out of the choice. Each counts as `spared` if a copy that remains is known to have all of its data. */
 function setAside(all: Copies, nodes: readonly string[]): Copies {
   const { read = [], aside = [] } = Object.groupBy(all.read, ({ node }) => (nodes.includes(node) ? "aside" : "read"));
   const far = furthest(all);
@@ -155,7 +155,7 @@ export function furthest({ read, unread }: Copies): MostAdvanced {
 }
 
 /**
- * The copies that hold the writer's last record, as after a leader has stepped down. Only for all copies of a cluster, most recent first:
+ * The copies that contain the writer's last record, as after a leader has stepped down. Only for all copies of a cluster, most recent first:
  * had the writer gone on, its own copy would show that.
  */
 function listComplete(read: readonly Copy[]): Copy[] {

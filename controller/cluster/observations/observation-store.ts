@@ -177,7 +177,7 @@ export interface Freshness {
   readonly maxAgeMs: number;
   /** Current monotonic time. */
   readonly now: number;
-  /** Of the definition to judge by: an observation made with another may mean something else. Left out: any. */
+  /** The digest of the definition to evaluate by: an observation made with another may mean something else. Left out: any. */
   readonly digest?: string;
 }
 

@@ -52,7 +52,7 @@ const copySchema = z.object({
   says: z.string(),
 });
 
-/** The last time that a Date can hold. */
+/** The last time that a Date can represent. */
 const LAST_MS = 8.64e15;
 
 /** What the controller remembered of the cluster. A start is planned from it. */
@@ -87,7 +87,7 @@ const clusterRecordSchema = z.object({
 
 type CapturedRecord = z.infer<typeof clusterRecordSchema>;
 
-/** The part of a cluster's record that a capture holds. */
+/** The part of a cluster's record that a capture contains. */
 export const encodeCapturedRecord = (record: ClusterRecord): CapturedRecord =>
   clusterRecordSchema.parse({ ...record, takenDown: record.isStoppedOnPurpose });
 
@@ -121,7 +121,7 @@ export function loadCapture(file: string, cluster: Cluster, definition: Definiti
   return readCapture(file, readText(file, LIMITS.capture.bytes), cluster, definition);
 }
 
-/** The text of the cluster file that the capture holds. Throws InputError. */
+/** The text of the cluster file that the capture contains. Throws InputError. */
 export function loadClusterFileIn(file: string): string {
   const text = readText(file, LIMITS.capture.bytes);
   const { clusterFile } = readDocument(file, text, allowSpellings(captureSchema), LIMITS.capture).value;

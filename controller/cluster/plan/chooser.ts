@@ -1,6 +1,6 @@
 /**
- * The one place that chooses a person's next step: for a paused run, for a paused order and for the status. Pure.
- * Each of them offers candidates, the smallest first, and one fixed way on for the case that none passes.
+ * The one place that chooses a person's next step: for a paused run, for a paused job and for the status. Pure.
+ * Each of them offers candidates, the smallest first, and one fixed suggestion for the case that none passes.
  */
 
 export interface Candidate<Suggestion> {
@@ -9,7 +9,7 @@ export interface Candidate<Suggestion> {
   readonly findBlocker: () => string | undefined;
 }
 
-/** `offerFallback` gets the obstacle of the first candidate. */
+/** `offerFallback` gets the blocker of the first candidate. */
 export function chooseSuggestion<Suggestion>(
   candidates: Iterable<Candidate<Suggestion>>,
   offerFallback: (blocker: string) => Suggestion,

@@ -285,7 +285,7 @@ const noSuchProcedure = (verb: Verb, why: string) => ({
 
 /**
  * One cause, one refusal: where a node is blocked, its remedy is all that helps. Whatever else comes of the same cause
- * is not said again, and no way around it is offered.
+ * is not said again, and no suggestion to avoid it is offered.
  */
 function oneRemedy(snapshot: ClusterSnapshot, refused: readonly Refusal[]): readonly Refusal[] {
   const blocked = refused.filter(({ rule }) => rule === "blocked");

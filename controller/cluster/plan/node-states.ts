@@ -151,7 +151,7 @@ export function isSeenRestored(snapshot: ClusterSnapshot, debt: Debt): boolean {
   return evaluateState(snapshot, node, debt.paidBy).verdict.holds === "yes";
 }
 
-/** Undefined for a debt of one value of `each`, which only a run can judge. */
+/** Undefined for a debt of one value of `each`, which only a run can evaluate. */
 const findOwedGoal = (definition: Definition, what: string): string | undefined =>
   Object.values(definition.actions).find(({ owes }) => owes?.what === what)?.goal;
 

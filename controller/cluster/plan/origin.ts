@@ -19,15 +19,15 @@ interface Unattended {
 type Step = ClusterStep | HostStep | DeadlineStep;
 
 interface AnyStep {
-  /** Set if the order has tasks. */
+  /** It is set if the job has tasks. */
   readonly taskJob?: TaskJob;
-  /** What the order's last run of this cluster has found. */
+  /** What the job's last run of this cluster has found. */
   readonly earlierTurns?: RolloutMemory;
   /** The hosts will go down afterwards, so the plan says what a boot would not bring back. */
   readonly warnsOfBoot?: true;
 }
 
-/** A step of an order of several clusters. Those of a restart count on the start that follows. */
+/** A step of a job of several clusters. Those of a restart count on the start that follows. */
 interface ClusterStep extends AnyStep {
   readonly is: "cluster-step" | "restart-step";
   readonly outage?: Outage;
@@ -37,11 +37,11 @@ interface ClusterStep extends AnyStep {
 interface HostStep extends AnyStep {
   readonly is: "host-step";
   readonly outage?: Outage;
-  /** The nodes whose hosts the order may reboot. */
+  /** The nodes whose hosts the job may reboot. */
   readonly rebooted?: readonly string[];
 }
 
-/** A step of an order with a deadline, which takes no time for the checks of the next start. */
+/** A step of a job with a deadline, which takes no time for the checks of the next start. */
 interface DeadlineStep extends AnyStep {
   readonly is: "deadline-step";
   readonly outage?: never;
@@ -58,14 +58,14 @@ export const isRestartStep = (options: WithOrigin): boolean => options?.origin?.
 export const isDeadlineStep = (options: WithOrigin): boolean => options?.origin?.is === "deadline-step";
 export const beginsOutage = (options: WithOrigin): boolean => options?.origin?.outage === "begins";
 
-/** Undefined unless the plan is for a step of an order. */
+/** Undefined unless the plan is for a step of a job. */
 export const readStepOrigin = (options: WithOrigin): Step | undefined =>
   options?.origin?.is === "unattended" ? undefined : options?.origin;
 
 export const findRebootedNodes = (options: WithOrigin): readonly string[] | undefined =>
   options?.origin?.is === "host-step" ? options.origin.rebooted : undefined;
 
-/** Adds to what a step knows of its order. The origin of the order itself is not passed on. */
+/** Adds to what a step knows of its job. The origin of the job itself is not passed on. */
 export function extendStepOrigin<Options extends { readonly origin?: Origin }>(
   options: Options,
   added: AnyStep & { readonly outage?: Outage },

@@ -41,7 +41,7 @@ export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "with
   readonly without: readonly string[];
   readonly leader: string | null;
   readonly reboot?: RebootPolicy;
-  /** Of an order: its deadline, counted from the request. */
+  /** The deadline of a job, counted from the request. */
   readonly withinMs?: number;
   /** Missing for a request that a person has typed. */
   readonly origin?: Origin;
@@ -89,9 +89,9 @@ export interface ClusterRecord {
   readonly changedNodes?: ChangedNodes;
   readonly rivalry?: Rivalry;
   readonly former?: FormerNodes;
-  /** Those since the open run began, oldest first. Until it ends, the stored facts have the names of that run. */
+  /** The renames since the open run began, oldest first. Until it ends, the stored cluster record has the names of that run. */
   readonly renames?: readonly Renaming[];
-  /** These three are stored apart from the facts. */
+  /** These three are stored apart from the cluster record. */
   readonly patches?: readonly PatchChange[];
   readonly commands?: readonly RunningCommand[];
   readonly openJobs?: readonly OpenJob[];
@@ -112,7 +112,7 @@ export interface ClusterRecord {
   readonly missedBootstraps?: readonly MissedBootstrap[];
   /** The number of the newest run that hosts know, if the journal ends before it. Never stored. */
   readonly lastLostRun?: number;
-  /** The cluster's drained hosts, if there are any. Stored apart from the facts. */
+  /** The cluster's drained hosts, if there are any. They are stored apart from the cluster record. */
   readonly drained?: ReadonlyMap<string, DrainedHost>;
 }
 
@@ -123,7 +123,7 @@ export interface DrainRecord {
   /** Empty if none was named. */
   readonly job: string;
   readonly atMs: number;
-  /** What was last begun there, and the order that did it. */
+  /** What was last begun there, and the job that did it. */
   readonly verb: "drain" | "return";
   readonly by: string;
   /**
@@ -196,7 +196,7 @@ export interface CommonPhase {
   readonly group?: string;
   /** Of a restart: the phase belongs to the roll's turn that one node takes first. */
   readonly isCanary?: true;
-  /** The least time that a node takes, by the definition. Only for estimates. Missing if there is none, and in older logs. */
+  /** The least time that a node takes, by the definition. Only for estimates. Missing if there is none. */
   readonly prescribedMs?: number;
   readonly action: string;
   readonly on: SelectorDefinition;
@@ -211,7 +211,7 @@ export interface CommonPhase {
    * the exit code decides.
    */
   readonly until: string | null;
-  /** Requirements that end the phase as soon as all hold. Missing in older logs. */
+  /** Requirements that end the phase as soon as all hold. Without any, the phase waits for all of its nodes. */
   readonly enough?: readonly string[];
   /** Requirements that must hold before each command. */
   readonly requires?: readonly string[];
@@ -234,9 +234,9 @@ export interface CommonPhase {
    * By node, for display: the values for which the action is repeated (such as databases), as observed when planned.
    */
   readonly each?: Readonly<Record<string, readonly string[]>>;
-  /** By node, for display: the action's `given` parameters, as observed when planned. Missing in older logs. */
+  /** By node, for display: the action's `given` parameters, as observed when planned. */
   readonly given?: Readonly<Record<string, readonly GivenValues[]>>;
-  /** Each node continues with this phase as soon as it has completed the previous one. Missing in older logs. */
+  /** Each node continues with this phase as soon as it has completed the previous one. If it is missing, the phase waits until the previous one has ended. */
   readonly follows?: boolean;
   /** The binding that is recorded right before the phase's first command. */
   readonly remembers: string | null;
@@ -297,7 +297,7 @@ export interface PlannedBinding {
     | "not-needed";
   readonly by: readonly string[];
   readonly ageMs: number | null;
-  /** By node, for display: how the listing describes each candidate. Missing in older logs, like `about`. */
+  /** By node, for display: how the listing describes each candidate. */
   readonly rows?: Readonly<Record<string, string>>;
   /** What else the listing says, for display. */
   readonly about?: string;
@@ -340,7 +340,7 @@ export interface Plan {
   /** The one of them that says what the procedure costs clients. */
   readonly outageWarning?: string | undefined;
   readonly notes: readonly string[];
-  /** The result of the roll call, for display. Missing in older logs. */
+  /** The result of the roll call, for display. */
   readonly rollCall?: readonly string[];
   readonly refused: readonly Refusal[];
   readonly phases: readonly PlannedPhase[];
@@ -374,9 +374,9 @@ export interface Plan {
   readonly changes?: TaskChanges;
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
-  /** Of a run: the other clusters that it may hurt, unless an earlier run of its order has recorded them. Missing if there are none. */
+  /** The other clusters that a run may hurt, unless an earlier run of its job has recorded them. Missing if there are none. */
   readonly neighbourBaselines?: readonly NeighbourBaseline[];
-  /** Of a plan that stands for steps of an order, until the order has judged them. Never stored. */
+  /** Set in a plan that stands for steps of a job, until the job has evaluated them. It is never stored. */
   readonly unitDependencies?: readonly UnitDependency[];
   /** The members that the cluster file lacks. Missing if there are none. */
   readonly undeclared?: readonly ListedMember[];
@@ -387,7 +387,7 @@ export interface Plan {
   /** Refusals that a person overrode. */
   readonly overridden: readonly string[];
   /**
-   * All overrides that a person gave, needed by the plan or not: they hold for the whole run. Missing in older logs.
+   * All overrides that a person gave, needed by the plan or not: they hold for the whole run. If it is missing, only those that the plan needed count.
    */
   readonly overrides?: readonly string[];
   readonly baseline: Readonly<Record<string, Baseline>>;

@@ -41,7 +41,7 @@ export function listRebootNeighbours(
   const neighbours = fleet.flatMap(({ cluster, definition }) => {
     if (!clusters.includes(cluster.name) || !Object.keys(definition.actions).some((name) => isReboot(definition, name)))
       return [];
-    // An order that powers off holds the units itself, so the definition need not know that option.
+    // A job that powers off holds the units itself, so the definition need not know that option.
     const { holdAutostart: _, ...set } = options.set ?? {};
     const flags = withRunOptions(cluster, definition, options.powerOff ? set : options.set).options;
     const procedure = definition.procedures[verb];

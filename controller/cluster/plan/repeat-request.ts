@@ -1,4 +1,4 @@
-/** The request that a person would make for a run, without what only its order or the controller has added. Pure. */
+/** The request that a person would make for a run, without what only its job or the controller has added. Pure. */
 
 import type { ChangeRequest, RequestOptions } from "../../../shared/advice/format-request.ts";
 import { OPTION_ROWS } from "../../../shared/plan-options.ts";

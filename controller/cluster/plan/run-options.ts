@@ -60,7 +60,7 @@ export function resolvePlanOptions(cluster: Cluster, definition: Definition, typ
   };
 }
 
-/** An order says it once for all its steps. A flag of the definition is unused if only the phases of other procedures depend on it. */
+/** A job gives this warning once for all its steps. A flag of the definition is unused if only the phases of other procedures depend on it. */
 export function warnOfUnusedOptions({ definition, verb, options }: PlanRequest): string[] {
   const isLeaderless = options.leader !== null && Object.keys(definition.bindings).length === 0;
   const ofLeader = isLeaderless

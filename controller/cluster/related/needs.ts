@@ -96,7 +96,7 @@ export interface RelatedCluster {
   readonly run: string | null;
   /** It is partly up, and that is enough to start a cluster that needs it. */
   readonly serves?: boolean;
-  /** An order that is about to start the rest of it, and that goes first. */
+  /** A job that is about to start the rest of it, and that goes first. */
   readonly startingJob?: string | undefined;
 }
 

@@ -14,7 +14,7 @@ import { listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { allNeedsOf, type Needs } from "./needs.ts";
 
 export interface ObservedCluster extends Omit<StopRequest, "verb"> {
-  /** What a run or order is doing with it. Null if it is free. */
+  /** What a run or job is doing with it. Null if it is free. */
   readonly busy: string | null;
 }
 

@@ -1,4 +1,4 @@
-/** Judges the choices of a paused run for the chooser: by a walk of what is left of the run, and by the risks that they add. Pure. */
+/** Evaluates the choices of a paused run for the chooser: by a walk of what is left of the run, and by the risks that they add. Pure. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { formatTaskAction } from "../../../shared/tasks.ts";
@@ -29,7 +29,7 @@ export interface EvaluatedChoices {
   readonly isAssured: (chosen: Choice) => boolean;
 }
 
-/** An obstacle is the text of the abort, which is the way out. It is empty where the abort needs no explanation. */
+/** A blocker is the text of the abort, which is then the suggestion. It is empty where the abort needs no explanation. */
 export function evaluateChoices(
   run: Run,
   input: DecisionInput,

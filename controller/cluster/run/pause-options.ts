@@ -173,7 +173,7 @@ const isSwitchedOff = (run: Run, input: DecisionInput, node: string, goal: strin
       evaluateNode(run, input, node, action.goal, 0).verdict.holds === "yes",
   );
 
-/** At every pause, the holders that were listed can be ended. A check whose time has run out can also be given up. */
+/** At every pause, the blocking work that was listed can be ended. A check whose time has run out can also be given up. */
 function offerRemedies(run: Run, input: DecisionInput, pause: Paused): Choice[] {
   const phase = run.phases.find(({ state }) => state === "begun");
   if (!phase?.plan.held) return [];

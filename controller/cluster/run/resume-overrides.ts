@@ -34,7 +34,7 @@ const takesEffect = (run: Run, text: string): boolean =>
   (text === "roles-changed" && run.status.is === "paused" && run.status.rule === text) ||
   Object.keys(run.trials).some((node) => isWaivedBy([text], node));
 
-/** Of an option that says what to do about whatever holds up a node's stop. */
+/** Of an option that says what to do about whatever blocks a node's stop. */
 function listChoices({ phases }: Run, { options }: Definition, name: string): readonly string[] {
   const option = options[name];
   return option?.type === "choice" && phases.some(({ plan }) => plan.held?.option === name) ? option.of : [];

@@ -98,7 +98,7 @@ const listFreezes = ({ zone, closed }: Windows): { fromMs: number; untilMs: numb
     untilMs: resolveLocal(zone, untilLocalMs, untilLocalMs % DAY_MS === 0 ? "compatible" : "later"),
   }));
 
-/** A waiting order asks for the same times every few seconds, and the zone's rules are slow to read. */
+/** A waiting job asks for the same times every few seconds, and the zone's rules are slow to read. */
 const resolved = new Map<string, number>();
 const MAX_RESOLVED = 50_000;
 

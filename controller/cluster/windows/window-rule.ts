@@ -15,7 +15,7 @@ import { findFreezeEnd, formatInstant, listWindows } from "./calendar.ts";
 
 export const WINDOW_RULE = "window";
 
-/** With `inWindow` nothing is refused here: the order waits. */
+/** With `inWindow` nothing is refused here: the job waits. */
 export function applyWindowRule(
   plan: Plan,
   cluster: WindowedCluster,

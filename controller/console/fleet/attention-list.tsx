@@ -9,7 +9,7 @@ import { dateAndTime, nameSome } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 
-/** A paused order is reported for each of its clusters, and is one matter. */
+/** A paused job is reported for each of its clusters, and is one matter. */
 const groupRepeats = (attention: readonly Attention[]): Attention[][] => [
   ...Map.groupBy(attention, ({ reason, message, command }) => `${reason} ${command} ${message}`).values(),
 ];

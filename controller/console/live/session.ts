@@ -40,7 +40,7 @@ export async function logIn(): Promise<void> {
   }
 }
 
-/** A used link is no reason to stay out where an earlier session still holds. */
+/** A used link is no reason to stay out where an earlier session is still valid. */
 async function begin(link: string): Promise<Session> {
   try {
     return await send<Session>("/v1/session", { link });

@@ -1,4 +1,4 @@
-/** An order: a procedure over several clusters, or a drain, return or patch. Each run among its steps has its own page. */
+/** A job: a procedure over several clusters, or a drain, return or patch. Each run among its steps has its own page. */
 
 import { useEffect, useState } from "preact/hooks";
 import { isHostVerb } from "../../../shared/advice/format-request.ts";
@@ -25,7 +25,7 @@ import { RunLog } from "../run/run-log.tsx";
 import { RunTimeline } from "../run/timeline.tsx";
 
 const AGAIN_MS = 1_000;
-/** A larger order is read less often. */
+/** A larger job is read less often. */
 const STEPS_PER_INTERVAL = 500;
 const FIRST_STEPS = 30;
 const QUIET = ["done", "skipped", "unneeded", "waiting", "untouched"];
@@ -36,7 +36,7 @@ export function JobPage({ id }: { readonly id: string }) {
   const [everyMs, setEveryMs] = useState(AGAIN_MS);
   const { value: job, problem } = useRead<Order>(path, everyMs);
   const { state = "", verdict = "", steps = [], endedMs = 0 } = job ?? {};
-  // Open runs outlast an aborted order.
+  // Open runs outlast an aborted job.
   const isLive = endedMs === 0 || steps.some((step) => ["running", "paused", "aborting"].includes(step.state));
   const wantedMs = isLive ? AGAIN_MS * (1 + Math.floor(steps.length / STEPS_PER_INTERVAL)) : 0;
   useEffect(() => setEveryMs(wantedMs), [wantedMs]);

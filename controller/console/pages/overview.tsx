@@ -153,7 +153,7 @@ function OpenRun({ cluster }: { readonly cluster: ClusterStatus }) {
   );
 }
 
-/** Chooses clusters for one order. Each button leads to its plan. */
+/** Chooses clusters for one job. Each button leads to its plan. */
 function SeveralClusters({ names }: { readonly names: readonly string[] }) {
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const hasAll = names.every((name) => chosen.includes(name));

@@ -32,7 +32,7 @@ export const NextStepText = ({ step: { says, risk } }: { readonly step: NextStep
   </p>
 );
 
-/** Null if it plans nothing, or has an option of the product: an address holds none, and a graceful stop must not continue by force. */
+/** Null if it plans nothing, or has an option of the product: an address contains none, and a graceful stop must not continue by force. */
 export function linkNextStep({ verb, clusters, options }: NextStep): [label: string, href: string] | null {
   if (verb === "" || !options || options.setJson !== "") return null;
   const what = options.undo ? "undo" : options.resumes ? "resume" : verb;

@@ -102,7 +102,7 @@ export function Ago({ ms }: { readonly ms: number }) {
 interface StepProgressProps {
   readonly finished: number;
   readonly all: number;
-  /** Of the order. */
+  /** This one belongs to the job. */
   readonly state: string;
 }
 

@@ -110,7 +110,7 @@ export const RESULTS = [
 ] as const;
 export type Result = (typeof RESULTS)[number];
 
-/** `isHeld`: the order has paused because of this host. */
+/** `isBlocking`: the job has paused because of this host. */
 export function evaluateHost({ steps }: PatchRow<LiveStep>, hasEnded: boolean, isHeld: boolean): Result {
   const has = (...states: readonly string[]) => steps.some(({ state }) => states.includes(state));
   if (isHeld || has("paused") || (!hasEnded && has("failed", "aborted"))) return "needs a person";

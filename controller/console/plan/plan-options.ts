@@ -1,4 +1,4 @@
-/** What to plan, as the page's address holds it, the API takes it, and a person types it. */
+/** What to plan, as the page's address contains it, the API takes it, and a person types it. */
 
 import { isHostVerb } from "../../../shared/advice/format-request.ts";
 import { readDuration } from "../../../shared/duration-text.ts";

@@ -1,4 +1,4 @@
-/** The plan of a run, or of an order with its steps: the same for whoever starts it and whoever approves it. */
+/** The plan of a run, or of a job with its steps: the same for whoever starts it and whoever approves it. */
 
 import type { ComponentChildren } from "preact";
 import { between, took } from "../../../shared/duration-text.ts";

@@ -35,7 +35,7 @@ interface RefusedPlanProps {
   readonly planAgain: () => void;
 }
 
-/** Why the plan may not run. The safe ways come first; below them a person may override a rule, by name. */
+/** Why the plan may not run. The safe suggestions come first; below them a person may override a rule, by name. */
 export function RefusedPlan({
   plan: { refused, cluster, next },
   request: { verb, options },

@@ -9,7 +9,7 @@ import { type ButtonLook, ConfirmButton } from "../parts/confirm-button.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 
 export interface AskTarget {
-  /** The id of a run or order. */
+  /** The id of a run or job. */
   readonly run: string;
   readonly clusters: readonly string[];
 }

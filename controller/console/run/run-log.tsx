@@ -1,4 +1,4 @@
-/** The log of a run or order, newest first. A search covers all of it. */
+/** The log of a run or job, newest first. A search covers all of it. */
 
 import { useMemo, useState } from "preact/hooks";
 import { useRead } from "../app/use-read.ts";

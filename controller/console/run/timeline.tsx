@@ -1,4 +1,4 @@
-/** Where the time of a run or order went. Of many rows the longest are shown, and the others can be searched. */
+/** Where the time of a run or job went. Of many rows the longest are shown, and the others can be searched. */
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import {

@@ -46,7 +46,7 @@ function mergeRanges(ranges: readonly Range[]): Range[] {
   return merged;
 }
 
-/** What `mine` holds and `theirs` lacks. */
+/** What `mine` contains and `theirs` lacks. */
 export function subtractSet(mine: RangeSet, theirs: RangeSet): RangeSet {
   const difference = new Map<string, Range[]>();
   for (const [sequence, ranges] of mine) {

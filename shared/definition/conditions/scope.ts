@@ -1,6 +1,6 @@
 /**
  * What an expression can read besides probes, by its place in a definition. Agents and the controller build their scopes from this, and
- * `muster check` judges by it.
+ * `muster check` uses it for its checks.
  */
 import type { ClusterNode } from "../../cluster/cluster.ts";
 
@@ -50,7 +50,7 @@ export const READABLE = {
   },
   /** A phase's `held`. */
   held: { names: [...CONTROLLER_NAMES, "self"], nodeFields: CONTROLLER_FIELDS },
-  /** A named value is judged again wherever it is used. */
+  /** A named value is evaluated again wherever it is used. */
   value: {
     names: [...CONTROLLER_NAMES, "bearer", "peers", "self"],
     nodeFields: [...CONTROLLER_FIELDS, "each", "startsAs", "unread", "stoppedAt", "verb"],

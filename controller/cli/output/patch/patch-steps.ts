@@ -28,7 +28,7 @@ export const listReachedSteps = ({ steps }: Order): OrderStep[] =>
       (state !== "waiting" && state !== "untouched") || after.every((i) => steps[i] && isOver(steps[i])),
   );
 
-/** For each host its current step, or its result. With more than `most`, only hosts that are being worked on. */
+/** For each host its current step, or its result. With more than `max`, only hosts that are being worked on. */
 export function condensePatch(job: Order, max: number): OrderStep[] {
   const reached = new Set(listReachedSteps(job));
   const rows = groupByHost(job.steps).flatMap((steps): OrderStep[] => {

@@ -18,7 +18,7 @@ import { isCheck } from "./phase-table.ts";
 /** More nodes than this are counted instead of named. */
 const MAX_NAMED = 6;
 
-/** `isAlone`: false for a plan of an order, which has its own estimate. */
+/** `isAlone`: false for a plan of a job, which has its own estimate. */
 export function summaryLines(message: Plan, style: TextStyle, isAlone = true): string[] {
   const plan = sanitizeMessage(message);
   const acting = plan.phases.filter((phase) => !isCheck(phase) && phase.nodes.length > 0);
@@ -33,7 +33,7 @@ export function summaryLines(message: Plan, style: TextStyle, isAlone = true): s
   ];
 }
 
-/** Nothing for a refused order, whose steps may change. */
+/** Shows nothing for a refused job, whose steps may change. */
 export function renderJobEstimate(message: OrderPlan, style: TextStyle): string[] {
   if (!isTelling(message.estimate) || message.plans.some(({ refused }) => refused.length > 0)) return [];
   return wrapInTone(style, "bold", "", describeEstimate(sanitizeMessage(message.estimate)));

@@ -42,7 +42,7 @@ const howTo = ({ cluster }: Plan, style: TextStyle) =>
     (text) => wrapUnder("- ", text, style.width),
   );
 
-/** A runbook is printed long before it is used, so it cannot know of a hold. */
+/** A runbook is printed long before it is used, so it cannot know of a hold on a unit. */
 function explainHolds({ phases }: Plan, style: TextStyle): string[] {
   if (phases.every(({ part }) => part === "stop")) return [];
   const text =

@@ -28,7 +28,7 @@ export const renderManual = ({ commands, choices }: Run, width: number): string[
   ...choices.flatMap((choice) => renderOffer(choice, width)),
 ];
 
-/** For `muster why`: the way on if a command has no effect that Muster recognizes. */
+/** For `muster why`: what to do next if a command has no effect that Muster recognizes. */
 export function renderConfirmations({ commands }: Run, width: number): string[] {
   const lines = commands.flatMap(({ needsConfirmation, confirmation }) =>
     needsConfirmation ? [] : `  ${confirmation?.command}`,

@@ -125,7 +125,7 @@ function goingOnLines({ goingOn }: Pause, style: TextStyle): string[] {
   return ["Still in progress despite the pause", ...lines].map((line) => paint(style, "warn", line));
 }
 
-/** What would have gone wrong: the reason for the gate that held back the phase. */
+/** What would have gone wrong: the reason for the gate that has blocked the phase. */
 function whyLines(run: Run, pause: Pause, style: TextStyle): string[] {
   const gate = run.phases.find((phase) => phase.state !== "done")?.gate;
   if (!pause.roles || !gate?.why) return [];
@@ -176,7 +176,7 @@ function refusedLines(run: Run, style: TextStyle): string[] {
   ];
 }
 
-/** The cluster waits for its turn in an order, so there is no run yet. */
+/** The cluster waits for its turn in a job, so there is no run yet. */
 function waitingLines(run: Run, style: TextStyle): string[] {
   const named = [`${run.verb.toUpperCase()} ${run.cluster}`, run.title || run.product, "waiting", run.who];
   return [...titleLines([...named, quotedReason(run.reason)], style), ...wrap(run.sentence, style.width)];

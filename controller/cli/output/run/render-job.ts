@@ -1,4 +1,4 @@
-/** An order of several clusters: one line per cluster, and during a pause every option with its command. */
+/** A job of several clusters: one line per cluster, and during a pause every option with its command. */
 
 import { basename } from "node:path";
 import { about, age, took } from "../../../../shared/duration-text.ts";

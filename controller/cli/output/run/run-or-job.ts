@@ -1,4 +1,4 @@
-/** One state of a run, or of an order of several clusters, and all that `muster` prints about it. */
+/** One state of a run, or of a job of several clusters, and all that `muster` prints about it. */
 import type { ManualCommand } from "../../../../shared/wire/generated/muster/controller/v1/ManualCommand.ts";
 import type { TextStyle } from "../text/style.ts";
 import type { TreeFrame } from "./run-tree.ts";
@@ -7,9 +7,9 @@ export interface RunOrJob {
   /** `CLUSTER.42` or `order.7`. */
   readonly id: string;
   readonly state: string;
-  /** Of an order without a pause of its own: the first of its runs that is paused. */
+  /** If a job has no pause of its own: the first of its runs that is paused. */
   readonly pausedRun?: string | undefined;
-  /** Of a run that has no choices of its own: the paused order that has its cluster. */
+  /** If a run has no choices of its own: the paused job that has its cluster. */
   readonly pausedJob?: string | undefined;
   /** What a stepwise or manual run asks of the person who watches it. */
   readonly question?: Question | undefined;

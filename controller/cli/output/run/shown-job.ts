@@ -1,4 +1,4 @@
-/** What `muster` prints about an order of several clusters. */
+/** What `muster` prints about a job of several clusters. */
 
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";

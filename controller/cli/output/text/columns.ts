@@ -14,7 +14,7 @@ export interface Row {
 }
 
 const GAP = "  ";
-/** A narrower last column would hold only one word per line. */
+/** A narrower last column would contain only one word per line. */
 const LEAST_LAST = 18;
 
 /** `widths`: by title, where other columns wrap too. They break no word, because it may be an address. */

@@ -156,7 +156,7 @@ function compareMembers(input: LayoutInput): Comparison {
   const [whole, ...moreWhole] = matchings.filter(({ unlisted }) => 2 * unlisted.length < cluster.nodes.length);
   const unlisted = definition.layout?.listsStopped ? (whole?.unlisted ?? []) : [];
   const differences: Difference[] = [
-    // Such a member takes part in elections, and may hold newer data than a node that starts.
+    // Such a member takes part in elections, and may contain newer data than a node that starts.
     ...(ofBindings ?? [])
       .map((member) => undeclared.find((one) => isSameMember(one, member)) ?? member)
       .filter((member) => !isGone(member))

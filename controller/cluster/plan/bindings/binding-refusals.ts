@@ -161,7 +161,7 @@ export function refuseDiverged(name: string, copies: Copies): Refusal | null {
   };
 }
 
-/** After a crash, a disk shows only a lower bound. The copy to prefer then holds the writer's last record, or is the last leader's and ahead. */
+/** After a crash, a disk shows only a lower bound. The copy to prefer then contains the writer's last record, or is the last leader's and ahead. */
 export function findLikelyNewer(copies: Copies, node: string, fact: RecordedBinding | undefined): Copy | undefined {
   const [mine, advised] = [node, advisedOf(copies, fact)].map((one) => copies.read.find((copy) => copy.node === one));
   if (!mine || !advised) return undefined;
@@ -189,7 +189,7 @@ export function behind(name: string, node: string, copies: Copies, likelyNewer?:
   return mixed ? [mixed] : [];
 }
 
-/** Null unless another node holds a copy of other data than this one. */
+/** Null unless another node has a copy of other data than this one. */
 export function refuseMixed(name: string, node: string, copies: Copies): Refusal | null {
   const other = differentCopy(copies, node);
   if (!other) return null;

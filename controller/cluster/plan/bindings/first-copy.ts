@@ -73,7 +73,7 @@ export function refuseDefect(evidence: CopyEvidence, node: string, how = "use"):
   };
 }
 
-/** For a node that is left out, whose copy was expected to hold nothing that the first node lacks. */
+/** For a node that is left out, whose copy was expected to have nothing that the first node lacks. */
 export const refuseNeeded = ({ name, copies }: CopyEvidence, node: string): Refusal => ({
   rule: `${name}-left-out`,
   message: `${node} is left out, and is not seen stopped with a copy that the others can do without. ${listCopies(copies)}`,

@@ -33,7 +33,7 @@ export function rankWithRecord({ read, unread, ...others }: Copies, recorded: re
   };
 }
 
-/** Adds those of the `undeclared` copies that held something which no copy that was read has. Only their records are known. */
+/** Adds those of the `undeclared` copies that contained something which no copy that was read has. Only their records are known. */
 export function addUndeclaredCopies(copies: Copies, undeclared: readonly Copy[]): Copies {
   const needed = undeclared.filter((before) => {
     const alike = copies.read.filter(({ of }) => of === before.of);

@@ -110,7 +110,7 @@ function refuseChoice({ name, copies }: CopyEvidence, node: string): Refusal {
   };
 }
 
-/** Copies that may have held the newest writes and no longer show them. */
+/** Copies that may have had the newest writes and no longer show them. */
 function refuseLosses({ name, copies, recorded, identity }: CopyEvidence): Refusal[] {
   const refuseLoss = (kind: string, node: string, says: string): Refusal => ({
     rule: `${name}-${kind}`,
@@ -120,7 +120,7 @@ function refuseLosses({ name, copies, recorded, identity }: CopyEvidence): Refus
     risk: `starts from the newest copy that is left, and loses the writes that only ${node} had. Its old data must not join again`,
   });
   const listUnread = (kind: string) => copies.unread.filter(({ is }) => is === kind).map(({ node }) => node);
-  // Nothing is lost if another copy holds what the node held.
+  // Nothing is lost if another copy has what the node had.
   const outdated = copies.read
     .map(({ node }) => node)
     .filter((node) => copies.read.every((copy) => findRollback({ ...copy, node }, recorded)));

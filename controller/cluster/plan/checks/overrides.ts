@@ -1,5 +1,5 @@
 /**
- * Rules that a person goes on against, for every node or for one. Plans and journals hold them as text, which is read here and nowhere else.
+ * Rules that a person goes on against, for every node or for one. Plans and journals contain them as text, which is read here and nowhere else.
  */
 import type { Plan, Refusal } from "../plan-types.ts";
 

@@ -111,7 +111,7 @@ function refuseTurnsOfStoppedCluster(
   return [{ rule: CLUSTER_DOWN, message, passesWhen, override: null }];
 }
 
-/** An undo or a resume first brings its failed node back. The run judges each later turn when it begins. */
+/** An undo or a resume first brings its failed node back. The run evaluates each later turn when it begins. */
 function createTurnFilter(
   { verb, options }: PlanRequest,
   nodes: readonly PlannedNode[],
@@ -129,7 +129,7 @@ function invalidNames(request: PlanRequest, phases: readonly PlannedPhase[]): Re
   const nodes = options.nodes ?? [];
   const procedure = procedureOf(definition, verb);
   const each = procedure && "phases" in procedure ? procedure.each : undefined;
-  // One is enough to refuse the plan, and a request may have thousands for each cluster of an order.
+  // One refusal is enough to refuse the plan, and a request may have thousands for each cluster of a job.
   const refuseUnknown = (flag: string, names: readonly string[]): Refusal[] =>
     [...new Set(names.filter((name) => !declared(name)))]
       .slice(0, LIMITS.problems)
@@ -368,7 +368,7 @@ function blockedNodes(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]
   );
 }
 
-/** Evaluates the definition's own rules on the nodes of the phases that are judged now. Those that read only the cluster file cover every phase. */
+/** Evaluates the definition's own rules on the nodes of the phases that are evaluated now. Those that read only the cluster file cover every phase. */
 function ruleRefusals(
   request: PlanRequest,
   snapshot: ClusterSnapshot,
@@ -383,7 +383,7 @@ function ruleRefusals(
   const listActed = (some: readonly PlannedPhase[]): Set<string> =>
     new Set(some.filter(issuesCommands).flatMap((phase) => phase.nodes.filter((name) => !stopped.has(name))));
   const [actedNow, actedEver] = [listActed(phases), listActed(all)];
-  // A roll first brings a stopped node back. What the run checks again before each stop is judged then.
+  // A roll first brings a stopped node back. What the run checks again before each stop is evaluated then.
   const first = phases.find(({ turn }) => turn !== undefined);
   const isRestoring =
     request.verb === "roll" && nodes.some(({ node, isNow }) => node === first?.turn && isNow === "stopped");

@@ -75,7 +75,7 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
   return { holds, evidence, detail, unseen: tally.unknown, showing: tally.yes, members: shown.length, needed };
 }
 
-/** A whole stop goes below a floor with `crossedIf` if that other requirement holds. Once it is below, nothing is left to protect. */
+/** A whole stop goes below a minimum with `crossedIf` if that other requirement holds. Once it is below, nothing is left to protect. */
 export function evaluateCrossing(
   question: RequirementInput,
   requirement: RequirementDefinition,
@@ -208,7 +208,7 @@ export const assume = (holds: "yes" | "no" | "unknown", ...evidence: string[]): 
   ageMs: null,
 });
 
-/** A floor that counts the node of a command as down counts its whole group as down. */
+/** A minimum that counts the node of a command as down counts its whole group as down. */
 export const listGoingTogether = (
   { self }: RequirementDefinition,
   phase: PlannedPhase | undefined,

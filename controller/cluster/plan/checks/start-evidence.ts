@@ -66,7 +66,7 @@ function listStartPhases({ cluster, definition }: ClusterSnapshot, verb: Verb): 
   return phases.slice(phases.findLastIndex(endsStopped) + 1);
 }
 
-/** Each node with its obstacle, or with null. */
+/** Each node with its blocker, or with null. */
 function tryPhase(
   snapshot: ClusterSnapshot,
   phase: PhaseDefinition,

@@ -55,7 +55,7 @@ interface Lister {
 const NONE: Evaluated = { known: true, value: [] };
 
 /**
- * No side holds two nodes whose lists lack each other, so an old list that names both does not hide them. The shortest lists come first,
+ * No side contains two nodes whose lists lack each other, so an old list that names both does not hide them. The shortest lists come first,
  * and a node prefers a side that lists it too.
  */
 function divideIntoSides(listers: readonly Lister[]): Lister[][] {

@@ -12,7 +12,7 @@ import { findRequestedTool } from "../tasks/requested-tasks.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 import { canDrain, isRollHalf } from "./roll-halves.ts";
 
-/** The job of `muster patch`. While its order is open that keeps others away; afterwards anybody may take over. */
+/** The job of `muster patch`. While a patch is open, this name keeps others out; afterwards anybody may take over. */
 export const PATCH_JOB = "patch";
 
 type DrainRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "clusterRecord">;

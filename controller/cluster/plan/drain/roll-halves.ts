@@ -12,7 +12,7 @@ export type RollHalf = "drain" | "return";
 
 export const isRollHalf = (verb: Verb | undefined): verb is RollHalf => verb === "drain" || verb === "return";
 
-/** Null for any other run. Outside an order these verbs name a procedure of the definition itself. */
+/** Null for any other run. Outside a job these verbs name a procedure of the definition itself. */
 export const halfOf = ({
   plan,
   parentJob,

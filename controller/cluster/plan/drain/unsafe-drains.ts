@@ -22,7 +22,7 @@ export function refuseUnsafeStop(request: PlanRequest, found: readonly Refusal[]
   return refused.filter((refusal) => !isSaid(refusal) && !isOfBinding(refusal));
 }
 
-/** The roll of a patch stands for its drains. Nodes that are not up and have no turn stay away for all of them. */
+/** The roll of a patch stands for its drains. Nodes that are not up and have no turn stay unavailable for all of them. */
 export function refuseLaterDrains(
   request: PlanRequest,
   nodes: readonly PlannedNode[],
@@ -34,7 +34,7 @@ export function refuseLaterDrains(
   const drained = request.cluster.nodes.filter(({ name }) => acted.has(name) && up.has(name));
   const absent = request.cluster.nodes.filter(({ name }) => !acted.has(name) && !up.has(name));
   const isSaid = ({ rule }: Refusal): boolean => found.some((one) => one.rule === rule);
-  // A host on which only some nodes run goes first, so its drain can be judged now.
+  // A host on which only some nodes run goes first, so its drain can be evaluated now.
   const byHost = Map.groupBy(nodes, ({ host }) => host).values();
   const halfDown = byHost.find(
     (own) =>

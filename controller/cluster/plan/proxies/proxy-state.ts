@@ -124,7 +124,7 @@ export const isPooled = ({ paused }: ProxyServer): boolean => paused !== undefin
 /** It leads to one node until Muster changes it. */
 export const isFixedRoute = (server: ProxyServer): boolean => isPooled(server) && server.node !== null;
 
-/** The backends that a pause would hold. */
+/** The backends that a pause would block. */
 export const listPausable = (servers: readonly ProxyServer[]): ProxyServer[] =>
   servers.filter(({ forLeader, paused, cannotPause }) => forLeader && paused !== undefined && cannotPause === "");
 

@@ -21,7 +21,7 @@ interface ProxySteps {
   readonly proxies: readonly PlannedProxy[];
   readonly refused: readonly Refusal[];
   readonly warnings: readonly string[];
-  /** A pooler that is not known to be unusable holds its clients while the leader takes no writes. */
+  /** A pooler that is not known to be unusable makes its clients wait while the leader takes no writes. */
   readonly pausesPooler: boolean;
 }
 

@@ -6,7 +6,7 @@ export type Instance = Readonly<Record<string, string>>;
 export interface PlannedRollout {
   readonly soakMs: number;
   readonly checks: readonly string[];
-  /** Each turn is a trial whose failure outlives the run. Missing in older logs, whose failures block nothing. */
+  /** Each turn is a trial whose failure outlives the run. If it is missing, a failure blocks nothing. */
   readonly isTrial?: true;
   /** Of a restart: the node that goes first. */
   readonly canary?: string;
@@ -14,13 +14,13 @@ export interface PlannedRollout {
   readonly releases?: Readonly<Record<string, Release>>;
 }
 
-/** What one run of an order passes on to its next run of the same cluster. */
+/** What one run of a job passes on to its next run of the same cluster. */
 export interface RolloutMemory {
   readonly soaked: readonly string[];
   /** Of the nodes that have had their turn. */
   readonly instances: Readonly<Record<string, Instance>>;
   readonly releases: Readonly<Record<string, Release>>;
-  /** The series that a node has come back with, and with which the order went on. */
+  /** The series that a node has come back with, and with which the job went on. */
   readonly acceptedSeries: readonly string[];
 }
 

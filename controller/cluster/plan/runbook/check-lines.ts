@@ -20,7 +20,7 @@ import {
 } from "./runbook-steps.ts";
 import { filled, readOwnOptions } from "./typed-command.ts";
 
-/** For a gate: with how often to check, and what may hold it up. */
+/** For a gate: with how often to check, and what may block it. */
 export function checkLines(input: RunbookInput, node: ClusterNode, name: string): HandLine[] {
   const condition = input.definition.conditions[name];
   if (!condition) return [];

@@ -110,7 +110,7 @@ function goalLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode):
 
 // What a person does while a command waits for other work to end. Pure.
 
-/** Runs on a node that can report the holders and is not itself held. */
+/** The lines run on a node that can report the blocking work and is not itself blocked. */
 function blockedWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   const { held, nodes } = phase;
   if (!held || nodes.length === 0) return [];

@@ -43,7 +43,7 @@ const refuse = (rule: string, message: string, passesWhen: string): Refusal => (
   override: null,
 });
 
-/** A task that runs once may be on any host. An order and an undo know theirs. */
+/** A task that runs once may be on any host. A job and an undo know theirs. */
 export function listCandidates({ cluster, options, clusterRecord }: TaskRequest, task: RequestedTask): ClusterNode[] {
   const approved = readStepOrigin(options)?.taskJob?.approved.find(({ name }) => name === task.name);
   const job = findRequestedJob(options);
@@ -83,7 +83,7 @@ export function addTasks(
     "--undo names the last run that ran a task with an undo",
   );
   const ofHolds = describeHolds(request, tasks.filter(isDue), ask);
-  // The plan has judged the undos by heartbeats, which may be missing or late.
+  // The plan has evaluated the undos by heartbeats, which may be missing or late.
   const isEvaluated =
     plan.refused.some(({ rule }) => rule === UNDO_CHANGED) ||
     overridesOf(plan).some(({ rule, wasNeeded }) => wasNeeded && rule === UNDO_CHANGED);

@@ -74,7 +74,7 @@ export function insertTasks(
       return phase.nodes.length === 0 ? [] : { index, rank, phase: { ...phase, nodes: left, already } };
     });
   });
-  // One gap may hold the end of a turn and the beginning of the next.
+  // One gap may contain the end of a turn and the beginning of the next.
   const byIndex = Map.groupBy(
     inserted.toSorted((a, b) => a.rank - b.rank),
     ({ index }) => index,

@@ -1,4 +1,4 @@
-/** What plans, runs and facts record about tasks. */
+/** What plans, runs and the cluster record store about tasks. */
 
 import type { HookPoint, TaskAction } from "../../../../shared/tasks.ts";
 import type { HostTask } from "../../../../shared/wire/generated/muster/agent/v1/HostTask.ts";
@@ -9,7 +9,7 @@ export interface RequestedTask extends TaskAction {
 }
 
 export interface PlannedTask extends RequestedTask {
-  /** Of an undo beside that of a vendor's tool. Muster holds no node stopped then. */
+  /** Set for an undo beside that of a vendor's tool. Muster then keeps no node stopped. */
   readonly precedesTool?: true;
   readonly isOnce: boolean;
   /** Nodes whose hosts have the same command share an entry. */
@@ -23,7 +23,7 @@ export interface TaskCommand {
   readonly digest: string;
   readonly withinMs: number;
   readonly hasUndo: boolean;
-  /** Of a task with an undo. Missing in older logs. */
+  /** The digest of the task's undo. Missing if it has none, or if the digest is not known. */
   readonly undoDigest?: string;
   /** It starts its node's server itself. */
   readonly startsServer?: true;
@@ -31,14 +31,14 @@ export interface TaskCommand {
   readonly login?: true;
 }
 
-/** What an order tells each of its runs. */
+/** What a job tells each of its runs. */
 export interface TaskJob {
   readonly job: string;
-  /** As the order's plan has shown them. */
+  /** As the job's plan has shown them. */
   readonly approved: readonly PlannedTask[];
   /** No other run of this cluster follows. */
   readonly isLast: boolean;
-  /** The nodes that the whole order takes down, and those of them on hosts that a person has skipped. Missing in older logs. */
+  /** The nodes that the whole job takes down, and those of them on hosts that a person has skipped. */
   readonly nodes?: readonly string[];
   readonly skipped?: readonly string[];
 }

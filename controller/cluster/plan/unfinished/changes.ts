@@ -8,7 +8,7 @@ import type { RecordedNode } from "./rivalry.ts";
 
 /** One task of one job in one cluster. */
 export interface TaskChange {
-  /** The run or order that asked for it. */
+  /** The run or job that asked for it. */
   readonly job: string;
   readonly task: string;
   readonly moment: HookPoint;
@@ -27,7 +27,7 @@ export interface TaskChange {
   readonly attempts: Readonly<Record<string, Attempt>>;
   /** Nodes may have had the task without a record of it: a person has closed the job, or the journal has lost later runs. */
   readonly doubt?: "accepted" | "lost-runs";
-  /** Version 0.4 began it, and forgot a failure once its node was seen up. */
+  /** The run that began this change had no record of changes in its plan. A failure is then forgotten once its node is seen up. */
   readonly isLegacy?: true;
 }
 
@@ -53,7 +53,7 @@ export interface Attempt {
   readonly acceptedBy?: string;
   /** The later job that has run the same task, or its undo, with success. */
   readonly repairedBy?: string;
-  /** A later order that has patched its host. */
+  /** A later job that has patched its host. */
   readonly patchedBy?: string;
   /** Why a resume of its job repeats it although it is done. It is also the override. Found on reading, and stored only in plans. */
   readonly outdated?: "task-changed" | "task-too-old";
@@ -107,7 +107,7 @@ export interface FormerNodes {
 /** A host's command without a result, or a node's command that its run has left running. */
 export interface RunningCommand {
   readonly id: string;
-  /** The run or order that sent it. */
+  /** The run or job that sent it. */
   readonly job: string;
   readonly host: string;
   readonly action: string;
@@ -117,13 +117,13 @@ export interface RunningCommand {
   readonly boot?: string;
 }
 
-/** An open run or order. */
+/** An open run or job. */
 export interface OpenJob {
   readonly id: string;
   readonly verb: Verb;
   /** The job whose tasks it does or undoes. */
   readonly job: string;
-  /** An order that is paused, or waits for a window. It leaves its clusters to others. */
+  /** A job that is paused, or waits for a window. It leaves its clusters to others. */
   readonly isIdle: boolean;
   readonly startedAtMs?: number;
   /** The number of the cluster's newest run before it began. */

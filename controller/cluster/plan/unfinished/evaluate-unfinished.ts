@@ -122,7 +122,7 @@ function refuseHalfChanged(
       rule: TASK_UNFINISHED,
       message: `${listNames(started)} would be started, but ${describeUnfinished(one)}`,
       passesWhen: `that task has succeeded there${attempt.hasUndo ? ", or is undone" : ""}`,
-      // The overrides of an order were given before its own task failed.
+      // The overrides of a job were given before its own task failed.
       override:
         readStepOrigin(options)?.taskJob && findRequestedJob(options) === job ? null : `${TASK_UNFINISHED}:${node}`,
       risk: "starts the server on whatever the task has left, so finish or undo it by hand first",

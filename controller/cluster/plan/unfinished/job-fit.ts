@@ -59,7 +59,7 @@ export function evaluateJobFit(
   phases: readonly PlannedPhase[],
 ): JobFit {
   const { undo, resumes } = planned.options;
-  // The resume of an order was judged with its plan.
+  // The resume of a job was evaluated with its plan.
   const job = undo || (readStepOrigin(planned.options)?.taskJob ? undefined : resumes);
   if (!job) return { refused: [], warnings: [], notes: [] };
   const found = planned.cluster.nodes.map((node) => [node.name, readRelease(snapshot, node)] as const);

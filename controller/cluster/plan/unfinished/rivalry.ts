@@ -6,14 +6,14 @@ import { type Cluster, type ClusterNode, findNode, listNodesOn } from "../../../
 export type RecordedNode = Pick<ClusterNode, "name" | "host" | "port" | "roles">;
 
 export interface Sides<Node> {
-  /** The groups whose start is held. Each may have writes that all other nodes lack. */
+  /** The groups whose start is blocked. Each may have writes that all other nodes lack. */
   readonly rivals: readonly (readonly Node[])[];
   /** The nodes that take the cluster's writes since the rivals have ceased to. While it is empty, every side is a rival. */
   readonly kept: readonly Node[];
 }
 
 export interface Rivalry extends Sides<RecordedNode> {
-  /** Wall time of the first sighting, for display. */
+  /** The wall time at which the groups were first seen, for display. */
   readonly atMs: number;
 }
 

@@ -1,4 +1,4 @@
-/** The one answer to "what is unfinished here?". Plans, autostart, the UPS, orders, the status and power verdicts all ask it. Pure. */
+/** The one answer to "what is unfinished here?". Plans, autostart, the UPS, jobs, the status and power verdicts all ask it. Pure. */
 
 import { type Cluster, findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
@@ -21,7 +21,7 @@ import {
 import { nameSides, type Rivalry, type Sides } from "./rivalry.ts";
 
 interface Details {
-  /** A run or order that has the cluster. */
+  /** A run or job that has the cluster. */
   "open-work": { readonly work: OpenJob };
   command: { readonly command: RunningCommand };
   /** A task was not seen to succeed while servers were down. */
@@ -41,7 +41,7 @@ interface Details {
 }
 export type UnfinishedKind = keyof Details;
 
-/** `nodes`: those that it concerns. `job`: the run or order that has begun it. */
+/** `nodes`: those that it concerns. `job`: the run or root job that has begun it. */
 export type Unfinished<Kind extends UnfinishedKind = UnfinishedKind> = {
   [One in Kind]: { readonly kind: One; readonly job: string; readonly nodes: readonly string[] } & Details[One];
 }[Kind];
@@ -60,7 +60,7 @@ interface Effects {
   /** A person's plan that would start or restart its nodes is refused. */
   readonly blocksChange: boolean;
   readonly forbidsPowerOff: boolean;
-  /** Once no run or order attends to it. */
+  /** This applies once no run or job works on it. */
   readonly raisesAlarm: boolean;
 }
 
@@ -114,7 +114,7 @@ export const findRivalry = (known: RecordedCluster): Unfinished<"two-leaders"> |
 export const listTrials = (known: RecordedCluster): Trials =>
   Object.fromEntries(listUnfinished(known, { kind: "trial" }).map(({ node, trial }) => [node, trial]));
 
-/** The change that keeps Muster from starting the node by itself. A drain does not count, because its order can release it. */
+/** The change that keeps Muster from starting the node by itself. A drain does not count, because its job can release it. */
 export const findStartBlocker = (known: RecordedCluster, node: string): Unfinished | undefined =>
   listUnfinished(known, { effect: "blocksStart", node }).find(({ kind }) => kind !== "drain");
 
@@ -127,11 +127,11 @@ export const isUnfinishedChange = (
 export const isAcceptable = (one: Unfinished): boolean =>
   isUnfinishedChange(one) || one.kind === "failed-check" || one.kind === "two-leaders";
 
-/** Whether an open run or order is still doing or undoing this job. */
+/** Whether an open run or job is still doing or undoing this work. */
 export const isAttended = (known: RecordedCluster, job: string): boolean =>
   listUnfinished(known, { kind: "open-work" }).some((one) => one.job === job || one.work.id === job);
 
-/** As if this run or order had ended. */
+/** Returns what would be unfinished if this run or job had ended. */
 export const omitOpenWork = (clusterRecord: ClusterRecord, id: string): ClusterRecord => ({
   ...clusterRecord,
   openJobs: clusterRecord.openJobs?.filter((work) => work.id !== id) ?? [],
@@ -140,7 +140,7 @@ export const omitOpenWork = (clusterRecord: ClusterRecord, id: string): ClusterR
 const nameNodesOn = (cluster: Cluster, host: string): string[] => listNodesOn(cluster, host).map(({ name }) => name);
 
 const indexUnfinished = memoizeLast((clusterRecord: ClusterRecord, cluster: Cluster) => {
-  // What concerns only nodes that have left the cluster file holds nothing. A debt is still owed, and a rival still has its writes.
+  // What concerns only nodes that have left the cluster file blocks nothing. A debt is still owed, and a rival still has its writes.
   const all = collectUnfinished(clusterRecord, cluster)
     .map((one) => ({ ...one, nodes: one.nodes.filter((node) => findNode(cluster, node)) }))
     .filter(({ kind, nodes }) => nodes.length > 0 || kind === "debt" || kind === "two-leaders");

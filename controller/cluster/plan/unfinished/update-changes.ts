@@ -196,7 +196,7 @@ interface LegacyCell {
   readonly hasUndo: boolean;
 }
 
-/** The part of the record that a run begins with. Plans of version 0.4 have a cell for each task and node instead. */
+/** The part of the record that a run begins with. A plan without `changes` may have a cell for each task and node instead. */
 export function readPlannedChanges(plan: {
   readonly changes?: TaskChanges;
   readonly taskRecords?: Readonly<Record<string, Readonly<Record<string, LegacyCell>>>>;

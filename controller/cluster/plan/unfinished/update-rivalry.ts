@@ -19,7 +19,7 @@ type RecordedSides = Sides<RecordedNode>;
 export interface SeenRival {
   /** What the record should say. Without rivals, it ends. */
   readonly sides: RecordedSides;
-  /** Whether two groups take writes now. Only such a sighting begins a record. */
+  /** Whether two groups take writes now. Only such an observation begins a record. */
   readonly isLive: boolean;
   /** Whether it counts, if the same has been seen for so long. */
   readonly hasLasted: (forMs: number) => boolean;

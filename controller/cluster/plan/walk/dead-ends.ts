@@ -124,7 +124,7 @@ function listMissingNodes(scene: Scene, requirement: RequirementDefinition, phas
     select(cluster, selector, {}).flatMap(({ name }) => (down.includes(name) ? name : []));
   const silent = selectDown(requirement.of);
   if (requirement.needsRunning) return selectDown(requirement.needsRunning);
-  // Only a turn keeps a floor. A stop of the whole cluster goes below it.
+  // Only a turn keeps a minimum. A stop of the whole cluster goes below it.
   const isOfAllOthers = requirement.self === "out" && requirement.enough === "all" && !requirement.allBut;
   if (phase.turn === undefined || (requirement.self !== "down" && !isOfAllOthers)) return [];
   const { definition } = order;

@@ -102,7 +102,7 @@ function nameCircumstance(request: PlanRequest, states: MemberStates, { move, by
   if (move === "stop" && isHurried(options)) return "deadline";
   if (readStepOrigin(options)?.taskJob?.skipped?.includes(by) && options.without.includes(by)) return "skipped";
   const isDrained = findHostDrain(request, findNode(cluster, by)?.host ?? "") !== undefined;
-  // Whoever returns a host has left the other hosts out. Only a risk to the data holds that up.
+  // Whoever returns a host has left the other hosts out. Only a risk to the data blocks that.
   const isLeftOut = options.without.includes(by) || (verb === "return" && !risk.losesData);
   if (!isLeftOut && !isDrained && !states.hasLeft(by)) return "unplanned";
   return isHurried(options) ? "unattended" : "left-out";

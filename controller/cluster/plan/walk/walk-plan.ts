@@ -13,7 +13,7 @@ export interface WalkStart {
   readonly states: MemberStates;
   /** Nodes that will not help a gate to open, although they are not seen down. */
   readonly presumedDown: ReadonlySet<string>;
-  /** Nodes that a floor counts as down even while they run. */
+  /** Nodes that a minimum counts as down even while they run. */
   readonly drained: readonly string[];
   /** Nodes that are left out or skipped. */
   readonly waived: readonly string[];
@@ -21,7 +21,7 @@ export interface WalkStart {
   readonly together?: ReadonlySet<string>;
   /** The nodes that come back with this one, whatever their turns. */
   readonly listHostmates?: (node: string) => readonly string[];
-  /** Whether the requirement is judged elsewhere, or a person has waived it. */
+  /** Whether the requirement is evaluated elsewhere, or a person has waived it. */
   readonly isSettled: (requirement: string, phase: PlannedPhase) => boolean;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Judges a plan that stops nodes by the refusals of the start or return that must bring them back, on the state that the stop will leave.
+ * Evaluates a plan that stops nodes by the refusals of the start or return that must bring them back, on the state that the stop will leave.
  * What cannot be known before the stop refuses nothing. Pure.
  */
 
@@ -28,7 +28,7 @@ export interface PlannedStop {
   readonly bindings: Readonly<Record<string, PlannedBinding>>;
 }
 
-/** A stop with a deadline goes on, and one in the middle of an outage has been judged before it. */
+/** A stop with a deadline goes on, and one in the middle of an outage has been evaluated before it. */
 const checksWayBack = (options: Partial<PlanOptions>): boolean => !isHurried(options) && !skipsStartChecks(options);
 
 const WAY_BACK: Readonly<Partial<Record<Verb, readonly Verb[]>>> = {
@@ -115,7 +115,7 @@ function refuseStoppedCopies(
   return [...resolveBindings(start, snapshot, ["start"]).refused];
 }
 
-/** A roll takes each node alone, and earlier turns change the others. So only rules about the node itself can be judged ahead. */
+/** A roll takes each node alone, and earlier turns change the others. So only rules about the node itself can be evaluated ahead. */
 function refuseReturn(stop: PlannedStop, stopping: ReadonlySet<string>): Refusal[] {
   const { request, snapshot, nodes, phases, boundNodes } = stop;
   const { definition, verb, options } = request;

@@ -95,7 +95,7 @@ export const offerConfirmation = (run: Run, command: IssuedCommand): Choice => (
     : "recorded with your name; Muster still waits until it sees the result",
 });
 
-/** More would hide the other choices. The next ones are offered as these are settled. */
+/** More would hide the other choices. The next ones are offered as these are resolved. */
 const MAX_OFFERED = 5;
 
 export const offerOverruling = (run: Run, input: DecisionInput, isOffered: (gate: ShutGate) => boolean): Choice[] =>

@@ -31,7 +31,7 @@ function listPreconditionProbes(run: Run, input: DecisionInput, pending: readonl
   const phase = run.phases[pending[0]?.command.phase ?? -1];
   if (!phase) return [];
   const nodes = pending.map(({ command }) => command.node);
-  // With a floor that no observation has, each precondition requests all that it reads.
+  // With a watermark that no observation has, each precondition requests all that it reads.
   const blind = { ...run, watermark: Number.MAX_SAFE_INTEGER };
   const at = { ...input, timers: freshTimers };
   const each = definition.actions[phase.plan.action]?.each;

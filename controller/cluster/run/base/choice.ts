@@ -1,6 +1,6 @@
 import { formatSteering, type SteeringRequest } from "../../../../shared/advice/format-request.ts";
 
-/** One thing that a person can ask of a run or an order, with its exact command and its consequences. */
+/** One thing that a person can ask of a run or a job, with its exact command and its consequences. */
 export interface Choice {
   readonly does: string;
   readonly command: string;

@@ -1,5 +1,5 @@
 /**
- * Scales deadlines in rehearsals. They are divided by the speed, but never below a floor, because real processes on a
+ * Scales deadlines in rehearsals. They are divided by the speed, but never below a minimum, because real processes on a
  * loaded machine still need real time to answer. At speed 1 nothing changes.
  */
 import { GATE_MAX_AGE_MS } from "../../observations/observation-store.ts";

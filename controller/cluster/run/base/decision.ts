@@ -25,9 +25,9 @@ export interface DecisionInput {
   readonly proxies?: readonly ProxyTarget[];
   /** The last answer of each of the site's checks. */
   readonly siteAnswers?: ReadonlyMap<string, TimedSiteAnswer>;
-  /** What speaks against a power-off of the run's hosts, and the run's floor when that was asked. */
+  /** What speaks against a power-off of the run's hosts, and the run's watermark when that was asked. */
   readonly hostPower?: { readonly watermark: number; readonly blockers: readonly PowerBlocker[] } | undefined;
-  /** Compares the other clusters that the run may hurt with their baselines. `floor`: null if the newest observations are enough. */
+  /** Compares the other clusters that the run may hurt with their baselines. `watermark`: null if the newest observations are enough. */
   readonly inspectNeighbours?: ((run: Run, watermark: number | null) => NeighbourReport) | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface SiteAnswer {
 }
 
 export interface TimedSiteAnswer extends SiteAnswer {
-  /** The run's floor when it was asked, and the monotonic time at which it arrived. */
+  /** The run's watermark when it was asked, and the monotonic time at which it arrived. */
   readonly watermark: number;
   readonly atMs: number;
 }
@@ -59,7 +59,7 @@ type WithoutToken<E> = E extends unknown ? Omit<E, "token"> : never;
 export type Effect =
   /** Write this event to the journal. A `command-issued` is then sent to its agent. */
   | { readonly do: "append"; readonly event: UnstampedEvent }
-  /** Request a probe from this node's agent. Its observations carry at least the run's floor. */
+  /** Request a probe from this node's agent. Its observations carry at least the run's watermark. */
   | {
       readonly do: "probe";
       readonly node: string;

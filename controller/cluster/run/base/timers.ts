@@ -24,11 +24,11 @@ export interface Timers {
   readonly errorsAwaited: ReadonlyMap<string, AwaitedPause>;
   /** When the phase issued its last command, in monotonic milliseconds. For the stagger. */
   readonly issuedMs: number | null;
-  /** How long each precondition has held back the next command. */
+  /** How long each precondition has blocked the next command. */
   readonly waits?: Waits | undefined;
   /** By requirement and node: since when it has not held while a step waits. */
   readonly missing: ReadonlyMap<string, number>;
-  /** By check and node: since when it holds up the next command. */
+  /** By check and node: since when the check blocks the next command. */
   readonly checks: ReadonlyMap<string, number>;
   readonly checked?: CheckedNodes | undefined;
   /** In a manual run: since when a shown command would not be sent, and since when something speaks against it. */
@@ -47,7 +47,7 @@ export interface Timers {
 
 /** How far the checks before a stop have come in a large cluster. */
 interface CheckedNodes {
-  /** The run's floor at that time. */
+  /** The run's watermark at that time. */
   readonly watermark: number;
   readonly count: number;
   /** Running work on a later node has delayed the stop since they passed. */
@@ -178,7 +178,7 @@ export type PreconditionName =
 
 export interface Waits {
   readonly running: PreconditionName | null;
-  /** Monotonic milliseconds up to which `heldMs` has counted. */
+  /** Monotonic milliseconds up to which `waitedMs` has counted. */
   readonly atMs: number;
   /** By precondition, and by what it waits for. */
   readonly waitedMs: { readonly [Name in PreconditionName]?: ReadonlyMap<string, number> };

@@ -1,5 +1,5 @@
 /**
- * How long each precondition has held back the next command. Only the clock of the one that holds it now is running, so a long wait for
+ * How long each precondition has blocked the next command. Only the clock of the one that blocks it now is running, so a long wait for
  * one never uses up the time of another. Pure.
  */
 
@@ -39,7 +39,7 @@ function updateWaits(
   };
 }
 
-/** The timers while no precondition holds the command. */
+/** The timers while no precondition blocks the command. */
 export function stopWaits(input: Clocked): Timers {
   const { waits } = input.timers;
   if (!waits?.running) return input.timers;

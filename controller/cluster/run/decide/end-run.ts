@@ -16,7 +16,7 @@ import { compareLimits } from "./limits-outcome.ts";
 import { readOutcome } from "./restart-outcome.ts";
 import { readSummaryNotes } from "./summary-notes.ts";
 
-/** An order judges its hosts itself, after its last step. */
+/** A job evaluates its hosts itself, after its last step. */
 const checksPower = ({ phases, parentJob }: Run): boolean => !parentJob && phases.at(-1)?.plan.part === "stop";
 
 export function finishRun(run: Run, input: DecisionInput): Decision {

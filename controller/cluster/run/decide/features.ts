@@ -36,7 +36,7 @@ export const BEFORE_END: readonly Intervention[] = [confirmIdentities, checkDone
 
 interface Wrapper {
   readonly appliesTo: (run: Run) => boolean;
-  /** Holds back or changes what was decided so far. */
+  /** A feature may delay or change what was decided so far. */
   readonly wrap: (run: Run, input: DecisionInput, decided: Decision) => Decision;
 }
 

@@ -17,7 +17,7 @@ import { shortList } from "../model/truncate-evidence.ts";
 export const isGuarded = (run: Run): boolean =>
   run.status.is === "running" && !mayIgnoreRivals(run.plan.verb, run.options) && !isOverridden(run, TWO_LEADERS, null);
 
-/** During a hand-over's normal moment the run only holds back its next command and its verdict. After that it pauses. */
+/** During a hand-over's normal moment the run only delays its next command and its verdict. After that it pauses. */
 export function guardWriters(run: Run, input: DecisionInput, decided: Decision): Decision {
   const { cluster, plan, bound, watermark } = run;
   const { definition, observations, now } = input;

@@ -1,5 +1,5 @@
 /**
- * The outline of a run, all that a controller remembers once it has ended: enough for lists, orders and estimates. Everything else is in the run's log. Pure.
+ * The summary of a run, all that a controller remembers once it has ended: enough for lists, jobs and estimates. Everything else is in the run's log. Pure.
  */
 
 import type { Verb } from "../../../../shared/verbs.ts";
@@ -26,15 +26,15 @@ export interface RunSummary {
   readonly who: string;
   readonly reason: string;
   readonly ticket: string;
-  /** The order that this run is a step of. */
+  /** The job that this run is a step of. */
   readonly parentJob: ParentJob | null;
   /** Of the request that started it, if its caller chose one. */
   readonly key?: string;
-  /** Of a step of an order: its plan saw every node stopped, or not at all. */
+  /** Set for a step of a job if its plan saw every node stopped, or not at all. */
   readonly foundStopped?: true;
-  /** Of a step of an order that the UPS has made. */
+  /** Set for a step of a job that the UPS has made. */
   readonly byUps?: boolean;
-  /** Of a step of an order that the UPS or autostart has made. */
+  /** Set for a step of a job that the UPS or autostart has made. */
   readonly isUnattended?: true;
   /** A restore has ended it, so the journal may lack its last commands. */
   readonly isCutOff?: true;
@@ -52,19 +52,19 @@ export interface RunSummary {
   readonly phases: number;
   /** Equal for plans whose durations can be compared. */
   readonly shape: string;
-  /** Only if it has ended done, and no person has held it up: what its phases took. */
+  /** What the run's phases took. Set only if it has ended done, and no person has delayed it. */
   readonly works?: readonly WorkTimes[];
-  /** Of a step of an order, for its next run of the cluster. */
+  /** What a step of a job passes on to the job's next run of the cluster. */
   readonly rollout?: RolloutMemory;
-  /** Of a step of an order, for its verdict: which nodes have had its tasks. */
+  /** Which nodes have had the tasks of the parent job, for that job's verdict. */
   readonly tasks?: readonly string[];
   readonly leftOut?: readonly LeftOutNode[];
-  /** Of a step of an order, for its later runs: the baselines that it has recorded, and the clusters whose losses a person has answered. */
+  /** For later runs of the parent job: the baselines that this run has recorded, and the clusters whose losses a person has answered. */
   readonly neighbourBaselines?: readonly NeighbourBaseline[];
   readonly answeredClusters?: readonly string[];
   /** Once it has ended, if there are any: the nodes that it did not see in their target state. */
   readonly unverified?: readonly string[];
-  /** Of a resume or an undo: the run or order that began the work. */
+  /** The run or job that began the work which this run resumes or undoes. */
   readonly job?: string;
   readonly isUndo?: true;
   /** Of a person's run that has ended unfinished. */
@@ -129,7 +129,7 @@ export interface RunSearch {
 
 type Begun = Pick<RunSummary, "id" | "startedAtMs">;
 
-/** Among the runs of one cluster, and among orders, the numbers decide: the clock may have been set back. */
+/** Among the runs of one cluster, and among jobs, the numbers decide: the clock may have been set back. */
 export function compareNewestFirst(a: Begun, b: Begun): number {
   const [ofA, ofB] = [numberOf(a.id), numberOf(b.id)];
   const byNumber = (ofB.number ?? 0) - (ofA.number ?? 0);

@@ -1,4 +1,4 @@
-/** What a run had not done when it ended. It holds no advice: that depends on the state of the cluster later. Pure. */
+/** What a run had not done when it ended. It contains no advice: that depends on the state of the cluster later. Pure. */
 
 import { runsAction } from "../../plan/phase-kinds.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";

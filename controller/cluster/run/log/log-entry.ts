@@ -58,7 +58,7 @@ export interface LogEntry {
   /** What a person accepted or chose. */
   readonly accepted?: readonly string[];
   readonly command?: LoggedCommand;
-  /** What held up a node, such as queries. */
+  /** What blocked a node, such as queries. */
   readonly held?: readonly BlockingWork[];
   /** Of a run: the number of its event in the journal, from 1, and of the last event that it tells of. */
   readonly n?: number;

@@ -1,4 +1,4 @@
-/** Compares and describes the node that holds a binding. Pure. */
+/** Compares and describes the node that a binding names. Pure. */
 
 import type { BoundNow } from "./run.ts";
 

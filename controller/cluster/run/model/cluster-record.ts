@@ -28,7 +28,7 @@ import { listReturnedNodes } from "./returned-nodes.ts";
 import { expectsReadableCopies, type Run } from "./run.ts";
 import type { Ended, RunEvent } from "./run-events.ts";
 
-/** Events of CLUSTER.facts. */
+/** The events of the cluster record, in the log `CLUSTER.facts`. */
 export type ClusterRecordEvent =
   /** An observation outside a run showed the bound node. */
   | {
@@ -40,7 +40,7 @@ export type ClusterRecordEvent =
       readonly detail: string;
     }
 
-  /** A command has ended after its run or order. */
+  /** A command has ended after its run or job. */
   | {
       readonly type: "command-settled";
       readonly atMs: number;
@@ -62,7 +62,7 @@ export type ClusterRecordEvent =
     }
   /** Agents have reported new holds, or holds have ended without a person. */
   | ({ readonly type: "holds-compared"; readonly atMs: number; readonly ignorable: true } & HoldChanges)
-  /** A person has ended holds. The tasks of their nodes stay on record. Version 0.6 wrote no `ended`. */
+  /** A person has ended holds. The tasks of their nodes stay on record. Without `ended`, the event ends no hold by its id. */
   | {
       readonly type: "holds-lifted";
       readonly atMs: number;

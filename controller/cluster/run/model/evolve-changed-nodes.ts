@@ -26,7 +26,7 @@ export function evolveChangedNodes(run: Run, event: RunEvent): Run {
   }
 }
 
-/** A patch follows in a step of the order, so its nodes are marked with the run that takes them down. */
+/** A patch follows in a step of the job, so its nodes are marked with the run that takes them down. */
 export function markPatchedNodes(run: Run): Run {
   const { options, plan } = run;
   if (options?.job !== PATCH_JOB || (plan.verb !== "drain" && plan.verb !== "stop")) return run;
@@ -42,7 +42,7 @@ function listReachedNodes(run: Run, { phase, node }: IssuedCommand): string[] {
   return task.isOnce ? listPlannedNodes(run) : [node];
 }
 
-/** A node that is marked already keeps the identity that it had before the first change. Older plans have none. */
+/** A node that is marked already keeps the identity that it had before the first change. A plan without `identities` marks nothing. */
 function markNodes(run: Run, nodes: readonly string[]): Run {
   const { identities } = run.plan;
   if (!identities || nodes.length === 0) return run;

@@ -1,4 +1,4 @@
-/** Folds the record of changes from the events of a run. Journals of version 0.4 have the same events. Pure. */
+/** Folds the record of changes from the events of a run. Pure. */
 
 import { findNode, nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { numberOf } from "../../../journal/chain.ts";
@@ -29,7 +29,7 @@ import type { Run } from "./run.ts";
 import type { Ended, IssuedCommand, RunEvent } from "./run-events.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
-/** The run or order whose work this run does, continues or undoes. */
+/** The run or job whose work this run does, continues or undoes. */
 export const nameJob = ({ id, parentJob, options }: Pick<Run, "id" | "parentJob" | "options">): string =>
   options?.undo || options?.resumes || (parentJob?.id ?? id);
 

@@ -107,7 +107,7 @@ export const itemOf = (step: Step | undefined): { item?: number } =>
   step && "item" in step && step.item !== undefined ? { item: step.item } : {};
 
 /**
- * Marks a command as acknowledged: the agent answered, so it needs no settling. Not in the journal, because a takeover
+ * Marks a command as acknowledged: the agent answered, so it needs no resolving. Not in the journal, because a takeover
  * must ask again.
  */
 export function acknowledge(run: Run, id: string): Run {

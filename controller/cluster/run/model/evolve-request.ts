@@ -84,7 +84,7 @@ export const reverifying = (run: Run, token: number): Run => ({
   ...(run.replans && { replans: 0 }),
 });
 
-/** `onHeld=kill`: what Muster may do from now on about holders, as a person chose. */
+/** `onHeld=kill`: what Muster may do from now on about blocking work, as a person chose. */
 function chosen(run: Run, accepted: readonly string[]): Run {
   const held = run.phases.flatMap((phase) => phase.plan.held ?? []);
   const set = accepted.flatMap((text): [string, string][] => {

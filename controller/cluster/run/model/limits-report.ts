@@ -1,4 +1,4 @@
-/** What the verdict of a run or an order says about the limits of the servers that came back. Pure. */
+/** What the verdict of a run or a job says about the limits of the servers that came back. Pure. */
 import { RESOURCES, type Resource } from "../../../../shared/state/process-limits.ts";
 import type { LoweredLimit } from "../../plan/server-limits.ts";
 import { describeGroups } from "./describe-groups.ts";

@@ -1,5 +1,5 @@
 /**
- * Takes out of Muster's sentences what they quote of a log, a command or a query, for text that leaves the fleet. Such a quote may hold
+ * Takes out of Muster's sentences what they quote of a log, a command or a query, for text that leaves the fleet. Such a quote may contain
  * rows of a database. Pure.
  */
 
@@ -10,7 +10,7 @@ const LEFT_OUT = "(not sent; muster why shows it)";
 /** What comes before a quote. Definitions quote a query behind a colon. */
 const OPENINGS: readonly string[] = [quoteLog(""), quoteCommand(""), ': "'];
 
-/** A quote may hold any character and may have been shortened, so its end is not known: the rest of its line goes too. */
+/** A quote may contain any character and may have been shortened, so its end is not known: the rest of its line goes too. */
 export const omitQuotes = (text: string): string => text.split("\n").map(cutAtQuote).join("\n");
 
 function cutAtQuote(line: string): string {

@@ -1,6 +1,6 @@
-/** What each reason for a pause means, for runs and orders. A new reason needs a row with every answer. The names are stored in journals. */
+/** What each reason for a pause means, for runs and jobs. A new reason needs a row with every answer. The names are stored in journals. */
 
-/** Each is offered only where it can work. `ways-on`: check again, end holders, waive, retry, skip, overrule, or declare a host dead. */
+/** Each is offered only where it can work. `ways-on`: check again, end blocking work, waive, retry, skip, overrule, or declare a host dead. */
 export type ChoiceName =
   | "ways-on"
   | "check-again"
@@ -14,7 +14,7 @@ export type ChoiceName =
 
 interface PauseReason {
   /**
-   * `person`: somebody asked for it, and only a person ends it. `step`: the run awaits its go-ahead. `controller`: Muster was away.
+   * `person`: somebody asked for it, and only a person ends it. `step`: the run awaits its go-ahead. `controller`: Muster was unavailable.
    * `roles`: the lead has moved. `node`: the server of the named node, or its command, has failed. `cluster`: anything else that needs a repair.
    */
   readonly cause: "person" | "step" | "controller" | "roles" | "node" | "cluster";
@@ -67,7 +67,7 @@ export const PAUSE_REASONS = {
   "version-changed":    { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
 } as const satisfies Record<string, PauseReason>;
 
-/** The rules, requirements and bindings of definitions, and the refusals that hold up an order. */
+/** The rules, requirements and bindings of definitions, and the refusals that block a job. */
 const OF_DEFINITION: PauseReason = { cause: "cluster", awaitsHost: false, resets: "soak", choices: ["ways-on"] };
 
 /** Stands for each name that `OF_DEFINITION` describes. With `string` in its place, every misspelling would compile. */

@@ -13,7 +13,7 @@ export const hostsOfHalf = ({ cluster, options }: Pick<Run, "cluster" | "options
   ...new Set(cluster.nodes.flatMap(({ name, host }) => (options?.nodes?.includes(name) ? host : []))),
 ];
 
-/** Older logs only say which nodes were left out. */
+/** Of a run without options, only the nodes that its plan left out are known. */
 const readOptions = ({ options, plan }: Run): PlanOptions =>
   options ?? { overrides: [], without: plan.without, leader: null };
 

@@ -20,13 +20,13 @@ import type { LimitsFinding } from "./limits-report.ts";
 import type { PauseRule } from "./pause-reasons.ts";
 import type { VerdictRow } from "./verdict-rows.ts";
 
-/** Part of `run-created` if the run is a step of an order. */
+/** Part of `run-created` if the run is a step of a job. */
 export interface ParentJob {
   readonly id: string;
   readonly step: number;
 }
 
-/** Something that holds up a node, such as a query, as the product reports it. */
+/** Something that blocks a node, such as a query, as the product reports it. */
 export interface BlockingWork {
   readonly id: string;
   readonly says: string;
@@ -70,13 +70,13 @@ export interface IssuedCommand {
   readonly marks?: Readonly<Record<string, unknown>>;
   /** The node's debts that a start may undo before they are seen paid, each with the action that caused it. */
   readonly mayRestore?: Readonly<Record<string, string>>;
-  /** Of a reboot: the host's boot id before it. Missing in older logs. */
+  /** The host's boot id before a reboot. Missing for other commands, and if it is not known. */
   readonly boot?: string;
-  /** The command ends something that holds up another node's step. */
+  /** The command ends something that blocks another node's step. */
   readonly remedy?: {
     readonly node: string;
     readonly of: string;
-    /** The product's description of it right before. Missing in older logs. */
+    /** The product's description of it right before. */
     readonly says?: string;
   };
 }
@@ -120,11 +120,11 @@ export type ManualEvent =
 
 export type RunEvent = {
   readonly atMs: number;
-  /** For the timeline: how long after the previous event the run was still waiting for the database. Missing in older logs. */
+  /** For the timeline: how long after the previous event the run was still waiting for the database. */
   readonly databaseMs?: number;
   /** By how much the controller's clock was set since the previous event. */
   readonly clockStepMs?: number;
-  /** Of a step: the boot id in its node's newest observation. Missing if the run has recorded that one already, and in older logs. */
+  /** The boot id in the step's node's newest observation. Missing if the run has recorded that one already, or knows none. */
   readonly seenIn?: { readonly node: string; readonly boot: string };
 } & RunEventBody;
 
@@ -142,11 +142,11 @@ export type RunEventBody =
       readonly reason: string;
       readonly ticket: string;
       readonly onPause: "ask" | "abort";
-      /** The options of the plan. Missing in older logs. */
+      /** The options of the plan. If they are missing, only the plan says what was asked for. */
       readonly options?: PlanOptions;
       /** Debts of earlier runs. This run pays them if it can. */
       readonly owed?: readonly Debt[];
-      /** The step of an order that this run belongs to. */
+      /** The step of a job that this run belongs to. */
       readonly parentJob?: ParentJob;
       /** Chosen by the caller: the same request again starts nothing. */
       readonly key?: string;
@@ -201,7 +201,7 @@ export type RunEventBody =
       readonly instances?: Readonly<Record<string, Instance>>;
       readonly token: number;
     }
-  /** What ran right before a node's command and may hold it up, as another node reported it. */
+  /** What ran right before a node's command and may block it, as another node reported it. */
   | {
       readonly type: "held-listed";
       readonly phase: number;
@@ -229,7 +229,7 @@ export type RunEventBody =
       /** Values to remember about the node. */
       readonly keeps?: Readonly<Record<string, unknown>>;
     }
-  /** Nodes that a task or a patch has changed were judged. `findings`: by node, the first reason against it. */
+  /** Nodes that a task or a patch has changed were evaluated. `findings`: by node, the first reason against it. */
   | {
       readonly type: "change-checked";
       readonly ignorable: true;
@@ -294,7 +294,7 @@ export type RunEventBody =
       readonly rule: PauseRule;
       readonly reason: string;
       readonly node: string | null;
-      /** Who asked for the pause. Missing in older logs, like `said`. */
+      /** Who asked for the pause. Missing, like `said`, if no person is known to have asked. */
       readonly who?: string;
       /** The reason given, empty if none. */
       readonly said?: string;
@@ -347,7 +347,7 @@ export type RunEventBody =
       readonly who: string;
       readonly reason: string;
       readonly token: number;
-      /** Of a second abort: the run no longer waits for its commands. An older version goes on waiting. */
+      /** Set by a second abort: the run no longer waits for its commands. */
       readonly leavesCommands?: true;
     }
   | {
@@ -356,13 +356,13 @@ export type RunEventBody =
       readonly series?: readonly string[];
       readonly how: "done" | "failed" | "aborted";
       readonly verdict: string;
-      /** The same in parts. Missing in older logs. */
+      /** The verdict in parts. Without them, only its text can be shown. */
       readonly rows?: readonly VerdictRow[];
-      /** Of an aborted run: its nodes are still wanted up. Missing in older logs, and after a restore. */
+      /** Set if the run was aborted and its nodes' desired state is still up. Missing otherwise, as after a restore. */
       readonly keepsDesiredState?: true;
       /** Of an aborted run: tasks that hosts have begun, and of which the journal has no event. Their results are asked for next. */
       readonly lostCommands?: readonly LostCommand[];
-      /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
+      /** Why hosts must not lose power. Missing if there is no such reason, or if the hosts were not evaluated. */
       readonly powerObstacles?: readonly PowerBlocker[];
       /** What other clusters have lost during the run. Missing if there is nothing. */
       readonly losses?: readonly Loss[];

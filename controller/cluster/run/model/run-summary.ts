@@ -137,7 +137,7 @@ function reached(run: Run): string {
     : `UP without ${left.join(", ")}, not checked, ${timeOf(run)}`;
 }
 
-/** `obstacles`: undefined if the hosts were not judged. */
+/** `blockers`: undefined if the hosts were not evaluated. */
 function summarizeStop(run: Run, blockers: readonly PowerBlocker[] | undefined): string {
   const counts = count(run);
   const left = listUnverified(run, counts);

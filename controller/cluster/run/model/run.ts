@@ -85,9 +85,9 @@ export interface RunPhase {
   readonly skips?: ReadonlyMap<string, { readonly who: string; readonly reason: string }>;
   /** By node: the values to repeat its command for, if the action has any. Read when the phase began. */
   readonly values: Readonly<Record<string, readonly string[]>>;
-  /** By node: what ran right before its command and may hold it up. Nothing else is ever ended for its sake. */
+  /** By node: what ran right before its command and may block it. Nothing else is ever ended for its sake. */
   readonly held: ReadonlyMap<string, readonly BlockingWork[]>;
-  /** Commands that ended holders, oldest first. */
+  /** Commands that ended blocking work, oldest first. */
   readonly remedies: readonly Remedy[];
   /** The copies of the data when it began, if it is the first to record them. */
   readonly copies?: readonly Copy[];
@@ -103,13 +103,13 @@ export interface RunPhase {
   readonly endedAtMs: number | null;
 }
 
-/** A command that ends a holder. It runs on the node that reported the holder. */
+/** A command that ends an item of blocking work. It runs on the node that reported the item. */
 export interface Remedy {
   readonly command: string;
   readonly action: string;
-  /** The node that is held up. */
+  /** The node that is blocked. */
   readonly node: string;
-  /** The holder's id. */
+  /** The id of the blocking work. */
   readonly of: string;
   readonly ended: Ended | null;
 }
@@ -175,7 +175,7 @@ export interface ManualWork {
   readonly disagreements: readonly Disagreement[];
 }
 
-/** `who` of the orders that autostart creates, and of its aborts. No user can have this name. */
+/** `who` of the jobs that autostart creates, and of its aborts. No user can have this name. */
 export const AUTOSTART_ACTOR = "Muster (autostart)";
 
 /** The rule of the pause before each phase of a run with `--step`. */
@@ -207,7 +207,7 @@ interface Waited {
    * itself.
    */
   readonly beforeMs: number;
-  /** A person was asked about the holders and resumed. */
+  /** A person was asked about the blocking work and resumed. */
   readonly asked: boolean;
 }
 
@@ -229,9 +229,9 @@ export interface Run {
   readonly reason: string;
   readonly ticket: string;
   readonly onPause: "ask" | "abort";
-  /** The options of the run, null in older logs. */
+  /** The options of the run, null if its log does not record them. */
   readonly options: PlanOptions | null;
-  /** The order that this run is a step of. */
+  /** The job that this run is a step of. */
   readonly parentJob: ParentJob | null;
   /** Of the request that started it, if its caller chose one. */
   readonly key?: string;
@@ -249,7 +249,7 @@ export interface Run {
   readonly kept?: Run["marks"];
   /** By node: its last command, and when it was issued according to the journal. */
   readonly issued: ReadonlyMap<string, { readonly action: string; readonly atMs: number }>;
-  /** By node: the boot of its host in which the run last verified it or gave it a command. Missing in older logs. */
+  /** By node: the boot of its host in which the run last verified it or gave it a command. For a node without an entry, that boot is not known. */
   readonly boots?: ReadonlyMap<string, string>;
   readonly bound: Readonly<Record<string, BoundNow>>;
   /** New plans since the last turn has ended or a person has resumed. */
@@ -293,7 +293,7 @@ export interface Run {
   readonly deadHosts: ReadonlyMap<string, DeadHost>;
   /** Observations must carry at least this token to count. */
   readonly watermark: number;
-  /** An earlier floor, if only the ends of phases have raised it since. Not in the journal. */
+  /** An earlier watermark, if only the ends of phases have raised it since. Not in the journal. */
   readonly resultWatermark?: number | undefined;
   /** Nothing is done before every node of the plan was probed again. */
   readonly reverify: boolean;
@@ -302,7 +302,7 @@ export interface Run {
    * since.
    */
   readonly gapMs: number | null;
-  /** Once it has ended: its verdict in parts. Missing in older logs. */
+  /** The verdict of an ended run in parts. Without them, only its text can be shown. */
   readonly verdictRows?: readonly VerdictRow[];
   /** Another controller has continued it, or the same one after a restart. */
   readonly wasTakenOver?: true;

@@ -1,4 +1,4 @@
-/** A verdict is a headline and a few rows. It holds no advice, because it is stored and the cluster changes. Pure. */
+/** A verdict is a headline and a few rows. It contains no advice, because it is stored and the cluster changes. Pure. */
 
 export interface VerdictRow {
   /** Empty for the headline. */

@@ -31,7 +31,7 @@ export interface NodeEvaluation extends ConditionOnNode {
   readonly probeRequest: Effect;
 }
 
-/** `floor` 0 accepts any live observation that is recent enough. */
+/** `watermark` 0 accepts any live observation that is recent enough. */
 export function evaluateNode(
   run: Run,
   input: DecisionInput,
@@ -114,7 +114,7 @@ export type ExpressionReading =
   /** `look`: the probe to request for an answer. Null if it has run and there still is none. */
   | { readonly known: false; readonly reason: string; readonly probeRequest: Effect | null };
 
-/** Evaluates an expression on one node's readings that carry at least `floor`. `about`: additional variables; `each`: `node.each`. */
+/** Evaluates an expression on one node's readings that carry at least `watermark`. `about`: additional variables; `each`: `node.each`. */
 export function readExpression(
   run: Run,
   input: DecisionInput,

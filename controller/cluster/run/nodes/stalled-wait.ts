@@ -43,7 +43,7 @@ export function describeProcesses(run: Run, input: DecisionInput, node: string):
   return `Processes of ${node}${seconds > 0 ? `, ${seconds} s ago` : ""}: ${describeActivity(activity)}.`;
 }
 
-/** What holds up the node's step and how a person can end that, in sentences. Empty if its processes show no such cause. */
+/** What blocks the node's step and how a person can end that, in sentences. Empty if its processes show no such cause. */
 export function describeDelay(run: Run, input: DecisionInput, node: string): string {
   const activity = readActivity(run, input, node);
   if (!activity) return "";

@@ -107,7 +107,7 @@ export function areKeyNodesUnchanged(run: Run, input: DecisionInput, index: numb
   const phase = run.phases[index];
   if (!phase) return true;
   if (hasLeadMoved(run, input, phase)) return false;
-  // A remedy ends what holds up a command that has already begun.
+  // A remedy ends what blocks a command that has already begun.
   const required = phase.remedies.length > 0 ? [] : readKeyRequirements(run, input, phase, 0);
   if (required.some(({ isMet }) => !isMet)) return false;
   return listKeyNodes(run, input, phase).every((node) =>
@@ -189,7 +189,7 @@ const listConditions = (achieved: Achieved | undefined): string[] =>
 /** A hand-over need not: if the lead comes back, the roll plans another. */
 export function mustLast(run: Run, definition: Definition, { phase }: Achieved): boolean {
   const plan = run.phases[phase]?.plan;
-  // A soak judges its own nodes.
+  // A soak evaluates its own nodes.
   if (plan?.turn !== undefined && plan.turn === findSoak(run)?.phase.plan.turn) return false;
   // The task's own step checks that the node is down, and a person may accept that it is not.
   const isBeforeTask =

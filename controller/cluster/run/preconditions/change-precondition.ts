@@ -1,5 +1,5 @@
 /**
- * Judges the nodes that a task, an undo or a patch has changed. Before its start a node must pass the rules and checks of a plan, and its
+ * Evaluates the nodes that a task, an undo or a patch has changed. Before its start a node must pass the rules and checks of a plan, and its
  * configuration must keep its identity. After the start, the server must say the same. Pure.
  */
 
@@ -65,7 +65,7 @@ export function checkChangedNodes(
     (node) => Object.hasOwn(changedNodes, node) && !cleared.has(node),
   );
   if (nodes.length === 0) return null;
-  // The plan has judged the rules for what an earlier run has changed.
+  // The plan has evaluated the rules for what an earlier run has changed.
   const changedHere = nodes.filter((node) => changedNodes[node]?.run === run.id);
   const verb = isOutage ? "restart" : "roll";
   const questions = [

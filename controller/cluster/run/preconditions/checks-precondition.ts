@@ -123,7 +123,7 @@ function checkNodes(
     const { message, passesWhen, override } = broken.refusal;
     const request = { do: "probe", node: node.name, probes, watermark: run.watermark } as const;
     const open = probes.filter((probe) => !hasEnded(readObservation(node.name, probe)));
-    // Work that was seen running holds the stop until it is seen to have ended.
+    // Work that was seen running blocks the stop until it is seen to have ended.
     const holds = check.effect === "waits" && (broken.known || input.timers.checks.has(key));
     if (holds && countMs(key) <= scaledDeadline(check.waitsMs, speed))
       held.push({ says: `${message}; waiting until ${passesWhen}`, request });

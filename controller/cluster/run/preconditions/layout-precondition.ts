@@ -19,7 +19,7 @@ import { hasIssued } from "../model/run-turns.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { precedesStopInRoll } from "../turns/check-turn.ts";
 
-/** A product that has not answered by then cannot be asked, which holds up no run. */
+/** A product that has not answered by then cannot be asked, which blocks no run. */
 const ANSWER_WITHIN_MS = 20_000;
 /** A listing of this age is not waited for again. Agents repeat it this often during a run. */
 const RECENT_MS = 5_000;

@@ -49,7 +49,7 @@ export function checkNeighbours(
   phase: RunPhase,
   nodes: readonly string[],
 ): Decision | null {
-  // Any other command only ends work that holds up a stop which has begun.
+  // Any other command only ends work that blocks a stop which has begun.
   if (!nodes.some((node) => phase.steps.get(node)?.is === "ahead")) return null;
   const { losses, probeRequests: effects, isComplete } = inspect(run, input, run.watermark);
   const waitedMs = countWaitedMs(input, "neighbours");
@@ -101,7 +101,7 @@ export function explainAbort({ cluster, issued, status }: Run): string | null {
     : "end the run, so that the other cluster can be started; one resume then continues the job";
 }
 
-/** No start waits for it: neither the run's own, nor one that its order makes next. */
+/** No start waits for it: neither the run's own, nor one that its job makes next. */
 function awaitsLastCheck(run: Run): boolean {
   const { plan, options } = run;
   const precedesStart =

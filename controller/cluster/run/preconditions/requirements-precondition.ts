@@ -33,7 +33,7 @@ const CHECKING_MS = 2_000;
 const VOUCHED = { holds: "yes", evidence: ["by a person's word"], same: "", forMs: 0, unasked: [] } as const;
 
 export interface Required extends RequirementResult {
-  /** Probes that would settle an unknown result. */
+  /** Probes that would resolve an unknown result. */
   readonly probeRequests: readonly Effect[];
 }
 
@@ -111,7 +111,7 @@ interface KeyRequirement {
   readonly condition: string;
 }
 
-/** Those of a roll's command, by the newest observations that carry `floor`. */
+/** Those of a roll's command, by the newest observations that carry `watermark`. */
 export function readKeyRequirements(
   run: Run,
   input: DecisionInput,

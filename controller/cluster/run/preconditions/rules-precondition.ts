@@ -1,5 +1,5 @@
 /**
- * Evaluates the definition's rules marked `recheck`, and judges skipped nodes, before each command: with the same code as
+ * Evaluates the definition's rules marked `recheck`, and checks skipped nodes, before each command: with the same code as
  * in the plan and with observations requested after the last result in the journal.
  */
 
@@ -49,7 +49,7 @@ function checkSkips(run: Run, input: DecisionInput, phase: RunPhase): Decision |
 }
 
 function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
-  // The plan has judged these rules for another leader.
+  // The plan has evaluated these rules for another leader.
   const hasNewLeader = run.leadMovedAt !== undefined && !run.phases.slice(run.leadMovedAt).some(hasIssued);
   const isUnjudged = beginsLaterUndo(run, phase);
   const isDue = (rule: RuleDefinition): boolean =>
@@ -93,7 +93,7 @@ function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision
   };
 }
 
-/** The plan of an undo may have judged only its first turn. */
+/** The plan of an undo may have evaluated only its first turn. */
 function beginsLaterUndo(run: Run, phase: RunPhase): boolean {
   const turn = run.options?.undo && run.plan.verb === "roll" ? findTurn(run, phase) : undefined;
   return !!turn && turn.name !== listRunTurns(run)[0]?.name && !turn.phases.some(hasIssued);

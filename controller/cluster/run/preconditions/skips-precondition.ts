@@ -1,5 +1,5 @@
 /**
- * Judges the nodes that a person skipped as a plan judges `--without`: by the requirements that need them and the rules
+ * Checks the nodes that a person skipped as a plan checks `--without`: by the requirements that need them and the rules
  * about left-out nodes. A risk with `confirm` refuses in the same way. Pure.
  */
 
@@ -135,7 +135,7 @@ const describeQuestion = (run: Run, definition: Definition, name: string, self: 
   cluster: run.cluster,
   definition,
   self,
-  // The nodes of a dead host are added to the plan's list, but no plan has judged them.
+  // The nodes of a dead host are added to the plan's list, but no plan has evaluated them.
   without: run.plan.without.filter((node) => !skippedIn(run).includes(node)),
   relaxed: isOverridden(run, name, null),
   boundNodes: listBoundNodes(run),

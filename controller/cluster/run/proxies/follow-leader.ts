@@ -30,7 +30,7 @@ const TAKES_EFFECT_WITHIN_MS = 10_000;
 
 export const findLeaderNode = (run: Run): string | undefined => Object.values(run.bound)[0]?.node;
 
-/** Clients wait from then on, so nothing else may hold up the leader's command. */
+/** Clients wait from then on, so nothing else may block the leader's command. */
 export const isPausing = (turn: ProxyTurn): boolean =>
   turn.targets.some((target) => turn.listTries(target, "pause").length > 0 && findOpenPause(turn, target));
 

@@ -76,7 +76,7 @@ export class ProxyTurn {
     return this.run.deadHosts.has(host) || isOverridden(this.run, PROXY_RULE, name);
   }
 
-  /** As observed after its last command, and after `floor`. Unknown while a command has no result. Requests its probes. */
+  /** As observed after its last command, and after `watermark`. Unknown while a command has no result. Requests its probes. */
   observe(target: ProxyTarget, floor = 0): ProxyState {
     const { name } = target.proxy;
     const last = this.listCommands(target).at(-1);

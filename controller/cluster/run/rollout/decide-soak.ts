@@ -1,5 +1,5 @@
 /**
- * Holds a run until the nodes of a turn have been healthy for the time of the soak. Only observed time counts, and the journal keeps it for
+ * Makes a run wait until the nodes of a turn have been healthy for the time of the soak. Only observed time counts, and the journal keeps it for
  * the next controller. A crash pauses the run at once. A short failure begins the soak again. Pure.
  */
 

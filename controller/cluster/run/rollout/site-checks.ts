@@ -50,7 +50,7 @@ export const pauseForSite = (input: DecisionInput, { name, says }: FailedCheck):
     override: `${SITE_CHECK_RULE}:${name}`,
   });
 
-/** Once a turn has begun, it may fail the checks itself. A pooler that holds its clients would, too. */
+/** Once a turn has begun, it may fail the checks itself. A pooler that makes its clients wait would, too. */
 export const beginsTurn = (run: Run, definition: Definition, phase: RunPhase): boolean =>
   precedesChange(run, definition, phase) &&
   !(findTurn(run, phase)?.phases ?? [phase]).some((one) => one.plan.kind !== "task" && hasIssued(one)) &&

@@ -104,7 +104,7 @@ export function replanTurns(run: Run, input: DecisionInput, { reason, moved, cha
 export const listPhasesAfterTurns = ({ phases }: Run): PlannedPhase[] =>
   phases.slice(phases.findLastIndex(({ plan }) => plan.turn !== undefined) + 1).map(({ plan }) => plan);
 
-/** Without skipped nodes. A turn that has done more than a hand-over is finished first. `floor`: of the observations that count. */
+/** Without skipped nodes. A turn that has done more than a hand-over is finished first. `watermark`: of the observations that count. */
 export function sortRemainingTurns(
   run: Run,
   input: DecisionInput,

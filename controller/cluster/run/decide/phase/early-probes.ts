@@ -1,4 +1,4 @@
-/** Requests at once what the decisions before a command would request one after the other. They still judge the results themselves. Pure. */
+/** Requests at once what the decisions before a command would request one after the other. They still evaluate the results themselves. Pure. */
 import { isLarge } from "../../../../../shared/cluster/cluster.ts";
 import { isIntrusive } from "../../../../../shared/state/intrusive-probe.ts";
 import { hasEnded } from "../../../observations/observation-reader.ts";

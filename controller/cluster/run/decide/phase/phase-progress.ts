@@ -51,7 +51,7 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
   if (enough && phase.plan.until === null) {
     const waiting = waitForQuorum(run, at, phase, index, enough);
     const due = waiting.effects.some(isCommand) ? listPreconditions(run, input.definition, phase) : [];
-    // Such a command only ends work that holds up the phase, and stops no node.
+    // Such a command only ends work that blocks the phase, and stops no node.
     const { held } = checkPreconditions(
       due.filter(({ name }) => name !== "checks" && name !== "site"),
       run,
@@ -75,7 +75,7 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
   return { ...decided, sentence, effects: [...decided.effects, ...enough.probeRequests] };
 }
 
-/** When a node has reached its goal, a command about what held it may still run, or its result may still be missing. */
+/** When a node has reached its goal, a command about what blocked it may still run, or its result may still be missing. */
 function waitForLeft(input: DecisionInput, index: number, left: readonly OpenCommand[]): Decision {
   const timers = watching(input.timers, `left/${index}`, input.now);
   const ids = listed(left.map(({ id }) => id));

@@ -20,7 +20,7 @@ import { conditionAnnotations } from "../step/condition-annotations.ts";
 
 /** Of the evidence for one requirement. */
 const MAX_CHARACTERS = 240;
-/** After so many attempts, a node whose agent keeps refusing no longer holds up the others. */
+/** After so many attempts, a node whose agent keeps refusing no longer blocks the others. */
 const MAX_REFUSED_ATTEMPTS = 3;
 
 export interface PhaseQuorum {
@@ -76,7 +76,7 @@ function awaitsRetry(run: Run, input: DecisionInput, { plan, steps }: RunPhase):
 const isWaived = (run: Run, { plan }: RunPhase, name: string): boolean =>
   plan.waivable?.includes(name) === true && isOverridden(run, name, null);
 
-/** A check without a condition per node: waits for the requirements, and ends what holds them up if a person chose so. */
+/** A check without a condition per node: waits for the requirements, and ends what blocks them if a person chose so. */
 export function waitForQuorum(
   run: Run,
   input: DecisionInput,
@@ -98,7 +98,7 @@ export function waitForQuorum(
   return { sentence, timers, effects: [...seen.probeRequests, ...(about.is === "waiting" ? about.probeRequests : [])] };
 }
 
-/** Journals the holders with the pause. Any live observation may name them, since nothing is done about them here. */
+/** Journals the blocking work with the pause. Any live observation may name it, since nothing is done about it here. */
 function pauseIfBlocked(run: Run, input: DecisionInput, phase: RunPhase, index: number, node: string): Decision | null {
   const live = { ...run, watermark: 0 };
   const listed = listBlockingWork(live, input, phase, node);
@@ -121,7 +121,7 @@ function verified(
   const { held } = phase.plan;
   return [...phase.steps].flatMap(([node, step]): UnstampedEvent[] => {
     if (isOver(step) || (step.is === "ended" && step.ended.outcome === "unknown")) return [];
-    // A node that lists holders says itself what it has seen, and what it could not check.
+    // A node that lists blocking work says itself what it has seen, and what it could not check.
     const shown = held && met.find(({ showing }) => showing.includes(node));
     const until = phase.plan.until ?? input.definition.requirements[shown?.name ?? ""]?.show ?? null;
     if (until === null)

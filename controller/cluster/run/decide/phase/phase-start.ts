@@ -65,7 +65,7 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
     const because = `No node reports the roles any more; every other candidate was seen stopped, so the ${binding} is ${left}. `;
     return begun(run, at, phase, index, { binding, ...expected, seen: false }, because);
   }
-  // The only candidate needs no confirmation. It is then not recorded as a fact.
+  // The only candidate needs no confirmation. It is then not stored in the cluster record.
   if (waited > rolesWithinMs && expected && probed.able === 1)
     return begun(run, at, phase, index, { binding, ...expected, seen: false });
   if (waited > rolesWithinMs)
@@ -136,7 +136,7 @@ function begun(
       ? `${because}Beginning ${phase.plan.name}: ${shortList(nodes)}.`
       : `${phase.plan.name}: no node is left in it.`;
   const events: UnstampedEvent[] = [];
-  // Record the fact first: after a crash between the two events the binding is read again, and nothing is lost.
+  // The cluster record is written first: after a crash between the two events the binding is read again, and nothing is lost.
   const wasObserved = bound !== null && (bound.seen || (because !== "" && wasSeen(run, bound)));
   if (phase.plan.remembers !== null && wasObserved && !isRemembered(run, bound)) {
     events.push({
@@ -210,7 +210,7 @@ function lastCandidate(run: Run, input: DecisionInput, binding: string, phase: R
   return left.length === 1 && left[0] ? left[0].name : null;
 }
 
-/** What only a person said is not recorded as a fact. What was accepted at a pause had been observed. */
+/** What only a person said is not stored in the cluster record. What was accepted at a pause had been observed. */
 const wasSeen = (run: Run, bound: { readonly binding: string; readonly node: string }) => {
   const planned = run.plan.bindings[bound.binding];
   return planned?.standing === "seen" || planned?.node !== bound.node;

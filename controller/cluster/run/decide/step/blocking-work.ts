@@ -1,7 +1,7 @@
 /**
- * Handles what holds up a node's step (such as running queries), as another node reports it: lists it before the
- * command, shows it during the wait, and ends one holder after the other if a person chose so. Only holders listed
- * before the command are ever touched. A check has no command: whatever is listed while it waits holds it.
+ * Handles what blocks a node's step (such as running queries), as another node reports it: lists it before the
+ * command, shows it during the wait, and ends one item after the other if a person chose so. Only items listed
+ * before the command are ever touched. A check has no command: whatever is listed while it waits blocks it.
  */
 
 import { findNode } from "../../../../../shared/cluster/cluster.ts";
@@ -20,12 +20,12 @@ export type ListedBlockingWork =
   /** No node is left that could report it. */
   | { readonly is: "unknown"; readonly reason: string };
 
-/** A sentence names this many holders. The run's log has all of them. */
+/** A sentence names this many items of blocking work. The run's log has all of them. */
 const MAX_NAMED = 3;
 
 const isCheck = ({ plan }: RunPhase): boolean => !issuesCommands(plan);
 
-/** What currently runs and may hold up this node, from the first node that can report it. */
+/** What currently runs and may block this node, from the first node that can report it. */
 export function listBlockingWork(run: Run, input: DecisionInput, phase: RunPhase, node: string): ListedBlockingWork {
   const { held } = phase.plan;
   if (!held) return { is: "known", by: "", holders: [] };
@@ -108,7 +108,7 @@ function describeBlockingWork(
   return more > 0 ? [...named, `${more} more, which muster log ${run.id} lists at a pause`] : named;
 }
 
-/** The holders of a check are those of all its nodes. */
+/** The blocking work of a check is that of all its nodes. */
 const listTried = (phase: RunPhase, node: string, id: string): Remedy[] =>
   phase.remedies.filter((remedy) => remedy.of === id && (isCheck(phase) || remedy.node === node));
 
@@ -117,7 +117,7 @@ function findUntried(phase: RunPhase, node: string, id: string, choice: string):
   return tried.some(isUnknown) ? undefined : phase.plan.held?.remedies[choice]?.[tried.length];
 }
 
-/** The choices of `held.option` that would still send a command against a listed holder. */
+/** The choices of `held.option` that would still send a command against listed blocking work. */
 export function listRemediesLeft(phase: RunPhase): string[] {
   const waiting = [...phase.held].filter(([node]) => {
     const step = phase.steps.get(node);
@@ -133,7 +133,7 @@ export function listRemediesLeft(phase: RunPhase): string[] {
 const textsOf = (read: ExpressionReading): string[] =>
   read.known && Array.isArray(read.value) ? read.value.map((text) => sanitize(String(text))) : [];
 
-/** The next command for the first remaining holder with a remedy that was not tried yet. One at a time. */
+/** The next command for the first remaining item of blocking work with a remedy that was not tried yet. One at a time. */
 function nextRemedy(
   run: Run,
   phase: RunPhase,
@@ -166,7 +166,7 @@ function nextRemedy(
 const isUnknown = (remedy: Remedy) => remedy.ended?.outcome === "unknown";
 
 function asking(run: Run, input: DecisionInput, expression: string, reporter: string): Effect[] {
-  // A floor above every token: the probe must run again, however recent the last observation.
+  // A watermark above every token: the probe must run again, however recent the last observation.
   const read = readExpression(run, input, reporter, expression, Number.MAX_SAFE_INTEGER);
   return !read.known && read.probeRequest?.do === "probe" ? [{ ...read.probeRequest, watermark: run.watermark }] : [];
 }

@@ -1,6 +1,6 @@
 /**
  * Records values of a condition together with its evidence: remarks for the run's summary, such as what the host could
- * not be asked, and facts to remember about the node. Unknown values are omitted.
+ * not be asked, and values to remember about the node. Unknown values are omitted.
  */
 
 import { sanitize } from "../../../../../shared/parsers/sanitize.ts";

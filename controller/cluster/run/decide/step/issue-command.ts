@@ -225,7 +225,7 @@ function wasStarted(run: Run, input: DecisionInput, { plan: { action } }: RunPha
   return hostHasStarted(run, input, findActingNode({ ...input, cluster: run.cluster }, node, action).name, action);
 }
 
-/** By its agent's heartbeat, which lists what the ledger holds of open runs. */
+/** By its agent's heartbeat, which lists what the ledger contains of open runs. */
 export function hostHasStarted(run: Run, { observations }: DecisionInput, node: string, action: string): boolean {
   const runs = observations.agents.get(findNode(run.cluster, node)?.host ?? "")?.heartbeat.runs ?? [];
   return runs.some(({ cluster, started }) =>

@@ -293,7 +293,7 @@ function whileRestarting(context: Context, waits: (at: Context) => StepDecision)
   return { ...step, effects: [...step.effects, ...probeRequests] };
 }
 
-/** Shows what holds up the node, ends it if a person chose so, and asks a person before the deadline. */
+/** Shows what blocks the node, ends it if a person chose so, and asks a person before the deadline. */
 function holding(context: Context, evidence: string): StepDecision | null {
   const { run, view: input, phase, index, node } = context;
   const about = decideOnBlockingWork(run, input, phase, index, node);
