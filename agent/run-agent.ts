@@ -115,9 +115,9 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const lock = await lockState(config.state);
   const stamps = readStamps(config.products);
   const products = loadProducts(config.products, log);
-  const held = new KeptDefinitions(config.state, products.definitions, log);
+  const keptDefinitions = new KeptDefinitions(config.state, products.definitions, log);
   // The nodes carry the digests that their controllers use.
-  held.prune(new Set(new KnownNodes(nodesFile(config.state)).all().map(({ digest }) => digest)));
+  keptDefinitions.prune(new Set(new KnownNodes(nodesFile(config.state)).all().map(({ digest }) => digest)));
   const isReal = !config.rehearsal && existsSync(BOOTED_BY_SYSTEMD);
   let instance = newInstance(undefined, bootIdFile(config));
   if (isReal && canSoftReboot())
@@ -147,7 +147,14 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const { pinnedOptions, rehearsal } = config;
   const paced = followPace(rehearsal?.pace);
   const servers = isReal ? new HostServers(config.state, pinnedOptions, systemClock) : undefined;
-  const rules = { definitions: products.definitions, held, pinnedOptions, rehearsal, patching, servers };
+  const rules = {
+    definitions: products.definitions,
+    held: keptDefinitions,
+    pinnedOptions,
+    rehearsal,
+    patching,
+    servers,
+  };
   const accounts = systemAccounts();
   const runInUnit = config.observeOnly ? undefined : runner.runTrial;
   const tryLaunch = rehearsal ? undefined : createLaunchTrial(accounts, systemClock, runInUnit);
@@ -249,7 +256,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     hasCommand: (node) => guard.hasCommand(node),
     version: BUILD,
     definitions: products,
-    held,
+    held: keptDefinitions,
     servers,
     config,
     address: reachedAt(served.address, config.host),
@@ -267,7 +274,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   log.info({ address: served.address, runner: runner.name, room: ledger.room }, "ready");
   reporting.announce();
   const onChange = () => {
-    held.keep();
+    keptDefinitions.keep();
     reporting?.announce();
   };
   void followProducts({ folders: config.products, products, stamps, clock: systemClock, log, onChange }, signal);

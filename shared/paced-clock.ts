@@ -20,14 +20,14 @@ interface PacedClock extends Clock {
 }
 
 /** A pace lasts this long. Time then stands still, as when the whole rehearsal is suspended. */
-const HOLDS_MS = 1_000;
+const PACE_LASTS_MS = 1_000;
 const READ_EVERY_MS = 100;
 
 /** The same in every process of the machine. */
 export const readMachineMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
 export const computePassedMs = ({ sinceMs, passedMs, rate }: Pace, machineMs: number): number =>
-  passedMs + Math.min(machineMs - sinceMs, HOLDS_MS) * rate;
+  passedMs + Math.min(machineMs - sinceMs, PACE_LASTS_MS) * rate;
 
 const REAL_TIME: PacedClock = { ...systemClock, rate: () => 1 };
 const clocks = new Map<string, PacedClock>();

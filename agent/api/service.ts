@@ -99,11 +99,11 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       const token = await pass(request.fence);
       const { id, action } = request;
       const given = parameters(request.parametersJson);
-      const order =
+      const commandRequest =
         isHostAction(action) && !request.node?.cluster
           ? { id, action, boot: typeof given.boot === "string" ? given.boot : "" }
           : { id, action, node: decodeNode(request.node), parameters: given };
-      const command = await commands.execute(token, order);
+      const command = await commands.execute(token, commandRequest);
       const endsWithinMs = Math.min(request.endsWithinMs, LIMITS.answerWaitsMs);
       return { command: encodeCommand(endsWithinMs > 0 ? await commands.ending(command, endsWithinMs) : command) };
     }, onError),

@@ -115,13 +115,14 @@ async function compareSource(
   const differs = `${file} names ${entry.source} for ${mount.target}, but ${mounted} is mounted there`;
   if ([entry.type, ...entry.options].some((option) => option === "bind" || option === "rbind")) {
     const [source = ""] = await host.resolveLinks([entry.source]);
-    const holder = findMount(
+    const containingMount = findMount(
       host.mounts.filter((one) => one !== mount),
       source,
     );
     const isSame =
-      holder.device === mount.device && resolve(holder.root, relative(holder.target, source)) === mount.root;
-    return isSame ? evaluateMount(host, holder, visited) : fault(differs);
+      containingMount.device === mount.device &&
+      resolve(containingMount.root, relative(containingMount.target, source)) === mount.root;
+    return isSame ? evaluateMount(host, containingMount, visited) : fault(differs);
   }
   const subvolume = entry.options.findLast((option) => option.startsWith("subvol="))?.slice("subvol=".length);
   if (subvolume !== undefined && resolve("/", subvolume) !== mount.root)

@@ -66,7 +66,7 @@ interface HostDependencies {
 }
 
 /** With less free space, output is dropped from the start: a script that stops at its first failed echo would not stop its database. */
-const OUTPUT_FLOOR_BYTES = 16 * 1024 * 1024;
+const MIN_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 export class Commands {
   readonly #dependencies: CommandsDependencies;
@@ -243,14 +243,14 @@ export class Commands {
     const { ledger, fence, rules, runner, accounts, clock, boot, log, host, holds } = this.#dependencies;
     const resolved =
       "node" in request ? resolveCommand(request, rules) : resolveHostCommand(request, rules.patching, boot);
-    const ways = {
+    const launchOptions = {
       accounts,
       runner: runner.name,
       rehearsal: rules.rehearsal !== undefined,
       find: host?.findExecutable,
       whyUnsafe: host?.whyUnsafe,
     };
-    const spec = await launchSpec(resolved, ways, this.#stopping.signal);
+    const spec = await launchSpec(resolved, launchOptions, this.#stopping.signal);
     if ("node" in request && this.#dependencies.markLogs) await this.#dependencies.markLogs(request);
     const unprepared = "node" in request && spec.ok && holds ? await holds.prepare(request) : null;
     const intent: Intent = {
@@ -353,7 +353,7 @@ export class Commands {
 
   async #makeOutput(output: OutputFile): Promise<string | null> {
     const free = await this.#dependencies.disk.freeBytes(this.#dependencies.outputs).catch(() => 0);
-    if (free < OUTPUT_FLOOR_BYTES) return null;
+    if (free < MIN_OUTPUT_BYTES) return null;
     output.create();
     return output.dropped ? null : output.path;
   }

@@ -95,7 +95,7 @@ export class UnitHolds {
   /** For a task on another node, a reboot or a power-off. Heartbeats are its only proof, so a hold that has not worked is removed. Throws bad-parameter. */
   async hold(id: string, node: NodeRef): Promise<void> {
     checkNames({ id, node, action: readNodeCommand(id).action });
-    const obstacle = await this.#change(async () => {
+    const blocker = await this.#change(async () => {
       const wasBroken = this.listBroken().includes(id);
       const why = await this.#hold({ id, node }).catch(describeError);
       // What is left of a broken hold still protects its units.
@@ -104,8 +104,8 @@ export class UnitHolds {
       await this.#dependencies.files.remove(id);
       return why;
     });
-    if (obstacle !== null)
-      throw new MusterError("bad-parameter", `the units of ${node.node} cannot be held: ${obstacle}`);
+    if (blocker !== null)
+      throw new MusterError("bad-parameter", `the units of ${node.node} cannot be held: ${blocker}`);
   }
 
   /** A task may have deleted its own hold, as `systemctl revert` does. The caller reloads systemd. */

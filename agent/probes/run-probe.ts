@@ -193,13 +193,13 @@ const keyOf = (node: NodeRef, probe: string) => `${nameOf(node, probe)}@${node.d
  * Deadlines in a rehearsal shrink with its time, but starting a process and scanning all processes still take real time on a loaded
  * machine: 2 s were too few on two cores. A hanging listing becomes unknown that much later, which costs only time.
  */
-const REHEARSAL_FLOOR_MS = 5_000;
+const MIN_REHEARSAL_MS = 5_000;
 /** Several statements in sequence, each with a round trip. */
-const REHEARSAL_SQL_FLOOR_MS = 8_000;
+const MIN_REHEARSAL_SQL_MS = 8_000;
 
 function paced(probe: ProbeDefinition, { speed = 1, pace }: Rehearsal = {}): number {
-  const floorMs = "sql" in probe ? REHEARSAL_SQL_FLOOR_MS : REHEARSAL_FLOOR_MS;
-  return Math.ceil(Math.max(probe.within / speed, Math.min(probe.within, floorMs)) / followPace(pace).rate());
+  const minMs = "sql" in probe ? MIN_REHEARSAL_SQL_MS : MIN_REHEARSAL_MS;
+  return Math.ceil(Math.max(probe.within / speed, Math.min(probe.within, minMs)) / followPace(pace).rate());
 }
 
 /** Throws with every wrong option if the node's options do not fit this agent's definition or the options that this host pins. */

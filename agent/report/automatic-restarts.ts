@@ -59,10 +59,10 @@ export function findAutomaticRestarts(units: readonly string[], host: HostReader
 }
 
 /** Null if the tool is off. Otherwise says why it may restart a unit, or returns null. */
-type Judge = ((unit: string, unitFile: string) => string | null) | null;
+type RestartCheck = ((unit: string, unitFile: string) => string | null) | null;
 
 /** Its configuration is Perl, and is never executed here: only the usual forms are understood. */
-function evaluateNeedrestart({ read }: HostReader): Judge {
+function evaluateNeedrestart({ read }: HostReader): RestartCheck {
   const hook = read("/etc/apt/apt.conf.d/99needrestart").replaceAll(/^\s*(#|\/\/).*/gm, "");
   if (!hook.includes("apt-pinvoke") || read("/usr/lib/needrestart/apt-pinvoke") === "") return null;
   const perl = `${read("/etc/needrestart/needrestart.conf")}\n${read("/etc/needrestart/conf.d/")}`.replaceAll(
@@ -76,12 +76,12 @@ function evaluateNeedrestart({ read }: HostReader): Judge {
   const listed = [...perl.matchAll(/blacklist_rc[^;]*/g)].flatMap(([list]) => [
     ...list.matchAll(/qr[(/](.+?)[)/]\s*(?:[,\])]|$)/gm),
   ]);
-  const spared = [...listed, ...perl.matchAll(/qr[(/](.+?)[)/]\s*(?:=>|\}\s*=)\s*0/g)];
+  const exempted = [...listed, ...perl.matchAll(/qr[(/](.+?)[)/]\s*(?:=>|\}\s*=)\s*0/g)];
   const why = mode === "a" ? "it restarts services after each run of apt" : "it offers a restart after each run of apt";
-  return (unit) => (spared.some(([, pattern = ""]) => matchesPattern(unit, pattern)) ? null : why);
+  return (unit) => (exempted.some(([, pattern = ""]) => matchesPattern(unit, pattern)) ? null : why);
 }
 
-function evaluateUnattendedUpgrades({ read, run }: HostReader): Judge {
+function evaluateUnattendedUpgrades({ read, run }: HostReader): RestartCheck {
   if (read("/usr/bin/unattended-upgrade") === "" || !isEnabled(run, "apt-daily-upgrade.timer")) return null;
   const settings = run("apt-config", "dump");
   const readAll = (key: string) =>
@@ -95,14 +95,14 @@ function evaluateUnattendedUpgrades({ read, run }: HostReader): Judge {
     const owners = run("dpkg-query", "--search", `*${file.replace(/^\/usr/, "")}`);
     const name = /^([a-z0-9.+-]+)[:,]/m.exec(owners)?.[1];
     if (!name || /^Status: hold/m.test(run("dpkg-query", "--status", name))) return null;
-    const isSpared = readAll("Unattended-Upgrade::Package-Blacklist").some((one) =>
+    const isExempted = readAll("Unattended-Upgrade::Package-Blacklist").some((one) =>
       matchesPattern(name, `^(?:${one})`),
     );
-    return isSpared ? null : `it may upgrade ${name}`;
+    return isExempted ? null : `it may upgrade ${name}`;
   };
 }
 
-function evaluateDnfAutomatic({ read, run }: HostReader): Judge {
+function evaluateDnfAutomatic({ read, run }: HostReader): RestartCheck {
   const settings = read("/etc/dnf/automatic.conf");
   const applies =
     /^\s*apply_updates\s*=\s*(yes|true|1)/im.test(settings) &&

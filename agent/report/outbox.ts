@@ -12,7 +12,7 @@ import type { ReportBus } from "./report-types.ts";
  */
 export const HELD_TRUST_MS = 2_000;
 
-interface HeldObservation {
+interface WaitingObservation {
   readonly observation: Observation;
   /** Monotonic milliseconds. */
   readonly since: number;
@@ -21,7 +21,7 @@ interface HeldObservation {
 export class Outbox {
   readonly #bus: ReportBus;
   readonly #now: () => number;
-  readonly #held = new Map<string, HeldObservation>();
+  readonly #waiting = new Map<string, WaitingObservation>();
 
   /** `now`: real monotonic milliseconds. */
   constructor(bus: ReportBus, now: () => number) {
@@ -32,25 +32,25 @@ export class Outbox {
   send(observation: Observation): void {
     const subject = stateSubject(observation.host, observation.cluster, observation.node, observation.probe);
     if (this.#bus.connected && this.#publish(subject, observation)) {
-      this.#held.delete(subject);
+      this.#waiting.delete(subject);
       return;
     }
     const { raw: _, ...rest } = observation;
-    this.#held.set(subject, { observation: rest, since: this.#now() });
+    this.#waiting.set(subject, { observation: rest, since: this.#now() });
   }
 
   /** Call this when the bus is back. */
   flush(): void {
-    for (const [subject, { observation, since }] of this.#held) {
+    for (const [subject, { observation, since }] of this.#waiting) {
       if (!this.#bus.connected) return;
       const old = this.#now() - since > HELD_TRUST_MS;
-      if (this.#publish(subject, old ? { ...observation, token: 0 } : observation)) this.#held.delete(subject);
+      if (this.#publish(subject, old ? { ...observation, token: 0 } : observation)) this.#waiting.delete(subject);
     }
   }
 
   /** The number of subjects whose messages wait. */
   get size(): number {
-    return this.#held.size;
+    return this.#waiting.size;
   }
 
   #publish(subject: string, observation: Observation): boolean {

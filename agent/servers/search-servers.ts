@@ -86,7 +86,7 @@ export async function searchServers(
   const units = (await readNextStarts(valid, dependencies, signal)).map(toSystemUnit);
   const sockets = seen.length > 0 ? readUnixListeners(proc) : new Map<string, string>();
   const running: RunningServer[] = [];
-  const strays: UnmatchedServer[] = [];
+  const unmatched: UnmatchedServer[] = [];
   for (const { name, server, byUnit } of matches)
     for (const group of byUnit.values()) {
       const unit = units.find((one) => one.names[0] === withoutSuffix(group[0]?.unit ?? ""));
@@ -94,7 +94,7 @@ export async function searchServers(
       if (!first) continue;
       const why = whyUnmanaged(first, server, unit, wanted.pinned, proc);
       if (why !== null || !unit) {
-        strays.push({ server: name, pid: first.pid, why: why ?? "no-unit", unit: withoutSuffix(first.unit) });
+        unmatched.push({ server: name, pid: first.pid, why: why ?? "no-unit", unit: withoutSuffix(first.unit) });
         continue;
       }
       const inUnit = processes.filter((one) => one.unit === first.unit && isInUnit(proc, one.pid, unit));
@@ -118,7 +118,7 @@ export async function searchServers(
         otherUnits: [],
       });
     }
-  return { running, strays: strays.slice(0, MAX), units };
+  return { running, strays: unmatched.slice(0, MAX), units };
 }
 
 const pathOf = (link: string | typeof DENIED | null): string => (typeof link === "string" ? link : "");

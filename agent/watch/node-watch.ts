@@ -147,11 +147,11 @@ function whatRuns(value: unknown): Running {
   for (let visited = 0; visited < waiting.length && visited < VISITED; visited += 1) {
     const each = waiting[visited];
     if (typeof each !== "object" || each === null) continue;
-    for (const [key, held] of Object.entries(each)) {
-      if (typeof held === "object") {
-        if (key !== NOT_THE_PRODUCT) waiting.push(held);
-      } else if (PID.test(key) && Number(held) > 1) pids.add(Number(held));
-      else if (typeof held === "string" && UNIT.test(held)) units.add(held);
+    for (const [key, child] of Object.entries(each)) {
+      if (typeof child === "object") {
+        if (key !== NOT_THE_PRODUCT) waiting.push(child);
+      } else if (PID.test(key) && Number(child) > 1) pids.add(Number(child));
+      else if (typeof child === "string" && UNIT.test(child)) units.add(child);
     }
   }
   return { pids, units };

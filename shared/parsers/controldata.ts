@@ -30,14 +30,14 @@ export function readControldata(raw: RawOutput): ParseResult<ControlData> {
     const said = sanitizeLines(raw.stderr).find((line) => line.trim() !== "") ?? sanitizeLines(raw.stdout)[0] ?? "";
     return { ok: false, reason: `no control data in the output (exit ${raw.exit}): ${shortenText(said, 200)}` };
   }
-  const furthest = recovery !== null && recovery.position > checkpoint.position ? recovery : checkpoint;
+  const mostAdvanced = recovery !== null && recovery.position > checkpoint.position ? recovery : checkpoint;
   // A leader that goes on logs its running transactions between a checkpoint's REDO location and its record.
   const followsShutdown =
     ["in archive recovery", "shut down in recovery"].includes(state) &&
-    checkpoint.timeline === furthest.timeline &&
+    checkpoint.timeline === mostAdvanced.timeline &&
     fields.get("latest checkpoint's redo location") === checkpoint.location;
   const shutdown = followsShutdown && { shutdownEnd: checkpoint.position + CHECKPOINT_BYTES };
-  return { ok: true, value: { systemId, state, ...furthest, ...shutdown } };
+  return { ok: true, value: { systemId, state, ...mostAdvanced, ...shutdown } };
 }
 
 /** Why the control file tells nothing, with the remedy. After a wrong checksum pg_controldata still prints every field and exits 0. */

@@ -26,17 +26,17 @@ export const onlyInstalled = (installed: ReadonlyMap<string, Definition>): Avail
 
 /** The newest definition, kept or released, that some hosts all have. */
 export function findCommonDigest(
-  held: AvailableDefinitions,
+  available: AvailableDefinitions,
   product: string,
   isCommon: (digest: string) => boolean,
 ): string | undefined {
-  const digests = held.digests(product);
+  const digests = available.digests(product);
   const kept = digests.find(isCommon);
   if (kept !== undefined && kept === digests[0]) return kept;
-  const released = held.listReleased?.(product) ?? [];
+  const released = available.listReleased?.(product) ?? [];
   if (kept !== undefined && !released.includes(kept)) return kept;
   // This controller may have skipped a newer release that the hosts have too.
-  return released.find((digest) => isCommon(digest) && held.find(product, digest));
+  return released.find((digest) => isCommon(digest) && available.find(product, digest));
 }
 
 /** What an agent reports in place of a digest while its file is invalid. */

@@ -50,7 +50,7 @@ export function describeShutdowns(
 
 const HOSTS_NAMED = 6;
 
-/** This applies to a run or a job. */
+/** Names the result of a run or a job. */
 export const nameResult = ({
   state,
   unverified,

@@ -167,13 +167,13 @@ const SUFFIX = ".out";
 export function sweepOutputs(
   folder: string,
   known: (slug: string) => boolean,
-  held: () => ReadonlySet<string> = openFiles,
+  listOpenFiles: () => ReadonlySet<string> = openFiles,
 ): void {
   const outputs = readdirSync(folder).filter((name) => name.endsWith(SUFFIX));
   for (const name of outputs) new Output(`${folder}/${name}`).cap();
   const done = outputs.filter((name) => !known(name.slice(0, -SUFFIX.length)));
   if (done.length === 0) return;
-  const open = held();
+  const open = listOpenFiles();
   for (const name of done) if (!open.has(`${folder}/${name}`)) new Output(`${folder}/${name}`).remove();
 }
 

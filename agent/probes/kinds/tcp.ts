@@ -54,18 +54,18 @@ function connect(target: Target, deadline: AbortSignal): Promise<Answer> {
     if (!Number.isInteger(target.port) || target.port < 1 || target.port > 65535)
       return resolve({ state: "unknown", reason: "no port number" });
     const socket = createConnection({ host: target.address, port: target.port });
-    const late = () => settle({ state: "unknown", reason: "no answer in time" });
-    const settle = (answer: Answer) => {
+    const late = () => finish({ state: "unknown", reason: "no answer in time" });
+    const finish = (answer: Answer) => {
       deadline.removeEventListener("abort", late);
       socket.destroy();
       resolve(answer);
     };
     deadline.addEventListener("abort", late, { once: true });
     if (deadline.aborted) late();
-    socket.once("connect", () => settle({ state: isOwnEcho(socket) ? "closed" : "open" }));
+    socket.once("connect", () => finish({ state: isOwnEcho(socket) ? "closed" : "open" }));
     // Stays registered: an error after the result would otherwise be uncaught.
     socket.on("error", (error: NodeJS.ErrnoException) =>
-      settle(
+      finish(
         error.code === "ECONNREFUSED" ? { state: "closed" } : { state: "unknown", reason: error.code ?? error.message },
       ),
     );

@@ -132,7 +132,10 @@ function disguiseReport(given: Report, definition: Definition, disguise: Disguis
     ...(clusterRecord && {
       facts: {
         ...clusterRecord,
-        bindings: mapValues(clusterRecord.bindings, (fact) => ({ ...disguiseData(fact), standing: fact.standing })),
+        bindings: mapValues(clusterRecord.bindings, (recordedBinding) => ({
+          ...disguiseData(recordedBinding),
+          standing: recordedBinding.standing,
+        })),
         baseline: disguiseData(clusterRecord.baseline),
         debts: disguiseData(clusterRecord.debts),
       },

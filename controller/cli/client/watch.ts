@@ -109,14 +109,14 @@ function drawnProgress(terminal: Terminal, unavailableText: string, hint?: strin
   let unavailable = false;
   const draw = () => {
     if (!last) return;
-    const moment = {
+    const frame = {
       wallMs: terminal.clock.wall(),
       sinceMs: terminal.clock.now() - last.atMs,
       rows: terminal.rows,
       away: unavailable ? unavailableText : "",
       ...(hint === undefined ? {} : { hint }),
     };
-    screen.draw(last.state.live(moment, terminal.style()));
+    screen.draw(last.state.live(frame, terminal.style()));
   };
   const timer = setInterval(draw, REDRAW_EVERY_MS);
   return {

@@ -13,19 +13,19 @@ import { planRunOf } from "./plan-run.ts";
 export async function approve(context: CliContext, name: string, flags: { readonly yes?: boolean }): Promise<number> {
   const { terminal, settings } = context;
   const fleet = await context.fleet();
-  const wanted = await fleet.call("GetApproval", { approval: name });
+  const requested = await fleet.call("GetApproval", { approval: name });
   const who = currentUser(terminal.env);
-  let shown = wanted.id;
-  if (wanted.state === "waiting") {
-    const plan = await planOf(fleet, wanted);
+  let shown = requested.id;
+  if (requested.state === "waiting") {
+    const plan = await planOf(fleet, requested);
     shown = plan.id;
     // Of another plan nothing can start, and the controller has whoever waits for it ask again.
-    const about = { ...plan, summary: () => [askedBy(wanted, terminal.style())] };
-    if (flags.yes) terminal.err(askedBy(wanted, terminal.style()));
-    const stop = plan.id === wanted.id ? await confirmChange(context, about, flags, false) : null;
+    const about = { ...plan, summary: () => [askedBy(requested, terminal.style())] };
+    if (flags.yes) terminal.err(askedBy(requested, terminal.style()));
+    const stop = plan.id === requested.id ? await confirmChange(context, about, flags, false) : null;
     if (stop !== null) return stop;
   }
-  return printed({ terminal, settings }, await fleet.call("Approve", { approval: wanted.id, who, shown }));
+  return printed({ terminal, settings }, await fleet.call("Approve", { approval: requested.id, who, shown }));
 }
 
 /** As it would be done now. */

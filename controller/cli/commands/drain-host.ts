@@ -73,7 +73,7 @@ async function tryOnce(attempt: Attempt): Promise<number> {
   const first = await planNow(attempt);
   // Read again, since planning takes time.
   const now = (await findHost(attempt))?.drained ?? null;
-  if (isSettled(attempt, first.plan, now)) {
+  if (hasNothingToDo(attempt, first.plan, now)) {
     const shared = now?.job ? "" : " Without --job, anybody may return it during your work.";
     return reportUnchanged(
       attempt,
@@ -130,7 +130,7 @@ function waitIfRefused({ mayWait }: Attempt, { plans }: OrderPlan): void {
 }
 
 /** Whether nothing is left to do. Then no job is made, so neither a window nor a second person is needed. */
-function isSettled({ verb, flags }: Attempt, { plans }: OrderPlan, drain: DrainedHost | null): boolean {
+function hasNothingToDo({ verb, flags }: Attempt, { plans }: OrderPlan, drain: DrainedHost | null): boolean {
   const isRecorded = verb === "return" ? !drain : drain?.state === "drained" && drain.job === (flags.job ?? "");
   return (
     isRecorded &&

@@ -102,7 +102,7 @@ async function runRehearsal(
 /** A script that has lost its verb must not wait for Ctrl-C. Tasks and site checks only name what is played. */
 function checkSiteFlags({ yes, onPause, ...flags }: Flags): void {
   const { leader: _, siteChecks: __, overrides, without, nodes = [], set = {}, ...rest } = planOptions(flags);
-  const others = Object.keys(rest).filter((name) => !HOOK_POINTS.some((moment) => moment === name));
+  const others = Object.keys(rest).filter((name) => !HOOK_POINTS.some((hookPoint) => hookPoint === name));
   if (yes || onPause || [...others, ...overrides, ...without, ...nodes, ...Object.keys(set)].length > 0)
     throw new UsageError("these flags are for a run", "name a verb: muster rehearse restart -f FILE");
 }

@@ -59,9 +59,9 @@ export async function showPlan(
       `run muster plan ${wanted} CLUSTER -o runbook for each`,
     );
   if (several) {
-    const order = await planJob(await context.fleet(), wanted, several, flags, false);
+    const jobPlan = await planJob(await context.fleet(), wanted, several, flags, false);
     const command = formatChange({ verb: readVerb(wanted), clusters: several.clusters, options });
-    return printJob(context, order, several.all ? [] : [`  run      ${command} --plan ${order.id} --reason "..."`]);
+    return printJob(context, jobPlan, several.all ? [] : [`  run      ${command} --plan ${jobPlan.id} --reason "..."`]);
   }
   if (cluster === undefined)
     throw new UsageError("plan what?", `name a cluster, or a file: muster plan ${wanted} -f FILE`);

@@ -24,7 +24,7 @@ const PASSING_ERRORS: readonly string[] = ["controller-away", "bus-away", "not-l
 export async function waitForCluster(
   context: CliContext,
   cluster: string,
-  { for: wanted, timeout }: WaitFlags,
+  { for: desiredState, timeout }: WaitFlags,
 ): Promise<number> {
   const timeoutMs = timeout === "0" ? 0 : readDuration(timeout)?.ms;
   if (timeoutMs === undefined) throw new UsageError(`--timeout is "${timeout}"`, "write a duration, such as 10m");
@@ -37,8 +37,8 @@ export async function waitForCluster(
     try {
       const [status]: ClusterStatus[] = (await fleet.call("GetStatus", { cluster, fresh })).clusters;
       if (status?.name !== cluster) throw new UsageError("wait for what?", "name a cluster");
-      blockers = listBlockers(status, wanted, Math.min(FRESH_MS, clock.now() - beganMs));
-      fresh = status.state === wanted;
+      blockers = listBlockers(status, desiredState, Math.min(FRESH_MS, clock.now() - beganMs));
+      fresh = status.state === desiredState;
     } catch (error) {
       if (!(error instanceof MusterError && PASSING_ERRORS.includes(error.code))) throw error;
       blockers = [error.message];
@@ -46,16 +46,16 @@ export async function waitForCluster(
     const reached = blockers.length === 0;
     if (!reached && clock.now() - beganMs < timeoutMs) continue;
     const text = reached
-      ? `Every node of ${cluster} is ${wanted}.`
-      : `${cluster} is not ${wanted} after ${timeout}: ${shortList(blockers)}.`;
-    printResult(context, { cluster, for: wanted, reached, obstacles: blockers }, () => sanitize(text));
+      ? `Every node of ${cluster} is ${desiredState}.`
+      : `${cluster} is not ${desiredState} after ${timeout}: ${shortList(blockers)}.`;
+    printResult(context, { cluster, for: desiredState, reached, obstacles: blockers }, () => sanitize(text));
     return reached ? EXIT.done : EXIT.ended;
   }
 }
 
-function listBlockers({ run, nodes }: ClusterStatus, wanted: string, freshMs: number): string[] {
+function listBlockers({ run, nodes }: ClusterStatus, desiredState: string, freshMs: number): string[] {
   const ofNodes = nodes.flatMap(({ node, state, failed, ageMs }) => {
-    if (state !== wanted) return `${node} is ${nameNodeState({ state, failed })}`;
+    if (state !== desiredState) return `${node} is ${nameNodeState({ state, failed })}`;
     return ageMs < 0 || ageMs > freshMs ? `${node} has no new observation` : [];
   });
   return [...(run === "" ? [] : [`the run ${run} is open`]), ...ofNodes];

@@ -62,7 +62,7 @@ async function chooseChange(site: Site, session: FleetSession): Promise<Change> 
 function selectSpareNodes({ file, cluster }: RehearsedCluster): string[] | null {
   const { refused } = offlinePlan({ verb: "roll", file, capture: null, options: planOptions({}) });
   if (refused.length === 0) return [];
-  const held = refused.map(({ override }) => parseOverride(override, true).node);
-  const spare = cluster.nodes.flatMap(({ name }) => (held.includes(name) ? [] : name));
-  return held.includes(null) || spare.length === 0 ? null : spare;
+  const refusedNodes = refused.map(({ override }) => parseOverride(override, true).node);
+  const spare = cluster.nodes.flatMap(({ name }) => (refusedNodes.includes(name) ? [] : name));
+  return refusedNodes.includes(null) || spare.length === 0 ? null : spare;
 }

@@ -186,7 +186,7 @@ async function perform(
 const listPlayedTasks = ({ verb, flags }: RehearseOptions): string[] => [
   ...new Set([
     ...(verb === "" ? [PRACTICE_TASK, "upgrade"] : []),
-    ...HOOK_POINTS.flatMap((moment) => flags[moment] || []),
+    ...HOOK_POINTS.flatMap((hookPoint) => flags[hookPoint] || []),
   ]),
 ];
 

@@ -20,15 +20,15 @@ export function findLostRights(
 ): string | null {
   // The UPS and autostart act for the site, whoever has turned them on.
   if (isStanding(approval)) return null;
-  const holds = (name: string, role: Role): boolean => {
+  const hasRight = (name: string, role: Role): boolean => {
     const rights = rightsOf(name);
     return rights !== null && clusters.every((cluster) => mayAct(rights, role, cluster));
   };
   const where = clusters.join(", ");
-  const [first, ...others] = [who, ...adoptedBy].filter((name) => holds(name, "operator"));
+  const [first, ...others] = [who, ...adoptedBy].filter((name) => hasRight(name, "operator"));
   if (first === undefined)
     return `${who}, who asked for it, is no operator of ${where} any more. An operator who still wants it may resume it`;
-  if (approval?.is !== "given" || holds(approval.who, "approver")) return null;
+  if (approval?.is !== "given" || hasRight(approval.who, "approver")) return null;
   if (others.some((name) => !isSamePerson(name, first))) return null;
   return `${approval.who}, who approved it, is no approver of ${where} any more. An operator other than ${first} may resume it`;
 }

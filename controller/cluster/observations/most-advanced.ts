@@ -227,10 +227,10 @@ function readCopy(
   if (failed && !failed.known) return why(readings, failed);
   const [whose, far, open, said] = values.map((value) => (value.known ? value.value : null));
   const numbers = Array.isArray(far) ? far.map(Number) : [];
-  const held = set !== undefined && typeof far === "string" ? parseRangeSet(far) : null;
-  if (set !== undefined && !held)
+  const rangeSet = set !== undefined && typeof far === "string" ? parseRangeSet(far) : null;
+  if (set !== undefined && !rangeSet)
     return { is: "unread", reason: "its transactions are not a set of the form SOURCE:1-5:8", look: false };
-  if (!held && (numbers.length === 0 || numbers.some(Number.isNaN)))
+  if (!rangeSet && (numbers.length === 0 || numbers.some(Number.isNaN)))
     return { is: "unread", reason: "its position is not a list of numbers", look: false };
   const end = read(endsAt, undefined);
   const last = end.known && end.value !== null ? Number(end.value) : Number.NaN;
@@ -238,7 +238,7 @@ function readCopy(
     node: node.name,
     of: whose === null ? null : String(whose),
     by: numbers,
-    ...(held ? { set: formatSet(held) } : {}),
+    ...(rangeSet ? { set: formatSet(rangeSet) } : {}),
     atLeast: open === true,
     ...(last >= (numbers.at(-1) ?? Number.NaN) && { endsAt: last }),
     says: sanitize(String(said)),

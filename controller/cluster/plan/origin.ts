@@ -19,7 +19,7 @@ interface Unattended {
 type Step = ClusterStep | HostStep | DeadlineStep;
 
 interface AnyStep {
-  /** It is set if the job has tasks. */
+  /** Set if the job has tasks. */
   readonly taskJob?: TaskJob;
   /** What the job's last run of this cluster has found. */
   readonly earlierTurns?: RolloutMemory;

@@ -387,7 +387,7 @@ export interface Plan {
   /** Refusals that a person overrode. */
   readonly overridden: readonly string[];
   /**
-   * All overrides that a person gave, needed by the plan or not: they hold for the whole run. If it is missing, only those that the plan needed count.
+   * All overrides that a person gave, needed by the plan or not: they apply to the whole run. A missing list counts as empty.
    */
   readonly overrides?: readonly string[];
   readonly baseline: Readonly<Record<string, Baseline>>;

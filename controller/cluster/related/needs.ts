@@ -165,10 +165,10 @@ export function withNeedsRefusals(
 
 /** Unknown counts as running for a dependent, and as not up for a cluster that is needed. */
 export function needsRefusals(verb: Verb, cluster: string, { dependents, needs }: RelatedClusters): Refusal[] {
-  const isEnough = (one: RelatedCluster): boolean => settled(one, "up") || servesEnough(verb, one);
+  const isEnough = (one: RelatedCluster): boolean => restsIn(one, "up") || servesEnough(verb, one);
   return [
     ...(TAKES_DOWN.includes(verb)
-      ? dependents.filter((n) => !settled(n, "stopped")).map((n) => neededBy(verb, cluster, n))
+      ? dependents.filter((n) => !restsIn(n, "stopped")).map((n) => neededBy(verb, cluster, n))
       : []),
     ...(BRINGS_UP.includes(verb) ? needs.filter((n) => !isEnough(n)).map((n) => needsDown(verb, cluster, n)) : []),
   ];
@@ -177,7 +177,8 @@ export function needsRefusals(verb: Verb, cluster: string, { dependents, needs }
 const servesEnough = (verb: Verb, { serves, run, startingJob }: RelatedCluster): boolean =>
   verb === "start" && serves === true && run === null && !startingJob;
 
-const settled = ({ state, run }: RelatedCluster, wanted: RelatedCluster["state"]) => state === wanted && run === null;
+const restsIn = ({ state, run }: RelatedCluster, desiredState: RelatedCluster["state"]) =>
+  state === desiredState && run === null;
 
 const neededBy = (verb: Verb, cluster: string, reader: RelatedCluster): Refusal => ({
   rule: "needed-by",

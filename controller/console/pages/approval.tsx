@@ -84,7 +84,7 @@ function Asked({ approval }: { readonly approval: Approval }) {
       <div class="actions">
         <Decline approval={approval}>Withdraw</Decline>
       </div>
-      <WantedPlan approval={approval}>{() => null}</WantedPlan>
+      <RequestedPlan approval={approval}>{() => null}</RequestedPlan>
     </>
   );
 }
@@ -94,7 +94,7 @@ function Answer({ approval }: { readonly approval: Approval }) {
   const { id, who, clusters } = approval;
   const approve = () => send(`/v1/approvals/${encoded(id)}/approve`, { plan: id });
   return (
-    <WantedPlan approval={approval}>
+    <RequestedPlan approval={approval}>
       {(fits) => (
         <div class="actions answer">
           {fits && (
@@ -113,7 +113,7 @@ function Answer({ approval }: { readonly approval: Approval }) {
           <Decline approval={approval}>Decline</Decline>
         </div>
       )}
-    </WantedPlan>
+    </RequestedPlan>
   );
 }
 
@@ -138,14 +138,14 @@ function Decline({
   );
 }
 
-interface WantedPlanProps {
+interface RequestedPlanProps {
   readonly approval: Approval;
   /** Shown below the plan. `fits`: it is the one that was asked for, and may run. */
   readonly children: (fits: boolean) => ComponentChildren;
 }
 
 /** The plan that somebody asks to approve, as it is now. Only the plan that was asked for can be approved. */
-function WantedPlan({ approval, children }: WantedPlanProps) {
+function RequestedPlan({ approval, children }: RequestedPlanProps) {
   const { id, who } = approval;
   const again = useSignal(0);
   const { value: made, problem } = usePlan<Plan | OrderPlan>(...requestFor(approval), again.value);
@@ -182,7 +182,7 @@ function WantedPlan({ approval, children }: WantedPlanProps) {
 }
 
 /** Overrides and other options are part of what is approved. */
-function AskedCommand({ approval }: Pick<WantedPlanProps, "approval">) {
+function AskedCommand({ approval }: Pick<RequestedPlanProps, "approval">) {
   return (
     <p class="note">
       Asked for: <code>{formatAskedChange(approval)}</code>

@@ -102,7 +102,7 @@ export function Ago({ ms }: { readonly ms: number }) {
 interface StepProgressProps {
   readonly finished: number;
   readonly all: number;
-  /** This one belongs to the job. */
+  /** The state of the job. */
   readonly state: string;
 }
 

@@ -24,8 +24,11 @@ type HostRow = PatchRow<OrderStep> & { readonly result: Result };
 
 export function PatchProgress({ job: { steps, state, endedMs, pause } }: { readonly job: Order }) {
   const [search, setSearch] = useState("");
-  const held = pause?.choices.find(({ asks }) => asks === "skip")?.node;
-  const rows = groupByHost(steps).map((row) => ({ ...row, result: evaluateHost(row, endedMs > 0, row.host === held) }));
+  const blockingHost = pause?.choices.find(({ asks }) => asks === "skip")?.node;
+  const rows = groupByHost(steps).map((row) => ({
+    ...row,
+    result: evaluateHost(row, endedMs > 0, row.host === blockingHost),
+  }));
   const isLarge = rows.length > FIRST_ROWS;
   const found = rows.filter(({ host, result, steps: own }) =>
     [host, result, ...own.map(({ cluster }) => cluster)].join(" ").toLowerCase().includes(search.toLowerCase()),

@@ -111,9 +111,9 @@ export const RESULTS = [
 export type Result = (typeof RESULTS)[number];
 
 /** `isBlocking`: the job has paused because of this host. */
-export function evaluateHost({ steps }: PatchRow<LiveStep>, hasEnded: boolean, isHeld: boolean): Result {
+export function evaluateHost({ steps }: PatchRow<LiveStep>, hasEnded: boolean, isBlocking: boolean): Result {
   const has = (...states: readonly string[]) => steps.some(({ state }) => states.includes(state));
-  if (isHeld || has("paused") || (!hasEnded && has("failed", "aborted"))) return "needs a person";
+  if (isBlocking || has("paused") || (!hasEnded && has("failed", "aborted"))) return "needs a person";
   if (has("running", "beginning", "aborting")) return "in progress";
   const patch = steps.find(({ verb }) => verb === "patch");
   if (steps.every(isStepFinished)) {

@@ -32,9 +32,12 @@ export function drawNodes(
     nodes.map((one) => {
       // Autostart knows of the reboot: that it was up is from before.
       const state = rebooted.has(one.node) && one.state === "up" ? "unknown" : nameNodeState(one);
-      const holds = bindings.filter(({ node }) => node === one.node);
+      const ownBindings = bindings.filter(({ node }) => node === one.node);
       const mark = findMark(one, state);
-      return [one.node, { ...one, state, mark: mark === state ? "" : mark, step: steps.get(one.node), holds }];
+      return [
+        one.node,
+        { ...one, state, mark: mark === state ? "" : mark, step: steps.get(one.node), holds: ownBindings },
+      ];
     }),
   );
 }

@@ -74,18 +74,18 @@ export function renderExplain(message: Run, wallMs: number, style: TextStyle): s
 /** A cluster without an open run. The verdict of a run that was done is left out: it may no longer be true. */
 function renderPresent(run: Run, present: Status, wallMs: number, style: TextStyle): string {
   const { id, verb, state, who, reason, endedMs } = run;
-  const isSettled = state === "done" || state === "none";
+  const isFinished = state === "done" || state === "none";
   const unseen = listUnseen(run);
   const last = [
     `No run is open. The last one, ${id} (${[`${verb} by ${who}`, quotedReason(reason)].filter(Boolean).join(", ")}), ended ${age(Math.max(0, wallMs - endedMs))} ago: ${state}.`,
     ...(unseen.length > 0 ? [`It left out ${unseen.join(", ")}.`] : []),
-    ...(isSettled ? [`More: muster why ${id}`] : ["At that time:"]),
+    ...(isFinished ? [`More: muster why ${id}`] : ["At that time:"]),
   ].join(" ");
   return [
-    renderStatus(present, true, style, isSettled),
+    renderStatus(present, true, style, isFinished),
     "",
     ...(state === "none" ? ["It has had no run yet."] : endedMs > 0 ? wrap(last, style.width) : []),
-    ...(isSettled ? [] : [renderExplain({ ...run, present: null }, wallMs, style)]),
+    ...(isFinished ? [] : [renderExplain({ ...run, present: null }, wallMs, style)]),
   ].join("\n");
 }
 

@@ -17,7 +17,7 @@ export interface RunOrJob {
   /** For `-o json`: id, state and verdict first, then everything else. */
   readonly document: object;
   /** Redrawn while it is watched. */
-  live(moment: LiveFrame, style: TextStyle): string;
+  live(frame: LiveFrame, style: TextStyle): string;
   /** For logs and pipes: the latest event of each of its parts. */
   events(): readonly ProgressEvent[];
   /** For logs and pipes, when nothing has happened for long: what it waits for. */

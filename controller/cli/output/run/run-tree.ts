@@ -32,20 +32,20 @@ export interface TreeFrame {
   readonly hint?: string;
 }
 
-export function renderRunTree(message: Run, moment: TreeFrame, style: TextStyle): string {
+export function renderRunTree(message: Run, frame: TreeFrame, style: TextStyle): string {
   const run = sanitizeMessage(message);
-  const foot = footOf(run, moment, style);
-  const head = runHeader(run, moment.sinceMs, style);
+  const foot = footOf(run, frame, style);
+  const head = runHeader(run, frame.sinceMs, style);
   const list = numbered(run.phases);
   const groups = foldTurns(list, style);
   const room =
-    moment.rows === 0
+    frame.rows === 0
       ? Number.POSITIVE_INFINITY
-      : Math.max(3, moment.rows - head.length - foot.length - groups.length - 2);
+      : Math.max(3, frame.rows - head.length - foot.length - groups.length - 2);
   const phases = groups.flatMap((group) =>
     group.length > 1
       ? turnLines(group, style)
-      : phaseLines(run, group[0], list.slice(0, list.indexOf(group[0])), moment.sinceMs, room, style),
+      : phaseLines(run, group[0], list.slice(0, list.indexOf(group[0])), frame.sinceMs, room, style),
   );
   return [...head, ...phases, ...foot].join("\n");
 }

@@ -36,7 +36,7 @@ const listDueSteps = (job: Order): OrderStep[] => listReachedSteps(job).filter((
 /** A step that is being planned has not begun, and what a run does at a moment is no event. */
 function listJobEvents(job: Order): ProgressEvent[] {
   // What a due step waits for, such as the next window, changes while its state does not.
-  const held = new Set(job.pause ? [] : listDueSteps(job));
+  const dueSteps = new Set(job.pause ? [] : listDueSteps(job));
   const shown = new Set(job.verb === "patch" ? listReachedSteps(job) : job.steps);
   return job.steps.flatMap((step, index): ProgressEvent[] => {
     if (!shown.has(step) || step.state === "beginning") return [];
@@ -44,7 +44,7 @@ function listJobEvents(job: Order): ProgressEvent[] {
     return [
       {
         subject: String(index),
-        key: held.has(step) ? `${jobStepKey(step)} ${step.sentence}` : jobStepKey(step),
+        key: dueSteps.has(step) ? `${jobStepKey(step)} ${step.sentence}` : jobStepKey(step),
         isPast: false,
         render: (wallMs) => renderJobLine(job, brief, wallMs),
       },

@@ -22,7 +22,7 @@ export function shownRun(run: Run): RunOrJob {
     pausedJob: (!run.pause && run.pausedOrder) || undefined,
     question: findQuestion(run),
     document: runDocument(run),
-    live: (moment, style) => renderRunTree(run, { ...moment, away: sentence(moment.away) }, style),
+    live: (frame, style) => renderRunTree(run, { ...frame, away: sentence(frame.away) }, style),
     events: () => listRunEvents(run),
     waits: (wallMs) => [renderRunLine(run, wallMs)],
     outcome: (_, wallMs, style) =>

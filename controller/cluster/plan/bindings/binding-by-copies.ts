@@ -66,14 +66,14 @@ export function copiesToGoBy(
   );
   const stopped = leftOut.filter((node) => isStopped(snapshot, node)).map((node) => node.name);
   const copies = copiesOf(cluster, definition, name, request.readObservation, options.without, stopped);
-  const fact = clusterRecord.bindings[name];
-  const recorded = fact?.copies?.filter(({ node }) => !rivals.includes(node)) ?? [];
-  const identity = recorded.find(({ node }) => node === fact?.node)?.of ?? fact?.identity ?? null;
+  const recordedBinding = clusterRecord.bindings[name];
+  const recorded = recordedBinding?.copies?.filter(({ node }) => !rivals.includes(node)) ?? [];
+  const identity = recorded.find(({ node }) => node === recordedBinding?.node)?.of ?? recordedBinding?.identity ?? null;
   const wasReadable = clusterRecord.readableBindings?.includes(name) ?? false;
   if (!copies) return null;
   // The node that was bound last has a refusal of its own.
   const undeclared = recorded.filter(
-    ({ node }) => node !== fact?.node && !findNode(cluster, node) && !cluster.retired?.includes(node),
+    ({ node }) => node !== recordedBinding?.node && !findNode(cluster, node) && !cluster.retired?.includes(node),
   );
   const compared = addUndeclaredCopies(rankWithRecord(omitCopies(copies, rivals), recorded), undeclared);
   return { name, copies: compared, recorded, identity, wasReadable };
@@ -101,9 +101,10 @@ export function listPossiblyBound(
   name: string,
 ): ClusterNode[] {
   const binding = definition.bindings[name];
-  const fact = clusterRecord.bindings[name];
+  const recordedBinding = clusterRecord.bindings[name];
   const running = binding ? candidates(cluster, binding).filter((node) => !isStopped(snapshot, node)) : [];
-  const isConfirmed = fact?.standing === "confirmed-at-stop" && !options.without.includes(fact.node);
+  const isConfirmed =
+    recordedBinding?.standing === "confirmed-at-stop" && !options.without.includes(recordedBinding.node);
   return isConfirmed && running.every((node) => options.without.includes(node.name)) ? [] : running;
 }
 
@@ -143,8 +144,11 @@ function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { clusterRecord
   const { name, copies, recorded } = evidence;
   const diverged = refuseDiverged(name, copies);
   if (diverged) return refuse(diverged);
-  const fact = clusterRecord.bindings[name];
-  const last = fact && (fact.standing === "confirmed-at-stop" || fact.copies) ? fact.node : null;
+  const recordedBinding = clusterRecord.bindings[name];
+  const last =
+    recordedBinding && (recordedBinding.standing === "confirmed-at-stop" || recordedBinding.copies)
+      ? recordedBinding.node
+      : null;
   // Only a person gives up the writes of the node that stopped last.
   const isLastLost =
     options.leader === null &&
@@ -152,8 +156,8 @@ function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { clusterRecord
     !hasPassedRecord(evidence, chosen.bound?.node ?? "") &&
     refuseDefect(evidence, last) !== null;
   const outcome =
-    fact && isLastLost && chosen.bound?.node !== last
-      ? { ...accept(shown(fromRecord(fact), copies)), refused: behind(name, fact.node, copies) }
+    recordedBinding && isLastLost && chosen.bound?.node !== last
+      ? { ...accept(shown(fromRecord(recordedBinding), copies)), refused: behind(name, recordedBinding.node, copies) }
       : chosen;
   if (!outcome.bound)
     return copies.read.length > 0
@@ -183,13 +187,13 @@ function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { clusterRecord
 }
 
 export function byCopies(question: Question): Outcome {
-  const { request, name, seen, fact, copies } = question;
+  const { request, name, seen, fact: recordedBinding, copies } = question;
   const { leader: given } = request.options;
-  const advised = advisedOf(copies, fact);
+  const advised = advisedOf(copies, recordedBinding);
   const contradiction = seen.is === "unknown" ? [] : [contradicted(name, seen, given !== null, advised)];
   if (given !== null) {
-    const bound: PlannedBinding = { ...unseen, node: given, standing: "given", ...remembered(fact, given) };
-    const ofCopies = behind(name, given, copies, findLikelyNewer(copies, given, fact));
+    const bound: PlannedBinding = { ...unseen, node: given, standing: "given", ...remembered(recordedBinding, given) };
+    const ofCopies = behind(name, given, copies, findLikelyNewer(copies, given, recordedBinding));
     return { bound: shown(bound, copies), refused: [...ofCopies, ...contradiction], notes: [] };
   }
   const [contradicting] = contradiction;
@@ -197,9 +201,14 @@ export function byCopies(question: Question): Outcome {
   if (contradicting && !(far.is === "decided" && awaitsElection(request, name))) return refuse(contradicting);
   if (far.is === "decided") return decided(question, advised ?? far.nodes[0] ?? "");
   // What a finished stop recorded stands, unless a copy is more recent.
-  if (fact?.standing === "confirmed-at-stop")
-    return { ...accept(shown(fromRecord(fact), copies)), refused: behind(name, fact.node, copies) };
-  return refuse(fact ? unconfirmed(name, fact, copies, request.wallMs) : unknownBinding(name, copies));
+  if (recordedBinding?.standing === "confirmed-at-stop")
+    return {
+      ...accept(shown(fromRecord(recordedBinding), copies)),
+      refused: behind(name, recordedBinding.node, copies),
+    };
+  return refuse(
+    recordedBinding ? unconfirmed(name, recordedBinding, copies, request.wallMs) : unknownBinding(name, copies),
+  );
 }
 
 /**
@@ -214,17 +223,19 @@ export function awaitsElection({ cluster, definition, verb, readObservation }: P
   return startsAlike && resolveBinding(cluster, definition, name, readObservation).is === "absent";
 }
 
-function decided({ request, name, fact, copies, identity: known }: Question, node: string): Outcome {
+function decided({ request, name, fact: recordedBinding, copies, identity: known }: Question, node: string): Outcome {
   const copy = copies.read.find((one) => one.node === node);
   const identity = copy?.of ?? null;
   if (known && identity && known !== identity) return refuse(anotherDatabase(name, node, identity, known));
-  if (fact?.node === node) {
-    const standing = fact.standing === "confirmed-at-stop" ? fact.standing : "furthest";
-    return accept(shown({ ...fromRecord(fact), identity, standing }, copies, "the copies on the disks agree"));
+  if (recordedBinding?.node === node) {
+    const standing = recordedBinding.standing === "confirmed-at-stop" ? recordedBinding.standing : "furthest";
+    return accept(
+      shown({ ...fromRecord(recordedBinding), identity, standing }, copies, "the copies on the disks agree"),
+    );
   }
   const bound = shown({ ...unseen, node, identity, standing: "furthest" }, copies);
-  if (!fact) return accept(bound);
-  const says = `${node} is taken for ${name}, since its copy is the newest (${copy?.says}); remembered was ${fact.node} (${fact.detail && `${fact.detail}, `}last recorded ${when(fact, request.wallMs)})`;
+  if (!recordedBinding) return accept(bound);
+  const says = `${node} is taken for ${name}, since its copy is the newest (${copy?.says}); remembered was ${recordedBinding.node} (${recordedBinding.detail && `${recordedBinding.detail}, `}last recorded ${when(recordedBinding, request.wallMs)})`;
   return { ...accept(bound), notes: [says] };
 }
 

@@ -15,15 +15,15 @@ export const refuse = (refusal: Refusal): Outcome => ({ bound: null, refused: [r
 /** No node is known to be bound. */
 export const unseen = { identity: null, detail: "", by: [], ageMs: null };
 
-export const fromRecord = (fact: RecordedBinding): PlannedBinding => ({
-  node: fact.node,
-  identity: fact.identity,
-  detail: fact.detail,
-  standing: fact.standing === "confirmed-at-stop" ? "confirmed-at-stop" : "remembered",
+export const fromRecord = (recordedBinding: RecordedBinding): PlannedBinding => ({
+  node: recordedBinding.node,
+  identity: recordedBinding.identity,
+  detail: recordedBinding.detail,
+  standing: recordedBinding.standing === "confirmed-at-stop" ? "confirmed-at-stop" : "remembered",
   by: [],
   ageMs: null,
 });
 
 /** What is remembered, for the node that a person names. */
-export const remembered = (fact: RecordedBinding | undefined, node: string) =>
-  fact?.node === node ? { identity: fact.identity, detail: fact.detail } : {};
+export const remembered = (recordedBinding: RecordedBinding | undefined, node: string) =>
+  recordedBinding?.node === node ? { identity: recordedBinding.identity, detail: recordedBinding.detail } : {};

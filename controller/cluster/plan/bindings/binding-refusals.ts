@@ -63,13 +63,13 @@ export function contradicted(
  */
 export function unconfirmed(
   name: string,
-  fact: RecordedBinding,
+  recordedBinding: RecordedBinding,
   copies: Copies | null,
   wallMs?: number,
   silent: SilentProbe | null = null,
 ): Refusal {
-  const recorded = `${fact.node} was ${name} when last recorded (${when(fact, wallMs)}), but no finished stop confirmed it`;
-  const advised = copies && advisedOf(copies, fact);
+  const recorded = `${recordedBinding.node} was ${name} when last recorded (${when(recordedBinding, wallMs)}), but no finished stop confirmed it`;
+  const advised = copies && advisedOf(copies, recordedBinding);
   const unsettled = silent ? silent.says : "no node reports the position of its data";
   // Whoever starts a node by hand to make a probe answer may start an old copy.
   const answers = silent
@@ -162,12 +162,18 @@ export function refuseDiverged(name: string, copies: Copies): Refusal | null {
 }
 
 /** After a crash, a disk shows only a lower bound. The copy to prefer then contains the writer's last record, or is the last leader's and ahead. */
-export function findLikelyNewer(copies: Copies, node: string, fact: RecordedBinding | undefined): Copy | undefined {
-  const [mine, advised] = [node, advisedOf(copies, fact)].map((one) => copies.read.find((copy) => copy.node === one));
+export function findLikelyNewer(
+  copies: Copies,
+  node: string,
+  recordedBinding: RecordedBinding | undefined,
+): Copy | undefined {
+  const [mine, advised] = [node, advisedOf(copies, recordedBinding)].map((one) =>
+    copies.read.find((copy) => copy.node === one),
+  );
   if (!mine || !advised) return undefined;
   const far = furthest(copies);
   if (far.is === "decided") return far.nodes.includes(node) ? undefined : advised;
-  return advised.node === fact?.node && comparePositions(advised.by, mine.by) > 0 ? advised : undefined;
+  return advised.node === recordedBinding?.node && comparePositions(advised.by, mine.by) > 0 ? advised : undefined;
 }
 
 /** Why this node must not be bound first, as far as the copies show. */
@@ -211,13 +217,13 @@ export const anotherDatabase = (name: string, node: string, identity: string, re
 });
 
 /** The node that the copies suggest. Never one with an older copy, and none if an unread copy may be more recent. */
-export function advisedOf(copies: Copies, fact: RecordedBinding | undefined): string | null {
+export function advisedOf(copies: Copies, recordedBinding: RecordedBinding | undefined): string | null {
   const far = furthest(copies);
-  if (far.is === "decided") return far.nodes.find((node) => node === fact?.node) ?? far.nodes[0] ?? null;
+  if (far.is === "decided") return far.nodes.find((node) => node === recordedBinding?.node) ?? far.nodes[0] ?? null;
   const [top] = copies.read;
   if (!top || findDiverged(copies) || copies.read.some(({ of }) => of !== top.of)) return null;
   if (copies.unread.some(({ is }) => is === "needed")) return null;
-  return copies.unread.length === 0 || top.node === fact?.node ? top.node : null;
+  return copies.unread.length === 0 || top.node === recordedBinding?.node ? top.node : null;
 }
 
 function undecidedBy(copies: Copies): string {

@@ -66,18 +66,24 @@ function resolveOne(
   if (!binding) return { bound: null, refused: [], notes: [] };
   const able = candidates(cluster, binding);
   const seen = resolveBinding(cluster, definition, name, request.readObservation);
-  const fact = request.clusterRecord.bindings[name];
+  const recordedBinding = request.clusterRecord.bindings[name];
   if (options.leader !== null && !able.map(nameOf).includes(options.leader))
     return refuse(notACandidate(name, options.leader, able.map(nameOf)));
-  if (seen.is === "seen") return seenNow(name, seen, fact, options.leader);
+  if (seen.is === "seen") return seenNow(name, seen, recordedBinding, options.leader);
   if (isLedFromOutside(request.verb, options, seen))
     return accept({ ...unseen, node: "an undeclared member", standing: "not-needed" });
   if (isChosenInRun(request, name, parts, seen)) return planStartedCopies(request, name, parts, able.map(nameOf));
   const [only] = able;
   if (only && able.length === 1) return accept({ ...unseen, node: only.name, standing: "only" });
-  if (evidence && evidence.copies.read.length > 0) return byCopies({ ...evidence, request, seen, fact });
+  if (evidence && evidence.copies.read.length > 0)
+    return byCopies({ ...evidence, request, seen, fact: recordedBinding });
   if (options.leader !== null) {
-    const given = accept({ ...unseen, node: options.leader, standing: "given", ...remembered(fact, options.leader) });
+    const given = accept({
+      ...unseen,
+      node: options.leader,
+      standing: "given",
+      ...remembered(recordedBinding, options.leader),
+    });
     return { ...given, refused: refuseContradiction(name, seen) };
   }
   if (parts[0] === "stop") {
@@ -87,14 +93,15 @@ function resolveOne(
     const isOrdered = running.some((node) => isOutage || !options.without.includes(node.name));
     if (request.probing === "none" || isOrdered) return resolveUnlistedStop(request, name, seen, running.map(nameOf));
     // No node is bound and none will be stopped. A restart that begins here is a start, and needs what a start needs.
-    if (!parts.includes("start")) return fact ? accept(fromRecord(fact)) : { bound: null, refused: [], notes: [] };
+    if (!parts.includes("start"))
+      return recordedBinding ? accept(fromRecord(recordedBinding)) : { bound: null, refused: [], notes: [] };
   }
   if (seen.is !== "unknown") return refuse(contradicted(name, seen, false));
-  if (fact?.standing === "confirmed-at-stop") return accept(fromRecord(fact));
-  if (!fact) return refuse(contradicted(name, seen, false));
+  if (recordedBinding?.standing === "confirmed-at-stop") return accept(fromRecord(recordedBinding));
+  if (!recordedBinding) return refuse(contradicted(name, seen, false));
   // Where files show how far a node came, nobody expects a listing of stopped nodes.
   const silent = binding.furthest ? null : silentProbe(binding.probe, able.map(nameOf), request.readObservation);
-  return refuse(unconfirmed(name, fact, null, request.wallMs, silent));
+  return refuse(unconfirmed(name, recordedBinding, null, request.wallMs, silent));
 }
 
 /** Without the bound node, the order of a stop is unknown. A single running candidate has no order, so a stop that cannot wait for one goes ahead. */
@@ -117,14 +124,19 @@ function refuseDropped(
   parts: readonly Part[],
   evidence: CopyEvidence | null,
 ): Outcome | null {
-  const fact = clusterRecord.bindings[name];
+  const recordedBinding = clusterRecord.bindings[name];
   const beginsWithStart = parts[0] === "start" || (evidence !== null && parts.includes("start"));
-  if (!fact || !beginsWithStart || !definition.bindings[name]?.furthest) return null;
-  if (options.leader !== null || findNode(cluster, fact.node) || cluster.retired?.includes(fact.node)) return null;
+  if (!recordedBinding || !beginsWithStart || !definition.bindings[name]?.furthest) return null;
+  if (
+    options.leader !== null ||
+    findNode(cluster, recordedBinding.node) ||
+    cluster.retired?.includes(recordedBinding.node)
+  )
+    return null;
   const { is } = resolveBinding(cluster, definition, name, readObservation);
   if (is === "seen" || is === "unmatched") return null;
   if (evidence?.copies.read.some(({ node }) => hasPassedRecord(evidence, node))) return null;
-  return refuse(refuseUndeclared(name, fact, evidence ? findSurvivor(evidence)?.node : undefined));
+  return refuse(refuseUndeclared(name, recordedBinding, evidence ? findSurvivor(evidence)?.node : undefined));
 }
 
 /** Whether a stop with a deadline goes ahead under a leader that the cluster file lacks. Every declared node is then a follower. */
@@ -142,7 +154,7 @@ const nameOf = ({ name }: { readonly name: string }) => name;
 function seenNow(
   name: string,
   seen: ObservedBinding & { is: "seen" },
-  fact: RecordedBinding | undefined,
+  recordedBinding: RecordedBinding | undefined,
   given: string | null,
 ): Outcome {
   const { is: _, ...told } = seen;
@@ -156,10 +168,10 @@ function seenNow(
       override: null,
     });
   }
-  if (fact?.identity && seen.identity && fact.identity !== seen.identity) {
+  if (recordedBinding?.identity && seen.identity && recordedBinding.identity !== seen.identity) {
     refused.push({
       rule: `${name}-identity`,
-      message: `${seen.node} leads another database than Muster remembers: its id is ${seen.identity}, not ${fact.identity}`,
+      message: `${seen.node} leads another database than Muster remembers: its id is ${seen.identity}, not ${recordedBinding.identity}`,
       passesWhen: "the remembered one is what runs here",
       // A name of its own, so that an override for one foreign copy does not accept another database too.
       override: `${name}-rebuilt`,
@@ -199,10 +211,11 @@ function warnOfOtherFirst(
   name: string,
   { node, standing }: PlannedBinding,
 ): string[] {
-  const fact = clusterRecord.bindings[name];
+  const recordedBinding = clusterRecord.bindings[name];
   if (definition.bindings[name]?.furthest?.afterStart) return [];
-  if (standing !== "given" || fact?.standing !== "confirmed-at-stop" || fact.node === node) return [];
-  return [`The last writes are lost: ${fact.node} took writes after ${node} had stopped.`];
+  if (standing !== "given" || recordedBinding?.standing !== "confirmed-at-stop" || recordedBinding.node === node)
+    return [];
+  return [`The last writes are lost: ${recordedBinding.node} took writes after ${node} had stopped.`];
 }
 
 function bindingsUsed({ definition, verb }: PlanRequest, parts: readonly Part[]): string[] {

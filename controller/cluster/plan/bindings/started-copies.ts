@@ -43,11 +43,11 @@ export function planStartedCopies(
   parts: readonly Part[],
   able: readonly string[],
 ): Outcome {
-  const fact = clusterRecord.bindings[name];
+  const recordedBinding = clusterRecord.bindings[name];
   const present = able.filter((node) => !options.without.includes(node));
   const absent = able.filter((node) => !present.includes(node));
-  const node = options.leader ?? present.find((one) => one === fact?.node) ?? present[0] ?? able[0] ?? "";
-  const [identity, recorded] = [fact?.identity ?? null, fact?.copies ?? []];
+  const node = options.leader ?? present.find((one) => one === recordedBinding?.node) ?? present[0] ?? able[0] ?? "";
+  const [identity, recorded] = [recordedBinding?.identity ?? null, recordedBinding?.copies ?? []];
   const isGiven = options.leader !== null;
   const standing = isGiven ? "given" : "provisional";
   const bound: PlannedBinding = { ...unseen, node, identity, copies: recorded, standing };

@@ -193,8 +193,9 @@ function describeRisk({ definition }: PlanRequest, name: string, { part }: Plann
 /** Waiting does not help: what is missing is not declared, or was left out. */
 function declaredMore({ cluster, definition, options }: PlanRequest): string {
   const { restart } = definition.procedures;
-  const way = options.job === PATCH_JOB ? `add --outage ${cluster.name}` : `use ${formatVerb("restart", cluster.name)}`;
-  const whole = restart && !("refused" in restart) ? `. If an outage is acceptable, ${way}` : "";
+  const suggestion =
+    options.job === PATCH_JOB ? `add --outage ${cluster.name}` : `use ${formatVerb("restart", cluster.name)}`;
+  const whole = restart && !("refused" in restart) ? `. If an outage is acceptable, ${suggestion}` : "";
   return `the cluster has enough such nodes, and the plan leaves none of them out${whole}`;
 }
 

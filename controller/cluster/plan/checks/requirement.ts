@@ -168,8 +168,8 @@ export function countNeeded(
   // Skipped nodes are not waited for. Nodes that the plan leaves out still count, unless the planned ones are enough.
   const gone = members.filter((name) => waived.includes(name) || (enough === "planned" && without.includes(name)));
   const width = (option: string | undefined) => (option === undefined ? 0 : Number(cluster.options[option] ?? 0));
-  const spared = relaxed === "for-left-out" ? members.filter((name) => without.includes(name)) : members;
-  const missing = width(lessBy) + (relaxed ? Math.min(width(allBut), spared.length) : 0);
+  const leftOutMembers = relaxed === "for-left-out" ? members.filter((name) => without.includes(name)) : members;
+  const missing = width(lessBy) + (relaxed ? Math.min(width(allBut), leftOutMembers.length) : 0);
   return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
 }
 

@@ -36,7 +36,9 @@ export function ruleScope(
   // A node that goes down alone comes back as a follower.
   const isRolled = request.verb === "roll" || isRollHalf(request.verb);
   const startsAs = isRolled ? [] : Object.keys(boundNodes).filter((binding) => boundNodes[binding] === node.name);
-  const recorded = Object.values(request.clusterRecord.bindings).flatMap((fact) => fact?.copies ?? []);
+  const recorded = Object.values(request.clusterRecord.bindings).flatMap(
+    (recordedBinding) => recordedBinding?.copies ?? [],
+  );
   const stoppedAt = recorded.find((copy) => copy.node === node.name)?.by ?? [];
   const missed = request.clusterRecord.missedBootstraps?.find(
     (one) => findRecordedNode(request.cluster, one.node)?.name === node.name,

@@ -125,10 +125,20 @@ function blockedWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   if (!reporter || (outside.length === 0 && able.length === 1)) return [];
   const names = reporters.map(({ name }) => spoken(snapshot.cluster, name)).join(", ");
   const where = outside.length > 0 ? names : `another of ${names} than the one that waits`;
-  return [{ where: `While it waits, on ${where}`, nodes: [reporter.name], lines: holds(input, held, reporter) }];
+  return [
+    {
+      where: `While it waits, on ${where}`,
+      nodes: [reporter.name],
+      lines: listBlockingWorkLines(input, held, reporter),
+    },
+  ];
 }
 
-function holds(input: RunbookInput, held: NonNullable<PlannedPhase["held"]>, reporter: ClusterNode): HandLine[] {
+function listBlockingWorkLines(
+  input: RunbookInput,
+  held: NonNullable<PlannedPhase["held"]>,
+  reporter: ClusterNode,
+): HandLine[] {
   const sources = [held.by, held.besides ?? ""].filter((source) => source !== "");
   const shows = probesReadBy(input.definition, reporter, sources).flatMap((probe) => askProbe(input, reporter, probe));
   const remedies = [...new Set(Object.values(held.remedies).flat())].flatMap((name) => {

@@ -59,7 +59,7 @@ export function addTasks(
   findUsualMs: (phase: PlannedPhase) => number | null = () => null,
 ): Plan {
   const { definition, verb, options } = request;
-  const resolved = listRequestedTasks(request).map((wanted) => resolveTask(request, plan, wanted, ask));
+  const resolved = listRequestedTasks(request).map((requested) => resolveTask(request, plan, requested, ask));
   const tasks = resolved.flatMap(({ task }) => task ?? []);
   const tool = tasks.find(({ moment, commands }) => moment === "byTask" && commands.length > 0);
   const isDue = (task: PlannedTask): boolean =>
@@ -137,13 +137,13 @@ function selectChanges(
 function resolveTask(
   request: TaskRequest,
   plan: Plan,
-  wanted: RequestedTask,
+  requested: RequestedTask,
   ask: AskHost,
 ): { task?: PlannedTask; refused: Refusal[] } {
-  const { name, moment, isUndo } = wanted;
-  const answers = listCandidates(request, wanted).map((node) => ({
+  const { name, moment, isUndo } = requested;
+  const answers = listCandidates(request, requested).map((node) => ({
     node,
-    ...ask(node.host, formatTaskAction(wanted)),
+    ...ask(node.host, formatTaskAction(requested)),
     undoDigest: ask(node.host, formatTaskAction({ name, isUndo: true })).digest ?? "",
   }));
   const having = answers.filter(({ argv }) => argv?.length);
@@ -177,7 +177,7 @@ function resolveTask(
     .map(([problem, same]) =>
       refuse(
         isForOthers ? FOR_OTHER_CLUSTERS : "task-unusable",
-        `the ${nameTask(wanted)} cannot run on ${listNames([...new Set(same.map(({ node }) => node.host))])}: ${problem}`,
+        `the ${nameTask(requested)} cannot run on ${listNames([...new Set(same.map(({ node }) => node.host))])}: ${problem}`,
         `${having.length === 0 && isOnce ? "the host of one of its nodes has the task" : "that is corrected"}. After a change of agent.yaml, restart that agent; see muster docs tasks`,
       ),
     );

@@ -35,7 +35,7 @@ function findProblem(verb: Verb, options: PlanOptions): string | null {
   const isFinishing = (name: string): boolean =>
     verb === "start" && Boolean(options.resumes) && ["whileDown", "after"].includes(name);
   const unfit = TASK_OPTIONS.find((name) => options[name] && !isHonoured(name, verb) && !isFinishing(name));
-  const names = HOOK_POINTS.flatMap((moment) => options[moment] || []);
+  const names = HOOK_POINTS.flatMap((hookPoint) => options[hookPoint] || []);
   if (unfit) return `a ${verb} takes no --${nameFlag(PLAN_OPTIONS[unfit])}`;
   if (!names.every((name) => TASK_NAME.test(name))) return `${TASK_NAME_FIX}, as agent.yaml does`;
   if (new Set(names).size < names.length) return "a task runs at most once in a run: name it for one moment only";
@@ -53,11 +53,13 @@ export function listRequestedTasks({ options, clusterRecord }: TaskRequest): rea
   const approved = readStepOrigin(options)?.taskJob?.approved;
   if (approved) return approved;
   if (!options.undo)
-    return HOOK_POINTS.flatMap((moment) => (options[moment] ? { name: options[moment], moment, isUndo: false } : []));
+    return HOOK_POINTS.flatMap((hookPoint) =>
+      options[hookPoint] ? { name: options[hookPoint], moment: hookPoint, isUndo: false } : [],
+    );
   const undoable = listUndoable(clusterRecord.changes, options.undo);
-  return HOOK_POINTS.toReversed().flatMap((moment) => {
-    const found = undoable.find(({ change }) => change.moment === moment);
-    return found ? { name: found.change.task, moment, isUndo: true } : [];
+  return HOOK_POINTS.toReversed().flatMap((hookPoint) => {
+    const found = undoable.find(({ change }) => change.moment === hookPoint);
+    return found ? { name: found.change.task, moment: hookPoint, isUndo: true } : [];
   });
 }
 

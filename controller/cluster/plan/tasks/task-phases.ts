@@ -21,9 +21,9 @@ const BACK_WITHIN_MS = 15 * 60_000;
 const PLAIN = { on: "all", mode: "serial", staggerMs: 0, already: [], remembers: null } as const;
 
 /** An undo comes before the start that loads its result. */
-export function findHookPoint({ moment, isUndo, isOnce, precedesTool }: PlannedTask): HookPoint {
-  if (!isUndo || moment === "whileDown" || moment === "byTask") return moment;
-  return moment === "after" || isOnce || precedesTool ? "before" : "whileDown";
+export function findHookPoint({ moment: hookPoint, isUndo, isOnce, precedesTool }: PlannedTask): HookPoint {
+  if (!isUndo || hookPoint === "whileDown" || hookPoint === "byTask") return hookPoint;
+  return hookPoint === "after" || isOnce || precedesTool ? "before" : "whileDown";
 }
 
 export const listPhaseNodes = (phases: readonly PlannedPhase[]): Set<string> =>
@@ -39,9 +39,9 @@ interface Slot {
 
 /** A drain or stop has only the first half of a change, and a return or start only the second. A start that resumes also catches up on stopped nodes. */
 export function isOfVerb(task: PlannedTask, verb: Verb, isResuming = false): boolean {
-  const moment = findHookPoint(task);
-  if (verb === "start" && moment === "whileDown") return isResuming;
-  return !(moment === "after" ? ["drain", "stop"] : ["return", "start"]).includes(verb);
+  const hookPoint = findHookPoint(task);
+  if (verb === "start" && hookPoint === "whileDown") return isResuming;
+  return !(hookPoint === "after" ? ["drain", "stop"] : ["return", "start"]).includes(verb);
 }
 
 export function insertTasks(
@@ -51,14 +51,14 @@ export function insertTasks(
   tasks: readonly PlannedTask[],
 ): PlannedPhase[] {
   const inserted = tasks.flatMap((task) => {
-    const moment = findHookPoint(task);
-    if (moment === "byTask") return [];
-    const isOuter = moment === "whileDown" ? verb === "start" : task.isOnce;
-    const slots = isOuter ? findOuterSlot(phases, moment) : findSlots(definition, phases, moment, task.isOnce);
+    const hookPoint = findHookPoint(task);
+    if (hookPoint === "byTask") return [];
+    const isOuter = hookPoint === "whileDown" ? verb === "start" : task.isOnce;
+    const slots = isOuter ? findOuterSlot(phases, hookPoint) : findSlots(definition, phases, hookPoint, task.isOnce);
     // A drain has no turn for a node that is already stopped, nor a return for one that is up.
     const idle = listTaskNodes(task).filter((node) => !slots.some(({ nodes }) => nodes?.has(node) ?? true));
     if (isRollHalf(verb))
-      slots.push({ index: moment === "before" ? 0 : phases.length, like: { part: "roll" }, nodes: new Set(idle) });
+      slots.push({ index: hookPoint === "before" ? 0 : phases.length, like: { part: "roll" }, nodes: new Set(idle) });
     const placed = new Set<string>();
     return slots.flatMap(({ index, like, nodes }) => {
       const phase = buildTaskPhase(
@@ -70,7 +70,7 @@ export function insertTasks(
         placed.has(node) ? "already" : "left",
       );
       for (const node of left) placed.add(node);
-      const rank = moment === "before" ? 3 - Number(task.isOnce) : Number(task.isOnce && moment === "after");
+      const rank = hookPoint === "before" ? 3 - Number(task.isOnce) : Number(task.isOnce && hookPoint === "after");
       return phase.nodes.length === 0 ? [] : { index, rank, phase: { ...phase, nodes: left, already } };
     });
   });
@@ -83,13 +83,13 @@ export function insertTasks(
   return [...phases.flatMap((phase, index) => [...listBefore(index), phase]), ...listBefore(phases.length)];
 }
 
-function findOuterSlot(phases: readonly PlannedPhase[], moment: HookPoint): Slot[] {
+function findOuterSlot(phases: readonly PlannedPhase[], hookPoint: HookPoint): Slot[] {
   const first = phases.findIndex((phase) => issuesCommands(phase) || phase.turn !== undefined);
-  const beside = moment === "after" ? phases.at(-1) : phases[first];
+  const beside = hookPoint === "after" ? phases.at(-1) : phases[first];
   if (!beside || first < 0) return [];
   return [
     {
-      index: moment === "after" ? phases.length : first,
+      index: hookPoint === "after" ? phases.length : first,
       like: { part: beside.part, ...(beside.isCanary && { isCanary: true }) },
     },
   ];
@@ -99,7 +99,7 @@ function findOuterSlot(phases: readonly PlannedPhase[], moment: HookPoint): Slot
 function findSlots(
   definition: Definition,
   phases: readonly PlannedPhase[],
-  moment: HookPoint,
+  hookPoint: HookPoint,
   isOnce: boolean,
 ): Slot[] {
   const own = [...phases.entries()].filter(
@@ -112,10 +112,12 @@ function findSlots(
     (takesDown(definition, phase) && definition.actions[phase.action]?.goal === stopped);
   return [...Map.groupBy(own, ([, { turn }]) => turn)].flatMap(([turn, entries]): Slot[] => {
     const found =
-      moment === "before" ? entries[0] : entries.findLast(([, phase]) => moment === "after" || leavesStopped(phase));
+      hookPoint === "before"
+        ? entries[0]
+        : entries.findLast(([, phase]) => hookPoint === "after" || leavesStopped(phase));
     if (!found || (isOnce && turn !== undefined)) return [];
     const nodes = turn !== undefined && { nodes: listPhaseNodes(entries.map(([, phase]) => phase)) };
-    return [{ index: found[0] + Number(moment !== "before"), like: found[1], ...nodes }];
+    return [{ index: found[0] + Number(hookPoint !== "before"), like: found[1], ...nodes }];
   });
 }
 

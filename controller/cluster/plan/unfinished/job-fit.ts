@@ -214,8 +214,8 @@ function refuseUpgradeByHand(
 
 function warnOfRepeats(request: JobRequest, own: readonly NodeChange[]): string[] {
   const { wallMs } = request;
-  const wanted = listRequestedTasks(request).map(({ name }) => name);
-  const repeated = own.filter(({ change, attempt }) => attempt.outdated && wanted.includes(change.task));
+  const requested = listRequestedTasks(request).map(({ name }) => name);
+  const repeated = own.filter(({ change, attempt }) => attempt.outdated && requested.includes(change.task));
   return [...Map.groupBy(repeated, ({ change }) => change).entries()].map(([change, same]) => {
     const nodes = listNames(same.map(({ node }) => node));
     const { outdated, atMs = 0 } = findAttempt(change, same[0]?.node ?? "") ?? {};

@@ -74,8 +74,8 @@ function addLateUndo(clusterRecord: ClusterRecord, { change, attempt }: NodeChan
 export function waiveOutdated(clusterRecord: ClusterRecord, overrides: readonly string[]): ClusterRecord {
   const isWaived = (attempt: Attempt | undefined): boolean => overrides.includes(attempt?.outdated ?? "");
   if (!clusterRecord.changes?.some(({ attempts }) => Object.values(attempts).some(isWaived))) return clusterRecord;
-  const settled = dropPending(clusterRecord.changes, (change, node) => isWaived(findAttempt(change, node)));
-  const changes = mapAttempts(settled, ({ attempt }) => {
+  const withoutPending = dropPending(clusterRecord.changes, (change, node) => isWaived(findAttempt(change, node)));
+  const changes = mapAttempts(withoutPending, ({ attempt }) => {
     const { outdated: _, ...counted } = attempt;
     return isWaived(attempt) ? counted : attempt;
   });

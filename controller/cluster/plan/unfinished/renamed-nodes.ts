@@ -68,9 +68,9 @@ function renameNodes(clusterRecord: ClusterRecord, renaming: Renaming): ClusterR
     );
     return Object.fromEntries([...kept, ...moved].map(([node, value]) => [name(node), value]));
   };
-  const bound = Object.entries(bindings).map(([binding, fact]) => [
+  const bound = Object.entries(bindings).map(([binding, recordedBinding]) => [
     binding,
-    { ...rename(fact), ...(fact.copies && { copies: fact.copies.map(rename) }) },
+    { ...rename(recordedBinding), ...(recordedBinding.copies && { copies: recordedBinding.copies.map(rename) }) },
   ]);
   const renamedChanges = changes?.map((change) => ({
     ...change,

@@ -60,7 +60,7 @@ interface Effects {
   /** A person's plan that would start or restart its nodes is refused. */
   readonly blocksChange: boolean;
   readonly forbidsPowerOff: boolean;
-  /** This applies once no run or job works on it. */
+  /** Whether it raises an alarm once no run or job works on it. */
   readonly raisesAlarm: boolean;
 }
 
@@ -131,7 +131,7 @@ export const isAcceptable = (one: Unfinished): boolean =>
 export const isAttended = (known: RecordedCluster, job: string): boolean =>
   listUnfinished(known, { kind: "open-work" }).some((one) => one.job === job || one.work.id === job);
 
-/** Returns what would be unfinished if this run or job had ended. */
+/** Returns the cluster record as if this run or job had ended. */
 export const omitOpenWork = (clusterRecord: ClusterRecord, id: string): ClusterRecord => ({
   ...clusterRecord,
   openJobs: clusterRecord.openJobs?.filter((work) => work.id !== id) ?? [],

@@ -79,9 +79,9 @@ export type ChangeEnding = Exclude<ChangeResult, "open"> | "never-began";
 export function endAttempt(changes: TaskChanges, command: string, result: ChangeEnding): TaskChanges {
   const found = listAttempts(changes).find(({ attempt }) => attempt.command === command);
   if (!found) return changes;
-  const { previous, ...settled } = found.attempt;
+  const { previous, ...resolved } = found.attempt;
   // The agent may still report that a command with an unknown result never began.
-  const ended = result === "never-began" ? previous : { ...(result === "unknown" ? found.attempt : settled), result };
+  const ended = result === "never-began" ? previous : { ...(result === "unknown" ? found.attempt : resolved), result };
   const updated = mapAttempts(changes, ({ attempt }) => (attempt === found.attempt ? ended : attempt));
   return result === "done" ? noteSuccess(updated, found) : updated;
 }

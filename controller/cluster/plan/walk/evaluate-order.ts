@@ -68,7 +68,7 @@ export function evaluateOrder(plan: PlanToWalk, undeclared: readonly ListedMembe
     ...(deadEnd && request.probing !== "none" ? [refuseDeadEnd(request, deadEnd)] : []),
   ];
   const stops = phases.some(({ part }) => part === "stop");
-  const spared = request.options.without.filter((name) => stops && states.readState(name) === "up");
+  const excludedRunning = request.options.without.filter((name) => stops && states.readState(name) === "up");
   const told = tell.filter(({ is, move }) => is === "blocked" || move === "start");
   const left = order.members.flatMap(({ name }) => (states.hasLeft(name) ? name : []));
   const ofAbsence = [...listCostsOfAbsence(plan, states), ...listCostsOfStart(plan, states)].filter(
@@ -77,10 +77,12 @@ export function evaluateOrder(plan: PlanToWalk, undeclared: readonly ListedMembe
   // A silent node is taken as down. That it might still run is only worth a warning where data is at stake.
   const ofSilent = tell.filter((one) => !told.includes(one) && one.risk.losesData);
   return {
-    spared,
+    spared: excludedRunning,
     refused,
     warnings: [
-      ...spared.map((name) => `${name} is UP, and keeps running while the others stop. Do not power its host off.`),
+      ...excludedRunning.map(
+        (name) => `${name} is UP, and keeps running while the others stop. Do not power its host off.`,
+      ),
       ...warnOfRisks([...told, ...covered, ...ofSilent, ...ofAbsence]),
     ],
     goesAheadOf: [...new Set([...told.map(({ by }) => by), ...left])],

@@ -48,7 +48,7 @@ export function describeStart(plan: PlanToWalk): WalkStart {
     waived: options.without,
     together: isRollHalf(request.verb) ? acted : new Set(),
     listHostmates: (node) => listHostmates(request, acted, node),
-    isSettled: (requirement, phase) => isSettled(plan, readState, requirement, phase),
+    isSettled: (requirement, phase) => isResolved(plan, readState, requirement, phase),
   };
 }
 
@@ -93,7 +93,7 @@ function listPresumedDown(
   return untouched.filter(isPresumedDown).map(({ name }) => name);
 }
 
-function isSettled(plan: PlanToWalk, readState: StateReader, requirement: string, phase: PlannedPhase): boolean {
+function isResolved(plan: PlanToWalk, readState: StateReader, requirement: string, phase: PlannedPhase): boolean {
   const { options } = plan.request;
   if (phase.part === "stop") {
     // A node that is up answers the gate of a stop by itself. A deadline has its shortcuts.

@@ -6,7 +6,7 @@ import { GATE_MAX_AGE_MS } from "../../observations/observation-store.ts";
 
 /** In real milliseconds. Two cores with a dozen daemons answer well within this time. */
 export const DEADLINE_FLOOR_MS = 15_000;
-const LOOK_AGE_FLOOR_MS = 5_000;
+const MIN_LOOK_AGE_MS = 5_000;
 
 /** Returns the deadline in the clock's milliseconds. */
 export function scaledDeadline(deadlineMs: number, speed: number): number {
@@ -20,7 +20,7 @@ export function realDeadline(deadlineMs: number, speed: number): number {
 
 /** The maximum age of an observation that may be acted on, in the clock's milliseconds. */
 export function maxObservationAge(speed: number): number {
-  return speed === 1 ? GATE_MAX_AGE_MS : Math.max(GATE_MAX_AGE_MS, LOOK_AGE_FLOOR_MS * speed);
+  return speed === 1 ? GATE_MAX_AGE_MS : Math.max(GATE_MAX_AGE_MS, MIN_LOOK_AGE_MS * speed);
 }
 
 /** Long enough for three slow probes. After it, somebody must check why a host is silent. */

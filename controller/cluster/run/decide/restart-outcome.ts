@@ -72,12 +72,12 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
     ...describeGroups("Unknown whether a restart is pending", listNeeds("unknown")),
   ];
   // Without a check of the settings, that could not be promised.
-  const settled = definition.running?.settings === undefined ? [] : ["No restart is pending"];
+  const ofSettings = definition.running?.settings === undefined ? [] : ["No restart is pending"];
   return [
     ...describeGroups("Version changed", changes),
     ...mixed,
     ...ofTool,
-    ...(pending.length > 0 ? pending : settled),
+    ...(pending.length > 0 ? pending : ofSettings),
   ];
 }
 

@@ -32,8 +32,8 @@ export function commandEntry(
   const tookMs = end ? Math.max(0, end.atMs - issued.atMs) : null;
   const ended = end?.ended;
   const wentWell = ended?.outcome === "exited" && ended.code === 0;
-  const holder = remedy && { id: remedy.of, says: remedy.says ?? listed?.says ?? remedy.of };
-  const about = holder ? `${action}: ${holder.says} blocked ${remedy?.node}; ` : "";
+  const endedWork = remedy && { id: remedy.of, says: remedy.says ?? listed?.says ?? remedy.of };
+  const about = endedWork ? `${action}: ${endedWork.says} blocked ${remedy?.node}; ` : "";
   return {
     says: `${about}${line}: ${end ? `${outcomeOf(end)} after ${inTwoUnits(tookMs ?? 0)}` : "no result yet"}`,
     command: {
@@ -46,7 +46,7 @@ export function commandEntry(
       exit: ended?.outcome === "exited" ? ended.code : null,
       output: wentWell && !parseTaskAction(action) ? [] : (end?.tail ?? []).slice(-OUTPUT_LINES),
     },
-    ...(holder ? { held: [holder] } : {}),
+    ...(endedWork ? { held: [endedWork] } : {}),
   };
 }
 

@@ -243,7 +243,7 @@ export function phaseName({ phases }: Plan, index: number): string {
 
 const named = ({ node, detail }: { readonly node: string; readonly detail: string }) =>
   [node, detail].filter((part) => part !== "").join(", ");
-const joinBlockingWork = (held: readonly BlockingWork[]) => held.map(({ says }) => says).join("; ");
+const joinBlockingWork = (work: readonly BlockingWork[]) => work.map(({ says }) => says).join("; ");
 
 const endings = (events: readonly RunEvent[]) =>
   new Map(events.flatMap((event) => (isEnding(event) ? [[event.id, event]] : [])));

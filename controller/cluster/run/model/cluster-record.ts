@@ -350,23 +350,24 @@ function confirm(clusterRecord: ClusterRecord, run: Run): ClusterRecord {
 
 /** A node was started: if it is a candidate, a binding confirmed by a stop is out of date. */
 function doubtBoundNodes(clusterRecord: ClusterRecord, run: Run, node: string): ClusterRecord {
-  return Object.values(clusterRecord.bindings).reduce((known, fact) => {
+  return Object.values(clusterRecord.bindings).reduce((known, recordedBinding) => {
     const isCandidate =
-      Object.entries(run.plan.bindings).some(([name]) => name === fact.binding) && hasRole(run, fact, node);
-    return isCandidate && fact.standing === "confirmed-at-stop"
-      ? withBinding(known, { ...fact, standing: "seen" })
+      Object.entries(run.plan.bindings).some(([name]) => name === recordedBinding.binding) &&
+      hasRole(run, recordedBinding, node);
+    return isCandidate && recordedBinding.standing === "confirmed-at-stop"
+      ? withBinding(known, { ...recordedBinding, standing: "seen" })
       : known;
   }, clusterRecord);
 }
 
 /** Whether the node shares a role with the remembered one. */
-function hasRole(run: Run, fact: RecordedBinding, name: string): boolean {
-  const boundNode = findNode(run.cluster, fact.node);
+function hasRole(run: Run, recordedBinding: RecordedBinding, name: string): boolean {
+  const boundNode = findNode(run.cluster, recordedBinding.node);
   const node = findNode(run.cluster, name);
   return node?.roles.some((role) => boundNode?.roles.includes(role)) ?? false;
 }
 
-const withBinding = (clusterRecord: ClusterRecord, fact: RecordedBinding): ClusterRecord => ({
+const withBinding = (clusterRecord: ClusterRecord, recordedBinding: RecordedBinding): ClusterRecord => ({
   ...clusterRecord,
-  bindings: { ...clusterRecord.bindings, [fact.binding]: fact },
+  bindings: { ...clusterRecord.bindings, [recordedBinding.binding]: recordedBinding },
 });

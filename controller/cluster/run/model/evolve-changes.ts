@@ -120,8 +120,8 @@ function recordCommand(
 }
 
 function runsWhileDown({ plan }: Run, task: PlannedTask, name: string): boolean {
-  const moment = findHookPoint(task);
-  if (moment !== "before") return moment !== "after";
+  const hookPoint = findHookPoint(task);
+  if (hookPoint !== "before") return hookPoint !== "after";
   const inScope = plan.nodes.filter(({ node }) => (task.isOnce ? !plan.without.includes(node) : node === name));
   return inScope.every(({ isNow }) => isNow === "stopped");
 }

@@ -124,7 +124,7 @@ export type RunEvent = {
   readonly databaseMs?: number;
   /** By how much the controller's clock was set since the previous event. */
   readonly clockStepMs?: number;
-  /** The boot id in the step's node's newest observation. Missing if the run has recorded that one already, or knows none. */
+  /** For a step: the boot id in the newest observation of its node. Missing if the run has recorded that one already, or knows none. */
   readonly seenIn?: { readonly node: string; readonly boot: string };
 } & RunEventBody;
 

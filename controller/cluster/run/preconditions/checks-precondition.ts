@@ -88,7 +88,7 @@ function checkNodes(
   const plain = ruleInput(run, input, phase, []);
   const since = new Map<string, number>();
   const countMs = (key: string) => now - (since.set(key, input.timers.checks.get(key) ?? now).get(key) ?? now);
-  const held: { says: string; request: Effect }[] = [];
+  const blockers: { says: string; request: Effect }[] = [];
   const unanswered: ProbeRequest[] = [];
   const pairs = checks.flatMap((check) =>
     ruleNodes({ ...plain, acted: new Set(guarded) }, check.rule)
@@ -103,8 +103,8 @@ function checkNodes(
     const waits = open.length > 0 && countMs(`${key}/asked`) <= withinMs;
     return waits ? [{ do: "probe", node: node.name, probes: open, watermark: run.watermark }] : [];
   });
-  const holding = [...input.timers.checks].filter(([key]) => !key.endsWith("/asked"));
-  if (awaited.length > 0 && holding.length === 0) return awaitAnswers(input, since, awaited);
+  const blockingChecks = [...input.timers.checks].filter(([key]) => !key.endsWith("/asked"));
+  if (awaited.length > 0 && blockingChecks.length === 0) return awaitAnswers(input, since, awaited);
   for (const { check, node, key } of pairs) {
     const { probes, withinMs, readObservation } = findSources(check, node);
     const findBroken = (read: ObservationReader) =>
@@ -124,21 +124,21 @@ function checkNodes(
     const request = { do: "probe", node: node.name, probes, watermark: run.watermark } as const;
     const open = probes.filter((probe) => !hasEnded(readObservation(node.name, probe)));
     // Work that was seen running blocks the stop until it is seen to have ended.
-    const holds = check.effect === "waits" && (broken.known || input.timers.checks.has(key));
-    if (holds && countMs(key) <= scaledDeadline(check.waitsMs, speed))
-      held.push({ says: `${message}; waiting until ${passesWhen}`, request });
-    else if (!holds && open.length > 0 && countMs(`${key}/asked`) <= withinMs)
+    const blocks = check.effect === "waits" && (broken.known || input.timers.checks.has(key));
+    if (blocks && countMs(key) <= scaledDeadline(check.waitsMs, speed))
+      blockers.push({ says: `${message}; waiting until ${passesWhen}`, request });
+    else if (!blocks && open.length > 0 && countMs(`${key}/asked`) <= withinMs)
       unanswered.push({ ...request, probes: open });
-    else if (holds || broken.known)
+    else if (blocks || broken.known)
       return pause(input, readPauseRule(check.name), message, node.name, null, { passesWhen, override });
   }
-  if (held[0]) {
+  if (blockers[0]) {
     const checks = new Map([...since].filter(([key]) => !key.endsWith("/asked")));
     const timers = { ...keepWaiting(input, "checks", []), checks };
     return {
-      sentence: `Before the stop: ${held[0].says}.`,
+      sentence: `Before the stop: ${blockers[0].says}.`,
       timers,
-      effects: held.map(({ request }) => request),
+      effects: blockers.map(({ request }) => request),
       objects: true,
     };
   }

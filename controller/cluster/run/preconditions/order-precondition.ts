@@ -131,10 +131,10 @@ function listStaleMembers(
     members.flatMap((member): [string, Effect][] => {
       const by = member.name;
       if (!mover || hasAchieved(run, order, by, move)) return [];
-      const mayHold = listRisksOfOvertaking(order, member, mover, move).some(
+      const mayBlock = listRisksOfOvertaking(order, member, mover, move).some(
         (risk) => risk.losesData && blocksRun(run, input, { is: "blocked", node, move, by, risk }),
       );
-      return mayHold ? requestProbe(run, input, by, gate) : [];
+      return mayBlock ? requestProbe(run, input, by, gate) : [];
     }),
   );
 }

@@ -72,9 +72,10 @@ const PRECONDITIONS: readonly Precondition[] = [
 ];
 
 export function listPreconditions(run: Run, definition: Definition, phase: RunPhase): Precondition[] {
-  const moment = phase.plan.kind === "task" ? findHookPoint(phase.plan.task) : null;
+  const hookPoint = phase.plan.kind === "task" ? findHookPoint(phase.plan.task) : null;
   // Such a task stops and starts nothing, and the rules of a stop cannot be read on stopped nodes.
-  if (moment === "whileDown" || moment === "after") return PRECONDITIONS.filter(({ name }) => name === "achieved");
+  if (hookPoint === "whileDown" || hookPoint === "after")
+    return PRECONDITIONS.filter(({ name }) => name === "achieved");
   return PRECONDITIONS.filter(({ appliesTo }) => appliesTo(run, definition, phase));
 }
 

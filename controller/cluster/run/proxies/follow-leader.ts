@@ -204,18 +204,18 @@ function evaluatePause(turn: ProxyTurn, target: ProxyTarget): "open" | "holds" |
   if (!last) return "unusable";
   const isOld = turn.hasWaited(`issued/${last.id}`, Math.min(UNUSED_PAUSE_MS, target.pauseLimitMs / 3));
   if (!last.ended) return "open";
-  const holds = last.action === "pause" && hasSucceeded(last) && last.epoch === epoch && !isOld;
-  return holds && status.is === "running" ? "holds" : "unusable";
+  const isEffective = last.action === "pause" && hasSucceeded(last) && last.epoch === epoch && !isOld;
+  return isEffective && status.is === "running" ? "holds" : "unusable";
 }
 
 /** A pause is ended if the leader's command cannot follow at once, and with it those of all other poolers. */
 function endUnusedPauses(turn: ProxyTurn): boolean {
   const { run } = turn;
   const isUnused = (target: ProxyTarget): boolean => evaluatePause(turn, target) === "unusable";
-  const holding = turn.targets.filter((target) => findOpenPause(turn, target));
-  if (!holding.some((target) => isUnused(target) && !(turn.isOptional(target) && run.status.is === "running")))
-    return holding.some((target) => isUnused(target) && resume(turn, target));
-  return holding.map((target) => resume(turn, target)).includes(true);
+  const pausedTargets = turn.targets.filter((target) => findOpenPause(turn, target));
+  if (!pausedTargets.some((target) => isUnused(target) && !(turn.isOptional(target) && run.status.is === "running")))
+    return pausedTargets.some((target) => isUnused(target) && resume(turn, target));
+  return pausedTargets.map((target) => resume(turn, target)).includes(true);
 }
 
 /** The run's last pause of this proxy, until a resume has succeeded. Its host's timer may have ended it, and must then be stopped. */

@@ -77,12 +77,12 @@ export class ProxyTurn {
   }
 
   /** As observed after its last command, and after `watermark`. Unknown while a command has no result. Requests its probes. */
-  observe(target: ProxyTarget, floor = 0): ProxyState {
+  observe(target: ProxyTarget, watermark = 0): ProxyState {
     const { name } = target.proxy;
     const last = this.listCommands(target).at(-1);
     let state: ProxyState = { known: false, reason: `${last?.action ?? "a command"} has no result yet` };
     if (!this.#busy.has(name)) {
-      const least = Math.max(floor, this.work.floors[name] ?? this.run.watermark);
+      const least = Math.max(watermark, this.work.floors[name] ?? this.run.watermark);
       state = readProxyState(target, this.run.cluster, this.#request(target, target.probes, least));
     }
     if (state.known) this.waits.delete(`${this.run.pauses}/unseen/${name}`);
@@ -93,11 +93,20 @@ export class ProxyTurn {
   observeBlockers = (target: ProxyTarget): ProxyBlockers =>
     readBlockers(target, this.#request(target, target.blockerProbes, this.run.watermark));
 
-  #request({ proxy, cluster, definition }: ProxyTarget, probes: readonly string[], floor: number): ObservationReader {
+  #request(
+    { proxy, cluster, definition }: ProxyTarget,
+    probes: readonly string[],
+    watermark: number,
+  ): ObservationReader {
     const { observations, now, speed } = this.input;
     // A request needs a token that this controller gave.
-    this.effects.push({ do: "probe-proxy", proxy: proxy.name, probes, watermark: Math.max(floor, this.run.watermark) });
-    const demand = { watermark: floor, maxAgeMs: maxObservationAge(speed), now, digest: definition.digest };
+    this.effects.push({
+      do: "probe-proxy",
+      proxy: proxy.name,
+      probes,
+      watermark: Math.max(watermark, this.run.watermark),
+    });
+    const demand = { watermark: watermark, maxAgeMs: maxObservationAge(speed), now, digest: definition.digest };
     return freshObservations(observations, cluster.name, demand);
   }
 

@@ -47,8 +47,8 @@ function beginTask(context: Context, task: PlannedTask, attempt: number): StepDe
     const evidence = `no command needed: the ${nameTask(task)} has already run`;
     return append(context, `${node}: ${evidence}.`, { type: "step-already", phase: index, node, evidence });
   }
-  const held = askIfSkipped(context, task) ?? checkStopped(context, task, false) ?? awaitHolds(context, task);
-  if (held) return held;
+  const blocked = askIfSkipped(context, task) ?? checkStopped(context, task, false) ?? awaitHolds(context, task);
+  if (blocked) return blocked;
   const servers = task.moment === "byTask" ? readServers(run, view) : null;
   if (servers?.awaited.length) return waitUntilSeen(context, "which server runs on each node", servers.awaited);
   const event: UnstampedEvent = {
@@ -162,8 +162,8 @@ function endTask(context: Context, task: PlannedTask, step: Step & { is: "ended"
     return toStep(pause(view, rule, reason, node));
   }
   const evidence = `the ${nameTask(task)} ended without an error`;
-  const held = findHookPoint(task) === "whileDown" ? checkStopped(context, task, true) : null;
-  return held ?? append(context, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence });
+  const blocked = findHookPoint(task) === "whileDown" ? checkStopped(context, task, true) : null;
+  return blocked ?? append(context, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence });
 }
 
 /** With `--parallel`, a retry leads to the next pause until each is answered. */

@@ -52,14 +52,14 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
     const waiting = waitForQuorum(run, at, phase, index, enough);
     const due = waiting.effects.some(isCommand) ? listPreconditions(run, input.definition, phase) : [];
     // Such a command only ends work that blocks the phase, and stops no node.
-    const { held } = checkPreconditions(
+    const { held: blocked } = checkPreconditions(
       due.filter(({ name }) => name !== "checks" && name !== "site"),
       run,
       at,
       phase,
       [],
     );
-    return held ?? { ...waiting, timers: { ...timers, waits: undefined } };
+    return blocked ?? { ...waiting, timers: { ...timers, waits: undefined } };
   }
   const decided = together(
     run,
@@ -102,11 +102,11 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
   const { first = [], last = [] } = Object.groupBy(preconditions, ({ precedesStep }) =>
     precedesStep ? "first" : "last",
   );
-  const addProbes = (held: Decision, others: readonly Effect[]): Decision => {
-    const early = held.effects.some(isAppend)
+  const addProbes = (blocked: Decision, others: readonly Effect[]): Decision => {
+    const early = blocked.effects.some(isAppend)
       ? []
-      : listEarlyProbes(run, { ...input, timers: held.timers }, phase, nodes);
-    return { ...held, effects: [...held.effects, ...others, ...early] };
+      : listEarlyProbes(run, { ...input, timers: blocked.timers }, phase, nodes);
+    return { ...blocked, effects: [...blocked.effects, ...others, ...early] };
   };
   const isAhead = first.length > 0 && nodes.every((node) => phase.steps.get(node)?.is === "ahead");
   const ofStep = checkPreconditions(isAhead ? first : [], run, { ...input, timers }, phase, nodes);

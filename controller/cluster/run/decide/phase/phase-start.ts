@@ -33,7 +33,7 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
   if (!phase) throw new TypeError(`run ${run.id} has no phase ${index}`);
   const binding = bindingOf(phase.plan.on);
   // A roll reads the roles before each command instead.
-  if (binding === null || phase.plan.part === "roll" || isSettled(run, input, binding, phase))
+  if (binding === null || phase.plan.part === "roll" || hasNothingToResolve(run, input, binding, phase))
     return begun(run, input, phase, index, null);
   const timers = watching(input.timers, `roles/${index}/${run.watermark}`, input.now);
   const at = { ...input, timers };
@@ -166,7 +166,7 @@ function isRemembered(run: Run, bound: BoundNow & { readonly binding: string }):
 }
 
 /** Nothing to resolve if there is only one candidate, or if every candidate already meets the goal. */
-function isSettled(run: Run, input: DecisionInput, binding: string, phase: RunPhase): boolean {
+function hasNothingToResolve(run: Run, input: DecisionInput, binding: string, phase: RunPhase): boolean {
   const definition = input.definition.bindings[binding];
   if (!definition) return true;
   const able = candidates(run.cluster, definition).filter((node) => !run.plan.without.includes(node.name));

@@ -80,7 +80,7 @@ export function decideOnBlockingWork(
   if (listed.is === "unknown")
     return { is: "waiting", isHeld: false, says: `what blocks it is unknown: ${listed.reason}`, probeRequests: [] };
   const before = phase.held.get(node) ?? [];
-  const still = listed.holders.filter((holder) => isCheck(phase) || before.some(({ id }) => id === holder.id));
+  const still = listed.holders.filter((work) => isCheck(phase) || before.some(({ id }) => id === work.id));
   const annotations = held.besides === undefined ? [] : textsOf(readExpression(run, input, listed.by, held.besides));
   const expressions = [held.by, ...(held.besides === undefined ? [] : [held.besides])];
   const probeRequests = expressions.flatMap((expression) => asking(run, input, expression, listed.by));

@@ -46,7 +46,7 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
       says: `what runs and may block ${node} is listed first`,
       probeRequests: blockingWork.probeRequests,
     };
-  const held = blockingWork?.is === "known" ? blockingWork.holders : [];
+  const listedWork = blockingWork?.is === "known" ? blockingWork.holders : [];
   const acting = findActingNode({ ...input, cluster: run.cluster }, node, action).name;
   const issued: UnstampedEvent = {
     type: "command-issued",
@@ -60,7 +60,9 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
     ...(Object.keys(marks.values).length > 0 ? { marks: marks.values } : {}),
     ...findRestorable(run, input, phase, node),
   };
-  const listing: UnstampedEvent[] = phase.plan.held ? [{ type: "held-listed", phase: index, node, held }] : [];
+  const listing: UnstampedEvent[] = phase.plan.held
+    ? [{ type: "held-listed", phase: index, node, held: listedWork }]
+    : [];
   const about = value === undefined ? "" : ` ${value}`;
   return {
     is: "issues",

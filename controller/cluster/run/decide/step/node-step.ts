@@ -246,7 +246,7 @@ function verify(context: Context, failure: Failure | null): StepDecision {
   }
   if (overdue(at))
     return pausingWithError(at, "deadline", `${goalOf(context, "is not")} after ${waited(at)}: ${evidence}`, advice);
-  const about = verdict.holds === "yes" ? null : holding(at, evidence);
+  const about = verdict.holds === "yes" ? null : decideWhileBlocked(at, evidence);
   if (about) return about;
   // Another node's result is still open, and only observations requested after it can open the gate. This node is
   // verified then.
@@ -294,7 +294,7 @@ function whileRestarting(context: Context, waits: (at: Context) => StepDecision)
 }
 
 /** Shows what blocks the node, ends it if a person chose so, and asks a person before the deadline. */
-function holding(context: Context, evidence: string): StepDecision | null {
+function decideWhileBlocked(context: Context, evidence: string): StepDecision | null {
   const { run, view: input, phase, index, node } = context;
   const about = decideOnBlockingWork(run, input, phase, index, node);
   if (about.is === "nothing" || !phase.plan.held) return null;
