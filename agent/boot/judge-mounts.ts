@@ -1,4 +1,4 @@
-/** Judges whether the next boot mounts a volume as it is mounted now. It reads the host only through `BootHost`. */
+/** Evaluates whether the next boot mounts a volume as it is mounted now. It reads the host only through `BootHost`. */
 import { relative, resolve } from "node:path";
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import type { BootUnit } from "../systemd/read-boot-unit.ts";
@@ -13,7 +13,7 @@ const OF_SYSTEM = ["/", "/usr", "/run", "/run/lock", "/dev", "/dev/shm", "/tmp"]
 /** A daemon or a cluster manager usually mounts these. */
 const MANAGED_TYPE = /^(autofs|gpfs|gfs2|ocfs2|acfs|vxfs|fuse\..*)$/;
 
-/** `visited`: the bind mounts whose source this volume holds. */
+/** `visited`: the bind mounts whose source this volume contains. */
 export async function evaluateMount(
   host: BootHost,
   mount: Mount,
@@ -115,13 +115,14 @@ async function compareSource(
   const differs = `${file} names ${entry.source} for ${mount.target}, but ${mounted} is mounted there`;
   if ([entry.type, ...entry.options].some((option) => option === "bind" || option === "rbind")) {
     const [source = ""] = await host.resolveLinks([entry.source]);
-    const holder = findMount(
+    const containingMount = findMount(
       host.mounts.filter((one) => one !== mount),
       source,
     );
     const isSame =
-      holder.device === mount.device && resolve(holder.root, relative(holder.target, source)) === mount.root;
-    return isSame ? evaluateMount(host, holder, visited) : fault(differs);
+      containingMount.device === mount.device &&
+      resolve(containingMount.root, relative(containingMount.target, source)) === mount.root;
+    return isSame ? evaluateMount(host, containingMount, visited) : fault(differs);
   }
   const subvolume = entry.options.findLast((option) => option.startsWith("subvol="))?.slice("subvol=".length);
   if (subvolume !== undefined && resolve("/", subvolume) !== mount.root)

@@ -23,7 +23,7 @@ interface ResumeBasis {
 export function readResumeBasis(fleet: FleetState, job: Job): ResumeBasis {
   const jobId = findRootJobId(job);
   const without = job.options.without.filter((node) => !listLeftOutStartedSince(job).includes(node));
-  // A run knows whether its named leader still holds.
+  // A run knows whether its named leader is still valid.
   const start = job.options.leader ? listRuns(job).findLast((run) => run.verb === "start")?.left : undefined;
   const options = { ...inheritOptions(job.options, jobId), without, ...(start && { leader: start.options.leader }) };
   return { job: jobId, options, clusters: listOwnClusters(job).flatMap((name) => fleet.readCluster(name) ?? []) };
@@ -43,10 +43,11 @@ export function wasStartedSince({ runs }: ClusterNow, work: Work): boolean {
   const later = index < 0 ? runs : runs.slice(0, index);
   const leftOut = (isJob(work) ? work.options : work.left?.options)?.without ?? [];
   const isWhole = ({ unverified = [] }: RunSummary): boolean => unverified.every((node) => leftOut.includes(node));
-  return later.some((run) => (run.verb === "start" || run.verb === "restart") && isDone(run) && isWhole(run));
+  const startsNodes = ({ verb }: RunSummary): boolean => verb === "start" || verb === "restart";
+  return later.some((run) => startsNodes(run) && isDone(run) && isWhole(run));
 }
 
-/** Nodes that are down elsewhere come back before the work on a host goes on. `hasFallen`: that work cannot go first. */
+/** Nodes that are down elsewhere come back before the work on a host goes on. `isUnexpectedlyDown`: that work cannot go first. */
 export function addStarts(
   stage: Stage,
   clusters: readonly ClusterNow[],
@@ -82,7 +83,9 @@ export function listUnstarted(job: Job, clusters: readonly ClusterNow[]): Cluste
   return clusters.filter((now) => {
     const hasStopped = listSteps(job, now, "stop").every(isResolved);
     const isOpen = listSteps(job, now, "start").some((step) => !isResolved(step));
-    return isOpen && (!hasStopped || !wasStartedSince(now, job) || isAfterDue(now));
+    if (!isOpen) return false;
+    const isBackUp = hasStopped && wasStartedSince(now, job);
+    return !isBackUp || isAfterDue(now);
   });
 }
 

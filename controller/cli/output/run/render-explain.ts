@@ -74,18 +74,18 @@ export function renderExplain(message: Run, wallMs: number, style: TextStyle): s
 /** A cluster without an open run. The verdict of a run that was done is left out: it may no longer be true. */
 function renderPresent(run: Run, present: Status, wallMs: number, style: TextStyle): string {
   const { id, verb, state, who, reason, endedMs } = run;
-  const isSettled = state === "done" || state === "none";
+  const isFinished = state === "done" || state === "none";
   const unseen = listUnseen(run);
   const last = [
     `No run is open. The last one, ${id} (${[`${verb} by ${who}`, quotedReason(reason)].filter(Boolean).join(", ")}), ended ${age(Math.max(0, wallMs - endedMs))} ago: ${state}.`,
     ...(unseen.length > 0 ? [`It left out ${unseen.join(", ")}.`] : []),
-    ...(isSettled ? [`More: muster why ${id}`] : ["At that time:"]),
+    ...(isFinished ? [`More: muster why ${id}`] : ["At that time:"]),
   ].join(" ");
   return [
-    renderStatus(present, true, style, isSettled),
+    renderStatus(present, true, style, isFinished),
     "",
     ...(state === "none" ? ["It has had no run yet."] : endedMs > 0 ? wrap(last, style.width) : []),
-    ...(isSettled ? [] : [renderExplain({ ...run, present: null }, wallMs, style)]),
+    ...(isFinished ? [] : [renderExplain({ ...run, present: null }, wallMs, style)]),
   ].join("\n");
 }
 
@@ -125,7 +125,7 @@ function goingOnLines({ goingOn }: Pause, style: TextStyle): string[] {
   return ["Still in progress despite the pause", ...lines].map((line) => paint(style, "warn", line));
 }
 
-/** What would have gone wrong: the reason for the gate that held back the phase. */
+/** What would have gone wrong: the reason for the gate that has blocked the phase. */
 function whyLines(run: Run, pause: Pause, style: TextStyle): string[] {
   const gate = run.phases.find((phase) => phase.state !== "done")?.gate;
   if (!pause.roles || !gate?.why) return [];
@@ -176,7 +176,7 @@ function refusedLines(run: Run, style: TextStyle): string[] {
   ];
 }
 
-/** The cluster waits for its turn in an order, so there is no run yet. */
+/** The cluster waits for its turn in a job, so there is no run yet. */
 function waitingLines(run: Run, style: TextStyle): string[] {
   const named = [`${run.verb.toUpperCase()} ${run.cluster}`, run.title || run.product, "waiting", run.who];
   return [...titleLines([...named, quotedReason(run.reason)], style), ...wrap(run.sentence, style.width)];

@@ -43,11 +43,11 @@ export function planStartedCopies(
   parts: readonly Part[],
   able: readonly string[],
 ): Outcome {
-  const fact = clusterRecord.bindings[name];
+  const recordedBinding = clusterRecord.bindings[name];
   const present = able.filter((node) => !options.without.includes(node));
   const absent = able.filter((node) => !present.includes(node));
-  const node = options.leader ?? present.find((one) => one === fact?.node) ?? present[0] ?? able[0] ?? "";
-  const [identity, recorded] = [fact?.identity ?? null, fact?.copies ?? []];
+  const node = options.leader ?? present.find((one) => one === recordedBinding?.node) ?? present[0] ?? able[0] ?? "";
+  const [identity, recorded] = [recordedBinding?.identity ?? null, recordedBinding?.copies ?? []];
   const isGiven = options.leader !== null;
   const standing = isGiven ? "given" : "provisional";
   const bound: PlannedBinding = { ...unseen, node, identity, copies: recorded, standing };
@@ -110,7 +110,7 @@ function refuseChoice({ name, copies }: CopyEvidence, node: string): Refusal {
   };
 }
 
-/** Copies that may have held the newest writes and no longer show them. */
+/** Copies that may have had the newest writes and no longer show them. */
 function refuseLosses({ name, copies, recorded, identity }: CopyEvidence): Refusal[] {
   const refuseLoss = (kind: string, node: string, says: string): Refusal => ({
     rule: `${name}-${kind}`,
@@ -120,7 +120,7 @@ function refuseLosses({ name, copies, recorded, identity }: CopyEvidence): Refus
     risk: `starts from the newest copy that is left, and loses the writes that only ${node} had. Its old data must not join again`,
   });
   const listUnread = (kind: string) => copies.unread.filter(({ is }) => is === kind).map(({ node }) => node);
-  // Nothing is lost if another copy holds what the node held.
+  // Nothing is lost if another copy has what the node had.
   const outdated = copies.read
     .map(({ node }) => node)
     .filter((node) => copies.read.every((copy) => findRollback({ ...copy, node }, recorded)));

@@ -75,7 +75,7 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
   return { holds, evidence, detail, unseen: tally.unknown, showing: tally.yes, members: shown.length, needed };
 }
 
-/** A whole stop goes below a floor with `crossedIf` if that other requirement holds. Once it is below, nothing is left to protect. */
+/** A whole stop goes below a minimum with `crossedIf` if that other requirement holds. Once it is below, nothing is left to protect. */
 export function evaluateCrossing(
   question: RequirementInput,
   requirement: RequirementDefinition,
@@ -168,8 +168,8 @@ export function countNeeded(
   // Skipped nodes are not waited for. Nodes that the plan leaves out still count, unless the planned ones are enough.
   const gone = members.filter((name) => waived.includes(name) || (enough === "planned" && without.includes(name)));
   const width = (option: string | undefined) => (option === undefined ? 0 : Number(cluster.options[option] ?? 0));
-  const spared = relaxed === "for-left-out" ? members.filter((name) => without.includes(name)) : members;
-  const missing = width(lessBy) + (relaxed ? Math.min(width(allBut), spared.length) : 0);
+  const leftOutMembers = relaxed === "for-left-out" ? members.filter((name) => without.includes(name)) : members;
+  const missing = width(lessBy) + (relaxed ? Math.min(width(allBut), leftOutMembers.length) : 0);
   return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
 }
 
@@ -208,7 +208,7 @@ export const assume = (holds: "yes" | "no" | "unknown", ...evidence: string[]): 
   ageMs: null,
 });
 
-/** A floor that counts the node of a command as down counts its whole group as down. */
+/** A minimum that counts the node of a command as down counts its whole group as down. */
 export const listGoingTogether = (
   { self }: RequirementDefinition,
   phase: PlannedPhase | undefined,

@@ -28,7 +28,7 @@ import { listReturnedNodes } from "./returned-nodes.ts";
 import { expectsReadableCopies, type Run } from "./run.ts";
 import type { Ended, RunEvent } from "./run-events.ts";
 
-/** Events of CLUSTER.facts. */
+/** The events of the cluster record, in the log `CLUSTER.facts`. */
 export type ClusterRecordEvent =
   /** An observation outside a run showed the bound node. */
   | {
@@ -40,7 +40,7 @@ export type ClusterRecordEvent =
       readonly detail: string;
     }
 
-  /** A command has ended after its run or order. */
+  /** A command has ended after its run or job. */
   | {
       readonly type: "command-settled";
       readonly atMs: number;
@@ -62,7 +62,7 @@ export type ClusterRecordEvent =
     }
   /** Agents have reported new holds, or holds have ended without a person. */
   | ({ readonly type: "holds-compared"; readonly atMs: number; readonly ignorable: true } & HoldChanges)
-  /** A person has ended holds. The tasks of their nodes stay on record. Version 0.6 wrote no `ended`. */
+  /** A person has ended holds. The tasks of their nodes stay on record. Without `ended`, the event ends no hold by its id. */
   | {
       readonly type: "holds-lifted";
       readonly atMs: number;
@@ -350,23 +350,24 @@ function confirm(clusterRecord: ClusterRecord, run: Run): ClusterRecord {
 
 /** A node was started: if it is a candidate, a binding confirmed by a stop is out of date. */
 function doubtBoundNodes(clusterRecord: ClusterRecord, run: Run, node: string): ClusterRecord {
-  return Object.values(clusterRecord.bindings).reduce((known, fact) => {
+  return Object.values(clusterRecord.bindings).reduce((known, recordedBinding) => {
     const isCandidate =
-      Object.entries(run.plan.bindings).some(([name]) => name === fact.binding) && hasRole(run, fact, node);
-    return isCandidate && fact.standing === "confirmed-at-stop"
-      ? withBinding(known, { ...fact, standing: "seen" })
+      Object.entries(run.plan.bindings).some(([name]) => name === recordedBinding.binding) &&
+      hasRole(run, recordedBinding, node);
+    return isCandidate && recordedBinding.standing === "confirmed-at-stop"
+      ? withBinding(known, { ...recordedBinding, standing: "seen" })
       : known;
   }, clusterRecord);
 }
 
 /** Whether the node shares a role with the remembered one. */
-function hasRole(run: Run, fact: RecordedBinding, name: string): boolean {
-  const boundNode = findNode(run.cluster, fact.node);
+function hasRole(run: Run, recordedBinding: RecordedBinding, name: string): boolean {
+  const boundNode = findNode(run.cluster, recordedBinding.node);
   const node = findNode(run.cluster, name);
   return node?.roles.some((role) => boundNode?.roles.includes(role)) ?? false;
 }
 
-const withBinding = (clusterRecord: ClusterRecord, fact: RecordedBinding): ClusterRecord => ({
+const withBinding = (clusterRecord: ClusterRecord, recordedBinding: RecordedBinding): ClusterRecord => ({
   ...clusterRecord,
-  bindings: { ...clusterRecord.bindings, [fact.binding]: fact },
+  bindings: { ...clusterRecord.bindings, [recordedBinding.binding]: recordedBinding },
 });

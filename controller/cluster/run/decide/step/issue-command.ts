@@ -46,7 +46,7 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
       says: `what runs and may block ${node} is listed first`,
       probeRequests: blockingWork.probeRequests,
     };
-  const held = blockingWork?.is === "known" ? blockingWork.holders : [];
+  const listedWork = blockingWork?.is === "known" ? blockingWork.holders : [];
   const acting = findActingNode({ ...input, cluster: run.cluster }, node, action).name;
   const issued: UnstampedEvent = {
     type: "command-issued",
@@ -60,7 +60,9 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
     ...(Object.keys(marks.values).length > 0 ? { marks: marks.values } : {}),
     ...findRestorable(run, input, phase, node),
   };
-  const listing: UnstampedEvent[] = phase.plan.held ? [{ type: "held-listed", phase: index, node, held }] : [];
+  const listing: UnstampedEvent[] = phase.plan.held
+    ? [{ type: "held-listed", phase: index, node, held: listedWork }]
+    : [];
   const about = value === undefined ? "" : ` ${value}`;
   return {
     is: "issues",
@@ -225,7 +227,7 @@ function wasStarted(run: Run, input: DecisionInput, { plan: { action } }: RunPha
   return hostHasStarted(run, input, findActingNode({ ...input, cluster: run.cluster }, node, action).name, action);
 }
 
-/** By its agent's heartbeat, which lists what the ledger holds of open runs. */
+/** By its agent's heartbeat, which lists what the ledger contains of open runs. */
 export function hostHasStarted(run: Run, { observations }: DecisionInput, node: string, action: string): boolean {
   const runs = observations.agents.get(findNode(run.cluster, node)?.host ?? "")?.heartbeat.runs ?? [];
   return runs.some(({ cluster, started }) =>
