@@ -143,7 +143,7 @@ test("only the record's own module reads the fields behind what is unfinished", 
     new RegExp(`\\bclusterRecord: \\{[^{}]*\\b(${fields})\\b`),
   ];
   const others = sources.filter(
-    (file) => file.startsWith("controller/") && !file.startsWith("controller/cluster/plan/unfinished/"),
+    (file) => file.startsWith("controller/") && !/^controller\/cluster\/(plan\/unfinished|codec)\//.test(file),
   );
   expect(others.filter((file) => reads.some((pattern) => pattern.test(read(file))))).toEqual([]);
 });

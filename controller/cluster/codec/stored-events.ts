@@ -1,6 +1,13 @@
 /**
  * Converts between the events that the code works with and those that journals hold. Only this folder knows the stored form, and what
  * earlier releases wrote. It lies below the store because plan ids hash that form too. Pure.
+ *
+ * Journals of earlier releases lack these fields, which therefore stay optional:
+ * - of a plan: `rollCall`, `overrides`, `identities`, `changes`, `rollout.isTrial`, and a binding's `rows` and `about`;
+ * - of a phase: `prescribedMs`, `enough`, `given`, `follows`; of tasks: `undoDigest`, and a job's `nodes` and `skipped`;
+ * - of a run's events: `databaseMs`, `seenIn`, `options`, `boot`, `remedy.says`, `who` and `said` of a pause, and all but the verdict of its end;
+ * - of a job's events: `runsBefore`, `who` and `said` of a pause, `powerObstacles`, `account`;
+ * - of `holds-lifted`: `ended`.
  */
 
 import type { PlannedPhase } from "../plan/plan-types.ts";

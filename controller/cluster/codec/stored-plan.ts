@@ -3,12 +3,16 @@
  * lacks what later ones added. Pure.
  */
 
+import type { HookPoint } from "../../../shared/tasks.ts";
 import { isAuxiliary, issuesCommands } from "../plan/phase-kinds.ts";
 import { findHookKind, readWrittenKind } from "../plan/phases/written-kind.ts";
 import type { CommonPhase, PhaseKind, Plan, PlannedPhase } from "../plan/plan-types.ts";
+import type { TaskChanges } from "../plan/unfinished/changes.ts";
+import { beginAttempt, openChange, UNKNOWN_ATTEMPT, UNKNOWN_CHANGE } from "../plan/unfinished/update-changes.ts";
 
 export interface StoredPlan extends Omit<Plan, "phases"> {
   readonly phases: readonly StoredPhase[];
+  readonly taskRecords?: Readonly<Record<string, Readonly<Record<string, StoredTaskCell>>>>;
 }
 
 /** That of a task or a soak also has the fields of its kind. */
@@ -27,9 +31,13 @@ export function encodePhase(phase: PlannedPhase): StoredPhase {
   return replaceFields(phase, { action: { action: phase.action, kind }, kind: { hook: true } }) as StoredPhase;
 }
 
-export function decodePlan(plan: StoredPlan): Plan {
+export function decodePlan({ taskRecords, ...plan }: StoredPlan): Plan {
   const phases = plan.phases.map(decodePhase);
-  return { ...plan, phases: phases.some(({ turn }) => turn !== undefined) ? phases : markOlderTurns(phases) };
+  return {
+    ...plan,
+    phases: phases.some(({ turn }) => turn !== undefined) ? phases : markOlderTurns(phases),
+    ...(taskRecords && { inferredChanges: decodeTaskCells(taskRecords) }),
+  };
 }
 
 export function decodePhase(stored: StoredPhase): PlannedPhase {
@@ -61,4 +69,32 @@ function markOlderTurns(phases: readonly PlannedPhase[]): PlannedPhase[] {
     return { ...phase, turn: node };
   });
   return marked.reverse();
+}
+
+/** Release 0.4 recorded tasks in a cell for each task and node. */
+interface StoredTaskCell {
+  readonly job: string;
+  readonly is: "done" | "failed" | "undone" | "undo-failed";
+  readonly moment: HookPoint;
+  readonly isOnce: boolean;
+  readonly hasUndo: boolean;
+}
+
+function decodeTaskCells(taskRecords: NonNullable<StoredPlan["taskRecords"]>): TaskChanges {
+  let changes: TaskChanges = [];
+  for (const [task, cells] of Object.entries(taskRecords))
+    for (const [node, { job, is, moment, isOnce, hasUndo }] of Object.entries(cells)) {
+      const result = is === "done" || is === "undone" ? "done" : "failed";
+      const isUndo = is === "undone" || is === "undo-failed";
+      changes = openChange(changes, {
+        ...UNKNOWN_CHANGE,
+        job,
+        run: "",
+        task,
+        moment,
+        scope: isOnce ? "cluster" : "node",
+      });
+      changes = beginAttempt(changes, job, task, node, { ...UNKNOWN_ATTEMPT, result, isUndo, hasUndo });
+    }
+  return changes;
 }

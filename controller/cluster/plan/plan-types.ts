@@ -372,6 +372,8 @@ export interface Plan {
   readonly tasks?: readonly PlannedTask[];
   /** Where those tasks ran before. */
   readonly changes?: TaskChanges;
+  /** What the codec could tell about those tasks, if the stored plan has no `changes`. */
+  readonly inferredChanges?: TaskChanges;
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
   /** The other clusters that a run may hurt, unless an earlier run of its job has recorded them. Missing if there are none. */

@@ -28,7 +28,7 @@ export interface TaskChange {
   /** Nodes may have had the task without a record of it: a person has closed the job, or the journal has lost later runs. */
   readonly doubt?: "accepted" | "lost-runs";
   /** The run that began this change had no record of changes in its plan. A failure is then forgotten once its node is seen up. */
-  readonly isLegacy?: true;
+  readonly isUntracked?: true;
 }
 
 /** `open`: sent or shown, without a result. Nothing but `done` says what the command has left behind. */

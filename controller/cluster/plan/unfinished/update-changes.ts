@@ -1,6 +1,6 @@
 /** How the record of a cluster's tasks changes. Only a seen success, an undo or a named person closes an entry. Pure. */
 
-import type { HookPoint, TaskAction } from "../../../../shared/tasks.ts";
+import type { TaskAction } from "../../../../shared/tasks.ts";
 import { numberOf } from "../../../journal/chain.ts";
 import {
   type Attempt,
@@ -167,7 +167,7 @@ export function addLostTask(changes: TaskChanges, { run, name, isUndo, node, hos
   return beginAttempt(openChange(changes, entry), entry.job, name, node, attempt);
 }
 
-const UNKNOWN_CHANGE = {
+export const UNKNOWN_CHANGE = {
   moment: "whileDown",
   scope: "node",
   pending: [],
@@ -175,7 +175,7 @@ const UNKNOWN_CHANGE = {
   during: "turns",
   isUndo: false,
 } as const;
-const UNKNOWN_ATTEMPT = {
+export const UNKNOWN_ATTEMPT = {
   command: "",
   host: "",
   atMs: 0,
@@ -187,34 +187,3 @@ const UNKNOWN_ATTEMPT = {
   undoDigest: "",
   versionBefore: "",
 } as const;
-
-interface LegacyCell {
-  readonly job: string;
-  readonly is: "done" | "failed" | "undone" | "undo-failed";
-  readonly moment: HookPoint;
-  readonly isOnce: boolean;
-  readonly hasUndo: boolean;
-}
-
-/** The part of the record that a run begins with. A plan without `changes` may have a cell for each task and node instead. */
-export function readPlannedChanges(plan: {
-  readonly changes?: TaskChanges;
-  readonly taskRecords?: Readonly<Record<string, Readonly<Record<string, LegacyCell>>>>;
-}): TaskChanges {
-  let changes = plan.changes ?? [];
-  for (const [task, cells] of Object.entries(plan.taskRecords ?? {}))
-    for (const [node, { job, is, moment, isOnce, hasUndo }] of Object.entries(cells)) {
-      const result = is === "done" || is === "undone" ? "done" : "failed";
-      const isUndo = is === "undone" || is === "undo-failed";
-      changes = openChange(changes, {
-        ...UNKNOWN_CHANGE,
-        job,
-        run: "",
-        task,
-        moment,
-        scope: isOnce ? "cluster" : "node",
-      });
-      changes = beginAttempt(changes, job, task, node, { ...UNKNOWN_ATTEMPT, result, isUndo, hasUndo });
-    }
-  return changes;
-}

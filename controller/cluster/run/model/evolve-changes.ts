@@ -80,7 +80,7 @@ function applyAcceptances(changes: TaskChanges, run: Run): TaskChanges {
     if (run.parentJob && !run.options?.undo && change.job === nameJob(run)) return false;
     if (attempt.wasDown && overrides.some((one) => one.rule === TASK_UNFINISHED && (one.node ?? node) === node))
       return true;
-    return change.isLegacy === true && plan.nodes.some((one) => one.node === node && one.isNow === "up");
+    return change.isUntracked === true && plan.nodes.some((one) => one.node === node && one.isNow === "up");
   });
   if (plan.verb !== "start" || isStanding(approval) || run.options?.whileDown) return accepted;
   return accepted.map((change) => (change.during === "outage" ? { ...change, during: "service" } : change));
@@ -132,7 +132,7 @@ function openJob(known: TaskChanges, run: Run): TaskChanges {
   const jobId = nameJob(run);
   const { nodes: ofJob, skipped = [] } = readStepOrigin(options)?.taskJob ?? {};
   const leftOut = [...skipped, ...skippedIn(run)];
-  const isLegacy = plan.changes === undefined;
+  const isUntracked = plan.changes === undefined;
   let changes = options?.undo ? giveUpJob(known, jobId, run.who) : known;
   for (const task of plan.tasks ?? []) {
     const wanted = task.isOnce
@@ -156,10 +156,10 @@ function openJob(known: TaskChanges, run: Run): TaskChanges {
       scope: task.isOnce ? "cluster" : "node",
       run: run.id,
       isUndo: task.isUndo,
-      pending: isLegacy ? [] : [...owed],
+      pending: isUntracked ? [] : [...owed],
       without: earlier?.without ?? plan.without,
       during: earlier?.during ?? (halfOf(run) ? "drains" : "turns"),
-      ...(isLegacy && { isLegacy }),
+      ...(isUntracked && { isUntracked }),
     });
   }
   return changes;

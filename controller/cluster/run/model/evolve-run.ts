@@ -3,7 +3,6 @@
 import { overridesOf } from "../../plan/checks/overrides.ts";
 import { readStepOrigin } from "../../plan/origin.ts";
 import { isAuxiliary, issuesCommands } from "../../plan/phase-kinds.ts";
-import { readPlannedChanges } from "../../plan/unfinished/update-changes.ts";
 import { copyAlways, copyOnce, type EditMap } from "./edit-maps.ts";
 import { evolveChangedNodes, markPatchedNodes } from "./evolve-changed-nodes.ts";
 import { evolveChanges } from "./evolve-changes.ts";
@@ -285,7 +284,7 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     approval: event.approval ?? null,
     overrides: overridesOf(plan),
     trials: beginTrials(plan, who),
-    ...(plan.tasks && { changes: readPlannedChanges(plan) }),
+    ...(plan.tasks && { changes: plan.changes ?? plan.inferredChanges ?? [] }),
     ...(plan.changedNodes && { changedNodes: plan.changedNodes }),
     status: { is: "running" },
     phases: plan.phases.map(createPhase),
