@@ -11,7 +11,7 @@ type Records = HostChanges & {
   readonly runs: ReadonlyMap<string, Run>;
 };
 
-/** Each is missing if the edit changes nothing about it, and in the events of version 0.6. */
+/** Each is missing if the edit changes nothing about it. */
 export interface NodeEdits {
   readonly renamed?: Renaming;
   readonly former?: FormerNodes;

@@ -43,9 +43,8 @@ export type UpsEventBody =
   | {
       readonly type: "ups-stop-ended";
       readonly verdict: string;
-      /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
+      /** Why hosts must not lose power. Missing if there is no such reason. */
       readonly powerObstacles?: readonly PowerBlocker[];
-      /** Missing in older logs. */
       readonly stopped?: readonly string[];
       readonly running: readonly string[];
       readonly unknown: readonly string[];
@@ -54,7 +53,6 @@ export type UpsEventBody =
   | {
       readonly type: "ups-outage-ended";
       readonly verdict: string;
-      /** Missing in older logs. */
       readonly started?: readonly string[];
       readonly failed: readonly string[];
     };

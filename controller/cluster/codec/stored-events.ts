@@ -7,7 +7,7 @@
  * - of a phase: `prescribedMs`, `enough`, `given`, `follows`; of tasks: `undoDigest`, and a job's `nodes` and `skipped`;
  * - of a run's events: `databaseMs`, `seenIn`, `options`, `boot`, `remedy.says`, `who` and `said` of a pause, and all but the verdict of its end;
  * - of a job's events: `runsBefore`, `who` and `said` of a pause, `powerObstacles`, `account`;
- * - of `holds-lifted`: `ended`.
+ * - of other events: `ended` of lifted holds, the edits of nodes in an applied file, and the details of a stop by the UPS.
  */
 
 import type { PlannedPhase } from "../plan/plan-types.ts";

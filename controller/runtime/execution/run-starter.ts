@@ -109,7 +109,7 @@ export class RunStarter {
     if (!request.parentJob) validateWindowOptions(request);
     if ((request.options.manual || request.options.step) && request.onPause === "abort")
       throw new MusterError("bad-input", "--manual and --step wait for a person; leave out --on-pause abort");
-    // Only a job covers every cluster of the host, and keeps older controllers from misreading the journal.
+    // Only a job covers every cluster of the host.
     if (
       isRollHalf(request.verb) &&
       !request.parentJob &&

@@ -172,7 +172,7 @@ export type JobEventBody =
       readonly rule: JobPauseRule;
       readonly reason: string;
       readonly step: number | null;
-      /** Who asked for the pause, and the reason given. Missing in older logs. */
+      /** Who asked for the pause, and the reason given. */
       readonly who?: string;
       readonly said?: string;
       /** If a cluster has changed: what a resume accepts. */
@@ -235,9 +235,9 @@ export type JobEventBody =
       readonly type: "order-ended";
       readonly how: "done" | "failed" | "aborted";
       readonly verdict: string;
-      /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
+      /** Why hosts must not lose power. Missing if there is no such reason. */
       readonly powerObstacles?: readonly PowerBlocker[];
-      /** With a deadline: what the verdict calls stopped or up, and off. Missing in older logs. */
+      /** With a deadline: what the verdict calls stopped or up, and off. */
       readonly account?: { readonly reached: readonly string[]; readonly hostsOff: readonly string[] };
     };
 
@@ -276,7 +276,7 @@ export const isPowerStep = ({ verb }: { readonly verb: string }): boolean =>
 export const JOB_LOG = "order";
 export const isJobId = (name: string): boolean => /^order\.\d+$/.test(name);
 
-/** By cluster: the number of its newest run when the event was written. Missing in older logs. */
+/** By cluster: the number of its newest run when the event was written. */
 export type RunsBefore = Readonly<Record<string, number>>;
 
 export type Shortcut = NonNullable<Definition["shortcuts"]>[string] & { readonly name: string };
