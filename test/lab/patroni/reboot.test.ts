@@ -129,7 +129,8 @@ test("after an override the node is not started on the empty folder, and returns
 });
 
 test("a replaced disk is filled on a person's word", limit, async () => {
-  expect(await show(0, `host drain ${host} --yes`)).toContain(`nothing mounts ${volume} at boot`);
+  expect(await show(3, `host drain ${host} --yes`)).toContain(`nothing mounts ${volume} at boot`);
+  await show(0, `host drain ${host} --yes --override mounted-at-boot:${host}`);
   await runShell(`rm -r ${await ask(hosts, "show data_directory")}`);
   expect(await show(3, `host return ${host} --yes`)).toContain("had data when Muster last stopped it");
   await show(0, `host return ${host} --yes --override data-missing:${host}`);

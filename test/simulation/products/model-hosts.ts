@@ -1,4 +1,5 @@
 /** The hosts of a modelled cluster: they run the definition's command lines on the model, and read its output with the real parsers. */
+
 import { ROLL_CALL } from "../../../agent/probes/kinds/roll-call.ts";
 import { seen, unknown } from "../../../agent/probes/probe-answer.ts";
 import { ProbeCache } from "../../../agent/probes/probe-cache.ts";
@@ -10,6 +11,7 @@ import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
 import { expandWords, type TemplateContext, templateContext } from "../../../shared/definition/template.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
+import type { BootFinding } from "../../../shared/state/boot-needs.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import { answerRollCall, describeErrors, PRINTED, type ProductWorld, type Site } from "./model.ts";
 import { type Model, type ModelWorld, type Output, RunningModel } from "./running-model.ts";
@@ -31,6 +33,8 @@ const COUNTED_ROLES: Readonly<Record<string, readonly string[]>> = {
 };
 
 export abstract class ModelHosts<W extends ModelWorld, X = never> extends RunningModel<W, X> implements ProductWorld {
+  /** By node: what its `needs` probes say of the next boot. */
+  readonly bootFindings = new Map<string, readonly BootFinding[]>();
   protected readonly site: Site;
   /** By node: the text of its log. */
   protected readonly logs = new Map<string, { text: string; readonly rotations: number }>();
@@ -191,7 +195,8 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     if (name === ROLL_CALL)
       return seen({ ...answerRollCall(definition, (word) => this.expand(node, word)), ...this.locate(node) });
     if (!probe) return unknown(`${definition.product} has no probe ${name}`);
-    if ("needs" in probe) return seen({ ok: true, exit: 0, says: "", lines: [], boot: [] });
+    if ("needs" in probe)
+      return seen({ ok: true, exit: 0, says: "", lines: [], boot: this.bootFindings.get(node) ?? [] });
     if ("replaced" in probe) return seen({ programs: [], settings: [], limits: [] });
     if ("errors" in probe) return this.#readErrors(node, probe.errors);
     return "lines" in probe ? this.#searchLog(node, this.expand(node, probe.lines.find)) : this.observe(node, probe);

@@ -7,7 +7,7 @@ import { sanitize } from "../../../../shared/parsers/sanitize.ts";
 import { BOOT_CHECKS, type BootCheck, type BootFinding, type BootNeeds } from "../../../../shared/state/boot-needs.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import type { Reading } from "../../observations/observation-reader.ts";
-import { findRebootedNodes, readStepOrigin, skipsStartChecks } from "../origin.ts";
+import { findRebootedNodes, isHostStep, readStepOrigin, skipsStartChecks } from "../origin.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { isReboot } from "../reboots.ts";
 import { probesOf } from "../required-probes.ts";
@@ -47,7 +47,10 @@ function readFindings(reading: Reading): readonly BootFinding[] {
   return boot.filter((finding) => isBootCheck(finding?.check));
 }
 
-/** A fault refuses where Muster may reboot the host. It warns where the host is left to a person or switched off. */
+/**
+ * A fault refuses where Muster may reboot the host. A drain is taken as leave to reboot, so it is refused for a volume, which can cost data.
+ * Otherwise the plan warns.
+ */
 export function evaluateBootChecks(
   request: PlanRequest,
   phases: readonly PlannedPhase[],
@@ -66,7 +69,8 @@ export function evaluateBootChecks(
   const warnings: string[] = [];
   for (const { node, check, says } of findings.filter(({ known }) => known)) {
     const message = `${node} would lack what its start needs after a reboot: ${says}`;
-    if (rebooted.has(node)) refused.push({ rule: check, message, override: `${check}:${node}`, ...ADVICE[check] });
+    const isRefused = rebooted.has(node) || (isHostStep(options) && check === "mounted-at-boot");
+    if (isRefused) refused.push({ rule: check, message, override: `${check}:${node}`, ...ADVICE[check] });
     else warnings.push(`${message}.`);
   }
   const doubts = findings.filter(({ known }) => !known);

@@ -34,14 +34,14 @@ function judgeStop(verb: string, some: Partial<PlanOptions>, value: object = { b
   return [...refused.map(({ override }) => `refused: ${override}`), ...warnings].filter((text) => /at.boot/.test(text));
 }
 
-test("a volume that nothing mounts refuses only where Muster may reboot its host", () => {
+test("a volume that nothing mounts refuses only where a reboot of its host follows", () => {
   const warning = "bi-02 would lack what its start needs after a reboot: nothing mounts /data at boot.";
   expect(judgeStop("patch", {})).toEqual(["refused: mounted-at-boot:bi-02"]);
   expect(judgeStop("patch", { overrides: ["mounted-at-boot:bi-02"] })).toEqual([]);
   expect(judgeStop("patch", { reboot: "never" })).toEqual([]);
   expect(judgeStop("patch", { hosts: ["bi-03"] })).toEqual([]);
   expect(judgeStop("restart", {})).toEqual([]);
-  expect(judgeStop("drain", {})).toEqual([warning]);
+  expect(judgeStop("drain", {})).toEqual(["refused: mounted-at-boot:bi-02"]);
   expect(judgeStop("stop", { powerOff: true })).toEqual([warning]);
   expect(judgeStop("stop", { powerOff: true, origin: { is: "deadline-step" } })).toEqual([]);
 });
