@@ -160,7 +160,7 @@ test("a cluster that the UPS has left stopped is reported when the UPS no longer
       cluster: { name: "db", nodes: [{ name: "a" }] },
       nodes: [{ node: "a", isNow: "stopped" }],
       state: "stopped",
-      wanted: { nodes: { a: { wanted: "up", stoppedBy: UPS_ACTOR } } },
+      desiredState: { nodes: { a: { desired: "up", stoppedBy: UPS_ACTOR } } },
       listRuns: () => [{ verb: "stop", byUps: true, status: { is: "ended", how: "done" } }],
     };
     const problems = listNodeProblems(view as never, { is: "no", because: "" }, { isIdle: true, reportsUnstarted });
