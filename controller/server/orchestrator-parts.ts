@@ -17,7 +17,7 @@ import { JobService, planJob } from "../jobs/engine/job-service.ts";
 import type { JobKind } from "../jobs/engine/kind.ts";
 import { IDLE_SERVICES, type Services, type UpsSetup } from "../jobs/engine/services.ts";
 import { StepRunner } from "../jobs/engine/step-runner.ts";
-import { checkJobHosts } from "../jobs/hosts/power-verdict.ts";
+import { checkJobHosts, checkStoppedHosts } from "../jobs/hosts/power-verdict.ts";
 import { JOB_KINDS } from "../jobs/kinds.ts";
 import type { Journal } from "../journal/journal-api.ts";
 import type { Agents } from "../runtime/agents/agents.ts";
@@ -36,7 +36,6 @@ import { HoldKeeper } from "../runtime/holds/hold-keeper.ts";
 import { Leadership } from "../runtime/leadership.ts";
 import { assignNodes, NodeRefresher, repeatLostAssignments } from "../runtime/node-assignment.ts";
 import { BindingRecorder } from "../runtime/planning/binding-recorder.ts";
-import { checkHostPower } from "../runtime/planning/check-host-power.ts";
 import { spareObservingHosts } from "../runtime/planning/observing-hosts.ts";
 import { Planner } from "../runtime/planning/planner.ts";
 import { findRebootBlocker } from "../runtime/planning/reboot-check.ts";
@@ -145,7 +144,7 @@ export function connectParts(given: OrchestratorDependencies) {
     // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
     nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
     mayIssue,
-    checkHostPower: (question) => checkHostPower(context, question),
+    checkHostPower: (question) => checkStoppedHosts(context, question),
     findRebootBlocker: (...reboot) =>
       findRebootBlocker({ ...context, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
     onEvent: (run, event) => {

@@ -1,14 +1,20 @@
 /** Finds what still speaks against a power-off after a stop or a drain. Changes nothing. */
 
 import { takesHosts } from "../../../shared/verbs.ts";
-import { describeComingStart, type PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
+import {
+  BOOT_UNSAFE,
+  describeComingStart,
+  describeUnsafeBoot,
+  type PowerBlocker,
+} from "../../cluster/plan/hosts-down/host-power.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import { LEADERLESS } from "../../cluster/plan/run-options.ts";
-import { checkHostPower } from "../../runtime/planning/check-host-power.ts";
+import { checkHostPower, type PowerQuestion } from "../../runtime/planning/check-host-power.ts";
 import { isRun, type Job, listOpenCommands } from "../../store/jobs/job.ts";
 import { listJobHosts } from "../../store/jobs/results.ts";
 import { listHostPower } from "../../store/jobs/steps.ts";
 import type { JobContext } from "../engine/kind.ts";
+import { findUnsafeBoots } from "./enabled-units.ts";
 
 /** The battery is running out, or the power-off of Muster's own host waits for the verdict. */
 const HURRIED_CHECK_MS = 4_000;
@@ -26,10 +32,25 @@ export async function checkJobHosts(context: JobContext, job: Job): Promise<Powe
   const finished = steps.filter(isRun).filter(({ state, work }) => state === "done" && !work?.unverified?.length);
   // Unless time is short, the clusters of a stop are probed again: the first may have stopped hours ago.
   const stopped = new Set(isHurried || options.hosts ? finished.map(({ cluster }) => cluster) : []);
-  return await checkHostPower(context, {
+  return await checkStoppedHosts(context, {
     hosts: hosts.filter((host) => !down.has(host)),
     wholeClusters: takesHosts(verb) ? [] : clusters,
     findState: (cluster) => (stopped.has(cluster) ? "stopped" : undefined),
     withinMs: isHurried ? HURRIED_CHECK_MS : undefined,
+    acceptsBoot: options.overrides.includes(BOOT_UNSAFE),
   });
+}
+
+/** Checks the hosts after a stop. Unless time is short, it also checks what their next boot would start. Never rejects. */
+export async function checkStoppedHosts(context: JobContext, question: PowerQuestion): Promise<PowerBlocker[]> {
+  const { hosts, wholeClusters = [], withinMs, acceptsBoot } = question;
+  const [blockers, unsafe] = await Promise.all([
+    checkHostPower(context, question),
+    findUnsafeBoots(context, acceptsBoot || withinMs !== undefined ? [] : wholeClusters, hosts),
+  ]);
+  const ofBoot = unsafe.flatMap(({ cluster: name, units }) => {
+    const cluster = context.clusters.known.get(name)?.cluster;
+    return cluster ? units.map(({ host, unit }) => describeUnsafeBoot(cluster, host, unit)) : [];
+  });
+  return [...blockers, ...ofBoot];
 }

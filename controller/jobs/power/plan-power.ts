@@ -1,5 +1,6 @@
 /** Adds the power of hosts to a planned stop or start, from what agents and power devices say now. Changes nothing. */
 
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -11,6 +12,7 @@ import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { NOT_HELD } from "../../cluster/run/tasks/shared-holds.ts";
+import { awaitWithin } from "../../runtime/await-within.ts";
 import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
 import { needsAmong } from "../../runtime/planning/related-clusters.ts";
 import { listNodesOn } from "../../store/jobs/scope.ts";
@@ -19,6 +21,7 @@ import { refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 import { digestPlan, type PlannedJob } from "../engine/planned-job.ts";
 import { describeBlockers, findHoldBlockers } from "../hosts/boot-holds.ts";
+import { findUnsafeBoots } from "../hosts/enabled-units.ts";
 import {
   describeAgent,
   type InspectedHost,
@@ -28,10 +31,17 @@ import {
   whyCannotPowerOff,
 } from "./inspect-power.ts";
 import { type PoweredHost, sequencePowerOff, sequencePowerOn } from "./sequence-power.ts";
-import { holdsAutostart, refuseUnsafeBoots } from "./unsafe-boots.ts";
+import { holdsAutostart, holdsByDefault, refuseUnsafeBoots } from "./unsafe-boots.ts";
 
 /** Refusals of a start that no boot ends. The others are checked when the hosts are up. */
 const LASTING = ["no-procedure", "no-such-node", "no-selection", "definition-invalid", "host-drained", "needs-down"];
+
+/** Before a deadline, hosts get this long to say what starts at boot. They are asked beside the other checks. Real time. */
+const UNITS_WITHIN_MS = 2_000;
+const UNITS_UNREAD = "The hosts did not say in time whether a database starts at boot, so no unit is held.";
+
+/** For each cluster whose units are to be held: why that is impossible, by host. */
+type HoldBlockers = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 interface Review {
   readonly step: PoweredHost;
@@ -51,10 +61,15 @@ export async function addPowerSteps(
   const asksDevice = options.withinMs === undefined;
   const hosts = await Promise.all(names.map((host) => inspectPower(context, host, asksDevice)));
   const review = options.powerOff ? reviewPowerOff : reviewPowerOn;
-  const reviews = await Promise.all(hosts.map((host) => review(context, planned, options, host)));
-  const holds = await planHolds(context, planned, options);
+  const isByDefault = holdsByDefault(options);
+  const [reviews, holds] = await Promise.all([
+    Promise.all(hosts.map((host) => review(context, planned, options, host))),
+    isByDefault
+      ? awaitWithin(planDefaultHolds(context, planned, options, hosts), UNITS_WITHIN_MS, context.realTime)
+      : planHolds(context, planned.plans, (cluster) => Boolean(options.powerOff) && holdsAutostart(options, cluster)),
+  ]);
   const powered = reviews.map(({ step }) => {
-    const held = step.clusters.filter((name) => holds.get(name)?.size === 0);
+    const held = step.clusters.filter((name) => holds?.get(name)?.size === 0);
     return held.length > 0 ? { ...step, holds: held } : step;
   });
   const unsafeBoots = await refuseUnsafeBoots(context, powered, options);
@@ -73,7 +88,8 @@ export async function addPowerSteps(
   return {
     ...planned,
     id: digestPlan(
-      encodeSteps(steps).map((step) => ({ ...step, boot: undefined })),
+      // A host that answers late for once must not outdate a confirmed plan with a deadline.
+      encodeSteps(steps).map((step) => ({ ...step, boot: undefined, ...(isByDefault && { holds: undefined }) })),
       plans.map(({ id }) => id),
     ),
     steps,
@@ -82,22 +98,36 @@ export async function addPowerSteps(
       const evaluated = applyOverrides(ofHosts.concat(unsafeBoots.get(plan.cluster) ?? []), options.overrides);
       const overridden = [...plan.overridden, ...evaluated.overridden];
       const refused = [...plan.refused, ...unread, ...evaluated.refused];
-      return describeHold({ ...plan, overridden, refused }, holds.get(plan.cluster), options);
+      return describeHold({ ...plan, overridden, refused }, holds?.get(plan.cluster), options);
     }),
-    warnings: [...planned.warnings, ...warnings],
+    warnings: [...planned.warnings, ...warnings, ...(holds ? [] : [UNITS_UNREAD])],
   };
 }
 
-/** By cluster that `--hold-autostart` asks for: why its units cannot be held, by host. */
-async function planHolds(
+/** Plans the holds of the clusters whose power-off would be refused as `boot-unsafe` if it had no deadline. */
+async function planDefaultHolds(
   context: JobContext,
   { plans }: PlannedJob,
-  options: PlanOptions,
-): Promise<Map<string, ReadonlyMap<string, string>>> {
+  { keepOn = [] }: PlanOptions,
+  hosts: readonly InspectedHost[],
+): Promise<HoldBlockers> {
+  const unsafe = await findUnsafeBoots(
+    context,
+    plans.map(({ cluster }) => cluster),
+    hosts.flatMap(({ host, agent }) => (agent && !whyCannotPowerOff(agent) && !keepOn.includes(host) ? host : [])),
+  );
+  return await planHolds(context, plans, ({ name }) => unsafe.some(({ cluster }) => cluster === name));
+}
+
+async function planHolds(
+  context: JobContext,
+  plans: readonly Plan[],
+  isToBeHeld: (cluster: Cluster) => boolean,
+): Promise<HoldBlockers> {
   const { findPresence } = context.jobRegistry.readSituation();
   const found = plans.map(async ({ cluster: name, without }) => {
     const cluster = context.clusters.known.get(name)?.cluster;
-    if (!cluster || !options.powerOff || !holdsAutostart(options, cluster)) return [];
+    if (!cluster || !isToBeHeld(cluster)) return [];
     const { present = [], silent = [] } = Object.groupBy(
       cluster.nodes.filter((node) => !without.includes(node.name)),
       ({ host }) => (findPresence(host) === "present" ? "present" : "silent"),

@@ -1,5 +1,6 @@
 /** Checks the hosts of a finished stop when its decision asks for that, and keeps the answer. */
-import type { PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
+import { overridesOf } from "../../cluster/plan/checks/overrides.ts";
+import { BOOT_UNSAFE, type PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { DecisionInput, Effect } from "../../cluster/run/base/decision.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import { listUnverified } from "../../cluster/run/model/run-summary.ts";
@@ -27,6 +28,7 @@ export class HostPowerCall {
     void this.#check({
       hosts: [...new Set(nodes.map(({ host }) => host))],
       wholeClusters: [name],
+      acceptsBoot: overridesOf(run.plan).some(({ rule }) => rule === BOOT_UNSAFE),
       findState: (cluster, node) => {
         if (cluster !== name) return undefined;
         return unverified.has(node) ? "unknown" : "stopped";

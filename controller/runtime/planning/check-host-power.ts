@@ -47,6 +47,8 @@ export interface PowerQuestion {
   readonly counts?: "all" | "none" | undefined;
   /** What has not answered by then is unknown. */
   readonly withinMs?: number | undefined;
+  /** After a stop: a person has overridden `boot-unsafe`. */
+  readonly acceptsBoot?: boolean;
 }
 
 /** Empty if all these hosts may lose power. Never rejects. */

@@ -1,5 +1,6 @@
 /** The one decision whether a host may lose power, and the words of the verdict. Pure. */
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
+import type { Cluster } from "../../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../../shared/document/nearest.ts";
 import { sanitize } from "../../../../shared/parsers/sanitize.ts";
 import { shortenText } from "../../../../shared/shorten-text.ts";
@@ -12,6 +13,9 @@ import { describeUnfinished, nameCommand } from "../unfinished/describe-unfinish
 import type { Unfinished } from "../unfinished/unfinished.ts";
 
 export const SAFE_TO_POWER_OFF = "SAFE TO POWER OFF";
+
+/** The rule, and its override, for units that would start a cluster at boot in no order. */
+export const BOOT_UNSAFE = "boot-unsafe";
 
 export interface HostedNode {
   readonly cluster: string;
@@ -43,6 +47,7 @@ export interface PowerBlocker {
     | "cluster-unread"
     | "host-busy"
     | "run-open"
+    | typeof BOOT_UNSAFE
     | typeof UNDECLARED_NODE;
   /** Empty if it is about none. */
   readonly cluster: string;
@@ -137,6 +142,18 @@ export const describeUndeclaredMember = (cluster: string, { name, host = name }:
   cluster,
   what: `an undeclared member of ${cluster} may run`,
   remedy: `add it to the cluster file, apply that, and run ${formatVerb("stop", cluster)}`,
+});
+
+/** The host could lose power, but its enabled unit would start a node of the stopped cluster when power returns. */
+export const describeUnsafeBoot = ({ name, options }: Cluster, host: string, unit: string): PowerBlocker => ({
+  host,
+  rule: BOOT_UNSAFE,
+  cluster: name,
+  what: `the next boot would start ${name} without Muster's checks`,
+  remedy:
+    "holdAutostart" in options
+      ? formatVerb("stop", name, { set: { holdAutostart: true } })
+      : `systemctl disable ${sanitize(unit)} there; after the boot, ${formatVerb("start", name)}`,
 });
 
 /** After a stop by which autostart or the UPS only clears the way. */
