@@ -13,7 +13,7 @@ import { getKind } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 
-/** By the units of a job, which stay the same object. Each request resolves to the reason of its failure. */
+/** The holds of one job, found by its batches, which stay the same object. Each request resolves to the reason of its failure. */
 const recallHolds = memoizeLast((_: Job["batches"]) => ({
   requests: new Map<string, Promise<string | null>>(),
   placed: new Set<string>(),
@@ -102,7 +102,7 @@ function placeHold(
   return request;
 }
 
-/** "a and b: its agent is silent; c: ...". `obstacles`: by host. */
+/** Returns "a and b: its agent is silent; c: ...". `blockers` has a reason for each host. */
 export const describeBlockers = (blockers: ReadonlyMap<string, string>): string =>
   [...Map.groupBy(blockers, ([, why]) => why)]
     .map(([why, same]) => `${listed(same.map(([host]) => host))}: ${why}`)

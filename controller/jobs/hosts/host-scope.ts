@@ -1,4 +1,4 @@
-/** What a job of hosts affects: the hosts, the clusters on them, and the options of its runs. Pure. */
+/** What a drain, return or patch affects: the hosts, the clusters on them, and the options of its runs. Pure. */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../../shared/cluster/names.ts";
 import { suggestCluster } from "../../../shared/cluster/suggest-cluster.ts";

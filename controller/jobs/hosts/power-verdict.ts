@@ -19,7 +19,7 @@ import { findUnsafeBoots } from "./enabled-units.ts";
 /** The battery is running out, or the power-off of Muster's own host waits for the verdict. */
 const HURRIED_CHECK_MS = 4_000;
 
-/** After the last step of a stop or a drain. A host that was shut down was judged right before that. */
+/** Checks the hosts after the last step of a stop or a drain. A host that was shut down was checked right before its shutdown. */
 export async function checkJobHosts(context: JobContext, job: Job): Promise<PowerBlocker[]> {
   const { verb, options, deadline, clusters, steps } = job;
   const down = new Set(

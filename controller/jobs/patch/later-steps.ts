@@ -11,7 +11,7 @@ import { refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 import { selectPatchRunOptions } from "./patch-scope.ts";
 
-/** A host whose nodes are down already goes first. Its drain changes nothing, so the rules of its return can be judged now. */
+/** A host whose nodes are down already goes first. Its drain changes nothing, so the rules of its return can be evaluated now. */
 export async function refuseFirstReturn(
   { planner }: JobContext,
   scope: JobScope,

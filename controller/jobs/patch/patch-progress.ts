@@ -3,7 +3,7 @@
 import { listUnfinished, type RecordedCluster } from "../../cluster/plan/unfinished/unfinished.ts";
 import type { CommandStep, Job } from "../../store/jobs/job.ts";
 
-/** By host. `orders`: those of one job. `clusters`: those on their hosts. */
+/** Returns the finished commands by host. `jobs` are a patch and its resumes, and `clusters` those on their hosts. */
 export function listFinishedCommands(
   jobs: readonly Job[],
   clusters: readonly RecordedCluster[],
@@ -14,7 +14,7 @@ export function listFinishedCommands(
   const finished = new Map<string, Set<CommandStep["verb"]>>();
   for (const step of jobs.flatMap(({ steps }) => steps)) {
     if (step.kind !== "command" || step.asks || step.verb === "reboot-needed") continue;
-    // The record keeps a reboot until its host has another boot id.
+    // The cluster record keeps a reboot until its host has another boot id.
     const hasRebooted = step.verb === "reboot" && step.state === "open" && !running.has(step.work?.id ?? "");
     if (step.state !== "done" && step.state !== "unneeded" && !hasRebooted) continue;
     const verbs = finished.get(step.host) ?? new Set();

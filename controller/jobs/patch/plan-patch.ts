@@ -151,7 +151,7 @@ const listHostsOf = (cluster: Cluster, phases: readonly PlannedPhase[]): string[
   ),
 ];
 
-/** The turns of `--by-group`. Their hosts may hold nothing else, because nobody has said that it can go down together too. */
+/** Finds the turns of `--by-group`. Their hosts may carry nothing else, because nobody has said that it can go down together too. */
 function findGroups(previews: readonly (PatchedCluster & { readonly plan: Plan })[]): {
   groups: Map<string, string[]>;
   refused: Refusal[];

@@ -62,7 +62,7 @@ function admitBatches(
 export const countBatchesAtOnce = ({ parallel = HOSTS_AT_ONCE }: PlanOptions, hasSolitary: boolean): number =>
   hasSolitary ? 1 : parallel;
 
-/** Within a unit: a canary goes alone, staggered reboots are checked one by one, and no stop is repeated under a running command. */
+/** Admits the commands of a batch: a canary goes alone, staggered reboots are checked one by one, and no stop is repeated under a running command. */
 function admitCommands({ steps }: Job, due: readonly JobStep[], isBeginning: (step: number) => boolean): JobStep[] {
   const nameKind = ({ batch, verb }: JobStep): string => `${batch} ${verb}`;
   const findKinds = (matches: (step: JobStep) => boolean) => new Set(steps.filter(matches).map(nameKind));
@@ -168,7 +168,7 @@ const returnsNoNode = (job: Job, { cluster, nodes = [] }: RunStep): boolean =>
 
 const isLeftOut = ({ state }: JobStep): boolean => state === "skipped" || state === "unneeded";
 
-/** Stops nodes again that a package or a boot has started. Null if this unit has not stopped these clusters, or has done so often enough. */
+/** Stops nodes again that a package or a boot has started. Null if this batch has not stopped these clusters, or has done so often enough. */
 export function repeatStops(job: Job, step: JobStep, clusters: readonly string[], reason: string): JobEventBody | null {
   const anew = job.steps.filter(isRun).flatMap(({ batch, cluster, verb, host, work }) => {
     const stops = verb === "stop" || (verb === "drain" && (host === step.host || job.options.byGroup));

@@ -56,9 +56,9 @@ export interface PatchLayout {
   readonly parallel?: number | undefined;
   /** The hosts are only drained and returned. */
   readonly isUndo?: boolean;
-  /** Those that an earlier job of the same job has begun. They may be down, so they go first. */
+  /** The hosts that this patch had begun before it was resumed. They may be down, so they go first. */
   readonly begunHosts?: ReadonlySet<string>;
-  /** By host: the commands that an earlier job of the same job has finished. */
+  /** By host: the commands that this patch had finished before it was resumed. */
   readonly finished?: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
@@ -75,7 +75,7 @@ export const QUESTIONS_FOR: Readonly<Record<RebootPolicy, readonly PlannedComman
   never: ["has-updates"],
 };
 
-/** The steps of a unit form a chain. A unit waits for earlier ones of the same cluster, or of one related by `needs`. */
+/** The steps of a batch form a chain. A batch waits for earlier ones of the same cluster, or of one related by `needs`. */
 export function sequencePatch(layout: PatchLayout): PlannedStep[] {
   const steps: PlannedStep[] = [];
   const lastOf = new Map<string, number>();
@@ -202,7 +202,7 @@ function listHostSteps(
   ];
 }
 
-/** One for each host. Clusters with an outage that share a host, or need each other, form one with all their hosts. */
+/** Each host forms a batch. Clusters with an outage that share a host, or need each other, form one batch with all their hosts. */
 function listBatches(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: string, b: string) => unknown) {
   let groups: PatchedCluster[][] = [];
   for (const one of layout.clusters.filter(({ mode }) => mode === "outage")) {
@@ -223,7 +223,7 @@ function listBatches(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a
       group.map(({ cluster }) => cluster),
       layout.needs,
     ).map(({ name }) => name);
-    // Without reboots that job is free, and a neighbour may spare no host before its stopped node is back.
+    // Without reboots the hosts may go in any order, and a neighbour may spare no host before its stopped node is back.
     const urgent = layout.reboot === "never" ? [...all].filter((one) => hasNodeDown(onHost, one)) : [];
     const hosts = [...new Set([...urgent, ...all])].filter((one) => sorted.includes(one));
     return [{ batch: `outage of ${stopped.join(", ")}`, hosts, stopped }];

@@ -22,7 +22,7 @@ import { placeBootHolds } from "../hosts/boot-holds.ts";
 import { checkBootOrder, STILL_STARTING } from "../hosts/boot-order.ts";
 import { describeAgent, type InspectedHost, refusePowerOff, whyCannotPowerOff } from "./inspect-power.ts";
 
-/** How long a person's decision to cut the power holds, and how long the device may then take. */
+/** How long a person's decision to cut the power is valid, and how long the device may then take. */
 const HARD_OFF_MS = 120_000;
 /** A fence agent is a Python program, and BMCs allow few sessions. */
 const DEVICE_EVERY_MS = 3_000;
@@ -244,7 +244,7 @@ function evaluateShutdown(
   return end("done", "unconfirmed", `unconfirmed: it ${told} and is silent, but ${device.reason}`);
 }
 
-/** Waits for the end of the job, which aborts the signal, for as long as the command's checks hold. */
+/** Waits for the end of the job, which aborts the signal, for as long as the command's checks are valid. */
 export async function deferCommand(
   delivery: CommandDelivery,
   command: HostCommand,

@@ -59,7 +59,7 @@ export async function startUnattendedRun(
   const isUpsStart = isByUps(job) && step.verb === "start";
   if (!isUpsStart || !needsLeaderlessStop(context.clusters.get(step.cluster).definition, plan, waitedMs))
     return { refused: plan.refused };
-  // Waiting would not help. The UPS stops those nodes, and jobs the start again.
+  // Waiting would not help. The UPS stops those nodes, and asks for the start again.
   const reason = "some of its nodes run without a leader";
   return { refused: [], event: { type: "order-gave-up", step: step.index, reason } };
 }

@@ -32,7 +32,7 @@ export const UNATTENDED_POLICY: Partial<Policy> = {
   decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherJobs, cutWaitsShort, answerRuns, makeWay],
 };
 
-/** The nodes that autostart has chosen are right only for the facts of that moment. It chooses again once its job has ended. */
+/** The nodes that autostart has chosen are right only for the cluster record of that moment. It chooses again once its job has ended. */
 export const AUTOSTART_POLICY: Partial<Policy> = {
   decisions: [endIfOutdated, decideDeadline, answerRuns],
   findWaitReason: ({ clusters: [cluster = ""] }, _, { findAutostartChange }) => findAutostartChange(cluster),

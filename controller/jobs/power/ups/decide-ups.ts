@@ -83,8 +83,8 @@ function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
     if (known && !isTakenOver(view, known)) return [];
     const isServing =
       !["stop", "start", "restart"].includes(view.intent ?? "") && view.nodes.some(({ isNow }) => isNow === "up");
-    const down = view.nodes.filter(({ isNow, isDrained, isHeld }) =>
-      isNow === "stopped" ? isDrained || (isServing && !isHeld) : isDrained && isNow === "unknown",
+    const down = view.nodes.filter(({ isNow, isDrained, isDownForWork }) =>
+      isNow === "stopped" ? isDrained || (isServing && !isDownForWork) : isDrained && isNow === "unknown",
     );
     return {
       cluster: view.name,
@@ -100,7 +100,8 @@ function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
 function hasOnlyUnexpectedNodes({ nodes, runs, intent }: ClusterView): boolean {
   const last = runs.find((run) => isWhole(run) && !(run.byUps && run.verb === "stop"));
   const states = nodes.map(({ isNow }) => isNow);
-  const wasStopped = intent === null && isDone(last, "stop") && !last?.isUnattended && !nodes.some((one) => one.isHeld);
+  const wasStopped =
+    intent === null && isDone(last, "stop") && !last?.isUnattended && !nodes.some((one) => one.isDownForWork);
   return wasStopped && states.includes("stopped") && !states.includes("up");
 }
 
@@ -193,16 +194,16 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   );
   if (listOpenUpsJobs(stops).length > 0) return null;
   const aborted = new Set([...made, ...stops].flatMap((one) => (hasEnded(one, "aborted") ? one.clusters : [])));
-  // A start that could not begin before such a stop is ordered again, unless a person has aborted either.
+  // A start that could not begin before such a stop is requested again, unless a person has aborted either.
   const lastStop = readNumber(stops.find((one) => hasEnded(one, "done")));
   const starts = made.flatMap((one) =>
     one.steps
       .filter(isRun)
       .filter(({ cluster, runs }) => runs.length > 0 || aborted.has(cluster) || readNumber(one) > lastStop),
   );
-  const ordered = new Set(starts.map(({ cluster }) => cluster));
+  const requested = new Set(starts.map(({ cluster }) => cluster));
   const owed = listOwed(site);
-  const left = owed.filter((view) => view.nodes.length > 0 && !ordered.has(view.name) && !findLackingNode(view));
+  const left = owed.filter((view) => view.nodes.length > 0 && !requested.has(view.name) && !findLackingNode(view));
   if (left.length > 0) {
     if (findStartBlocker(site) !== null) return null;
     const next = chooseNextStart(left);
@@ -215,7 +216,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   }
   if (listOpenUpsJobs(site.jobs).length > 0 || owed.some(({ runs }) => runs[0]?.status.is === "running")) return null;
   const [stop] = owed
-    .filter(({ name }) => ordered.has(name) && !aborted.has(name))
+    .filter(({ name }) => requested.has(name) && !aborted.has(name))
     .flatMap((view) => stopSurvivors(view, stops) ?? []);
   if (stop) return stop;
   return owed.some(awaitsHeartbeat) ? null : append(accountForStart(site, outage));
@@ -242,9 +243,9 @@ function accountForStart(site: Site, outage: Outage): UpsEventBody {
   const { started = [], failed = [], unknown = [] } = groups;
   const others = site.clusters.filter((view) => !owed.some(({ name }) => name === view.name));
   const causes = owed.flatMap((view) => {
-    const held = view.nodes.filter(({ hold, isNow }) => hold && isNow !== "up");
-    if (held[0]?.hold)
-      return `. Blocked in ${view.name}: ${listNames(held.map(({ node }) => node))}, because ${describeUnfinished(held[0].hold)}`;
+    const blocked = view.nodes.filter(({ startBlocker, isNow }) => startBlocker && isNow !== "up");
+    if (blocked[0]?.startBlocker)
+      return `. Blocked in ${view.name}: ${listNames(blocked.map(({ node }) => node))}, because ${describeUnfinished(blocked[0].startBlocker)}`;
     const node = findLackingNode(view);
     return node && failed.includes(view)
       ? `. ${view.name} cannot start without ${node}, which was drained or stopped before the power cut`
@@ -288,8 +289,8 @@ function stopSurvivors(
 /** A node that stays down, and without which a start would fail over, have nothing to do, or only wait for its deadline. */
 function findLackingNode({ nodes, without }: OwedCluster): string | undefined {
   const down = nodes.filter(({ node, isNow }) => isNow !== "up" && without.includes(node));
-  const areAllHeld = nodes.every(({ hold }) => hold);
-  return down.find(({ isNeeded }) => isNeeded || areAllHeld)?.node;
+  const areAllBlocked = nodes.every(({ startBlocker }) => startBlocker);
+  return down.find(({ isNeeded }) => isNeeded || areAllBlocked)?.node;
 }
 
 function abandonOutage(site: Site): UpsAction | null {
@@ -314,8 +315,8 @@ export function listOwed({ state, clusters }: Site): OwedCluster[] {
     return {
       ...view,
       draining: known.draining,
-      without: view.nodes.flatMap(({ node, hold, isNow }) =>
-        known.without.includes(node) || (hold && isNow !== "up") ? node : [],
+      without: view.nodes.flatMap(({ node, startBlocker, isNow }) =>
+        known.without.includes(node) || (startBlocker && isNow !== "up") ? node : [],
       ),
     };
   });

@@ -14,7 +14,7 @@ export interface PowerView {
   readonly silentMs: number;
   /** How long mains power has been seen without a break. */
   readonly onlineMs: number;
-  /** Summed up since mains power last held for `onlineFor`, so that flapping does not reset it. */
+  /** The time on battery, summed up since mains power last lasted for `onlineFor`, so that flapping does not reset it. */
   readonly onBatteryMs: number;
   readonly loggedIn: boolean;
   /** Why there is no reading or no login; empty if nothing is wrong. */
@@ -63,7 +63,7 @@ export function findStartBlocker(battery: Battery): string | null {
   return flags.includes("LB") || (isCharging && evaluateFit(battery) !== "yes") ? "the battery to recharge" : null;
 }
 
-/** Without an outage the battery's rules hold only while the UPS answers, and for one that is not armed only its source counts. */
+/** Without an outage the battery's rules apply only while the UPS answers, and for one that is not armed only its source counts. */
 export function findAutostartBlocker(battery: Battery, state: UpsState): string | null {
   const { reading, isCurrent, silentMs } = battery.power;
   if (state.outage) return "the start that follows the power cut: muster ups";

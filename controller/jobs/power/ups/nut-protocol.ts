@@ -21,7 +21,7 @@ export function parseVariable(line: string, ups: string, variable: string): stri
 /** Null if the status names no source of power, such as WAIT while the driver starts. */
 export function parseReading(status: string, runtime: string | null, charge: string | null): UpsReading | null {
   const flags = status.toUpperCase().split(" ").filter(Boolean);
-  // Older drivers for HP add OB for as long as mains power holds; in a cut OL goes. With LB, upsmon acts on it.
+  // Older drivers for HP add OB for as long as mains power lasts; in a cut OL goes. With LB, upsmon acts on it.
   const doubted = flags.includes("OL") && !flags.includes("LB") ? "OB" : "";
   const [, source] = SOURCES.find(([flag]) => flag !== doubted && flags.includes(flag)) ?? [];
   if (!source) return null;

@@ -304,13 +304,13 @@ export class UpsExecutor implements UpsApi {
   }
 
   #viewCluster(name: string, runs: readonly RunSummary[]): ClusterView {
-    const held = this.#dependencies.jobs.findOccupant(name);
-    // The open stop of a paused restart or patch is no wish to keep the cluster down.
-    const hasOpenRun = runs[0]?.parentJob?.id === held?.job.id && runs[0]?.status.is !== "ended";
+    const occupant = this.#dependencies.jobs.findOccupant(name);
+    // The open stop of a paused restart or patch does not make "stopped" the desired state of the cluster.
+    const hasOpenRun = runs[0]?.parentJob?.id === occupant?.job.id && runs[0]?.status.is !== "ended";
     const work = [
-      held &&
-        (held.job.status.is === "running" || hasOpenRun) &&
-        !held.rests && { ...held.job, byUps: isByUps(held.job) },
+      occupant &&
+        (occupant.job.status.is === "running" || hasOpenRun) &&
+        !occupant.rests && { ...occupant.job, byUps: isByUps(occupant.job) },
       runs[0],
     ].filter((one) => !!one);
     const { requirements = {}, options = {} } = this.#dependencies.clusters.known.get(name)?.definition ?? {};
@@ -374,13 +374,13 @@ export class UpsExecutor implements UpsApi {
       const isNow = isLost(node)
         ? "unknown"
         : readStateForStop({ cluster, definition, readObservation, baseline }, node);
-      const hold = findStartBlocker(recorded, node.name);
+      const startBlocker = findStartBlocker(recorded, node.name);
       return {
         node: node.name,
         isNow,
         isDrained: findHostDrain(recorded, node.host) !== undefined,
-        ...(hold && { hold }),
-        isHeld: findStoppingWork(readIntent(readDesiredState(store.state, name), node.name)) !== undefined,
+        ...(startBlocker && { startBlocker }),
+        isDownForWork: findStoppingWork(readIntent(readDesiredState(store.state, name), node.name)) !== undefined,
         isNeeded:
           managers.includes(node) || (isNeededAtStart(order, node) && !hasLeftCluster(recorded, order, node.name)),
         // Reads the open jobs, and only the account of a stop needs it.

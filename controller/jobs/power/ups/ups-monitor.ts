@@ -1,5 +1,5 @@
 /**
- * Polls the UPS and holds the login, whatever NATS and the journal do. Standbys log in too: otherwise the death of the leader would
+ * Polls the UPS and keeps the login, whatever NATS and the journal do. Standbys log in too: otherwise the death of the leader would
  * release the power.
  */
 import type { Clock } from "../../../../shared/clock.ts";

@@ -13,9 +13,9 @@ export interface ClusterView {
   readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & {
     readonly isDrained: boolean;
     /** A run or job of a person has taken it down, and means to bring it back. */
-    readonly isHeld?: boolean;
+    readonly isDownForWork?: boolean;
     /** The unfinished change that forbids its start. */
-    readonly hold?: Unfinished;
+    readonly startBlocker?: Unfinished;
     /** A start of the others without it could not finish, or could lose data. */
     readonly isNeeded?: boolean;
     /** Its host was powered on or has booted after the last run, and the node is not seen yet: it may have started at boot. */
