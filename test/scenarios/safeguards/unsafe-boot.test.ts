@@ -85,7 +85,9 @@ test.for([
 ] as const)("an agent that %s keeps no host on before a deadline", async ([, ofHost, ofHolds]) => {
   const site = await openSharedSite({}, [], prepare);
   setPatroniUnits(site.stage, "enabled");
-  Object.assign(Object.assign(site.stage.hosts.get("b"), ofHost).units.holds, ofHolds);
+  const host = site.stage.hosts.get("b");
+  Object.assign(host ?? {}, ofHost);
+  Object.assign(host?.units.holds ?? {}, ofHolds);
   await site.carryOut("stop db keys --power-off --within 30m");
   expect(countOff(site.stage)).toBe(3);
 });
