@@ -67,7 +67,7 @@ function parse<T>(what: string, schema: z.ZodType<T>, json: string): T {
   const key = `${what} ${json}`;
   try {
     const value = (read.get(key) as T | undefined) ?? schema.parse(parseJson(json || "{}"));
-    if (read.size >= READ_MOST) read.clear();
+    if (read.size >= MAX_READ) read.clear();
     read.set(key, value);
     return value;
   } catch (error) {
@@ -78,4 +78,4 @@ function parse<T>(what: string, schema: z.ZodType<T>, json: string): T {
 /** Every probe request carries its nodes in full, and they hardly ever change. */
 const read = new Map<string, unknown>();
 /** More nodes than a host has. */
-const READ_MOST = 64;
+const MAX_READ = 64;

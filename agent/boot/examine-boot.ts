@@ -10,9 +10,9 @@ import { type InspectedServer, withInspectedHost } from "../host/inspected-host.
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 import type { UnitProperties } from "../systemd/read-units.ts";
 import { type BootHost, readBootHost } from "./boot-host.ts";
-import { evaluateFolder, listUnitFolders, type NeededPlace } from "./judge-folders.ts";
-import { evaluateFstab } from "./judge-fstab.ts";
-import { evaluateMount, findCoveringMounts, isMountedByStart } from "./judge-mounts.ts";
+import { evaluateFolder, listUnitFolders, type NeededPlace } from "./evaluate-folders.ts";
+import { evaluateFstab } from "./evaluate-fstab.ts";
+import { evaluateMount, findCoveringMounts, isMountedByStart } from "./evaluate-mounts.ts";
 import { listPrefixes, type Survey, surveyPaths } from "./survey-paths.ts";
 import { findMount, isInMemory, isWithin } from "./tables.ts";
 
@@ -29,9 +29,9 @@ export async function examineBoot(
   {
     units,
     user,
-    judgesHost: checksHost,
+    checksHost,
     ...probe
-  }: InspectedServer & { readonly units: readonly string[]; readonly judgesHost?: boolean },
+  }: InspectedServer & { readonly units: readonly string[]; readonly checksHost?: boolean },
   dependencies: ProbeDependencies,
   signal: AbortSignal,
 ): Promise<BootNeeds> {

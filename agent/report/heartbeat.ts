@@ -135,16 +135,11 @@ interface HealthInput {
   /** Those of agent.yaml that cannot work. */
   readonly settings?: readonly string[];
   /** Wall time in milliseconds since 1970; null while the bus is connected. */
-  readonly busAwaySince: number | null;
+  readonly busUnavailableSince: number | null;
 }
 
 /** Empty if nothing is wrong. */
-export function healthText({
-  definitions,
-  nodes,
-  settings = [],
-  busAwaySince: busUnavailableSince,
-}: HealthInput): string {
+export function healthText({ definitions, nodes, settings = [], busUnavailableSince }: HealthInput): string {
   const missing = new Set(
     nodes
       .all()

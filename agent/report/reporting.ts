@@ -119,7 +119,7 @@ export function createReporting(options: ReportingOptions): Reporting {
       definitions,
       nodes,
       settings,
-      busAwaySince: unavailableMs === null ? null : clock.wall() - unavailableMs,
+      busUnavailableSince: unavailableMs === null ? null : clock.wall() - unavailableMs,
     });
   };
 

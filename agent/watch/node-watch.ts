@@ -18,7 +18,7 @@ const VISITED = 10_000;
 /** How often the watched processes are looked at: some microseconds for each. */
 const POLL_MS = 250;
 /** Units that one node is known to have run in. */
-const UNITS_MOST = 64;
+const MAX_UNITS = 64;
 /** Nobody follows the progress of a shorter command. */
 const QUICK_COMMAND_MS = 2_000;
 
@@ -77,7 +77,7 @@ export class NodeWatch {
     known.byProbe.set(probe, running);
     const fresh = [...running.pids].filter((pid) => !before?.pids.has(pid));
     const units = [...running.units, ...fresh.flatMap(unitOf)];
-    for (const unit of units) if (known.units.size < UNITS_MOST) known.units.add(unit);
+    for (const unit of units) if (known.units.size < MAX_UNITS) known.units.add(unit);
     this.#watch();
   }
 

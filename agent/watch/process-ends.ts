@@ -9,7 +9,7 @@ import { parseProcStat } from "../../shared/proc-stat.ts";
 /** PF_FORKNOEXEC of include/linux/sched.h: it runs the program that its parent runs. */
 const FORKED_ONLY = 0x40;
 /** More are not watched one by one; heartbeats still probe them. */
-const FILES_MOST = 512;
+const MAX_FILES = 512;
 /** Process id, name and state are in the first 40 bytes. */
 const HEAD_BYTES = 64;
 
@@ -53,7 +53,7 @@ export class ProcessEnds {
       if (stat === null || stat.ended) return false;
       // A server's own workers, such as one for each connection, come and go.
       const worker = (stat.flags & FORKED_ONLY) !== 0 && others.has(stat.parent);
-      if (!worker && this.#files < FILES_MOST) {
+      if (!worker && this.#files < MAX_FILES) {
         this.#open.set(pid, openSync(path, "r"));
         this.#files += 1;
       }

@@ -7,7 +7,7 @@ import { type ClusterRecord, EMPTY_CLUSTER_RECORD } from "../cluster/plan/plan-t
 import type { OpenJob, RunningCommand } from "../cluster/plan/unfinished/changes.ts";
 import { reviseChanges } from "../cluster/plan/unfinished/outdated-tasks.ts";
 import { applyRenames } from "../cluster/plan/unfinished/renamed-nodes.ts";
-import { nameJob } from "../cluster/run/model/evolve-changes.ts";
+import { nameRootJob } from "../cluster/run/model/evolve-changes.ts";
 import { numberOf } from "../journal/chain.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import { listDrainedHosts } from "../store/jobs/drained-hosts.ts";
@@ -70,7 +70,7 @@ function listOpenJobs(state: StoredState, cluster: string): OpenJob[] {
     ...(run ? [run] : []).map((one) => ({
       id: one.id,
       verb: one.plan.verb,
-      job: nameJob(one),
+      job: nameRootJob(one),
       isIdle: false,
       startedAtMs: one.startedAtMs,
       runsBefore: (numberOf(one.id).number ?? 1) - 1,
@@ -78,7 +78,7 @@ function listOpenJobs(state: StoredState, cluster: string): OpenJob[] {
     ...jobs.map((job) => ({
       id: job.id,
       verb: job.verb,
-      job: nameJob({ ...job, parentJob: null }),
+      job: nameRootJob({ ...job, parentJob: null }),
       isIdle: job.status.is === "paused" || isResting(job, cluster),
       startedAtMs: job.startedAtMs,
       runsBefore: job.runsBefore?.[cluster] ?? 0,

@@ -2,7 +2,7 @@
 
 import type { Clock } from "../../shared/clock.ts";
 import type { OrchestratorApi } from "../api/orchestrator-api.ts";
-import { nameJob } from "../cluster/run/model/evolve-changes.ts";
+import { nameRootJob } from "../cluster/run/model/evolve-changes.ts";
 import { mayCloseByHand } from "../cluster/run/model/run-tasks.ts";
 
 /** Such a run has no open command, so it ends as soon as its abort is journalled. */
@@ -23,7 +23,7 @@ export async function endRunPausedAtTask(
   { cluster, job, who, reason }: Closing,
 ): Promise<void> {
   const run = orchestrator.openRuns(cluster)[0]?.run;
-  if (!run || nameJob(run) !== job || !mayCloseByHand(run)) return;
+  if (!run || nameRootJob(run) !== job || !mayCloseByHand(run)) return;
   await orchestrator.request(run.id, { do: "abort", who, reason });
   const untilMs = clock.now() + ENDS_WITHIN_MS;
   while (orchestrator.openRuns(cluster)[0]?.run.id === run.id && clock.now() < untilMs) await clock.sleep(POLL_MS);

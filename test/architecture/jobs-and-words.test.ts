@@ -80,7 +80,7 @@ const RETIRED: Readonly<Record<string, RegExp>> = {
   MAX: /^MOST_(?!TELLING)|_MOST$|^most(?!Active|Advanced)[A-Z]/,
   "cluster record": /^(noFacts|ClusterFacts|FactEvent|BindingFact)$/,
   "evaluate or check": /[jJ]udge/,
-  resolve: /^(isSettled|settle[A-Z]\w*)$/,
+  resolve: /^settle[A-Z]/,
   "desired state": /Wanted(Record|Node|Change)|^(read|learn)Wanted/,
   blocker: /^(?!power|Power|Proxy)\w*Obstacles?$/,
   watermark: /^(result|shown)Floor$/,
@@ -101,7 +101,9 @@ test("no identifier has a retired word", () => {
   // Rehearsals have judges, as tests do, and their models have the words of the products.
   const checked = sources.filter(
     (file) =>
-      !isGenerated(file) && !/^controller\/rehearsal\/|^shared\/products\/\w+\//.test(file) && !file.startsWith(CODEC),
+      !isGenerated(file) &&
+      !/^controller\/(cli\/)?rehearsal\/|^shared\/products\/\w+\//.test(file) &&
+      !file.startsWith(CODEC),
   );
   const found = checked.flatMap((file) => {
     const code = readWithoutComments(file).replaceAll(/"(?:[^"\\\n]|\\.)*"|`(?:[^`\\]|\\.)*`/gs, "");

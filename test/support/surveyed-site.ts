@@ -39,6 +39,6 @@ export function surveySite(definition: Definition, hosts: Record<string, Surveye
       : { seen: true, value, ageMs: 0, id: probe };
   };
   const survey = { cluster, definition, readObservation };
-  const sightings = cluster.nodes.flatMap((node) => readSeenServers(survey, node));
-  return { sightings, clusters: groupClusters([{ definition, sightings }], []) };
+  const seenServers = cluster.nodes.flatMap((node) => readSeenServers(survey, node));
+  return { seenServers, clusters: groupClusters([{ definition, seenServers }], []) };
 }

@@ -97,7 +97,7 @@ export async function needsProbe(
   const [ofBoot, ...examined] = await Promise.all([
     examineBoot(
       paths,
-      { key, units, user, withinMs: within, judgesHost: start !== null || needs.data !== undefined },
+      { key, units, user, withinMs: within, checksHost: start !== null || needs.data !== undefined },
       dependencies,
       signal,
     ).catch(describeError),

@@ -10,7 +10,7 @@ import { listUndoRequests, type PresentCluster, type UndoRequest } from "../../c
 import { listUndoable } from "../../cluster/plan/unfinished/changes.ts";
 import { listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
 import { needsOf, sortDependentsFirst } from "../../cluster/related/needs.ts";
-import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { nameRootJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import { isJobId } from "../../store/jobs/job-events.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
@@ -32,7 +32,7 @@ async function findUndo(orchestrator: OrchestratorApi, name: string): Promise<Fo
       "bad-input",
       `${work.id} has no task to undo; name the run that had one, or leave out --undo`,
     );
-  const jobId = nameJob({ parentJob: null, ...work });
+  const jobId = nameRootJob({ parentJob: null, ...work });
   const names = "clusters" in work ? work.clusters : [work.cluster.name];
   const needs = needsOf(orchestrator.clusters().map(({ cluster }) => cluster));
   const [cluster, ...later] = sortDependentsFirst(names, needs)
@@ -47,7 +47,7 @@ async function findUndo(orchestrator: OrchestratorApi, name: string): Promise<Fo
   const present = { ...orchestrator.cluster(cluster), clusterRecord: orchestrator.readClusterRecord(cluster), nodes };
   const { verb, options } = await chooseAccepted(orchestrator, cluster, listUndoRequests(present, jobId));
   const open = listUnfinished(present, { kind: "open-work" }).filter((one) => one.job === jobId);
-  const run = orchestrator.openRuns(cluster).find((record) => nameJob(record.run) === jobId)?.run;
+  const run = orchestrator.openRuns(cluster).find((record) => nameRootJob(record.run) === jobId)?.run;
   return {
     verb,
     clusters: [cluster],
@@ -103,6 +103,6 @@ export function describeUndo(orchestrator: OrchestratorApi, run: Run): { verb: V
     clusterRecord: orchestrator.readClusterRecord(run.cluster.name),
     nodes: currentCluster(orchestrator, known).nodes,
   };
-  const [first, second] = listUndoRequests(present, nameJob(run));
-  return { verb: second?.verb === "restart" ? second.verb : first.verb, job: nameJob(run) };
+  const [first, second] = listUndoRequests(present, nameRootJob(run));
+  return { verb: second?.verb === "restart" ? second.verb : first.verb, job: nameRootJob(run) };
 }

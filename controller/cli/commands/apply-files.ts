@@ -14,7 +14,7 @@ import { EXIT } from "../context/exit-codes.ts";
 import { type GivenFile, GivenFiles } from "../offline/given-files.ts";
 import { renderApplied, renderPreviews } from "../output/render-applied.ts";
 
-interface Outlined extends GivenFile {
+interface Summarized extends GivenFile {
   /** Of its cluster. Empty if the file is malformed. */
   readonly name: string;
   readonly needs: readonly string[];
@@ -44,8 +44,8 @@ export async function applyFiles(context: CliContext, paths: readonly string[], 
 }
 
 /** Returns each file after those that it needs, so that no cycle arises on the way. Throws InputError with the problems of all. */
-async function checkAll(context: CliContext, given: GivenFiles): Promise<Outlined[]> {
-  let files = given.files.map(({ file, text }): Outlined => {
+async function checkAll(context: CliContext, given: GivenFiles): Promise<Summarized[]> {
+  let files = given.files.map(({ file, text }): Summarized => {
     const summary = tryOr(() => readSummary(file, text), null);
     return { file, text, name: summary?.cluster ?? "", needs: summary?.needs ?? [] };
   });
@@ -54,7 +54,7 @@ async function checkAll(context: CliContext, given: GivenFiles): Promise<Outline
     files = await addPreviews(context, given, files);
   } catch (error) {
     // What is wrong with the files themselves is said also if no controller answers.
-    checkOutlines(given, files);
+    checkSummaries(given, files);
     throw error;
   }
   given.mustBeValid();
@@ -62,10 +62,14 @@ async function checkAll(context: CliContext, given: GivenFiles): Promise<Outline
 }
 
 /** One call for each file: a request has room for one large file, and the controller must keep answering others. */
-async function addPreviews(context: CliContext, given: GivenFiles, files: readonly Outlined[]): Promise<Outlined[]> {
+async function addPreviews(
+  context: CliContext,
+  given: GivenFiles,
+  files: readonly Summarized[],
+): Promise<Summarized[]> {
   const fleet = await context.fleet();
   const together = files.flatMap(({ name, needs }) => (name === "" ? [] : { name, needs: [...needs] }));
-  const accepted: Outlined[] = [];
+  const accepted: Summarized[] = [];
   for (const one of files) {
     try {
       const preview = await fleet.call("PreviewApply", { file: one.file, text: one.text, together });
@@ -78,7 +82,7 @@ async function addPreviews(context: CliContext, given: GivenFiles, files: readon
 }
 
 /** What can be checked without the controller's definitions and clusters. Throws InputError. */
-function checkOutlines(given: GivenFiles, files: readonly Outlined[]): void {
+function checkSummaries(given: GivenFiles, files: readonly Summarized[]): void {
   const needs = needsOf(files);
   for (const one of files) {
     try {

@@ -16,7 +16,7 @@ import { nodeMessage } from "../../runtime/agents/node-message.ts";
 import type { Subject } from "./subject.ts";
 
 /** `line`: of the definition. */
-export interface Judged {
+export interface CheckedProduct {
   readonly line: number;
   /** As it is written, with the names of values. */
   readonly written: string;
@@ -30,11 +30,11 @@ export interface Findings {
   readonly isNow: string;
   readonly values: Readonly<Record<string, Told>>;
   readonly conditions: Readonly<
-    Record<string, { holds: string; evidence: readonly string[]; clauses: readonly Judged[] }>
+    Record<string, { holds: string; evidence: readonly string[]; clauses: readonly CheckedProduct[] }>
   >;
   /** What this node's listing says, and how far its copy came. */
   readonly bindings: Readonly<Record<string, { rows: Told; furthest: Told | null }>>;
-  readonly rules: Readonly<Record<string, Judged>>;
+  readonly rules: Readonly<Record<string, CheckedProduct>>;
   readonly actions: Readonly<Record<string, { ok: boolean; reason: string; argv: readonly string[] }>>;
   /** What only several nodes together can show. */
   readonly needsOthers: readonly string[];
@@ -50,7 +50,7 @@ export function findingsOf(subject: Subject, probed: ReadonlyMap<string, Probed>
   }));
   const scope = nodeScope({ ...snapshot, node, baseline: {} }, readings);
   const told = (source: string, within: Scope = scope): Told => toldBy(evaluate(source, within), probed);
-  const evaluated = (path: readonly PropertyKey[], source: string, filled: string): Judged => {
+  const evaluated = (path: readonly PropertyKey[], source: string, filled: string): CheckedProduct => {
     const result = told(filled);
     const is = "unknown" in result ? "unknown" : result.value === true ? "yes" : "no";
     return { line: written.lineOf(path), written: source, is, reason: "unknown" in result ? result.unknown : "" };

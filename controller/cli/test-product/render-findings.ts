@@ -6,7 +6,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { columns, type Row } from "../output/text/columns.ts";
 import { paint, type TextStyle, type Tone } from "../output/text/style.ts";
 import { wrapInTone } from "../output/text/wrap.ts";
-import type { Findings, Judged, Probed, Told } from "./findings.ts";
+import type { CheckedProduct, Findings, Probed, Told } from "./findings.ts";
 import type { Subject } from "./subject.ts";
 
 /** `-o json` has the whole value. */
@@ -88,8 +88,8 @@ const actionRows = ({ actions }: Findings): Row[] =>
     ok ? { cells: [name, argv.join(" ")] } : { cells: [name, `no: ${reason}`], tone: "warn" },
   );
 
-const saying = ({ written, reason }: Judged) => (reason === "" ? written : `${written} - ${reason}`);
-const row = (name: string, is: Judged["is"], says: string): Row => ({
+const saying = ({ written, reason }: CheckedProduct) => (reason === "" ? written : `${written} - ${reason}`);
+const row = (name: string, is: CheckedProduct["is"], says: string): Row => ({
   cells: [name, `${is}: ${says}`],
   tone: toneOf(is),
 });

@@ -8,7 +8,7 @@ import type { DiscoveredCluster, SeenProxy, SeenServer } from "./discovered-site
 
 export interface SeenProduct {
   readonly definition: Definition;
-  readonly sightings: readonly SeenServer[];
+  readonly seenServers: readonly SeenServer[];
 }
 
 interface Group {
@@ -22,7 +22,7 @@ export function groupClusters(
   managed: readonly Cluster[],
   proxies: readonly SeenProxy[] = [],
 ): DiscoveredCluster[] {
-  const groups = products.flatMap(({ definition, sightings: seenServers }) =>
+  const groups = products.flatMap(({ definition, seenServers }) =>
     groupNodes(definition, seenServers).map((nodes): Group => ({ definition, nodes })),
   );
   const taken = new Set(managed.map(({ name }) => name));

@@ -8,7 +8,7 @@ import type { ObservationReader } from "../../cluster/observations/observation-r
 import type { PlannedNode, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listHostDrains, type RecordedCluster } from "../../cluster/plan/unfinished/unfinished.ts";
 import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
-import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { nameRootJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { DesiredState } from "../../store/desired-state/desired-state.ts";
 import { beganAfter, type Job } from "../../store/jobs/job.ts";
 import type { JobScope, RequestedWork, ScopedKind } from "../../store/jobs/scope.ts";
@@ -72,7 +72,7 @@ export const isJob = (work: Work): work is Job => "steps" in work;
  * root job of what they continue. A root job is only ever passed as an id, because it may be a single run, which has no `Job` object.
  */
 export const findRootJobId = (work: Work): string =>
-  isJob(work) ? nameJob({ ...work, parentJob: null }) : (work.job ?? work.parentJob?.id ?? work.id);
+  isJob(work) ? nameRootJob({ ...work, parentJob: null }) : (work.job ?? work.parentJob?.id ?? work.id);
 
 export const readOptions = (work: Work | undefined): PlanOptions =>
   (work && (isJob(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;

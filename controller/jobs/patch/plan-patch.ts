@@ -15,7 +15,7 @@ import { addSoaks } from "../../cluster/plan/rollout/soak-phases.ts";
 import { refuseTrialsInOutage } from "../../cluster/plan/rollout/trials.ts";
 import { findHookPoint, listPhaseNodes } from "../../cluster/plan/tasks/task-phases.ts";
 import { HOST_BUSY } from "../../cluster/plan/unfinished/evaluate-unfinished.ts";
-import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { nameRootJob } from "../../cluster/run/model/evolve-changes.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { refuseUndeclaredMembers } from "../../runtime/planning/check-host-power.ts";
 import { refuseStopped } from "../../runtime/planning/reboot-check.ts";
@@ -117,7 +117,7 @@ function readProgress(
   scope: JobScope,
 ): { finished: ReturnType<typeof listFinishedCommands>; begun: ReadonlySet<string> } {
   const { resumes } = scope.options;
-  const jobs = resumes ? jobRegistry.all().filter((job) => nameJob({ ...job, parentJob: null }) === resumes) : [];
+  const jobs = resumes ? jobRegistry.all().filter((job) => nameRootJob({ ...job, parentJob: null }) === resumes) : [];
   const known = scope.clusters.map((name) => ({
     cluster: clusters.get(name).cluster,
     clusterRecord: readClusterRecord(name),

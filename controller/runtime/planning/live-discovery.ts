@@ -64,11 +64,11 @@ export async function liveDiscovery(
   }
   const isPart = (product: string, host: string): boolean =>
     products.some(
-      ({ definition, sightings: seenServers }) =>
+      ({ definition, seenServers }) =>
         definition.discovery?.includes.includes(product) &&
         seenServers.some((one) => one.host === host && one.roles.length > 0),
     );
-  const nodes = products.map(({ definition, sightings: seenServers }) => {
+  const nodes = products.map(({ definition, seenServers }) => {
     const open = seenServers.filter(
       ({ host, roles, unknown, asks, unsupported }) =>
         unsupported === "" && roles.length + unknown.length + asks.length > 0 && !isPart(definition.product, host),
@@ -76,7 +76,7 @@ export async function liveDiscovery(
     // Where nothing tells that a product is there, its probes fail for that very reason.
     const isThere = definition.discovery?.present || open.some(({ roles }) => roles.length > 0);
     const found = open.filter(({ host }) => definition.servers && !unsearched.has(host));
-    return { definition, sightings: isThere || !isWhole ? open : found };
+    return { definition, seenServers: isThere || !isWhole ? open : found };
   });
   const clusters = groupClusters(nodes, dependencies.managed, proxies);
   const strays = products.flatMap(({ definition, strays: own }) =>
@@ -87,8 +87,8 @@ export async function liveDiscovery(
       const definitions = same.map(({ definition }) => definition);
       return same.slice(0, 1).map((one) => ({ host: one.host, says: describeUnmatchedServer(definitions, one) }));
     }),
-    ...[...products.flatMap(({ sightings: seenServers }) => seenServers), ...proxies].flatMap(
-      ({ host, unsupported }) => (unsupported === "" ? [] : [{ host, says: unsupported }]),
+    ...[...products.flatMap(({ seenServers }) => seenServers), ...proxies].flatMap(({ host, unsupported }) =>
+      unsupported === "" ? [] : [{ host, says: unsupported }],
     ),
   ];
   const inClusters = new Set(clusters.flatMap((one) => [...one.nodes, ...(one.proxies ?? [])].map(({ host }) => host)));
@@ -164,7 +164,7 @@ async function surveyProduct(
   };
   const seenServers = nodes.flatMap((node) => readSeenServers(survey, node));
   const proxies = definition.proxy ? nodes.flatMap((node) => readSeenProxies(survey, node)) : [];
-  return { definition, strays, unasked, searched, proxies, sightings: markUnsupported(definition, seenServers) };
+  return { definition, strays, unasked, searched, proxies, seenServers: markUnsupported(definition, seenServers) };
 }
 
 /** A provisional node for each running server. A unit that the request names selects among them. */

@@ -11,7 +11,7 @@ import { listPhaseNodes } from "../../cluster/plan/tasks/task-phases.ts";
 import type { PatchChange, RunningCommand, TaskChanges } from "../../cluster/plan/unfinished/changes.ts";
 import { type ChangeEnding, dropPending, mapAttempts } from "../../cluster/plan/unfinished/update-changes.ts";
 import { type ClusterRecordEvent, updateChanges } from "../../cluster/run/model/cluster-record.ts";
-import { evaluateEnding, nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { evaluateEnding, nameRootJob } from "../../cluster/run/model/evolve-changes.ts";
 import { getActingNode, type Run, type RunStatus } from "../../cluster/run/model/run.ts";
 import type { RunEvent } from "../../cluster/run/model/run-events.ts";
 import { isRun, type Job, listRuns, pickSteps } from "./job.ts";
@@ -39,7 +39,7 @@ export function learnChangesFromJob(records: Records, job: Job, event: JobEvent)
 
 /** Drops the nodes that a person has skipped. Still owed: a task for the whole cluster, and nodes that the cluster file lacked at the plan. */
 function finishJob(changes: TaskChanges, job: Job): TaskChanges {
-  const jobId = nameJob({ ...job, parentJob: null });
+  const jobId = nameRootJob({ ...job, parentJob: null });
   return dropPending(changes, (change, node) => {
     if (change.job !== jobId || change.scope !== "node") return false;
     const run = listRuns(job).find(({ id }) => id === change.run);
@@ -70,7 +70,7 @@ function beginCommand(records: Records, job: Job, issued: IssuedCommand): void {
     versionsBefore,
     ...(previous && { previous }),
   });
-  const ownJob = nameJob({ ...job, parentJob: null });
+  const ownJob = nameRootJob({ ...job, parentJob: null });
   updateTasks(records, job, (changes) =>
     mapAttempts(changes, ({ change, attempt }) => {
       const isCovered = change.job !== ownJob && (attempt.host === host || change.scope === "cluster");

@@ -7,7 +7,7 @@ import { isDisruptive } from "../../../shared/job-need.ts";
 import { changesHosts, leavesUp, takesHosts, type Verb } from "../../../shared/verbs.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
 import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
-import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { nameRootJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import { type Batch, isRun, type Job, type JobStep, listOpenCommands, pickSteps } from "./job.ts";
 import { readJobNumber } from "./past-jobs.ts";
@@ -112,7 +112,7 @@ export function findJobRefusal(work: OpenWork, cluster: string, verb: Verb, own 
 
 /** A job that is paused, or waits for a window, would later give the other nodes the task that was undone. `jobId`: the root job to undo. */
 export function findUndoRefusal({ openJobs }: OpenWork, jobId: string | undefined): MusterError | null {
-  const { id } = openJobs.find((one) => !one.options.undo && nameJob({ ...one, parentJob: null }) === jobId) ?? {};
+  const { id } = openJobs.find((one) => !one.options.undo && nameRootJob({ ...one, parentJob: null }) === jobId) ?? {};
   if (!id) return null;
   const undo = formatSteering({ do: "undo", target: id });
   return new MusterError("in-order", `${id} is still open, and would go on with its tasks; end and undo it: ${undo}`);

@@ -3,7 +3,7 @@
 import { changesHosts } from "../../../shared/verbs.ts";
 import type { ClusterRecord, DrainRecord } from "../../cluster/plan/plan-types.ts";
 import { isUnresolved, listApplied } from "../../cluster/plan/unfinished/changes.ts";
-import { nameJob } from "../../cluster/run/model/evolve-changes.ts";
+import { nameRootJob } from "../../cluster/run/model/evolve-changes.ts";
 import type { HostChanges } from "./host-changes.ts";
 import type { Job } from "./job.ts";
 import { readJobNumber } from "./past-jobs.ts";
@@ -24,7 +24,7 @@ export interface JobRecords extends Pick<HostChanges, "patches"> {
 }
 
 /** Returns the id of the run or job that this job resumes or undoes, or else its own id. */
-const findRootJobId = (job: Job): string => nameJob({ ...job, parentJob: null });
+const findRootJobId = (job: Job): string => nameRootJob({ ...job, parentJob: null });
 
 /** The result grows with the fleet, and not with its history. */
 export function listJobsInUse(records: JobRecords): Set<Job> {

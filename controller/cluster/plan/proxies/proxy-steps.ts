@@ -26,7 +26,7 @@ interface ProxySteps {
 }
 
 interface EvaluatedProxy extends ObservedProxy {
-  readonly judgements: readonly Assessment[];
+  readonly assessments: readonly Assessment[];
   /** The backends that the run leaves alone. */
   readonly skips: readonly string[];
 }
@@ -70,7 +70,7 @@ export function planProxySteps(
     proxies: observed.map((one) => recordProxy(evaluateProxy(one, drains, possible), isOptional(one))),
     refused: needed.flatMap((one) => (isOptional(one) ? [] : refuseUnusable(one))),
     warnings: needed.flatMap((one) => [
-      ...one.judgements.flatMap(({ message, passesWhen }) => (passesWhen && !isOptional(one) ? [] : `${message}.`)),
+      ...one.assessments.flatMap(({ message, passesWhen }) => (passesWhen && !isOptional(one) ? [] : `${message}.`)),
       ...warnOfLastServers(one, planned),
       ...warnOfProxy(one, request, planned, leader),
     ]),
@@ -93,10 +93,17 @@ function describeSwitchover(request: PlanRequest, { part, given }: PlannedPhase,
 
 function evaluateProxy(observed: ObservedProxy, drains: boolean, switchover: Switchover | undefined): EvaluatedProxy {
   const { proxy, state, obstacles: blockers = NO_BLOCKERS } = observed;
-  if (!state?.known) return { ...observed, judgements: [], skips: [] };
+  if (!state?.known) return { ...observed, assessments: [], skips: [] };
   const seen = { proxy, servers: state.servers, obstacles: blockers };
-  const judgements = [...(drains ? evaluateDrains(seen) : []), ...(switchover ? evaluateRoutes(seen, switchover) : [])];
-  return { ...observed, judgements, skips: judgements.flatMap(({ backend, isSkipped }) => (isSkipped ? backend : [])) };
+  const assessments = [
+    ...(drains ? evaluateDrains(seen) : []),
+    ...(switchover ? evaluateRoutes(seen, switchover) : []),
+  ];
+  return {
+    ...observed,
+    assessments,
+    skips: assessments.flatMap(({ backend, isSkipped }) => (isSkipped ? backend : [])),
+  };
 }
 
 const recordProxy = ({ proxy, definition, state, skips }: EvaluatedProxy, isOptional: boolean): PlannedProxy => ({
@@ -193,7 +200,7 @@ function describeSteps(
   return steps.flatMap(([some, describe]) => (some.length > 0 ? [describe()] : []));
 }
 
-function refuseUnusable({ proxy, state, judgements }: EvaluatedProxy): Refusal[] {
+function refuseUnusable({ proxy, state, assessments }: EvaluatedProxy): Refusal[] {
   const refuse = (message: string, passesWhen: string): Refusal[] => [
     { rule: PROXY_RULE, message, passesWhen, override: `${PROXY_RULE}:${proxy.name}`, risk: PROXY_RISK },
   ];
@@ -210,7 +217,7 @@ function refuseUnusable({ proxy, state, judgements }: EvaluatedProxy): Refusal[]
         "the proxy's `servers` in the cluster file has each node's name there",
       );
   }
-  return judgements.flatMap(({ message, passesWhen }) => (passesWhen ? refuse(message, passesWhen) : []));
+  return assessments.flatMap(({ message, passesWhen }) => (passesWhen ? refuse(message, passesWhen) : []));
 }
 
 const UNDONE_BY_CHECK = ", but a health check that other nodes pass too will undo that, and writes may then fail";

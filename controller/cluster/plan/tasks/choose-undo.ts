@@ -36,10 +36,11 @@ export function listUndoRequests(
   );
   if (needsOutage || up.length === 0 || partsOf(definition, "roll")[0] !== "roll") return [restart];
   // Only a patch returns the hosts that a patch has drained.
-  const inTurns = { verb: changes.some(({ during }) => during === "drains") ? "patch" : "roll", options } as const;
+  const needsPatch = changes.some(({ during }) => during === "drains");
+  const inTurns = { verb: needsPatch ? "patch" : "roll", options } as const;
   const isHalfStarted = clusterRecord.isStoppedOnPurpose && up.length + without.length < nodes.length;
   if (isHalfStarted) return [inTurns, restart];
   // A patch takes whole hosts, which a neighbour may not spare without an outage.
-  const mayRoll = inTurns.verb === "patch" && listHostDrains({ cluster, clusterRecord }).length === 0;
+  const mayRoll = needsPatch && listHostDrains({ cluster, clusterRecord }).length === 0;
   return mayRoll ? [inTurns, { verb: "roll", options }] : [inTurns];
 }

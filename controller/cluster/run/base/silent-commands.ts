@@ -5,7 +5,7 @@ import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { getActingNode, type Run } from "../model/run.ts";
 
 /** The hosts of the commands that the run awaits before its abort ends it. */
-export function listHostsHoldingAbort({ status, open, cluster }: Run): string[] {
+export function listHostsBlockingAbort({ status, open, cluster }: Run): string[] {
   if (status.is !== "aborting" || status.leavesCommands) return [];
   return [...new Set([...open.values()].flatMap(({ id }) => findNode(cluster, getActingNode(id))?.host ?? []))];
 }

@@ -10,7 +10,7 @@ import { agentPresence } from "../../observations/agent-presence.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { abortInstead, pause } from "../base/pause-run.ts";
-import { adviseOnSilentHost, listHostsHoldingAbort } from "../base/silent-commands.ts";
+import { adviseOnSilentHost, listHostsBlockingAbort } from "../base/silent-commands.ts";
 import { watching } from "../base/timers.ts";
 import { isCausedBy } from "../model/pause-reasons.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
@@ -84,7 +84,7 @@ function askInOrder(interventions: readonly Intervention[], run: Run, input: Dec
 const rest = (input: DecisionInput, sentence: string): Decision => ({ sentence, timers: input.timers, effects: [] });
 
 function adviseOnAbort(run: Run, { observations, now }: DecisionInput): string {
-  const host = listHostsHoldingAbort(run).find((one) => agentPresence(observations, one, now).is === "silent");
+  const host = listHostsBlockingAbort(run).find((one) => agentPresence(observations, one, now).is === "silent");
   return host ? ` ${adviseOnSilentHost(host)}.` : "";
 }
 

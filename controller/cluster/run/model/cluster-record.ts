@@ -20,7 +20,7 @@ import {
   type LostTask,
 } from "../../plan/unfinished/update-changes.ts";
 import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/version-changes.ts";
-import { evaluateEnding, evolveChanges, nameJob } from "./evolve-changes.ts";
+import { evaluateEnding, evolveChanges, nameRootJob } from "./evolve-changes.ts";
 import { listLastingTrials } from "./evolve-trials.ts";
 import { trackMissedBootstraps } from "./missed-bootstraps.ts";
 import { trackRanWithout, updateRanWithout } from "./ran-without.ts";
@@ -279,7 +279,7 @@ const trackTrials = (clusterRecord: ClusterRecord, run: Run): ClusterRecord =>
 /** From its first command on, a node may come back in another version. A task that runs once may change every node. */
 function noteReleases(clusterRecord: ClusterRecord, run: Run, phase: number, node: string): ClusterRecord {
   const { releases = {} } = run.plan.rollout ?? {};
-  const [known, jobId] = [clusterRecord.versionChanges ?? [], nameJob(run)];
+  const [known, jobId] = [clusterRecord.versionChanges ?? [], nameRootJob(run)];
   const reached = findTask(run.phases[phase]?.plan)?.isOnce ? releases : releases[node] && { [node]: releases[node] };
   if (!reached || Object.keys(reached).length === 0) return clusterRecord;
   return { ...clusterRecord, versionChanges: openVersionChanges(known, jobId, reached) };

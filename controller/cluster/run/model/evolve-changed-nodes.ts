@@ -4,7 +4,7 @@ import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import { findTask } from "../../plan/phase-kinds.ts";
 import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import type { ChangedNode } from "../../plan/unfinished/changes.ts";
-import { nameJob } from "./evolve-changes.ts";
+import { nameRootJob } from "./evolve-changes.ts";
 import type { Run } from "./run.ts";
 import type { IssuedCommand, RunEvent } from "./run-events.ts";
 
@@ -48,7 +48,7 @@ function markNodes(run: Run, nodes: readonly string[]): Run {
   if (!identities || nodes.length === 0) return run;
   const marked = nodes.map((node): [string, ChangedNode] => {
     const identity = { ...identities[node], ...run.changedNodes?.[node]?.identity };
-    return [node, { job: nameJob(run), run: run.id, identity }];
+    return [node, { job: nameRootJob(run), run: run.id, identity }];
   });
   return {
     ...run,

@@ -30,7 +30,7 @@ import type { Ended, IssuedCommand, RunEvent } from "./run-events.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
 /** The run or job whose work this run does, continues or undoes. */
-export const nameJob = ({ id, parentJob, options }: Pick<Run, "id" | "parentJob" | "options">): string =>
+export const nameRootJob = ({ id, parentJob, options }: Pick<Run, "id" | "parentJob" | "options">): string =>
   options?.undo || options?.resumes || (parentJob?.id ?? id);
 
 export function evaluateEnding(ended: Ended): ChangeEnding {
@@ -43,7 +43,7 @@ export function evaluateEnding(ended: Ended): ChangeEnding {
 export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): TaskChanges {
   if (event.type === "run-created") return applyAcceptances(changes, run);
   if (!run.plan.tasks) return changes;
-  const jobId = nameJob(run);
+  const jobId = nameRootJob(run);
   switch (event.type) {
     case "command-issued":
       return recordCommand(changes, run, event, "open");
@@ -77,7 +77,7 @@ export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): 
 function applyAcceptances(changes: TaskChanges, run: Run): TaskChanges {
   const { plan, overrides, approval, who } = run;
   const accepted = acceptAttempts(changes, who, ({ change, node, attempt }) => {
-    if (run.parentJob && !run.options?.undo && change.job === nameJob(run)) return false;
+    if (run.parentJob && !run.options?.undo && change.job === nameRootJob(run)) return false;
     if (attempt.wasDown && overrides.some((one) => one.rule === TASK_UNFINISHED && (one.node ?? node) === node))
       return true;
     return change.isUntracked === true && plan.nodes.some((one) => one.node === node && one.isNow === "up");
@@ -96,7 +96,7 @@ function recordCommand(
   const planned = run.phases[phase]?.plan;
   if (planned?.kind !== "task") return changes;
   const { task, part } = planned;
-  const jobId = nameJob(run);
+  const jobId = nameRootJob(run);
   const { digest = "", undoDigest = "", hasUndo = false } = findTaskCommand(task, node) ?? {};
   const opened = changes.some((change) => change.run === run.id) ? changes : openJob(changes, run);
   const isInOutage = part === "stop" && findHookPoint(task) === "whileDown";
@@ -129,7 +129,7 @@ function runsWhileDown({ plan }: Run, task: PlannedTask, name: string): boolean 
 /** At a run's first task, every task of its plan goes on record, with the nodes that it is to reach. */
 function openJob(known: TaskChanges, run: Run): TaskChanges {
   const { plan, options } = run;
-  const jobId = nameJob(run);
+  const jobId = nameRootJob(run);
   const { nodes: ofJob, skipped = [] } = readStepOrigin(options)?.taskJob ?? {};
   const leftOut = [...skipped, ...skippedIn(run)];
   const isUntracked = plan.changes === undefined;
@@ -167,13 +167,13 @@ function openJob(known: TaskChanges, run: Run): TaskChanges {
 
 /** Those that had another command for the task. Only the plan knows that. */
 function listOutdatedNodes(run: Run, task: PlannedTask): string[] {
-  const own = run.plan.changes?.filter((one) => one.job === nameJob(run) && one.task === task.name && !task.isUndo);
+  const own = run.plan.changes?.filter((one) => one.job === nameRootJob(run) && one.task === task.name && !task.isUndo);
   return listAttempts(own).flatMap(({ node, attempt }) => (attempt.outdated === "task-changed" ? node : []));
 }
 
 /** Nodes that the job still owes the task, or its undo, and that the cluster file lacks. They count again once it has them. */
 function listUndeclaredOwed(known: TaskChanges, run: Run, task: PlannedTask): string[] {
-  const jobId = nameJob(run);
+  const jobId = nameRootJob(run);
   const change = known.find((one) => one.job === jobId && one.task === task.name);
   const nodes = task.isUndo ? Object.keys(change?.attempts ?? {}) : (change?.pending ?? []);
   return nodes.filter((node) => !findNode(run.cluster, node) && !hasHadTask(known, jobId, task, node));

@@ -7,7 +7,7 @@ import type { PlannedTask } from "../../plan/tasks/task-types.ts";
 import { TASK_STARTED_NODE } from "../../plan/tasks/unit-holds.ts";
 import { findLastAttempts, hasHadTask, isUnresolved, listApplied } from "../../plan/unfinished/changes.ts";
 import { describeAttempt } from "../../plan/unfinished/describe-unfinished.ts";
-import { nameJob } from "./evolve-changes.ts";
+import { nameRootJob } from "./evolve-changes.ts";
 import type { PauseRule } from "./pause-reasons.ts";
 import { currentPhase, type Run } from "./run.ts";
 import { listRunTurns } from "./run-turns.ts";
@@ -17,7 +17,7 @@ import { shortList } from "./truncate-evidence.ts";
 export const NODES_SKIPPED = "nodes-skipped";
 
 export const isTaskOver = (run: Run, task: PlannedTask, node: string): boolean =>
-  hasHadTask(run.changes, nameJob(run), task, node);
+  hasHadTask(run.changes, nameRootJob(run), task, node);
 
 /** A new plan would run such a task again unasked. */
 export function hasUnansweredTask(run: Run): boolean {
@@ -61,7 +61,7 @@ export function summarizeTasks(run: Run): string[] {
       if (!found) return "not run";
       const { attempt, change } = found;
       const warning = isUnresolved(attempt) ? ", and may be half done" : "";
-      return `${describeAttempt(attempt)}${warning}${change.job === nameJob(run) ? "" : ` earlier (${change.job})`}`;
+      return `${describeAttempt(attempt)}${warning}${change.job === nameRootJob(run) ? "" : ` earlier (${change.job})`}`;
     };
     const nodes = run.cluster.nodes.flatMap((node) => (!isOnce || last.has(node.name) ? node.name : []));
     const parts = [...Map.groupBy(nodes, describe)].map(([result, same]) => `${result} on ${shortList(same)}`);
@@ -81,7 +81,9 @@ export interface LeftOutNode {
 /** The nodes that a person has skipped before they had had their tasks. */
 export function listSkippedAtTask(run: Run): LeftOutNode[] {
   const skips = new Map(run.phases.flatMap(({ plan, skips = [] }) => (plan.kind === "task" ? [...skips] : [])));
-  const held = listApplied(run.changes, nameJob(run)).filter(({ attempt }) => attempt.wasDown && isUnresolved(attempt));
+  const held = listApplied(run.changes, nameRootJob(run)).filter(
+    ({ attempt }) => attempt.wasDown && isUnresolved(attempt),
+  );
   return [...skips].map(([node, skip]) => ({
     ...skip,
     node,

@@ -51,9 +51,12 @@ function checkSkips(run: Run, input: DecisionInput, phase: RunPhase): Decision |
 function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   // The plan has evaluated these rules for another leader.
   const hasNewLeader = run.leadMovedAt !== undefined && !run.phases.slice(run.leadMovedAt).some(hasIssued);
-  const isUnjudged = beginsLaterUndo(run, phase);
+  const isUnevaluated = beginsLaterUndo(run, phase);
   const isDue = (rule: RuleDefinition): boolean =>
-    isUnjudged || rule.recheck || rule.recheckBefore === phase.plan.action || (hasNewLeader && dependsOnLeader(rule));
+    isUnevaluated ||
+    rule.recheck ||
+    rule.recheckBefore === phase.plan.action ||
+    (hasNewLeader && dependsOnLeader(rule));
   const rules = Object.entries(input.definition.rules).filter(
     ([, rule]) => isDue(rule) && appliesNow(run, phase, rule),
   );
@@ -78,7 +81,7 @@ function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision
     }
     for (const broken of evaluateRule(question, name, rule)) {
       if (isWaived(broken.node)) continue;
-      if (!broken.known && (!(rule.recheck || isUnjudged) || silencedByStop(run, input, phase, needed))) continue;
+      if (!broken.known && (!(rule.recheck || isUnevaluated) || silencedByStop(run, input, phase, needed))) continue;
       if (overdue || (broken.known && !rule.falls && !hasNewLeader)) return refuse(at, name, broken);
       waiting.push({ says: broken.refusal.message, probes: needed, isBroken: broken.known });
     }

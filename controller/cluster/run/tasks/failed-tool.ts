@@ -2,7 +2,7 @@
 
 import { findTask } from "../../plan/phase-kinds.ts";
 import { askFor, type Choice } from "../base/choice.ts";
-import { evaluateEnding, nameJob } from "../model/evolve-changes.ts";
+import { evaluateEnding, nameRootJob } from "../model/evolve-changes.ts";
 import { currentPhase, type Run } from "../model/run.ts";
 import { mayCloseByHand } from "../model/run-tasks.ts";
 
@@ -16,7 +16,7 @@ export function offerClosing(run: Run): Choice[] {
   return [
     {
       does: "finish the change by the vendor's instructions, and then close the job",
-      ...askFor({ do: "accept-change", target: run.cluster.name, job: nameJob(run) }),
+      ...askFor({ do: "accept-change", target: run.cluster.name, job: nameRootJob(run) }),
       follows: "the run ends, and Muster may then start the nodes on whatever was left; recorded with your name",
       risks: ["half-changed"],
     },

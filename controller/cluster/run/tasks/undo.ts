@@ -8,13 +8,13 @@ import { listSeriesChanges, type VersionChange } from "../../plan/unfinished/ver
 import type { Choice } from "../base/choice.ts";
 import { askFor } from "../base/choice.ts";
 import type { DecisionInput } from "../base/decision.ts";
-import { nameJob } from "../model/evolve-changes.ts";
+import { nameRootJob } from "../model/evolve-changes.ts";
 import type { Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 
 /** `versionChanges`: of its cluster. */
 export function offerUndo(run: Run, input: DecisionInput, versionChanges?: readonly VersionChange[]): Choice[] {
-  const applied = listApplied(run.changes, nameJob(run));
+  const applied = listApplied(run.changes, nameRootJob(run));
   const { undoable = [], lasting = [] } = Object.groupBy(applied, ({ attempt }) =>
     attempt.hasUndo ? "undoable" : "lasting",
   );
@@ -44,5 +44,5 @@ function hasNewSeries(run: Run, input: DecisionInput, versionChanges?: readonly 
     const release = versionChanges?.some((change) => change.node === node.name) && readRelease(snapshot, node);
     return release ? [[node.name, release] as const] : [];
   });
-  return listSeriesChanges(versionChanges, nameJob(run), Object.fromEntries(present)).length > 0;
+  return listSeriesChanges(versionChanges, nameRootJob(run), Object.fromEntries(present)).length > 0;
 }

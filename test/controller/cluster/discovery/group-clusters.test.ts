@@ -17,7 +17,7 @@ const seen = (host: string, more: Partial<SeenServer> = {}): SeenServer => ({
   addresses: [host, `10.0.0.${host.slice(1)}`],
   ...more,
 });
-const group = (...sightings: SeenServer[]) => groupClusters([{ definition: etcd, sightings }], []);
+const group = (...seenServers: SeenServer[]) => groupClusters([{ definition: etcd, seenServers }], []);
 const layOut = (clusters: ReturnType<typeof group>) =>
   clusters.map(({ name, nodes, needs }) => [name, ...nodes.map(({ host }) => host), ...needs].join(" "));
 
@@ -48,8 +48,8 @@ test("a cluster comes after the one that it uses, also through loopback, and ano
   const store = [seen("h1", { identity: "s", ports: [2379] })];
   const clusters = groupClusters(
     [
-      { definition: app, sightings: users },
-      { definition: etcd, sightings: store },
+      { definition: app, seenServers: users },
+      { definition: etcd, seenServers: store },
     ],
     [],
   );
@@ -58,11 +58,11 @@ test("a cluster comes after the one that it uses, also through loopback, and ano
 });
 
 test("hosts that name nobody are one cluster only where the product declares no servers", () => {
-  const sightings = [seen("h1"), seen("h2")];
-  expect(layOut(groupClusters([{ definition: { ...etcd, servers: undefined }, sightings }], []))).toEqual([
+  const seenServers = [seen("h1"), seen("h2")];
+  expect(layOut(groupClusters([{ definition: { ...etcd, servers: undefined }, seenServers }], []))).toEqual([
     "etcd h1 h2",
   ]);
-  expect(group(...sightings)).toHaveLength(2);
+  expect(group(...seenServers)).toHaveLength(2);
 });
 
 test("a member without an agent makes the file incomplete", () => {
@@ -88,12 +88,12 @@ test("what differs between nodes is written for each, and what apply would refus
 
 test("a cluster that has a file keeps its name, and one in another unit of the same host is new", () => {
   const { cluster } = readCluster("f", "cluster: etcd\nproduct: etcd\nnodes: { h1: { roles: [member] } }", definitions);
-  const sightings = [
+  const seenServers = [
     seen("h1", { identity: "new", options: { unit: "dcs" }, units: [{ unit: "dcs", enabled: true }] }),
     seen("h1", { identity: "old", units: [{ unit: "etcd", enabled: true }] }),
     seen("h2", { identity: "old" }),
   ];
-  expect(groupClusters([{ definition: etcd, sightings }], [cluster])).toMatchObject([
+  expect(groupClusters([{ definition: etcd, seenServers }], [cluster])).toMatchObject([
     { name: "etcd-2", isManaged: false },
     { name: "etcd", isManaged: true, problems: ["h2 is a member, and its cluster file lacks it"] },
   ]);

@@ -2,7 +2,7 @@
 
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import type { BootHost } from "./boot-host.ts";
-import { mountsAtBoot } from "./judge-mounts.ts";
+import { mountsAtBoot } from "./evaluate-mounts.ts";
 
 /** Their failure does not stop a boot. */
 const REMOTE = /^(nfs4?|cifs|smb3|ceph|glusterfs|lustre|gfs2|ocfs2|davfs|(fuse\.)?sshfs|fuse\.(ceph|glusterfs))$/;
