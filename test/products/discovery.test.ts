@@ -12,7 +12,7 @@ describe("etcd", () => {
   const raft = { status: 200, json: { "raft.status": { id: "a1", lead: "a1", progress: {} } } };
   const settings = { name: "one", advertised: "https://dcs-1.corp.example:2379" };
   const see = (probes: SurveyedHost["probes"], options = {}) =>
-    surveySite(etcd, { a: { server: createServer("etcd", { settings }), probes } }, options).sightings[0];
+    surveySite(etcd, { a: { server: createServer("etcd", { settings }), probes } }, options).seenServers[0];
   const members = new ProbeError(
     "/usr/bin/etcdctl is not there (or the interpreter it names is not)",
     "program-missing",
@@ -136,8 +136,8 @@ describe("Ocient", () => {
   test("a login is asked for on SQL nodes alone", () => {
     const roster = "pyocient exited with 65, an SQL or login error: Error: Authentication failed";
     const refused = { roster, sysconfig: { status: 404, json: null, body: "" } };
-    const { sightings } = surveySite(ocient, { s1: host("open", refused), f1: host("closed", refused) });
-    expect(sightings.map(({ asks }) => asks.length)).toEqual([1, 0]);
-    expect(sightings[0]?.unknown.join()).toContain("Authentication failed");
+    const { seenServers } = surveySite(ocient, { s1: host("open", refused), f1: host("closed", refused) });
+    expect(seenServers.map(({ asks }) => asks.length)).toEqual([1, 0]);
+    expect(seenServers[0]?.unknown.join()).toContain("Authentication failed");
   });
 });

@@ -47,7 +47,7 @@ export function discoverServers(definition: Definition, servers: readonly Probed
     return readSeenServers({ cluster, definition, readObservation }, node);
   });
   const marked = markUnsupported(definition, seen);
-  const clusters = groupClusters([{ definition, sightings: marked.filter((one) => one.unsupported === "") }], []);
+  const clusters = groupClusters([{ definition, seenServers: marked.filter((one) => one.unsupported === "") }], []);
   const definitions = new Map([[definition.product, definition]]);
   return {
     clusters,

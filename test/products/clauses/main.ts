@@ -23,9 +23,9 @@ try {
   const filter = args.some((arg) => arg.startsWith("--tagsFilter")) ? [] : ["--tagsFilter=!long"];
   const command = ["run", "--coverage", ...filter, ...args];
   const { failed } = await execa("vitest", command, { env, stdio: "inherit", reject: false });
-  const sightings = globSync(join(folder, "*.jsonl")).flatMap(readSightings);
+  const seenServers = globSync(join(folder, "*.jsonl")).flatMap(readSightings);
   for (const file of globSync(join(BUNDLED_PRODUCTS, "*/product.yaml")).sort())
-    console.log(describeCoverage(loadDefinition(file), sightings).join("\n"));
+    console.log(describeCoverage(loadDefinition(file), seenServers).join("\n"));
   process.exitCode = failed ? 1 : 0;
 } finally {
   rmSync(folder, { recursive: true });
@@ -42,9 +42,9 @@ function listSides(source: string): Side[] {
   return ["true", NEVER_FALSE.test(source) ? "unknown" : "false"];
 }
 
-function describeCoverage(definition: Definition, sightings: readonly Sighting[]): string[] {
+function describeCoverage(definition: Definition, seenServers: readonly Sighting[]): string[] {
   const { product, file, options } = definition;
-  const own = sightings.filter(([names]) => names.length > 0 && names.every((name) => name in options));
+  const own = seenServers.filter(([names]) => names.length > 0 && names.every((name) => name in options));
   if (own.length === 0) return [`${product}: not used by these tests`];
   const { lineOf } = writtenDefinition(file, readFileSync(file, "utf8"));
   const clauses = listClauses(definition);

@@ -75,7 +75,7 @@ describe("discovery", () => {
 
   test("a refused login is asked for, and no odd setting gets into the command", () => {
     const ask = (own: object) =>
-      surveySite(definition, { a: member("a", "fe_sendauth: no password ***", own) }).sightings[0]?.asks;
+      surveySite(definition, { a: member("a", "fe_sendauth: no password ***", own) }).seenServers[0]?.asks;
     expect(ask({})).toMatchObject([
       {
         once: expect.stringMatching(
@@ -88,7 +88,7 @@ describe("discovery", () => {
   });
 
   test("Citus is named as unsupported", () => {
-    const [sighting] = surveySite(definition, { a: member("a", undefined, { kind: "citus" }) }).sightings;
+    const [sighting] = surveySite(definition, { a: member("a", undefined, { kind: "citus" }) }).seenServers;
     expect(sighting?.unsupported).toContain("citus");
   });
 });

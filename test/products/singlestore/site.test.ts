@@ -24,14 +24,14 @@ test.each([
   ["/opt/singlestoredb-server-8.5.14", "dba", "permission denied", [{ user: "dba" }]],
   ["/opt/singlestoredb-server-8.5.14", "memsql", "no answer within 15s", []],
 ])("a server in %s as %s, where the tool yields %j", (folder, user, nodes, pins) => {
-  const { sightings } = surveySite(singlestore, { a: { probes: { processes: runFrom(folder, user), nodes } } });
-  expect(sightings[0]?.asks.map((ask) => ask.pins)).toEqual(pins);
+  const { seenServers } = surveySite(singlestore, { a: { probes: { processes: runFrom(folder, user), nodes } } });
+  expect(seenServers[0]?.asks.map((ask) => ask.pins)).toEqual(pins);
 });
 
 test("a pinned tool that lists no node may need its configuration", () => {
   const probes = { processes: runFrom(FOLDER, "dba"), nodes: { nodes: [] } };
-  const { sightings } = surveySite(singlestore, { a: { probes } }, PINS);
-  expect(sightings).toMatchObject([{ asks: [{ says: expect.stringContaining("toolConfig") }] }]);
+  const { seenServers } = surveySite(singlestore, { a: { probes } }, PINS);
+  expect(seenServers).toMatchObject([{ asks: [{ says: expect.stringContaining("toolConfig") }] }]);
 });
 
 test.each([

@@ -122,7 +122,7 @@ test.each([true, null])(
       seen("px", "10.0.0.9", [5000, 5001], { product: "haproxy", drains: true, backends: balanced }),
       seen("px", "10.0.0.9", [6432], { product: "pgbouncer", drains: false, backends: pooled }),
     ];
-    const [cluster] = groupClusters([{ definition: loadBundled("patroni"), sightings: nodes }], [], proxies as never);
+    const [cluster] = groupClusters([{ definition: loadBundled("patroni"), seenServers: nodes }], [], proxies as never);
     const { text, problems } = writeClusterFile(cluster as never, { options: {}, others: [] }, definitions);
     expect(problems).toEqual([]);
     expect(parse(text).proxies).toEqual({

@@ -19,7 +19,7 @@ function define(ask: object, presets = ["tls", "access"]) {
 }
 
 const listAsks = (ask: object, code: FailureCode = "secret-missing") =>
-  surveySite(define(ask), { a: { probes: { "own-status": new ProbeError("tlsCa, password", code) } } }).sightings[0]
+  surveySite(define(ask), { a: { probes: { "own-status": new ProbeError("tlsCa, password", code) } } }).seenServers[0]
     ?.asks;
 const LOGIN = { for: "login", probe: "own-status" };
 

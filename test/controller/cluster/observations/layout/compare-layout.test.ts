@@ -116,7 +116,7 @@ describe("an AtScale host with the role spare", () => {
     const discover = (state: string) =>
       surveySite(loadBundled("atscale"), {
         v: { probes: { ...show(state), processes: { processes: [{}] }, hosts: { text: "v" } } },
-      }).sightings[0]?.roles;
+      }).seenServers[0]?.roles;
     expect([discover("STOPPED"), discover("FATAL")]).toEqual([["spare"], []]);
   });
 });
