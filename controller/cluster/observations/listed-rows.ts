@@ -1,4 +1,7 @@
-/** What a node's own listing says, by the expressions of a binding. */
+/**
+ * Reads a node's listing: the output of a probe that lists the members of the cluster as that node sees them. A
+ * binding, such as "leader", names the probe and has the expressions that read its output.
+ */
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { evaluate, type Scope } from "../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../shared/definition/conditions/probe-variable.ts";
@@ -7,7 +10,10 @@ import type { BindingDefinition } from "../../../shared/definition/schema.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { Row } from "./match-member.ts";
 
-/** What `rows`, `identity` and `about` may read. A node that knows only its own role lists itself by its `node.name`. */
+/**
+ * Builds the variables that a binding's `rows`, `identity` and `about` expressions may read; `value` is the probe's
+ * result. `node` is included so that a node that knows only its own role can list itself by `node.name`.
+ */
 export const listingScope = (
   cluster: Cluster,
   { probe }: BindingDefinition,
@@ -20,7 +26,10 @@ export const listingScope = (
   option: cluster.options,
 });
 
-/** The rows of a node's own listing. Null if there are none, or more than a cluster has members: each row is looked at many times a second. */
+/**
+ * Returns the rows of a node's listing, or null if the expression yields no list or more rows than a cluster can have
+ * members. The limit exists because each row is examined many times a second.
+ */
 export function listedRows(binding: BindingDefinition, scope: Scope): readonly Row[] | null {
   const rows = evaluate(binding.rows, scope);
   if (!rows.known || !Array.isArray(rows.value) || rows.value.length > LIMITS.listedRows) return null;

@@ -1,6 +1,6 @@
 /**
- * A plan: the phases of a procedure for a cluster in its current state. Only data; a run stores it whole in the
- * journal.
+ * Types of a plan: the phases of a procedure for a cluster in its current state. A run stores its plan in the journal.
+ * A "binding" is a position that one node holds at a time, such as leader; that node is the "bound" node.
  */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
@@ -43,7 +43,7 @@ export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "with
   readonly reboot?: RebootPolicy;
   /** The deadline of a job, counted from the request. */
   readonly withinMs?: number;
-  /** Missing for a request that a person has typed. */
+  /** Where the request comes from. It is missing if a person typed the request. */
   readonly origin?: Origin;
   /** Options of the definition, set for this run only. */
   readonly set?: Readonly<Record<string, unknown>>;
@@ -67,14 +67,14 @@ export interface RecordedBinding {
 /** A node whose copy a bootstrap has not taken into account, and that has not been seen up since. */
 export interface MissedBootstrap {
   readonly node: RecordedNode;
-  /** The `by` of the copy that was bootstrapped. Empty if it is not known. */
+  /** How far the bootstrapped copy had advanced (see `Copy.by`). It is empty if that is not known. */
   readonly at: readonly number[];
 }
 
-/** Ask `listUnfinished` about its trials, drains, patches, commands, open jobs and rivalry. */
+/** What Muster remembers of a cluster between runs. Use `listUnfinished` to read its trials, drains, patches, commands, open jobs and rivalry. */
 export interface ClusterRecord {
   readonly bindings: Readonly<Record<string, RecordedBinding>>;
-  /** The bindings of which a copy could be read before the last stop. That counts if the stop was interrupted before its record. */
+  /** The bindings for which a copy was readable before the last stop. This matters if the stop was interrupted before it recorded the copies. */
   readonly readableBindings?: readonly string[];
   /** By node: what the last stop found there. */
   readonly baseline: Readonly<Record<string, Baseline>>;
@@ -91,11 +91,11 @@ export interface ClusterRecord {
   readonly former?: FormerNodes;
   /** The renames since the open run began, oldest first. Until it ends, the stored cluster record has the names of that run. */
   readonly renames?: readonly Renaming[];
-  /** These three are stored apart from the cluster record. */
+  /** `patches`, `commands` and `openJobs` are stored apart from the cluster record. */
   readonly patches?: readonly PatchChange[];
   readonly commands?: readonly RunningCommand[];
   readonly openJobs?: readonly OpenJob[];
-  /** Those of `changes` that only the hosts know. Never stored. */
+  /** The tasks in `changes` that the hosts remember but the journal lacks. This field is never stored. */
   readonly lostTasks?: readonly LostTask[];
   /** Hosts know of closed runs that the journal lacks, so unfinished `changes` are in doubt. Never stored. */
   readonly hasForgottenRuns?: true;
@@ -105,7 +105,7 @@ export interface ClusterRecord {
   readonly debts: readonly Debt[];
   /** A stop has begun, and no start has finished since: the current state is not the normal one. */
   readonly isStoppedOnPurpose: boolean;
-  /** Since that stop, an unfinished start has seen the node up that must start first of all copies. */
+  /** Since the cluster was stopped on purpose, an unfinished start has brought up the node that must start first. */
   readonly isFirstBack?: true;
   /** The nodes that the cluster was seen to run without, and that have not run since. */
   readonly ranWithout?: readonly string[];
@@ -123,12 +123,12 @@ export interface DrainRecord {
   /** Empty if none was named. */
   readonly job: string;
   readonly atMs: number;
-  /** What was last begun there, and the job that did it. */
+  /** `verb` is what was last begun on the host, and `by` is the job that began it. */
   readonly verb: "drain" | "return";
   readonly by: string;
   /**
-   * Those that have not returned. `down`: their drain has finished. `stopped`: the whole cluster is meant to be stopped.
-   * `hadFallen`: it was down, and autostart was about to bring it back.
+   * The clusters whose nodes on the host have not returned. `down` means that the cluster's drain has finished,
+   * `stopped` that the whole cluster is meant to be stopped, and `hadFallen` that it was down and autostart was about to start it.
    */
   readonly clusters: Readonly<
     Record<
@@ -138,7 +138,7 @@ export interface DrainRecord {
   >;
 }
 
-/** It counts as down in every state. `incomplete`: a drain or return ended half-way, or a cluster was added since. */
+/** A drained host counts as down in every state. `incomplete` means that a drain or return ended half-way, or that a cluster was added since. */
 export interface DrainedHost extends DrainRecord {
   readonly host: string;
   readonly state: "draining" | "drained" | "returning" | "incomplete";
@@ -147,7 +147,7 @@ export interface DrainedHost extends DrainRecord {
 export const EMPTY_CLUSTER_RECORD: ClusterRecord = { bindings: {}, baseline: {}, debts: [], isStoppedOnPurpose: false };
 
 export interface PlanRequest {
-  /** A canary that is not up now. It runs again when these phases begin, so it needs all their steps. */
+  /** Names a canary that is not up now. It will be running again when these phases begin, so none of its steps may be left out. */
   readonly restartedFirst?: string | undefined;
   readonly cluster: Cluster;
   readonly definition: Definition;
@@ -172,9 +172,9 @@ export interface Refusal {
   readonly override: string | null;
   /** What may happen if it is overridden, for display. */
   readonly risk?: string;
-  /** What it asks could not be checked. */
+  /** The condition of the rule could not be checked. */
   readonly isUnknown?: true;
-  /** The cluster has too few nodes for it, so no repair makes it pass. */
+  /** The cluster has too few nodes for the rule, so no repair makes the rule pass. */
   readonly isPermanent?: true;
   /** What the rule measured, if the value may fall to its limit by itself. */
   readonly measured?: { readonly value: number; readonly limit: number };
@@ -186,7 +186,7 @@ export interface PlannedGate {
   readonly source: string;
 }
 
-/** What phases of every kind have. */
+/** The fields that phases of every kind have. */
 export interface CommonPhase {
   readonly name: string;
   readonly part: Part;
@@ -194,7 +194,7 @@ export interface CommonPhase {
   readonly turn?: string;
   /** For display: the group that the node of this turn belongs to, such as "availability group 1". */
   readonly group?: string;
-  /** Of a restart: the phase belongs to the roll's turn that one node takes first. */
+  /** In a restart, this marks the phases of the canary's turn. */
   readonly isCanary?: true;
   /** The least time that a node takes, by the definition. Only for estimates. Missing if there is none. */
   readonly prescribedMs?: number;
@@ -248,18 +248,18 @@ export interface WrittenPhase extends CommonPhase {
   readonly kind: "roll-call" | "check" | "action";
 }
 
-/** The action before or after another phase's, on the same nodes. `hook-check`: it is named like a check, so it only waits. */
+/** A hook is an action before or after another phase's action, on the same nodes. A `hook-check` is named like a check, and only waits. */
 interface HookPhase extends CommonPhase {
   readonly kind: "hook" | "hook-check";
 }
 
 export interface TaskPhase extends CommonPhase {
   readonly kind: "task";
-  /** With the commands of this phase's nodes only. */
+  /** The task, with only the commands for this phase's nodes. */
   readonly task: PlannedTask;
-  /** If it is parallel: at most so many nodes run it at once. */
+  /** In a parallel phase, at most this many nodes run the task at once. */
   readonly atOnce?: number;
-  /** If it runs once while all are down: the other nodes whose units are held. */
+  /** For a task that runs once while all nodes are down, these are the other nodes, whose units are held. */
   readonly holds?: readonly string[];
 }
 
@@ -337,7 +337,7 @@ export interface Plan {
   readonly product: string;
   readonly verb: Verb;
   readonly warnings: readonly string[];
-  /** The one of them that says what the procedure costs clients. */
+  /** The entry of `warnings` that says what the procedure costs clients. */
   readonly outageWarning?: string | undefined;
   readonly notes: readonly string[];
   /** The result of the roll call, for display. */
@@ -349,32 +349,32 @@ export interface Plan {
   readonly without: readonly string[];
   /** Nodes on drained hosts: requirements count them as down. */
   readonly drained?: readonly string[];
-  /** Of a restart or roll, by node: its version before; empty if unknown. Without them the run does not check its outcome. */
+  /** Each node's version before a restart or roll, or empty if unknown. Without this field, the run does not check its outcome. */
   readonly versions?: Readonly<Record<string, string>>;
-  /** By node: what its tasks are told of it. */
+  /** The details about each node that are passed to its tasks. */
   readonly nodeDetails?: Readonly<Record<string, NodeDetails>>;
-  /** Of a plan that may change nodes: who each is now. */
+  /** Each node's present identity, if the plan may change nodes. */
   readonly identities?: Readonly<Record<string, Identity>>;
-  /** What earlier runs have changed. Missing if there is none. */
+  /** The nodes that earlier runs have changed. It is missing if there are none. */
   readonly changedNodes?: ChangedNodes;
   /** The resource limits of its nodes before their stop. Missing if there is nothing to compare. */
   readonly limits?: LimitsByNode;
   /** By node: the options that its agent had found or pinned. Missing if there are none. */
   readonly found?: Readonly<Record<string, Cluster["options"]>>;
-  /** Missing if the run uses none. */
+  /** The proxies that the run uses. It is missing if there are none. */
   readonly proxies?: readonly PlannedProxy[];
-  /** Missing for a run that sends its commands without asking. */
+  /** How a person takes part in the run. It is missing if the run sends its commands without asking. */
   readonly mode?: "manual" | "step";
-  /** Missing if there is nothing of it to do. */
+  /** The safeguards of a gradual rollout, such as site checks. It is missing if none applies. */
   readonly rollout?: PlannedRollout;
-  /** The open trials of earlier runs that bind this one. */
+  /** The open trials of earlier runs that this run must respect. */
   readonly trials?: Trials;
   readonly tasks?: readonly PlannedTask[];
-  /** Where those tasks ran before. */
+  /** Where the plan's tasks have run before. */
   readonly changes?: TaskChanges;
-  /** What the codec could tell about those tasks, if the stored plan has no `changes`. */
+  /** What the codec could infer about earlier runs of the plan's tasks, if the stored plan has no `changes`. */
   readonly inferredChanges?: TaskChanges;
-  /** Other clusters on the hosts that it reboots. */
+  /** The other clusters on the hosts that the plan reboots. */
   readonly neighbours?: readonly string[];
   /** The other clusters that a run may hurt, unless an earlier run of its job has recorded them. Missing if there are none. */
   readonly neighbourBaselines?: readonly NeighbourBaseline[];
@@ -382,9 +382,9 @@ export interface Plan {
   readonly unitDependencies?: readonly UnitDependency[];
   /** The members that the cluster file lacks. Missing if there are none. */
   readonly undeclared?: readonly ListedMember[];
-  /** The left-out nodes that run on during its stop. Missing if there are none. */
+  /** The left-out nodes that keep running while the plan stops the others. It is missing if there are none. */
   readonly spared?: readonly string[];
-  /** The members that it starts or stops nodes ahead of: its warnings name the cost, or they have left. Missing if there are none. */
+  /** The members that the run need not wait for, because a warning names the cost or they have left. It is missing if there are none. */
   readonly goesAheadOf?: readonly string[];
   /** Refusals that a person overrode. */
   readonly overridden: readonly string[];

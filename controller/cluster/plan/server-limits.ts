@@ -24,7 +24,10 @@ export interface LoweredLimit {
 
 const STOPPING_VERBS = ["stop", "restart", "roll", "drain"];
 const STARTING_VERBS = ["start", "return"];
-/** Runtimes that raise their own limit stop just below the hard one in some versions, and at it in others. */
+/**
+ * A limit may fall by this fraction without being reported. Runtimes that raise their own limit stop just below the
+ * hard limit in some versions, and at it in others.
+ */
 const TOLERANCE = 0.01;
 const MAX_PROCESSES = 64;
 const LONGEST_NAME = 64;
@@ -38,10 +41,11 @@ const processSchema = z.object({
 });
 const valueSchema = z.object({ limits: z.array(processSchema).max(MAX_PROCESSES) });
 
+/** Lists the node's probes of the kind "replaced", which also report the limits of its processes. */
 export const listLimitProbes = (definition: Definition, node: ClusterNode): string[] =>
   probesOf(definition, node).filter((probe) => "replaced" in (definition.probes[probe] ?? {}));
 
-/** The limits of the node's processes, or why they are unknown. */
+/** Returns the limits of the node's processes, or a string that says why they are unknown. */
 export function readNodeLimits(
   { definition, readObservation }: Pick<ClusterSnapshot, "definition" | "readObservation">,
   node: ClusterNode,
@@ -57,7 +61,10 @@ export function readNodeLimits(
   return found;
 }
 
-/** The limits that each node of the plan has before it is stopped, or had when an earlier run stopped it. */
+/**
+ * Collects the limits that the run will compare with once its nodes are up again. A verb that stops nodes reads their
+ * present limits; a verb that only starts them uses those that an earlier run recorded at their stop.
+ */
 export function recordLimits(
   snapshot: ClusterSnapshot,
   { verb, probing, clusterRecord, options }: PlanRequest,
@@ -67,24 +74,32 @@ export function recordLimits(
   if (probing !== "live" || !(stops || STARTING_VERBS.includes(verb))) return {};
   const actedOn = new Set(phases.flatMap((phase) => (issuesCommands(phase) ? [...phase.nodes, ...phase.already] : [])));
   const remembered = new Map(Object.entries(clusterRecord.limits ?? {}));
-  const findBefore = (node: ClusterNode): LimitsByNode[string] | undefined => {
-    const earlier = remembered.get(node.name);
-    // A node that its host has started at boot gets no command, and is compared all the same.
-    if (!stops) return !options.nodes?.length || options.nodes.includes(node.name) ? earlier : undefined;
+  // The result is null if the limits could not be read, and undefined if the node is not to be compared.
+  const findLimitsBeforeStop = (node: ClusterNode): LimitsByNode[string] | undefined => {
+    const recorded = remembered.get(node.name);
+    if (!stops) {
+      // A node that its host has started at boot gets no command, but is compared all the same.
+      const isIncluded = !options.nodes?.length || options.nodes.includes(node.name);
+      return isIncluded ? recorded : undefined;
+    }
     if (!actedOn.has(node.name)) return undefined;
     const { isNow } = nodeStateNow(snapshot, node);
-    if (isNow === "stopped" || (isNow !== "up" && earlier)) return earlier;
-    const now = readNodeLimits(snapshot, node);
-    return typeof now === "string" ? null : now.filter(({ isRecent }) => !isRecent);
+    if (isNow === "stopped" || (isNow !== "up" && recorded)) return recorded;
+    const present = readNodeLimits(snapshot, node);
+    // A process that started a moment ago may be a short-lived helper, so it is left out.
+    return typeof present === "string" ? null : present.filter(({ isRecent }) => !isRecent);
   };
   const entries = snapshot.cluster.nodes.flatMap((node) => {
-    const before = findBefore(node);
+    const before = findLimitsBeforeStop(node);
     return before === undefined || before?.length === 0 ? [] : [[node.name, before] as const];
   });
   return entries.length > 0 ? { limits: Object.fromEntries(entries) } : {};
 }
 
-/** Compares processes of the same name. Null if no name is on both sides. */
+/**
+ * Lists the limits that have fallen, comparing processes of the same name. Returns null if no name occurs both before
+ * and after, so that nothing can be compared.
+ */
 export function findLoweredLimits(
   before: readonly ProcessLimits[],
   after: readonly ProcessLimits[],
@@ -97,18 +112,24 @@ export function findLoweredLimits(
   );
 }
 
-/** Namesakes are paired by the rank of their limit. Where one side has more of them, those that would raise an alarm stay unpaired. */
+/**
+ * Compares one resource among processes that share a name. Both sides are sorted by their limit and paired in that
+ * order. If one side has more processes, the highest from before or the lowest from after stay unpaired, because those
+ * would raise an alarm.
+ */
 function compareResource(
   resource: Resource,
   before: readonly ProcessLimits[],
   after: readonly ProcessLimits[],
 ): LoweredLimit[] {
   const read = ({ soft }: ProcessLimits): number => (soft[resource] === "unlimited" ? Infinity : soft[resource]);
-  const rank = (all: readonly ProcessLimits[]): ProcessLimits[] => all.toSorted((a, b) => read(a) - read(b) || 0);
-  const highest = rank(after).slice(-before.length);
-  return rank(before).flatMap((old, index) => {
-    const now = highest[index];
+  const sortByLimit = (all: readonly ProcessLimits[]): ProcessLimits[] =>
+    all.toSorted((a, b) => read(a) - read(b) || 0);
+  const highestAfter = sortByLimit(after).slice(-before.length);
+  return sortByLimit(before).flatMap((old, index) => {
+    const now = highestAfter[index];
     if (!now || read(now) >= read(old) * (1 - TOLERANCE)) return [];
+    // A default that the host derives from its memory at each boot may vary, so it is not reported.
     if (old.fromMemory.includes(resource) && now.fromMemory.includes(resource)) return [];
     return [{ process: old.name, resource, before: read(old), after: read(now) }];
   });

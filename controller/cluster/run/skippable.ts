@@ -9,52 +9,51 @@ import { findTask, isAuxiliary } from "../plan/phase-kinds.ts";
 import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 
-/** The phase or role that would have too few nodes left. Null if the node can be skipped. */
+/** Returns the name of the phase or role that cannot do without the node, or null if the node can be skipped. */
 export function whyNotSkippable(run: Run, node: string, definition: Definition): string | null {
-  // The change would reach the other nodes without having passed on any.
+  // If a canary's turn or a soak were skipped, the change would reach the other nodes without having passed on any.
   const trial = run.phases.find(
     ({ state, plan }) => state !== "done" && (plan.isCanary || plan.kind === "soak") && plan.turn === node,
   );
   if (trial) return trial.plan.name;
-  const once = run.phases.find(
+  // A task that runs only once for the whole cluster would not run at all without its node.
+  const onceOnlyTask = run.phases.find(
     ({ state, plan }) => state !== "done" && findTask(plan)?.isOnce && plan.nodes.includes(node),
   );
-  if (once) return once.plan.name;
-  const part = currentPhase(run)?.phase.plan.part;
-  const emptied = run.phases.find(({ state, plan }) => {
-    if (state !== "ahead" || plan.part === part) return false;
+  if (onceOnlyTask) return onceOnlyTask.plan.name;
+  const currentPart = currentPhase(run)?.phase.plan.part;
+  // A phase in a later part of the run, such as the start of a restart, must not lose its only node.
+  const phaseLeftEmpty = run.phases.find(({ state, plan }) => {
+    if (state !== "ahead" || plan.part === currentPart) return false;
     const members = [...plan.nodes, ...plan.already];
     return members.length === 1 && members[0] === node;
   });
-  if (emptied) return emptied.plan.name;
-  if (part !== "start" || isStarted(run, node)) return null;
-  // If the first node was never started, an older copy would lead. That takes a new plan, which compares the copies.
+  if (phaseLeftEmpty) return phaseLeftEmpty.plan.name;
+  if (currentPart !== "start" || isStarted(run, node)) return null;
+  // If the node that must start first were skipped before its start command succeeded, a node with an older copy would
+  // lead. Choosing another first node takes a new plan, which compares the copies.
   const first = findFirstPhase(run, node);
   const step = first?.steps.get(node);
   const wasLaunched = step?.is === "ended" && step.ended.outcome === "exited" && step.ended.code === 0;
   return first && !wasLaunched ? first.plan.name : roleWithTooFew(run, node, definition);
 }
 
-/** The unfinished phase that starts this node as the bound one, ahead of the other copies. */
+/** Finds the unfinished phase that starts this node ahead of the others because it holds a position such as leader. */
 export const findFirstPhase = ({ phases }: Run, node: string): RunPhase | undefined =>
   phases.find(({ state, plan }) => {
     const { part, on, nodes } = plan;
-    return (
-      part === "start" &&
-      state !== "done" &&
-      !isAuxiliary(plan) &&
-      on !== "all" &&
-      on.is !== undefined &&
-      nodes.includes(node)
-    );
+    const isUnfinishedStart = part === "start" && state !== "done" && !isAuxiliary(plan);
+    const selectsBoundNode = on !== "all" && on.is !== undefined;
+    return isUnfinishedStart && selectsBoundNode && nodes.includes(node);
   });
 
-/** Whether its start is verified: what remains are checks. */
+/** Whether the node's start has been verified, so that only checks remain. */
 function isStarted(run: Run, node: string): boolean {
   const achieved = run.achieved.get(node);
   return achieved?.part === "start" && !achieved.hook;
 }
 
+/** Returns the title of a role that would fall below its minimum without the node, or null if there is none. */
 function roleWithTooFew({ cluster, plan, phases }: Run, node: string, { roles }: Definition): string | null {
   const gone = [...plan.without, ...skippedIn({ phases })];
   for (const [name, { min = 0, title }] of Object.entries(roles)) {

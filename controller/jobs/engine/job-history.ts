@@ -11,28 +11,37 @@ import { KIND_BY_OUTCOME, type Timeline } from "../../cluster/run/log/timeline.t
 import { type Job, type JobStep, listRuns } from "../../store/jobs/job.ts";
 import { FAILED_STEP_RULE, type JobEvent, nameStep } from "../../store/jobs/job-events.ts";
 
-/** Operator requests, commands on hosts, and when each run began and ended. Each run has a log of its own. */
+/**
+ * Builds a job's log: what operators requested, the commands on hosts, and when each run began and ended. The details
+ * of a run are in its own log.
+ */
 export const buildJobLog = (job: Job, events: readonly JobEvent[]): LogEntry[] =>
   [...describeEvents(job, events), ...describeRuns(job)].toSorted((a, b) => a.atMs - b.atMs);
 
 /**
- * The log for a reader that has the events up to `after`: numbered, and sorted so that it can go on from any of them. The
- * begin and end of a run are no events of the job, so they have no number and are always listed.
+ * Lists the log entries that are new to a reader who has seen the first `after` events. Entries are numbered and sorted
+ * so that the reader can continue from any of them. The beginning and end of a run are not events of the job, so they
+ * have no number and are always listed.
  */
 export function listJobNews(job: Job, events: readonly JobEvent[], after: number): LogEntry[] {
-  const ends = new Map(events.flatMap((event, i) => (event.type === "host-command-ended" ? [[event.id, i + 1]] : [])));
-  const own = describeEvents(job, events)
-    .map((entry, i) => ({ ...entry, n: i + 1, last: ends.get(entry.command?.id ?? "") ?? i + 1 }))
+  const endNumberByCommand = new Map(
+    events.flatMap((event, i) => (event.type === "host-command-ended" ? [[event.id, i + 1]] : [])),
+  );
+  // `n` is the number of the entry's event. `last` is that of the last event that changed it: a command's end does.
+  const eventEntries = describeEvents(job, events)
+    .map((entry, i) => ({ ...entry, n: i + 1, last: endNumberByCommand.get(entry.command?.id ?? "") ?? i + 1 }))
     .filter(({ last }) => last > after);
+  const runEntries = describeRuns(job).sort((a, b) => a.atMs - b.atMs);
+  // A run's entry goes half a place behind the last event that preceded it, and never before the first event.
   const findPlace = ({ last, atMs }: LogEntry): number =>
     last ?? Math.max(1, events.findLastIndex((event) => event.atMs < atMs) + 1) + 0.5;
-  return [...own, ...describeRuns(job).sort((a, b) => a.atMs - b.atMs)]
+  return [...eventEntries, ...runEntries]
     .map((entry) => ({ entry, place: findPlace(entry) }))
     .sort((a, b) => a.place - b.place)
     .map(({ entry }) => entry);
 }
 
-/** One entry for each event. */
+/** Returns exactly one entry for each event, in the same order. */
 function describeEvents({ steps }: Job, events: readonly JobEvent[]): LogEntry[] {
   const ends = new Map(events.flatMap((event) => (event.type === "host-command-ended" ? [[event.id, event]] : [])));
   return events.map((event): LogEntry => {
@@ -63,7 +72,7 @@ function describeEvent(
         .filter((one) => !changesHosts(event.verb) || one.verb === event.verb)
         .map(nameStep)
         .join(", ");
-      // The steps name the hosts.
+      // The hosts are left out of the flags, because the steps name them already.
       const flags = formatOptions({ ...readRequestOptions(event.options), hosts: [] });
       const given = [flags, event.onPause === "abort" ? "--on-pause abort" : ""].filter(Boolean);
       const says = [`asked for, in this order: ${asked}${because(reason, ticket)}`, ...given, ...text].join("; ");
@@ -74,7 +83,7 @@ function describeEvent(
         const { who, said = "" } = event;
         return { type: "paused", rule: event.rule, who, reason: said, says: `paused the job${because(said)}` };
       }
-      // Every other reason names its step.
+      // The failed run's step is named here. The reasons of all other pauses name their step themselves.
       const failed = event.rule === FAILED_STEP_RULE ? steps[event.step ?? -1] : undefined;
       const about = failed?.kind === "run" ? `${nameStep(failed)}: ` : "";
       return { type: "paused", rule: event.rule, says: `the job paused: ${about}${event.reason}` };
@@ -140,7 +149,7 @@ export interface TimedRun {
   readonly spans: readonly Span[];
 }
 
-/** In wall time. Without `step` it belongs to the job itself. */
+/** A stretch of wall time. A period without `step` belongs to the job as a whole. */
 interface Period {
   readonly step?: number;
   readonly kind: TimeKind;
@@ -148,7 +157,7 @@ interface Period {
   readonly toMs: number;
 }
 
-/** Ends with the job, even if its runs go on after an abort. */
+/** Builds a job's timeline, with one row for each step. It ends with the job, even if runs go on after an abort. */
 export function buildJobTimeline(
   job: Job,
   events: readonly JobEvent[],
@@ -176,7 +185,7 @@ export function buildJobTimeline(
   return { spans: overlaySpans(spans, totalMs), rows, phases: [] };
 }
 
-/** Commands on hosts, pauses, and waits for a window. */
+/** Lists the periods of commands on hosts, pauses, and waits for a window. One that has not ended lasts to infinity. */
 function listPeriods(events: readonly JobEvent[]): Period[] {
   const periods: Period[] = [];
   const open = new Map<string, Period>();
@@ -195,7 +204,7 @@ function listPeriods(events: readonly JobEvent[]): Period[] {
         begin(`command ${event.step}`, { kind: "command", step: event.step });
         break;
       case "host-command-ended":
-        // A reboot that worked has interrupted its command.
+        // A successful reboot interrupts its own command, so the outcome counts only if the step is not done.
         end(`command ${event.step}`, event.how === "done" ? "command" : KIND_BY_OUTCOME[event.ended.outcome]);
         break;
       case "order-waiting":
@@ -227,20 +236,23 @@ function listPeriods(events: readonly JobEvent[]): Period[] {
   return [...periods, ...open.values()];
 }
 
-/** Where spans overlap, the first kind in TIME_KINDS counts. */
+/** Flattens spans into one row without gaps. Where they overlap, the kind that comes first in TIME_KINDS wins. */
 function overlaySpans(spans: readonly Span[], totalMs: number): Span[] {
   const edges = spans.flatMap(({ kind, fromMs, toMs }) => [
     { kind, atMs: fromMs, change: 1 },
     { kind, atMs: toMs, change: -1 },
   ]);
-  const open = new Map<TimeKind, number>();
-  const whole: Span[] = [];
-  const fillTo = (toMs: number) =>
-    appendSpan(whole, { kind: TIME_KINDS.find((kind) => open.get(kind)) ?? "unknown", phase: 0, fromMs: 0, toMs });
+  const openCountByKind = new Map<TimeKind, number>();
+  const row: Span[] = [];
+  const fillTo = (toMs: number) => {
+    const kind = TIME_KINDS.find((one) => openCountByKind.get(one)) ?? "unknown";
+    // `appendSpan` moves the start of the span to the end of the previous one.
+    appendSpan(row, { kind, phase: 0, fromMs: 0, toMs });
+  };
   for (const { kind, atMs, change } of edges.sort((a, b) => a.atMs - b.atMs)) {
     fillTo(atMs);
-    open.set(kind, (open.get(kind) ?? 0) + change);
+    openCountByKind.set(kind, (openCountByKind.get(kind) ?? 0) + change);
   }
   fillTo(totalMs);
-  return whole;
+  return row;
 }

@@ -1,6 +1,7 @@
 /**
- * Applies maintenance windows to jobs: says whether a batch may begin. A batch that has begun never waits. This module is asked at every turn and
- * sets no timer, so a stepped clock or a new freeze takes effect at once. Pure.
+ * Applies maintenance windows to jobs: says whether a batch may begin. A batch that has begun never waits. This module
+ * is asked at every decision about a job and sets no timer, so a change of the clock or a new freeze takes effect at
+ * once. Pure.
  */
 
 import { hash } from "node:crypto";
@@ -51,7 +52,7 @@ interface WaitReason {
   readonly rule?: JobPauseRule;
 }
 
-type Evaluated = Pick<Job, "id" | "verb" | "steps" | "options">;
+type JobOutline = Pick<Job, "id" | "verb" | "steps" | "options">;
 
 const CLUSTER_CHANGED = "cluster-changed";
 
@@ -61,7 +62,10 @@ export const WINDOW_POLICY: Partial<Policy> = {
     findWaitReasons(job, pickSteps(job, [step]), situation).get(step)?.reason ?? null,
 };
 
-/** Records which steps wait. A pause is put off while a batch is under way: it would leave that host down. */
+/**
+ * Records which steps wait, and pauses the job if waiting does not help. A pause is put off while a batch is under way,
+ * because it would leave the host of that batch down.
+ */
 function decideWaits(job: Job, situation: Situation): JobEffect[] {
   if (job.status.is !== "running") return [];
   const due = listDue(job);
@@ -81,46 +85,53 @@ function decideWaits(job: Job, situation: Situation): JobEffect[] {
   return effects;
 }
 
-/** By step, for those of `due` that must not begin now. */
+/** Returns the reason for each step of `due` that must not begin now, keyed by the index of the step. */
 function findWaitReasons(job: Job, due: readonly JobStep[], situation: Situation): Map<number, WaitReason> {
   const waits = new Map<number, WaitReason>();
-  // The first steps of such a job begin together, right after its plans passed the rule.
+  // If a job neither waits for windows nor changes hosts, its first steps begin right after its plans have passed the
+  // window rule, so they need no second check.
   const isFirst = job.lastAtMs === job.startedAtMs && due.every(({ after }) => after.length === 0);
   const isAdmitted = !job.options.inWindow && !changesHosts(job.verb) && isFirst;
   if (isAdmitted) return waits;
-  const lost = situation.rightsOf && findLostRights(job, job.clusters, situation.rightsOf);
-  if (!lost && job.options.overrides.includes(WINDOW_RULE)) return waits;
-  const asked = new Set(due.filter(({ verb }) => isDisruptive(verb)).map(({ index }) => index));
+  const lostRights = situation.rightsOf && findLostRights(job, job.clusters, situation.rightsOf);
+  if (!lostRights && job.options.overrides.includes(WINDOW_RULE)) return waits;
+  const disruptive = new Set(due.filter(({ verb }) => isDisruptive(verb)).map(({ index }) => index));
   for (const batch of job.batches) {
-    const steps = batch.steps.filter((i) => asked.has(i));
+    const steps = batch.steps.filter((i) => disruptive.has(i));
     if (steps.length === 0 || hasBegun(job, batch)) continue;
-    const wait: WaitReason | null = lost
-      ? { rule: RIGHTS_LOST, reason: lost }
+    const wait: WaitReason | null = lostRights
+      ? { rule: RIGHTS_LOST, reason: lostRights }
       : findBatchWaitReason(job, batch, situation);
     if (wait) for (const step of steps) waits.set(step, wait);
   }
   return waits;
 }
 
-/** What has happened to the cluster that no person has agreed to. Its file and its stop are agreed to separately. */
-function describeChange(job: Job, cluster: Cluster, situation: Situation): string | undefined {
+/**
+ * Describes what has happened to the cluster since a person agreed to the job, or returns undefined if nothing has. The
+ * two parts of its digest, the layout and whether it is stopped, are compared separately with those at the creation of
+ * the job and at its last pause for a change.
+ */
+function describeUnagreedChange(job: Job, cluster: Cluster, situation: Situation): string | undefined {
   const { name } = cluster;
-  const agreed = [job.digests, job.firstDigests].map((known) => known?.[name]?.split(" ") ?? []);
+  const agreedDigests = [job.digests, job.firstDigests].map((known) => known?.[name]?.split(" ") ?? []);
   const [layout, state] = digestCluster(cluster, job.verb, situation).split(" ");
   const last = restartsClusters(job.verb) ? situation.findLastRun(name) : null;
-  // A stop of a cluster that was stopped already changes no digest.
+  // Stopping a cluster that was stopped already changes no digest, so the last run is checked too.
   const wasStoppedSince = last?.verb === "stop" && !last.isUnattended && beganAfterResume(last, job);
-  const hasAgreedState = agreed.some((one) => one.length > 0 && one[1] === state) || !restartsClusters(job.verb);
+  const hasAgreedState = agreedDigests.some((one) => one.length > 0 && one[1] === state) || !restartsClusters(job.verb);
+  const hasAgreedLayout = agreedDigests.some(([agreedLayout]) => agreedLayout === layout);
   const changes = [
     ...(wasStoppedSince || !hasAgreedState ? ["was stopped or started"] : []),
-    ...(agreed.some(([one]) => one === layout) ? [] : ["has had its cluster file changed"]),
+    ...(hasAgreedLayout ? [] : ["has had its cluster file changed"]),
   ];
   return changes.length > 0 ? `${name} ${changes.join(" and ")}` : undefined;
 }
 
+/** Says why a batch must not begin now: a cluster has changed, no window is open, or other work occupies a cluster. */
 function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): WaitReason | null {
   const clusters = job.options.inWindow ? findClusters(batch, situation) : [];
-  const [change] = clusters.flatMap((cluster) => describeChange(job, cluster, situation) ?? []);
+  const [change] = clusters.flatMap((cluster) => describeUnagreedChange(job, cluster, situation) ?? []);
   if (change) {
     const reason = `${change} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
@@ -140,7 +151,11 @@ function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): Wait
   return busy ? { reason: `Waiting for other work: ${busy.message}` } : null;
 }
 
-function evaluateBatch(job: Evaluated, batch: Batch, situation: Situation): WindowVerdict {
+/**
+ * Checks a batch against the windows of its clusters. If the job waits for windows, the expected duration of the batch
+ * must fit too; otherwise an open window is enough.
+ */
+function evaluateBatch(job: JobOutline, batch: Batch, situation: Situation): WindowVerdict {
   const { wallMs, past, openJobs } = situation;
   const clusters = findClusters(batch, situation).filter(({ windows }) => windows);
   if (!job.options.inWindow || clusters.length === 0) return evaluateWindow(clusters, 0, wallMs);
@@ -149,14 +164,20 @@ function evaluateBatch(job: Evaluated, batch: Batch, situation: Situation): Wind
   return evaluateWindow(clusters, planned === undefined ? measured : Math.max(planned, measured ?? 0), wallMs);
 }
 
-/** For a job that waits for windows, or its resume: the parts that it has done show how long the others take. */
+/**
+ * Refuses a job that waits for windows, or its resume, if a remaining batch fits into no window. The batches that the
+ * job has finished show how long the others take.
+ */
 export function refuseUnfitWindows(job: Job, situation: Situation): Refusal | undefined {
   const left = job.batches.filter(({ steps }) => !pickSteps(job, steps).every(isResolved));
   const verdict = left.map((batch) => evaluateBatch(job, batch, situation)).find(({ is }) => is === "never");
   return verdict?.is === "never" ? { ...refuseByWindow(verdict, job.verb), override: null } : undefined;
 }
 
-/** Adds to a plan when the job would wait, and refuses one that could never finish. */
+/**
+ * Adds warnings to a planned job about the windows that it would wait for, and refuses it if the windows do not allow
+ * it.
+ */
 export function reviewWindows(
   planned: PlannedJob,
   options: PlanOptions,
@@ -165,7 +186,8 @@ export function reviewWindows(
 ): PlannedJob {
   const { verb } = planned;
   const waits = waitsForWindows({ verb, options });
-  // The plans of the clusters have applied the rule, except for a stopped cluster whose hosts are patched.
+  // The plan of each cluster has applied the window rule already. That misses a stopped cluster whose hosts are
+  // patched, so jobs that change hosts are checked here even if they do not wait.
   if (!waits && (!changesHosts(verb) || options.overrides.includes(WINDOW_RULE))) return planned;
   const batches = listBatches(readSteps(planned.steps));
   const steps = waits ? addEstimates(planned, batches, situation, runsOf) : planned.steps;
@@ -188,22 +210,23 @@ export function reviewWindows(
   return { ...planned, steps, plans, waitsForWindow, warnings: [...warnings] };
 }
 
-/** The times come from earlier runs with the same plan, each shared out among the batches of its cluster. */
+/**
+ * Sets `usualMs`, the expected duration of a batch, on its first step. The typical time of earlier runs with the same
+ * plan, without soaks, is divided evenly among the cluster's batches. Each batch then adds its own soaks.
+ */
 function addEstimates(
   { verb, steps, plans }: PlannedJob,
   batches: readonly Batch[],
   situation: Situation,
   runsOf: (cluster: string) => readonly RunSummary[],
 ): PlannedStep[] {
-  const shares = new Map<string, number>();
+  const msPerBatch = new Map<string, number>();
   for (const plan of plans) {
     const usual = typicalDuration(plan, runsOf(plan.cluster));
-    if (usual)
-      shares.set(
-        plan.cluster,
-        Math.max(0, usual.medianMs - sumSoaks(plan.phases)) /
-          batches.filter(({ clusters }) => clusters.includes(plan.cluster)).length,
-      );
+    if (!usual) continue;
+    const withoutSoaksMs = Math.max(0, usual.medianMs - sumSoaks(plan.phases));
+    const batchCount = batches.filter(({ clusters }) => clusters.includes(plan.cluster)).length;
+    msPerBatch.set(plan.cluster, withoutSoaksMs / batchCount);
   }
   const byFirstStep = new Map(batches.map((batch) => [batch.steps[0], batch]));
   return steps.map((step, i) => {
@@ -211,29 +234,38 @@ function addEstimates(
     if (!batch) return step;
     const { clusters, steps: own } = batch;
     const soakMs = sumSoaks(own.flatMap((index) => listSoakedPhases(steps[index], plans)));
-    const usualMs = Math.ceil(clusters.reduce((sum, name) => sum + (shares.get(name) ?? 0), 0));
-    // A part of the work can only show that it takes longer than is assumed anyway.
-    const isComplete = !changesHosts(verb) && clusters.every((name) => shares.has(name));
-    if (soakMs === 0) return usualMs > (isComplete ? 0 : UNMEASURED_MS) ? { ...step, usualMs } : step;
-    return { ...step, usualMs: soakMs + Math.max(usualMs, isComplete ? 0 : estimateUnsoaked(verb, batch, situation)) };
+    const usualMs = Math.ceil(clusters.reduce((sum, name) => sum + (msPerBatch.get(name) ?? 0), 0));
+    // An estimate that covers only part of the work is used only if it exceeds what is assumed for unmeasured work.
+    const coversAllWork = !changesHosts(verb) && clusters.every((name) => msPerBatch.has(name));
+    if (soakMs === 0) return usualMs > (coversAllWork ? 0 : UNMEASURED_MS) ? { ...step, usualMs } : step;
+    return {
+      ...step,
+      usualMs: soakMs + Math.max(usualMs, coversAllWork ? 0 : estimateUnsoaked(verb, batch, situation)),
+    };
   });
 }
 
-/** A measured batch may have had a soak of its own, so it can only lower what is assumed. */
+/**
+ * Estimates a batch without its soaks. A measured time may include a soak, so it is used only if it is below the time
+ * that is assumed for unmeasured work.
+ */
 function estimateUnsoaked(verb: Job["verb"], batch: Batch, situation: Situation): number {
   const assumedMs = assumeDuration(findClusters(batch, situation), situation.wallMs);
   const measuredMs = estimateBatch({ id: "", verb }, batch, situation.past, situation.openJobs);
   return Math.ceil(Math.min(assumedMs, measuredMs ?? assumedMs));
 }
 
-/** The phases of the previews among which this step has its soaks. */
+/** Lists the phases of the cluster's plan that concern the step's nodes, if the step's verb can have soaks. */
 function listSoakedPhases(step: PlannedStep | undefined, plans: readonly Plan[]): PlannedPhase[] {
   if (!step || !isPlannedRun(step) || !isVerbAmong(step.verb, ["roll", "return", "restart"])) return [];
   const { phases = [] } = plans.find(({ cluster }) => cluster === step.cluster) ?? {};
   return phases.filter(({ nodes }) => !step.nodes || nodes.some((node) => step.nodes?.includes(node)));
 }
 
-/** By cluster: a digest of what a person agreed to, for a job that may begin days later. */
+/**
+ * Digests what a person agrees to, so that a job that begins days later can notice changes. There is an entry for each
+ * cluster, and one for each left-out node that is running.
+ */
 export function digestClusters(
   job: Pick<Job, "verb" | "batches" | "options">,
   situation: Situation,
@@ -251,7 +283,11 @@ export const listNewlyRunning = (job: Job, clusters: readonly Cluster[], situati
     job.digests && hasStartedSince(job.digests[key], digest) ? node : [],
   );
 
-/** A stop that goes around a running node breaks the vendor's order. `key`: its entry among the digests. */
+/**
+ * Lists the left-out nodes that are running, if the job stops whole clusters: stopping the others around such a node
+ * breaks the vendor's order. `key` names the node's entry among the job's digests, and `digest` is its host's boot id
+ * if that is known.
+ */
 function listLeftOutRunning(
   { verb, options }: Pick<Job, "verb" | "options">,
   clusters: readonly Cluster[],
@@ -266,7 +302,7 @@ function listLeftOutRunning(
   );
 }
 
-/** With every cluster that is on its hosts now. */
+/** Returns the clusters that a batch names, and every other cluster that now has a node on one of its hosts. */
 function findClusters({ clusters, hosts }: Batch, situation: Situation): Cluster[] {
   return [...situation.clusters.values()]
     .map(({ cluster }) => cluster)
@@ -274,13 +310,19 @@ function findClusters({ clusters, hosts }: Batch, situation: Situation): Cluster
     .sort((a, b) => a.name.localeCompare(b.name));
 }
 
-/** A restart would start a cluster that somebody has stopped meanwhile. */
+/**
+ * Returns the digest of the layout, followed by " stopped" if the job restarts a cluster that is stopped on purpose.
+ * That state matters because a restart would start a cluster that somebody has stopped meanwhile.
+ */
 const digestCluster = (cluster: Cluster, verb: Verb, { isStoppedOnPurpose }: Situation): string =>
   `${digestLayout(cluster)}${restartsClusters(verb) && isStoppedOnPurpose(cluster.name) ? " stopped" : ""}`;
 
 const listHosts = memoizeLast(({ nodes }: Cluster) => new Set(nodes.map(({ host }) => host)));
 
-/** What the steps of a job were derived from. Each run reads the options again. */
+/**
+ * Digests the parts of a cluster file that a job's steps are derived from. The options are left out, because each run
+ * reads them again.
+ */
 const digestLayout = memoizeLast(({ product, nodes, needs }: Cluster) =>
   hash("sha256", JSON.stringify([product, nodes, needs])).slice(0, 12),
 );

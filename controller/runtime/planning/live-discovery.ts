@@ -24,32 +24,36 @@ export interface DiscoveryDependencies extends ProbeAllDependencies {
 }
 
 interface ProductFindings extends SeenProduct {
+  /** The server processes that could not be matched to a unit of systemd. */
   readonly strays: readonly (UnmatchedServer & { readonly host: string })[];
   /** The hosts that could not be asked, with the reason. */
   readonly unasked: ReadonlyMap<string, string>;
-  /** By host that answered: whether its agent has searched for servers. */
+  /** For each host that answered, this says whether its agent has searched for servers. */
   readonly searched: ReadonlyMap<string, boolean>;
   readonly proxies: readonly SeenProxy[];
 }
 
-/** `definitions`: of the request's product, or all. Throws MusterError("bad-input"). */
+/**
+ * Discovers the clusters on the requested hosts. `definitions` holds the definition of the requested product, or all
+ * definitions if the request names none. Throws MusterError("bad-input").
+ */
 export async function liveDiscovery(
   dependencies: DiscoveryDependencies,
   definitions: readonly Definition[],
   request: DiscoveryRequest,
 ): Promise<DiscoveredSite> {
-  const isWhole = request.product === "";
-  if (isWhole && Object.keys(request.options).length > 0)
+  const isForAllProducts = request.product === "";
+  if (isForAllProducts && Object.keys(request.options).length > 0)
     throw new MusterError("bad-input", "an option belongs to a product: muster discover PRODUCT --option NAME=VALUE");
   const wanted = request.hosts.length > 0 ? request.hosts : [...dependencies.observations.agents.keys()];
   const hosts = [...new Set(wanted)].toSorted();
   const products: ProductFindings[] = [];
   const silent = new Map<string, string>();
-  // One after the other: provisional nodes have the names of their hosts.
+  // Products are surveyed one at a time, because provisional nodes are named after their hosts and would collide.
   for (const definition of definitions) {
     if (definition.discovery?.nodes || Object.keys(definition.discover).length > 0)
       products.push(await surveyProduct(dependencies, definition, request, hosts, silent));
-    else if (!isWhole)
+    else if (!isForAllProducts)
       throw new MusterError(
         "bad-input",
         `the definition of ${definition.product} does not say how to detect its roles`,
@@ -59,46 +63,21 @@ export async function liveDiscovery(
   const proxyHosts = hosts.filter((host) => !unsearched.has(host));
   const proxies: SeenProxy[] = [];
   for (const definition of dependencies.proxies ?? []) {
-    const any = { ...request, product: "", options: {} };
-    proxies.push(...(await surveyProduct(dependencies, definition, any, proxyHosts, silent)).proxies);
+    const proxyRequest = { ...request, product: "", options: {} };
+    proxies.push(...(await surveyProduct(dependencies, definition, proxyRequest, proxyHosts, silent)).proxies);
   }
-  const isPart = (product: string, host: string): boolean =>
-    products.some(
-      ({ definition, sightings: seenServers }) =>
-        definition.discovery?.includes.includes(product) &&
-        seenServers.some((one) => one.host === host && one.roles.length > 0),
-    );
-  const nodes = products.map(({ definition, sightings: seenServers }) => {
-    const open = seenServers.filter(
-      ({ host, roles, unknown, asks, unsupported }) =>
-        unsupported === "" && roles.length + unknown.length + asks.length > 0 && !isPart(definition.product, host),
-    );
-    // Where nothing tells that a product is there, its probes fail for that very reason.
-    const isThere = definition.discovery?.present || open.some(({ roles }) => roles.length > 0);
-    const found = open.filter(({ host }) => definition.servers && !unsearched.has(host));
-    return { definition, sightings: isThere || !isWhole ? open : found };
-  });
-  const clusters = groupClusters(nodes, dependencies.managed, proxies);
-  const strays = products.flatMap(({ definition, strays: own }) =>
-    own.flatMap((one) => (isPart(definition.product, one.host) ? [] : [{ ...one, definition }])),
-  );
-  const unmanaged = [
-    ...[...Map.groupBy(strays, ({ host, pid }) => `${host}/${pid}`).values()].flatMap((same) => {
-      const definitions = same.map(({ definition }) => definition);
-      return same.slice(0, 1).map((one) => ({ host: one.host, says: describeUnmatchedServer(definitions, one) }));
-    }),
-    ...[...products.flatMap(({ sightings: seenServers }) => seenServers), ...proxies].flatMap(
-      ({ host, unsupported }) => (unsupported === "" ? [] : [{ host, says: unsupported }]),
-    ),
-  ];
+  const seenProducts = products.map((product) => selectSightings(product, products, unsearched, isForAllProducts));
+  const clusters = groupClusters(seenProducts, dependencies.managed, proxies);
+  const unmanaged = listUnmanagedServers(products, proxies);
   const inClusters = new Set(clusters.flatMap((one) => [...one.nodes, ...(one.proxies ?? [])].map(({ host }) => host)));
+  // A host is also listed by itself if it is in no cluster, or could not be asked about some product.
   const others = hosts.flatMap((host): DiscoveredHost[] => {
     const unknown = [...new Set(products.flatMap(({ unasked }) => unasked.get(host) ?? []))];
     if (inClusters.has(host) && unknown.length === 0) return [];
     const noDatabase = unsearched.has(host)
       ? "no database was seen; its agent cannot search for servers in a rehearsal or without systemd"
       : "no database runs there";
-    const nothing = isWhole ? noDatabase : `nothing of ${definitions[0]?.title} was seen running`;
+    const nothing = isForAllProducts ? noDatabase : `nothing of ${definitions[0]?.title} was seen running`;
     const seen = unmanaged.flatMap((one) => (one.host === host ? [one.says] : []));
     const says = unknown.length + seen.length > 0 ? [...unknown, ...seen] : [nothing];
     return [{ host, roles: [], member: null, says, unknown }];
@@ -106,13 +85,65 @@ export async function liveDiscovery(
   return { clusters, unmanaged, others };
 }
 
-/** Simulated hosts and those without systemd. They are probed for every product, so a probe that fails there shows nothing. */
+/** Whether `product` runs on the host as a component of another product, and so is no cluster of its own there. */
+function isComponent(products: readonly ProductFindings[], product: string, host: string): boolean {
+  return products.some(
+    ({ definition, sightings }) =>
+      definition.discovery?.includes.includes(product) &&
+      sightings.some((one) => one.host === host && one.roles.length > 0),
+  );
+}
+
+/** Keeps those sightings of one product that may be nodes of a cluster. */
+function selectSightings(
+  { definition, sightings }: ProductFindings,
+  products: readonly ProductFindings[],
+  unsearched: ReadonlySet<string>,
+  isForAllProducts: boolean,
+): SeenProduct {
+  const candidates = sightings.filter(({ host, roles, unknown, asks, unsupported }) => {
+    const mayHaveRole = roles.length + unknown.length + asks.length > 0;
+    return unsupported === "" && mayHaveRole && !isComponent(products, definition.product, host);
+  });
+  const hasSignOfProduct = definition.discovery?.present || candidates.some(({ roles }) => roles.length > 0);
+  if (hasSignOfProduct || !isForAllProducts) return { definition, sightings: candidates };
+  // The probes may have failed just because the product is absent, so only servers that an agent has found are kept.
+  return { definition, sightings: candidates.filter(({ host }) => definition.servers && !unsearched.has(host)) };
+}
+
+/** Describes the servers that Muster cannot manage: those without a matching unit, and unsupported ones. */
+function listUnmanagedServers(
+  products: readonly ProductFindings[],
+  proxies: readonly SeenProxy[],
+): { host: string; says: string }[] {
+  const strays = products.flatMap(({ definition, strays: own }) =>
+    own.flatMap((one) => (isComponent(products, definition.product, one.host) ? [] : [{ ...one, definition }])),
+  );
+  // Several products may have found the same process, which is reported only once.
+  const straysByProcess = Map.groupBy(strays, ({ host, pid }) => `${host}/${pid}`);
+  const unmatchedServers = [...straysByProcess.values()].flatMap((same) => {
+    const definitions = same.map(({ definition }) => definition);
+    return same.slice(0, 1).map((one) => ({ host: one.host, says: describeUnmatchedServer(definitions, one) }));
+  });
+  const unsupportedServers = [...products.flatMap(({ sightings }) => sightings), ...proxies].flatMap(
+    ({ host, unsupported }) => (unsupported === "" ? [] : [{ host, says: unsupported }]),
+  );
+  return [...unmatchedServers, ...unsupportedServers];
+}
+
+/**
+ * Lists the hosts whose agent answered but cannot search for servers: simulated hosts and those without systemd. They
+ * are probed for every product, so a probe that fails there proves nothing.
+ */
 function listUnsearched(products: readonly ProductFindings[]): Set<string> {
   const answered = new Set(products.flatMap(({ searched }) => [...searched.keys()]));
   return new Set([...answered].filter((host) => !products.some(({ searched }) => searched.get(host))));
 }
 
-/** `silent`: the hosts that gave no answer, which are not waited for again. */
+/**
+ * Looks for one product in two rounds: a roll call finds its servers on each host, and then those servers are probed. A
+ * host that gives no answer is added to `silent`, so that later surveys do not wait for it again.
+ */
 async function surveyProduct(
   dependencies: DiscoveryDependencies,
   definition: Definition,
@@ -137,11 +168,11 @@ async function surveyProduct(
   const wholeHosts = asked.map((host): ClusterNode => {
     return { name: host, host, id: null, port: null, member: null, roles: Object.keys(definition.roles) };
   });
-  const called = await probeOnce(dependencies, createCluster(wholeHosts), definition, () => [ROLL_CALL_PROBE]);
+  const readRollCall = await probeOnce(dependencies, createCluster(wholeHosts), definition, () => [ROLL_CALL_PROBE]);
   const strays: ProductFindings["strays"][number][] = [];
   const searched = new Map<string, boolean>();
   const nodes = wholeHosts.flatMap((node) => {
-    const reading = called(node.name, ROLL_CALL_PROBE);
+    const reading = readRollCall(node.name, ROLL_CALL_PROBE);
     if (!reading.seen && reading.why === "not-looked") {
       for (const map of [silent, unasked]) map.set(node.host, reading.reason);
       return [];
@@ -167,7 +198,9 @@ async function surveyProduct(
   return { definition, strays, unasked, searched, proxies, sightings: markUnsupported(definition, seenServers) };
 }
 
-/** A provisional node for each running server. A unit that the request names selects among them. */
+/**
+ * Creates a provisional node for each running server. If the request names a unit, only the server in that unit counts.
+ */
 function listServerNodes(
   { servers = {} }: Definition,
   host: ClusterNode,
@@ -176,7 +209,9 @@ function listServerNodes(
 ): ClusterNode[] {
   const running = site.servers.flatMap(({ server, unit, running: runs }) => {
     const declared = servers[server];
-    return declared && runs && (!(declared.unit in given) || site.units[server] === unit) ? [{ declared, unit }] : [];
+    if (!declared || !runs) return [];
+    const isUnitRequested = declared.unit in given;
+    return !isUnitRequested || site.units[server] === unit ? [{ declared, unit }] : [];
   });
   return running.map(({ declared, unit }, i) => ({
     ...host,
@@ -201,12 +236,16 @@ async function probeOnce(
   };
 }
 
-/** Null if it is probed; "" if it is left out without a word. A site's own definition is installed only on that product's hosts. */
+/**
+ * Says why a host is not probed for a product, or returns null if it is probed. The result "" leaves the host out
+ * without a message: in a search for all products, a missing definition is normal, because a site installs its own
+ * definitions only on the hosts of those products.
+ */
 function whyNotProbed(
   { observations, now }: DiscoveryDependencies,
   { product, digest }: Definition,
   host: string,
-  isWhole: boolean,
+  isForAllProducts: boolean,
 ): string | null {
   const presence = agentPresence(observations, host, now());
   if (presence.is === "never-seen") return "its agent has never reported";
@@ -215,13 +254,13 @@ function whyNotProbed(
   const { heartbeat } = presence.lastSeen;
   if (hasDefinition(heartbeat, product, digest)) return null;
   const theirs = heartbeat.digests[product];
-  if (theirs === undefined) return isWhole ? "" : `it has no definition of ${product}`;
-  return isWhole
+  if (theirs === undefined) return isForAllProducts ? "" : `it has no definition of ${product}`;
+  return isForAllProducts
     ? "it has other definitions than the controller: see muster products, and upgrade its agent"
     : `it has another definition of ${product}, ${theirs}: the controller has ${digest}`;
 }
 
-/** `definitions`: of the products whose programs have its name. */
+/** Explains why a process matches no unit. `definitions` are those of the products that have a program of its name. */
 function describeUnmatchedServer(
   definitions: readonly Definition[],
   { server, pid, why, unit }: UnmatchedServer,

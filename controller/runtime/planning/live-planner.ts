@@ -40,7 +40,7 @@ import { observeProxies } from "./observe-proxies.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
 
 /** Interval between two probes of listings that disagree. Real time. */
-const AGAIN_MS = 1_000;
+const PROBE_AGAIN_MS = 1_000;
 /**
  * Time between the two measurements that show whether a refused value is falling: short enough for a waiting reader,
  * long enough to see megabytes move. Real time.
@@ -60,7 +60,11 @@ export interface LivePlannerDependencies extends ProbeAllDependencies {
   readonly shownWatermark?: number | undefined;
 }
 
-/** A node that is left out is not probed, unless a start or an outage is refused without it and it is stopped: its copy may show that it is not needed. */
+/**
+ * Probes the cluster and plans the verb. Nodes that the request leaves out are not probed at first. If a start or an
+ * outage is then refused, it is planned again with probes of the left-out nodes that are stopped, because their copies
+ * may show that they are not needed.
+ */
 export async function livePlan(
   dependencies: LivePlannerDependencies,
   cluster: Cluster,
@@ -69,15 +73,16 @@ export async function livePlan(
   clusterRecord: ClusterRecord,
   options: PlanOptions,
 ): Promise<Plan> {
-  const beganReally = (dependencies.realTime ?? systemClock).now();
-  const planWithout = (unprobed: readonly string[]): Promise<Plan> =>
-    probeAndPlan(dependencies, { cluster, definition, verb, clusterRecord, options }, unprobed, beganReally);
-  const first = await planWithout(options.without);
+  const beganRealMs = (dependencies.realTime ?? systemClock).now();
+  const planWithoutProbing = (unprobed: readonly string[]): Promise<Plan> =>
+    probeAndPlan(dependencies, { cluster, definition, verb, clusterRecord, options }, unprobed, beganRealMs);
+  const first = await planWithoutProbing(options.without);
   const comparable = listComparable(cluster, definition, verb, options).filter(
     ({ host }) => agentPresence(dependencies.observations, host, dependencies.now()).is !== "silent",
   );
   if (first.refused.length === 0 || comparable.length === 0) return first;
-  // A stop compares no copies, so an outage without its last leader would only be refused at its start.
+  // A stop compares no copies. If it leaves out the last known leader, the refusal stands: otherwise the outage would
+  // be refused only at its start, when the cluster is already down.
   if (verb === "stop" && Object.values(clusterRecord.bindings).some(({ node }) => options.without.includes(node)))
     return first;
   const seen = await liveNodes(
@@ -88,10 +93,15 @@ export async function livePlan(
     comparable.map(({ host }) => host),
   );
   const stopped = seen.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
-  return stopped.length === 0 ? first : await planWithout(options.without.filter((node) => !stopped.includes(node)));
+  return stopped.length === 0
+    ? first
+    : await planWithoutProbing(options.without.filter((node) => !stopped.includes(node)));
 }
 
-/** A node that is left out may be so because its probes hang. It is observed by what its agent reports unasked. */
+/**
+ * Reads the state of the unprobed nodes from what their agents report unasked. They are not probed because hanging
+ * probes may be the reason why they were left out.
+ */
 function readReported(
   { observations, now }: LivePlannerDependencies,
   known: Omit<ClusterSnapshot, "readObservation">,
@@ -104,6 +114,10 @@ function readReported(
     .map((node) => ({ ...nodeStateNow(snapshot, node), isNow: readStateForStop(snapshot, node) }));
 }
 
+/**
+ * Probes in rounds until a plan can be made. Another round follows while intrusive probes have no result, or while
+ * nodes disagree and still have time to agree.
+ */
 async function probeAndPlan(
   dependencies: LivePlannerDependencies,
   {
@@ -114,7 +128,7 @@ async function probeAndPlan(
     options,
   }: Pick<PlanRequest, "cluster" | "definition" | "verb" | "clusterRecord" | "options">,
   unprobed: readonly string[],
-  beganReally: number,
+  beganRealMs: number,
 ): Promise<Plan> {
   const { now, signal, thread, realTime = systemClock } = dependencies;
   const began = now();
@@ -134,37 +148,43 @@ async function probeAndPlan(
   const wallMs = dependencies.wall?.();
   const about = { cluster, definition, verb, clusterRecord, options, ...(wallMs === undefined ? {} : { wallMs }) };
   const observing = cluster.proxies && observeProxies(dependencies, cluster, verb, options);
+  // Only the first round may reuse earlier observations.
   for (let watermark = dependencies.shownWatermark; ; watermark = undefined) {
     const readObservation = await probe(watermark);
     const proxies = observing ? await observing : [];
     const reported = readReported(dependencies, { cluster, definition, baseline: clusterRecord.baseline }, unprobed);
-    const made = (read: ObservationReader) =>
+    const planFrom = (read: ObservationReader) =>
       makePlan({ ...about, proxies, reported, readObservation: read, probing: "live" });
     const snapshot = { cluster, definition, readObservation, baseline: clusterRecord.baseline };
-    const awaited = listAwaited(snapshot, verb, unprobed);
+    const awaited = listAwaitedProbes(snapshot, verb, unprobed);
     if (awaited.length > 0) {
-      // Any other refusal would advise on copies that are only about to be read.
-      if (signal.aborted || (mode === FOR_START && realTime.now() - beganReally >= INTRUSIVE_WITHIN_MS))
-        return { ...(await made(readObservation)), refused: awaited.map(refusePending) };
+      const givesUp = signal.aborted || (mode === FOR_START && realTime.now() - beganRealMs >= INTRUSIVE_WITHIN_MS);
+      // The other refusals are dropped, because they would give advice about copies that have not been read yet.
+      if (givesUp) return { ...(await planFrom(readObservation)), refused: awaited.map(refusePending) };
+      // Agents begin intrusive probes only when they are asked in this mode.
       if (mode !== FOR_START) {
         mode = FOR_START;
         continue;
       }
-    } else if (signal.aborted || now() - began >= planDeadlines(snapshot, verb, options)) {
+    } else if (signal.aborted || now() - began >= findTimeToAgreeMs(snapshot, verb, options)) {
       const probedMs = now();
-      const first = await made(readObservation);
+      const first = await planFrom(readObservation);
       if (!measures(first) || signal.aborted) return first;
+      // A refusal rests on a measured value. A second measurement shows whether that value is falling.
       await realTime.sleep(TREND_MS, signal).catch(() => undefined);
       const again = await probe();
       const apartMs = now() - probedMs;
-      return withTrend(first, await made(again), apartMs);
+      return withTrend(first, await planFrom(again), apartMs);
     }
-    await realTime.sleep(AGAIN_MS);
+    await realTime.sleep(PROBE_AGAIN_MS);
   }
 }
 
-/** Only a start waits for intrusive probes. While a node is up, the others join it, and none needs to be started. */
-function listAwaited(snapshot: ClusterSnapshot, verb: Verb, without: readonly string[]): PendingProbe[] {
+/**
+ * Lists the intrusive probes that the plan must wait for. Only a verb that starts nodes waits for any. While a node is
+ * up, the others just join it, so only the probes that are already running are awaited.
+ */
+function listAwaitedProbes(snapshot: ClusterSnapshot, verb: Verb, without: readonly string[]): PendingProbe[] {
   const { cluster, definition, readObservation } = snapshot;
   const pending = listPendingProbes(cluster, definition, readObservation, without);
   if (pending.length === 0 || !partsOf(definition, verb).includes("start")) return [];
@@ -173,7 +193,7 @@ function listAwaited(snapshot: ClusterSnapshot, verb: Verb, without: readonly st
 }
 
 export interface LiveNode extends PlannedNode {
-  /** It is not even known whether it runs. Of other unknown nodes only the health is. */
+  /** It is not even known whether the node runs. An unknown node without this flag runs, but its health is unknown. */
   readonly isUnseen: boolean;
 }
 
@@ -206,19 +226,25 @@ export async function liveNodes(
   return states;
 }
 
-/** How long disagreeing listings, or two nodes that take writes, may need to agree, in the clock's milliseconds. They are probed again until then. */
-function planDeadlines(snapshot: ClusterSnapshot, verb: Verb, options: PlanOptions): number {
+/**
+ * Returns how long to keep probing, in the clock's milliseconds, while two nodes take writes or the nodes disagree on
+ * who holds a position such as leader. It is 0 if there is no such conflict.
+ */
+function findTimeToAgreeMs(snapshot: ClusterSnapshot, verb: Verb, options: PlanOptions): number {
   const { cluster, definition, readObservation } = snapshot;
   const hasRivals = !mayIgnoreRivals(verb, options) && listRivalWriters(snapshot).length > 0;
   if (hasRivals) return definition.writers?.overlap ?? 0;
-  const names = partsOf(definition, verb).length > 0 ? Object.entries(definition.bindings) : [];
-  const disagreed = names.filter(
+  const bindings = partsOf(definition, verb).length > 0 ? Object.entries(definition.bindings) : [];
+  const disagreed = bindings.filter(
     ([name]) => resolveBinding(cluster, definition, name, readObservation).is === "disagreed",
   );
   return Math.max(0, ...disagreed.map(([, { disagreesFor }]) => disagreesFor));
 }
 
-/** With the roll call, and without waiting for the listings of a stopped node: a listing hangs when its store is down. */
+/**
+ * Runs the roll call and the probes that a plan of this verb needs, on all nodes that are not left out. It does not
+ * wait for the member listings of a stopped node, because a listing hangs when its store is down.
+ */
 export async function probeForPlan(
   dependencies: LivePlannerDependencies,
   cluster: Cluster,
@@ -231,15 +257,20 @@ export async function probeForPlan(
   const { baseline } = clusterRecord;
   const trials = listTrials({ cluster, clusterRecord });
   const listings = Object.values(definition.bindings).map((binding) => binding.probe);
-  // A volume that hangs must not block a stop with a deadline.
+  // Probes of the kind "needs" check what the next start needs, such as volumes. They are skipped so that a hanging
+  // volume cannot block a stop with a deadline.
   const isSkipped = (probe: string) =>
     verb === "stop" && skipsStartChecks(options) && "needs" in (definition.probes[probe] ?? {});
+  // The canary of a restart takes a roll's turn, so the probes of a roll are needed too.
   const verbs: Verb[] = verb === "restart" && resolveRollout(cluster, options, trials).canary ? [verb, "roll"] : [verb];
   const evaluated = [...verbs, ...listWayBackVerbs(verb, options)];
-  const isWanted = (probe: string) =>
-    !isSkipped(probe) && (definition.probes[probe]?.verbs?.some((one) => evaluated.includes(readVerb(one))) ?? true);
+  // A probe that names no verbs is wanted for all of them.
+  const isForEvaluatedVerb = (probe: string) =>
+    definition.probes[probe]?.verbs?.some((one) => evaluated.includes(readVerb(one))) ?? true;
+  const isWanted = (probe: string) => !isSkipped(probe) && isForEvaluatedVerb(probe);
   const checks = verbs.flatMap((one) => listChecks({ cluster, definition, verb: one, options }));
-  const mayBoot = (findRebootedNodes(options) || readStepOrigin(options)?.warnsOfBoot) && checksBoot({ verb, options });
+  const checksNextBoot =
+    (findRebootedNodes(options) || readStepOrigin(options)?.warnsOfBoot) && checksBoot({ verb, options });
   const leftOut = new Set(without);
   const { read } = await probeAll(dependencies, cluster, definition, {
     mode,
@@ -249,7 +280,7 @@ export async function probeForPlan(
       const ofChecks = [
         ...listCheckProbes(definition, node, checks),
         ...(mayChangeNodes(options) && !skipsStartChecks(options) ? listIdentityProbes(definition, node) : []),
-        ...(mayBoot ? listNeedsProbes(definition, node) : []),
+        ...(checksNextBoot ? listNeedsProbes(definition, node) : []),
       ];
       return [
         ...probesOf(definition, node).filter((probe) => isWanted(probe) || ofChecks.includes(probe)),

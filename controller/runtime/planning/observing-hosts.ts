@@ -1,4 +1,7 @@
-/** What follows for the controller from a host whose agent only observes. The agent itself refuses every command in any case. */
+/**
+ * Keeps the controller from acting on hosts whose agent has `observeOnly` set: plans that need them are refused, and
+ * their power devices are left alone. The agent itself refuses every command in any case.
+ */
 import { formatChange } from "../../../shared/advice/format-request.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { ObservationStore } from "../../cluster/observations/observation-store.ts";
@@ -8,11 +11,14 @@ import { repeatRunRequest } from "../../cluster/plan/repeat-request.ts";
 import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
 import type { PowerDevices, PowerSetup } from "../agents/power-devices.ts";
 
-/** By its last heartbeat, which NATS keeps while the host is off. */
+/** Whether the host's last heartbeat says that it only observes. NATS keeps that heartbeat while the host is off. */
 const onlyObserves = ({ agents }: ObservationStore, host: string): boolean =>
   agents.get(host)?.heartbeat.observeOnly === true;
 
-/** Any node's host may have to act for another node, so a run needs all of them, or none. */
+/**
+ * Refuses a plan if the host of an included node or of a required proxy only observes. Every included node counts,
+ * because its host may have to act for another node. A manual run is allowed, because Muster sends no commands in it.
+ */
 export function refuseObservingHosts(
   observations: ObservationStore,
   cluster: Cluster,
@@ -21,26 +27,30 @@ export function refuseObservingHosts(
 ): Refusal[] {
   if (options.manual) return [];
   const nodes = cluster.nodes.filter(({ name }) => !plan.without.includes(name));
-  const proxies = cluster.proxies?.filter(({ name }) =>
+  const requiredProxies = cluster.proxies?.filter(({ name }) =>
     plan.proxies?.some((one) => one.name === name && !one.isOptional),
   );
-  const hosts = [...new Set([...nodes, ...(proxies ?? [])].map(({ host }) => host))].filter((host) =>
+  const hosts = [...new Set([...nodes, ...(requiredProxies ?? [])].map(({ host }) => host))].filter((host) =>
     onlyObserves(observations, host),
   );
   if (hosts.length === 0) return [];
-  const allowed = "observeOnly is removed from agent.yaml there and the agent is restarted";
-  const manual = formatChange(repeatRunRequest(plan.verb, cluster.name, { ...options, manual: true, step: false }));
+  const onceAgentMayAct = "observeOnly is removed from agent.yaml there and the agent is restarted";
+  const manualCommand = formatChange(
+    repeatRunRequest(plan.verb, cluster.name, { ...options, manual: true, step: false }),
+  );
   return [
     {
       rule: "observe-only",
       message: `Muster only observes ${shortList(hosts)}, and may run no command there`,
-      passesWhen: isRollHalf(plan.verb) ? allowed : `${allowed}, or you run the commands yourself: ${manual}`,
+      passesWhen: isRollHalf(plan.verb)
+        ? onceAgentMayAct
+        : `${onceAgentMayAct}, or you run the commands yourself: ${manualCommand}`,
       override: null,
     },
   ];
 }
 
-/** The device of such a host is neither switched nor read. */
+/** Wraps the power setup so that the power device of a host that only observes is neither switched nor read. */
 export function spareObservingHosts(power: PowerSetup, observations: ObservationStore): PowerSetup {
   const devices: PowerDevices = {
     programOf: (host) => (onlyObserves(observations, host) ? null : power.devices.programOf(host)),

@@ -1,6 +1,7 @@
 /**
- * What each phase of a finished run took, named so that any plan with the same work finds it: a stop and a start
- * predict a restart, and the roll of one node that of all. Pure.
+ * Measures how long each phase of a finished run took. Each time is stored under a key, called its "work", that is the
+ * same for comparable phases of any plan. Thus a stop and a start predict a restart, and the roll of one node predicts
+ * the roll of all. Pure.
  */
 
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
@@ -11,24 +12,32 @@ import { countActive, isOwnPhase, runsAction } from "../../plan/phase-kinds.ts";
 import type { Plan, PlannedPhase } from "../../plan/plan-types.ts";
 import type { Run } from "../model/run.ts";
 
-/** One kind of work, and its milliseconds by node. Work on several nodes has the empty name. */
+/**
+ * The key of one kind of work, and its milliseconds by node. Work on several nodes is stored under the node name "".
+ */
 export type WorkTimes = readonly [work: string, byNode: Readonly<Record<string, number>>];
 
 export interface Work {
-  /** Equal for phases whose durations can be compared. */
+  /** This key is equal for phases whose durations can be compared. */
   readonly work: string;
   readonly node: string;
 }
 
 type PlannedNodes = Pick<Plan, "verb" | "nodes">;
 
-/** How many times in a row the phase waits for a command or a check. */
+/**
+ * Counts how many times in a row the phase waits for a command or a check, as only some of its nodes may go at once.
+ */
 export const countRounds = (phase: PlannedPhase): number =>
   phase.nodes.length === 0 ? 0 : Math.max(1, Math.ceil(phase.nodes.length / countActive(phase)));
 
+/** Sums the fixed delays between the nodes of a phase. */
 export const sumStaggers = ({ nodes, staggerMs }: PlannedPhase): number => Math.max(0, nodes.length - 1) * staggerMs;
 
-/** One for each phase. A check that is repeated is other work than the first, which did the waiting. */
+/**
+ * Returns the key of each phase. Repetitions are numbered, because a repeated check is not comparable with the first
+ * one, which did the waiting.
+ */
 export function nameWorks(plan: PlannedNodes, phases: readonly PlannedPhase[]): Work[] {
   const seen = new Map<string, number>();
   return phases.map((phase) => {
@@ -41,6 +50,7 @@ export function nameWorks(plan: PlannedNodes, phases: readonly PlannedPhase[]): 
   });
 }
 
+/** Builds the part of a key that says what the phase does and on which kind of node. */
 function nameKind(plan: PlannedNodes, phase: PlannedPhase): string {
   const { part, action, until, on, enough = [], turn, nodes } = phase;
   if (phase.kind === "task" || phase.kind === "roll-call") return action;
@@ -49,7 +59,11 @@ function nameKind(plan: PlannedNodes, phase: PlannedPhase): string {
   return [part, action, until, enough, JSON.stringify(on), roles, isAtGoal(plan, nodes) ? "idle" : ""].join(" ");
 }
 
-/** A drain, a return, or a start after reboots, when nodes may be up already. The plan of a patch does not show their phases. */
+/**
+ * Returns the key for the time of a whole run: a drain, a return, or a start after reboots, when nodes may be up
+ * already. These are timed as a whole because the plan of a patch does not show their phases. `isIdle` means that the
+ * run has no action to run.
+ */
 export function nameWholeRun(plan: PlannedNodes, verb: Verb, nodes: readonly string[], isIdle: boolean): Work {
   const work = [verb, nodes.length, nameRoles(plan, nodes), isIdle ? "idle" : ""].join(" ");
   return { work, node: nodes[0] ?? "" };
@@ -57,6 +71,7 @@ export function nameWholeRun(plan: PlannedNodes, verb: Verb, nodes: readonly str
 
 const indexNodes = memoizeLast((nodes: Plan["nodes"]) => new Map(nodes.map((one) => [one.node, one])));
 
+/** Names the roles of the first of the given nodes. */
 const nameRoles = (plan: PlannedNodes, [first = ""]: readonly string[]): string =>
   indexNodes(plan.nodes).get(first)?.roles.join() ?? "";
 
@@ -67,30 +82,39 @@ const GOALS: Readonly<Partial<Record<Verb, "up" | "stopped">>> = {
   drain: "stopped",
 };
 
-/** The checks of a start pass at once on nodes that were up before it. */
+/**
+ * Whether the nodes were in the verb's goal state before the run. Such phases are timed separately: for example, the
+ * checks of a start pass at once on nodes that were up already.
+ */
 function isAtGoal({ verb, nodes }: PlannedNodes, names: readonly string[]): boolean {
   const goal = GOALS[verb];
   return goal !== undefined && names.every((name) => indexNodes(nodes).get(name)?.isNow === goal);
 }
 
-/** By how much each round of each phase has lengthened the run. Phases may overlap, so their own spans do not add up. */
+/**
+ * Measures by how much one round of each phase lengthened the run. Phases may overlap, so each is counted from the end
+ * of the previous one instead of from its own beginning.
+ */
 export function measureWorks(run: Run): WorkTimes[] {
   const { plan, startedAtMs, lastAtMs } = run;
   const phases = run.phases.filter(({ isRetired }) => !isRetired);
   const planned = phases.map((phase) => phase.plan);
   const ends = [startedAtMs, ...phases.slice(0, -1).map(({ endedAtMs }) => endedAtMs ?? 0), lastAtMs];
   const spans = planned.map((_, i) => (ends[i + 1] ?? 0) - (ends[i] ?? 0));
-  // The clock was set back.
+  // A negative span means that the clock was set back, so no time of this run can be trusted.
   if (spans.some((ms) => ms < 0)) return [];
   const samples = nameWorks(plan, planned).flatMap((work, i) => {
     const phase = planned[i] as PlannedPhase;
     const ms = Math.max(0, (spans[i] ?? 0) - sumStaggers(phase));
     return phase.nodes.length === 0 ? [] : { ...work, ms: Math.round(ms / countRounds(phase)) };
   });
-  if (isRollHalf(plan.verb) || (plan.verb === "start" && findRebootedNodes(run.options))) {
-    const isIdle = !planned.some((phase) => runsAction(phase) && phase.nodes.length > 0);
+  const isStartAfterReboot = plan.verb === "start" && findRebootedNodes(run.options);
+  if (isRollHalf(plan.verb) || isStartAfterReboot) {
+    const hasAction = planned.some((phase) => runsAction(phase) && phase.nodes.length > 0);
+    const isIdle = !hasAction && plan.verb !== "start";
+    // Only the procedure's own phases count, and not those that an option has added.
     const ms = planned.reduce((sum, phase, i) => sum + (isOwnPhase(phase) ? (spans[i] ?? 0) : 0), 0);
-    samples.push({ ...nameWholeRun(plan, plan.verb, run.options?.nodes ?? [], isIdle && plan.verb !== "start"), ms });
+    samples.push({ ...nameWholeRun(plan, plan.verb, run.options?.nodes ?? [], isIdle), ms });
   }
   return [...Map.groupBy(samples, ({ work }) => work)].map(([work, own]) => [
     work,

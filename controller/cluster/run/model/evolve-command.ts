@@ -7,32 +7,27 @@ import type { RunEvent } from "./run-events.ts";
 import { withPhase, withStep } from "./update-run.ts";
 
 type Issued = Extract<RunEvent, { type: "command-issued" }>;
+type CommandEnd = Extract<RunEvent, { type: "command-ended" }>;
 
 export function commandIssued(run: Run, event: Issued, edit: EditMap): Run {
   return event.remedy ? remedyIssued(run, event, event.remedy, edit) : stepIssued(run, event, edit);
 }
 
+/** Opens the node's step with the issued command, and forgets what the node had achieved before. */
 function stepIssued(run: Run, event: Issued, edit: EditMap): Run {
   const { id, node, action, phase, attempt } = event;
   const open: OpenCommand = { id, node, action, phase, issuedAtMs: event.atMs, unsettled: false, remedy: false };
   const achieved = edit(run.achieved);
-  const known = achieved.get(node);
-  // A hook does not change what the node itself has achieved.
-  if (known && !known.hook && isAuxiliary(run.phases[phase]?.plan)) achieved.set(node, { ...known, also: null });
+  const previous = achieved.get(node);
+  // An auxiliary phase, such as a hook, leaves what the node itself has achieved. It resets only what a hook has added.
+  const keepsAchievement = previous && !previous.hook && isAuxiliary(run.phases[phase]?.plan);
+  if (keepsAchievement) achieved.set(node, { ...previous, also: null });
   else achieved.delete(node);
-  const before = run.phases[phase]?.steps.get(node);
-  // The command may have passed over values that were no longer listed.
-  const from = itemOf(before).item ?? 0;
-  const given = Object.values(event.parameters ?? {});
-  const item = run.phases[phase]?.values[node]?.findIndex((value, i) => i >= from && given.includes(value)) ?? from;
+  const step: Step = { is: "open", attempt, command: id, ...findIssuedItem(run, event) };
+  // The spread comes last, so that a phase keeps the time of its first command.
+  const phases = withPhase(run, phase, (own) => ({ issuedAtMs: event.atMs, ...own }));
   return {
-    ...withStep(
-      { ...run, phases: withPhase(run, phase, (own) => ({ issuedAtMs: event.atMs, ...own })) },
-      phase,
-      node,
-      { is: "open", attempt, command: id, ...(item > from ? { item } : itemOf(before)) },
-      edit,
-    ),
+    ...withStep({ ...run, phases }, phase, node, step, edit),
     open: edit(run.open).set(id, event.boot === undefined ? open : { ...open, boot: event.boot }),
     waited: { issuedAtMs: event.atMs, beforeMs: 0, asked: false },
     achieved,
@@ -43,6 +38,20 @@ function stepIssued(run: Run, event: Issued, edit: EditMap): Run {
   };
 }
 
+/**
+ * Finds which value an issued command is about, if its action is repeated for several values, such as databases. The
+ * command may have passed over values that were no longer listed, so the index is looked up from its parameters.
+ */
+function findIssuedItem(run: Run, { phase, node, parameters }: Issued): { item?: number } {
+  const before = run.phases[phase]?.steps.get(node);
+  const expected = itemOf(before).item ?? 0;
+  const given = Object.values(parameters ?? {});
+  const values = run.phases[phase]?.values[node];
+  const item = values?.findIndex((value, i) => i >= expected && given.includes(value)) ?? expected;
+  return item > expected ? { item } : itemOf(before);
+}
+
+/** A start may switch on again what the run has switched off, so the debts that it may undo become unconfirmed. */
 function unconfirmDebts(debts: Run["debts"], { node, mayRestore }: Issued): Run["debts"] {
   if (!mayRestore) return debts;
   return debts.map((debt) => {
@@ -51,6 +60,7 @@ function unconfirmDebts(debts: Run["debts"], { node, mayRestore }: Issued): Run[
   });
 }
 
+/** Records a remedy: a command that ends work which blocks a node. It does not change any node's step. */
 function remedyIssued(
   run: Run,
   { id, node, action, phase, atMs }: Issued,
@@ -66,7 +76,7 @@ function remedyIssued(
   };
 }
 
-export function commandEnded(run: Run, event: Extract<RunEvent, { type: "command-ended" }>, edit: EditMap): Run {
+export function commandEnded(run: Run, event: CommandEnd, edit: EditMap): Run {
   const command = run.open.get(event.id);
   if (!command) return run;
   const open = edit(run.open);
@@ -76,23 +86,27 @@ export function commandEnded(run: Run, event: Extract<RunEvent, { type: "command
     const phases = withPhase(run, command.phase, (p) => ({ ...p, remedies: p.remedies.map(ended) }));
     return { ...run, phases, open, watermark: event.token };
   }
-  const phase = run.phases[command.phase];
-  const before = phase?.steps.get(command.node);
-  const attempt = before && "attempt" in before ? before.attempt : 1;
-  const item = itemOf(before).item ?? 0;
-  const more = item + 1 < (phase?.values[command.node]?.length ?? 0);
-  const wentWell = event.ended.outcome === "exited" && event.ended.code === 0;
-  // A void command never ran: the step can be tried again, with a new id.
-  const step: Step =
-    event.ended.outcome === "void"
-      ? { is: "ahead", attempt: attempt + 1, ...itemOf(before) }
-      : wentWell && more
-        ? { is: "ahead", attempt: attempt + 1, item: item + 1 }
-        : { is: "ended", attempt, command: event.id, ended: event.ended, tail: event.tail, ...itemOf(before) };
-  const debts = wentWell ? confirmDebts(run.debts, command.node, command.action) : run.debts;
+  const step = computeStepAfter(run, command, event);
+  const debts = hasSucceeded(event) ? confirmDebts(run.debts, command.node, command.action) : run.debts;
   return { ...withStep(run, command.phase, command.node, step, edit), open, debts, watermark: event.token };
 }
 
+const hasSucceeded = ({ ended }: CommandEnd): boolean => ended.outcome === "exited" && ended.code === 0;
+
+/** Returns the node's step after its command has ended. The step is "ahead" again if it needs another command. */
+function computeStepAfter(run: Run, command: OpenCommand, event: CommandEnd): Step {
+  const phase = run.phases[command.phase];
+  const before = phase?.steps.get(command.node);
+  const attempt = before && "attempt" in before ? before.attempt : 1;
+  // A void command never ran: the step can be tried again, with a new id.
+  if (event.ended.outcome === "void") return { is: "ahead", attempt: attempt + 1, ...itemOf(before) };
+  const nextItem = (itemOf(before).item ?? 0) + 1;
+  const hasMoreValues = nextItem < (phase?.values[command.node]?.length ?? 0);
+  if (hasSucceeded(event) && hasMoreValues) return { is: "ahead", attempt: attempt + 1, item: nextItem };
+  return { is: "ended", attempt, command: event.id, ended: event.ended, tail: event.tail, ...itemOf(before) };
+}
+
+/** Confirms the node's debts that this action causes, now that the action has succeeded. */
 function confirmDebts(debts: Run["debts"], node: string, action: string): Run["debts"] {
   const caused = debts.filter((debt) => debt.node === node && debt.unconfirmed === action);
   if (caused.length === 0) return debts;

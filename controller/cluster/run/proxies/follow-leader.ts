@@ -17,20 +17,29 @@ import {
   TRIES,
 } from "./proxy-turn.ts";
 
-/** Clients wait during a pause. If the leader's command has not followed so long after it was issued, it is ended and begun again. */
+/**
+ * A pause is ended and begun again if the leader's command has not followed within this time, because clients wait
+ * during it.
+ */
 const UNUSED_PAUSE_MS = 10_000;
-/** Clients catch up between two tries. */
+/** This time between two tries to pause a pooler lets its clients catch up. */
 const BETWEEN_PAUSES_MS = 1_000;
 /** How long a run that has nothing else to do waits for a leader. */
 const LEADER_WITHIN_MS = 15_000;
 /** A leader that still takes writes so long after its command has ended was not interrupted by it. */
 const NOTICED_WITHIN_MS = 3_000;
-/** A command that has succeeded may still take effect, and would then fail the clients that were let through. */
+/**
+ * After the leader's command has succeeded, it gets this long to take effect. Clients that were let through to the old
+ * leader any earlier might still fail.
+ */
 const TAKES_EFFECT_WITHIN_MS = 10_000;
 
 export const findLeaderNode = (run: Run): string | undefined => Object.values(run.bound)[0]?.node;
 
-/** Clients wait from then on, so nothing else may block the leader's command. */
+/**
+ * Whether the run has begun to pause a pooler in this phase. Clients wait from then on, so nothing else may delay the
+ * leader's command.
+ */
 export const isPausing = (turn: ProxyTurn): boolean =>
   turn.targets.some((target) => turn.listTries(target, "pause").length > 0 && findOpenPause(turn, target));
 
@@ -41,16 +50,20 @@ export const pausesClients = (turn: ProxyTurn): boolean =>
     return last !== undefined && (last.action === "pause" || !hasSucceeded(last));
   });
 
-/** Once its resume was issued, they wait only for the pooler, and no longer for the run's next command. */
+/**
+ * Whether a resume has been issued for every paused pooler. Clients then wait only for the pooler, and no longer for
+ * the run's next command.
+ */
 export const isResumingAll = (turn: ProxyTurn): boolean =>
   turn.targets.every((target) => turn.listCommands(target, "pause", "resume").at(-1)?.action !== "pause");
 
-/** Whether the command on the leader must still wait. */
+/** Pauses the poolers ahead of the leader's command. Returns whether that command must still wait. */
 export function pausePoolers(turn: ProxyTurn): boolean {
   const poolers = turn.targets.filter(
     ({ proxy, definition }) => proxy.leaderBackends.length && definition.actions.pause,
   );
   const due: { target: ProxyTarget; backends: string }[] = [];
+  // Each pooler either makes the command wait (true), or needs nothing, or is added to `due`.
   const waits = poolers.map((target) => {
     const { name } = target.proxy;
     if (evaluatePause(turn, target) === "holds") return false;
@@ -72,7 +85,7 @@ export function pausePoolers(turn: ProxyTurn): boolean {
     due.push({ target, backends: joinBackends(running) });
     return false;
   });
-  // All at once, or the clients of one would wait for another.
+  // The poolers are paused together, because otherwise the clients of one would wait for another pooler.
   if (waits.includes(true)) return true;
   for (const { target, backends } of due) {
     const seconds = String(Math.floor(target.pauseLimitMs / 1000));
@@ -81,33 +94,39 @@ export function pausePoolers(turn: ProxyTurn): boolean {
   return due.length > 0;
 }
 
-/** `isIdle`: the run only waits for this. Returns whether clients are still to be led to the leader. */
+/**
+ * Points the proxies at the leader after the lead may have moved, and then resumes the poolers. `isIdle` means that the
+ * run has nothing else to do. Returns whether any of this work remains.
+ */
 export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
   const { run } = turn;
-  const old = findLeaderNode(run) ?? "";
-  const interrupted = run.phases.findLastIndex(
-    ({ plan, steps }) => plan.proxies?.routes && (steps.get(old)?.is ?? "ahead") !== "ahead",
+  const oldLeader = findLeaderNode(run) ?? "";
+  const interruptedPhase = run.phases.findLastIndex(
+    ({ plan, steps }) => plan.proxies?.routes && (steps.get(oldLeader)?.is ?? "ahead") !== "ahead",
   );
-  // Clients also follow a lead that has moved without a command.
-  const phase = Math.max(interrupted, run.leadMovedAt ?? -1);
-  const step = phase === interrupted ? run.phases[phase]?.steps.get(old) : ({ is: "already", evidence: "" } as const);
+  // The proxies must also follow if the lead has moved without a command. The old leader then has no step to wait for.
+  const phase = Math.max(interruptedPhase, run.leadMovedAt ?? -1);
+  const step =
+    phase === interruptedPhase ? run.phases[phase]?.steps.get(oldLeader) : ({ is: "already", evidence: "" } as const);
   if (!step || phase <= turn.work.routed) return endUnusedPauses(turn);
-  const ofLeader = turn.targets.filter(({ proxy }) => proxy.leaderBackends.length > 0);
-  const resumeAll = (): boolean => ofLeader.map((target) => resume(turn, target)).includes(true);
+  const leaderProxies = turn.targets.filter(({ proxy }) => proxy.leaderBackends.length > 0);
+  const resumeAll = (): boolean => leaderProxies.map((target) => resume(turn, target)).includes(true);
   if (run.status.is === "paused" && run.status.rule === PROXY_RULE) {
-    // The tries of the route are kept for when a person has mended it.
+    // While the run is paused for a proxy, clients are only released. The remaining tries to route are saved until a
+    // person has repaired the proxy.
     resumeAll();
     return true;
   }
-  // Their state is kept fresh, so that nothing is asked once clients only wait for Muster.
-  for (const target of ofLeader) turn.observe(target);
-  const leader = findWritingLeader(turn, old, step);
+  // The proxies are observed while the leader is awaited, so that clients need not wait for those probes afterwards.
+  for (const target of leaderProxies) turn.observe(target);
+  const leader = findWritingLeader(turn, oldLeader, step);
   const limitMs = run.status.is === "aborting" ? OPTIONAL_WITHIN_MS : LEADER_WITHIN_MS;
-  if (leader === null && !(isIdle && turn.hasWaited(`leader/${phase}`, limitMs))) {
+  const hasWaitedEnough = (): boolean => isIdle && turn.hasWaited(`leader/${phase}`, limitMs);
+  if (leader === null && !hasWaitedEnough()) {
     if (isIdle) turn.says.push("Waiting for a leader that takes writes, to point the proxies at it.");
     return true;
   }
-  const routes = ofLeader.map((target) => routeToLeader(turn, target, leader, phase));
+  const routes = leaderProxies.map((target) => routeToLeader(turn, target, leader, phase));
   if (routes.includes("pending") || resumeAll()) return true;
   const failed = routes.filter((route) => typeof route === "object").find(({ target }) => !turn.isOptional(target));
   // A route that has failed stays due, so the run cannot end as done without it.
@@ -116,8 +135,11 @@ export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
   return true;
 }
 
-/** Null while none is seen. */
-function findWritingLeader(turn: ProxyTurn, old: string, step: Step): string | null {
+/**
+ * Returns the node that is seen to lead and to be up, or null while there is none. It requests the probes that it
+ * needs. `step` is the old leader's step in the phase that interrupted it.
+ */
+function findWritingLeader(turn: ProxyTurn, oldLeader: string, step: Step): string | null {
   const { run, input } = turn;
   const { definition } = input;
   const [name = ""] = Object.keys(run.bound);
@@ -125,45 +147,53 @@ function findWritingLeader(turn: ProxyTurn, old: string, step: Step): string | n
   if (!binding) return null;
   const isDown = (node: string): boolean =>
     run.plan.without.includes(node) || run.achieved.get(node)?.condition === goalOf(definition, "stop");
-  const isUnderWay = step.is === "ended" && step.ended.outcome === "exited" && step.ended.code === 0;
-  const limitMs = isUnderWay ? TAKES_EFFECT_WITHIN_MS : NOTICED_WITHIN_MS;
-  const mayBeOld = isOver(step) || (step.is === "ended" && turn.hasWaited(`ended/${step.command}`, limitMs));
-  const able = candidates(run.cluster, binding).filter((one) => !isDown(one.name) && (mayBeOld || one.name !== old));
-  if (able.length === 0) return null;
-  for (const { name: node } of able)
+  const hasCommandSucceeded = step.is === "ended" && step.ended.outcome === "exited" && step.ended.code === 0;
+  const limitMs = hasCommandSucceeded ? TAKES_EFFECT_WITHIN_MS : NOTICED_WITHIN_MS;
+  // The old leader counts only once its step is over, or its command has had time to take effect.
+  const mayOldLeaderRemain = isOver(step) || (step.is === "ended" && turn.hasWaited(`ended/${step.command}`, limitMs));
+  const possibleLeaders = candidates(run.cluster, binding).filter(
+    (one) => !isDown(one.name) && (mayOldLeaderRemain || one.name !== oldLeader),
+  );
+  if (possibleLeaders.length === 0) return null;
+  for (const { name: node } of possibleLeaders)
     turn.effects.push({ do: "probe", node, probes: [binding.probe], watermark: run.watermark });
   const read = currentObservations(run, input);
   const unasked = { seen: false, why: "not-looked", reason: "" } as const;
   const seen = resolveBinding(run.cluster, definition, name, (node, probe) =>
-    able.some((one) => one.name === node) ? read(node, probe) : unasked,
+    possibleLeaders.some((one) => one.name === node) ? read(node, probe) : unasked,
   );
-  if (seen.is !== "seen" || !able.some((one) => one.name === seen.node)) return null;
+  if (seen.is !== "seen" || !possibleLeaders.some((one) => one.name === seen.node)) return null;
   const { verdict, probeRequest } = evaluateNode(run, input, seen.node, goalOf(definition, "start"));
   turn.effects.push(probeRequest);
   return verdict.holds === "yes" ? seen.node : null;
 }
 
+/**
+ * "settled" means that nothing more is to be done for a proxy, and "pending" that the run waits. An object is a
+ * failure.
+ */
 type Route = "settled" | "pending" | { readonly target: ProxyTarget; readonly reason: string };
 
 function routeToLeader(turn: ProxyTurn, target: ProxyTarget, leader: string | null, phase: number): Route {
   if (!target.definition.actions.route) return "settled";
   const { name } = target.proxy;
-  // A balancer that is not told finds the leader by its own checks.
+  // Only a fixed route must be changed by Muster. Any other balancer finds the leader by its own health checks.
   const isNeeded = turn.findPlanned(target)?.hasFixedRoute === true && !turn.isOptional(target);
-  const leaveUntold = (why: string): Route =>
+  const leaveUnrouted = (why: string): Route =>
     isNeeded
       ? { target, reason: `${name} may not lead to the leader, and writes through it may fail: ${why}` }
       : "settled";
-  if (leader === null) return leaveUntold("no leader was seen in time");
+  if (leader === null) return leaveUnrouted("no leader was seen in time");
   const state = turn.observe(target);
   if (!state.known)
     return turn.awaits(target, state, isNeeded ? NEEDED_WITHIN_MS : OPTIONAL_WITHIN_MS)
       ? "pending"
-      : leaveUntold(state.reason);
+      : leaveUnrouted(state.reason);
   const servers = state.servers.filter(({ forLeader, backend }) => forLeader && !turn.isSkipped(target, backend));
   return routeServers(turn, target, servers, leader, phase);
 }
 
+/** Issues the command that turns a proxy's servers of other nodes off and those of the leader on, if any needs it. */
 function routeServers(
   turn: ProxyTurn,
   target: ProxyTarget,
@@ -173,18 +203,18 @@ function routeServers(
 ): Route {
   const { name } = target.proxy;
   const fail = (why: string): Route => ({ target, reason: `${name} does not lead to ${leader}: ${why}` });
-  const own = servers.filter(({ node }) => node !== null);
+  const ofCluster = servers.filter(({ node }) => node !== null);
   const routes = turn.listCommands(target, "route").filter((one) => one.phase >= phase && hasSucceeded(one));
-  // A check that was under way may still count against a route: that is no reason to repeat it. A reload revives the other servers too.
+  // A health check that was under way during a route may leave a server between up and down. That is no reason to
+  // repeat the route, so after one only the opposite state counts, as when a reload has revived the other servers.
   const wasRouted = (direction: "from" | "to", id: string): boolean =>
     routes.some(({ parameters }) => parameters[direction]?.split(",").includes(id) ?? true);
-  const from = own.filter(
-    ({ id, node, health }) => node !== leader && (wasRouted("from", id) ? health === "up" : health !== "down"),
-  );
-  const to = own.filter(
-    ({ id, node, health, excluded }) =>
-      node === leader && !excluded && (wasRouted("to", id) ? health === "down" : health !== "up"),
-  );
+  const needsTurningOff = ({ id, health }: ProxyServer): boolean =>
+    wasRouted("from", id) ? health === "up" : health !== "down";
+  const needsTurningOn = ({ id, health }: ProxyServer): boolean =>
+    wasRouted("to", id) ? health === "down" : health !== "up";
+  const from = ofCluster.filter((server) => server.node !== leader && needsTurningOff(server));
+  const to = ofCluster.filter((server) => server.node === leader && !server.excluded && needsTurningOn(server));
   if (from.length + to.length === 0) {
     const backends = [...Map.groupBy(servers, ({ backend }) => backend).values()];
     const missing = backends.map((backend) => explainNoServer(backend, leader)).find(Boolean);
@@ -197,49 +227,66 @@ function routeServers(
   return fail(describeResult(turn.listCommands(target, "route").at(-1)));
 }
 
-/** The answer to a pause is its proof: a pooler shows itself paused before its transactions have ended. */
+/**
+ * Says whether the leader's command can rely on a pause: "holds" if it can, "open" while the last pause or resume has
+ * no result, and otherwise "unusable". Only the result of the command proves a pause, because a pooler shows itself as
+ * paused before its transactions have ended.
+ */
 function evaluatePause(turn: ProxyTurn, target: ProxyTarget): "open" | "holds" | "unusable" {
   const { epoch, status } = turn.run;
   const last = turn.listCommands(target, "pause", "resume").at(-1);
   if (!last) return "unusable";
   const isOld = turn.hasWaited(`issued/${last.id}`, Math.min(UNUSED_PAUSE_MS, target.pauseLimitMs / 3));
   if (!last.ended) return "open";
-  const isEffective = last.action === "pause" && hasSucceeded(last) && last.epoch === epoch && !isOld;
-  return isEffective && status.is === "running" ? "holds" : "unusable";
+  const hasPaused = last.action === "pause" && hasSucceeded(last);
+  const isCurrent = last.epoch === epoch && !isOld;
+  return hasPaused && isCurrent && status.is === "running" ? "holds" : "unusable";
 }
 
-/** A pause is ended if the leader's command cannot follow at once, and with it those of all other poolers. */
+/**
+ * Ends the pauses that the leader's command cannot use at once. If the run depends on one of them, the pauses of all
+ * other poolers are ended too. Returns whether a pause is still to be ended.
+ */
 function endUnusedPauses(turn: ProxyTurn): boolean {
   const { run } = turn;
   const isUnused = (target: ProxyTarget): boolean => evaluatePause(turn, target) === "unusable";
   const pausedTargets = turn.targets.filter((target) => findOpenPause(turn, target));
-  if (!pausedTargets.some((target) => isUnused(target) && !(turn.isOptional(target) && run.status.is === "running")))
-    return pausedTargets.some((target) => isUnused(target) && resume(turn, target));
-  return pausedTargets.map((target) => resume(turn, target)).includes(true);
+  const canRunGoOnWithout = (target: ProxyTarget): boolean => turn.isOptional(target) && run.status.is === "running";
+  const mustEndAll = pausedTargets.some((target) => isUnused(target) && !canRunGoOnWithout(target));
+  if (mustEndAll) return pausedTargets.map((target) => resume(turn, target)).includes(true);
+  return pausedTargets.some((target) => isUnused(target) && resume(turn, target));
 }
 
-/** The run's last pause of this proxy, until a resume has succeeded. Its host's timer may have ended it, and must then be stopped. */
+/**
+ * Returns the run's last pause of this proxy, until a resume has succeeded and the proxy was seen unpaused. A pause
+ * that the timer on the proxy's host has ended still counts, because that timer must still be stopped.
+ */
 function findOpenPause(turn: ProxyTurn, target: ProxyTarget): ProxyCommand | undefined {
   const commands = turn.listCommands(target, "pause", "resume");
   const paused = commands.findLast(({ action }) => action === "pause");
   const last = commands.at(-1);
-  if (!paused || !last || last.action === "pause" || !hasSucceeded(last)) return paused;
+  const wasResumed = last !== undefined && last.action !== "pause" && hasSucceeded(last);
+  if (!paused || !wasResumed) return paused;
   if (turn.waits.has(`seen/${last.id}`)) return undefined;
   const state = turn.observe(target);
   const backends = paused.parameters.backends?.split(",") ?? [];
   if (!state.known || state.servers.some((one) => one.paused && backends.includes(one.backend))) return paused;
-  // A later pause is somebody else's.
+  // The resume is remembered as seen, so that a pause that is observed later is not taken for this run's.
   turn.waits.set(`seen/${last.id}`, turn.input.now);
   return undefined;
 }
 
-/** Whether the pause is still to be ended. If it cannot be, the timer on the proxy's host does it. */
+/**
+ * Ends the run's pause of a pooler, and returns whether that is still in progress. If the run cannot end the pause, the
+ * timer on the proxy's host does.
+ */
 function resume(turn: ProxyTurn, target: ProxyTarget): boolean {
   const { backends } = findOpenPause(turn, target)?.parameters ?? {};
   if (backends === undefined) return false;
   const last = turn.listCommands(target, "pause", "resume").at(-1);
   const state = turn.observe(target);
-  const isReadBack = last?.action === "resume" && hasSucceeded(last);
-  if (!state.known && (turn.isBusy(target) || isReadBack)) return turn.awaits(target, state, OPTIONAL_WITHIN_MS);
+  const awaitsConfirmation = last?.action === "resume" && hasSucceeded(last);
+  if (!state.known && (turn.isBusy(target) || awaitsConfirmation))
+    return turn.awaits(target, state, OPTIONAL_WITHIN_MS);
   return turn.issue(target, "resume", { backends }, `Resuming ${backends} in ${target.proxy.name}.`);
 }
