@@ -34,7 +34,7 @@ export function allNeedsOf(needs: Needs, name: string): ReadonlySet<string> {
 }
 
 /** A cycle through any of these names, with the first name repeated at the end: `a, b, a`. Null if there is none. */
-export function cycleThrough(needs: Needs, names: Iterable<string>): string[] | null {
+function cycleThrough(needs: Needs, names: Iterable<string>): string[] | null {
   for (const name of names) {
     const way = findWayBack(needs, name);
     if (way) return [name, ...way];
@@ -60,7 +60,7 @@ function findWayBack(needs: Needs, home: string): string[] | null {
 }
 
 /** `bi-prod needs wh-prod, wh-prod needs bi-prod`. */
-export const cycleText = (cycle: readonly string[]): string =>
+const cycleText = (cycle: readonly string[]): string =>
   cycle
     .slice(0, -1)
     .map((name, i) => `${name} needs ${cycle[i + 1]}`)

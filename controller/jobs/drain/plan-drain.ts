@@ -11,7 +11,7 @@ import { selectHostRunOptions, sortClusters } from "../hosts/host-scope.ts";
 import { finishHostsPlan, refuseHostsDown, refuseOwnMajority } from "../hosts/plan-hosts.ts";
 
 /** Dependents are drained first and returned last. Throws needs-cycle. */
-export function sequenceDrain(
+function sequenceDrain(
   verb: "drain" | "return",
   hosts: readonly string[],
   clusters: readonly Cluster[],

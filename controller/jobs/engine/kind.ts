@@ -67,7 +67,7 @@ export interface JobKind extends AdvisedKind, PolicyKind {
 }
 
 /** What a kind adds when a step's run begins. */
-export interface RunStepHooks {
+interface RunStepHooks {
   /** Further checks before the first run of a batch is planned. */
   readonly checkBatch?: (context: JobContext, job: Job, step: RunStep) => Promise<Refusal[]>;
   readonly adaptOptions?: (context: JobContext, job: Job, step: RunStep, options: PlanOptions) => PlanOptions;
@@ -90,7 +90,7 @@ export interface HostStepHandler {
   ) => Promise<JobEventBody | null>;
 }
 
-export interface ServiceContext extends JobContext, NodeAssignmentDependencies {
+interface ServiceContext extends JobContext, NodeAssignmentDependencies {
   readonly ups?: UpsSetup | undefined;
   readonly store: EventStore;
   readonly clusters: ClusterRegistry;

@@ -85,7 +85,7 @@ async function askInterlock(context: JobContext, job: Job, step: CommandStep, na
 
 const MEMBER_STATES: Readonly<Record<string, MemberState>> = { up: "up", stopped: "down", unknown: "unknown" };
 
-/** Only jobs of earlier releases reboot in no order without a hold. The patch may have enabled a unit. */
+/** A stored plan may reboot hosts in no order and without a hold. That is safe only while the patch has enabled no unit. */
 async function refuseEnabledUnits(
   context: JobContext,
   { steps }: Job,

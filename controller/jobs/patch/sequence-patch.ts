@@ -141,13 +141,8 @@ function arrangeHosts(
     isAlone: controlHosts.has(host) || chain.some(({ verb }) => verb === "drain"),
   }));
   if (stopped.length === 0 || parallel < 2) return [[hosts.flatMap(addBootGates)]];
-  // A controller of an earlier release ignores `holds`, and must not reboot such hosts while a unit is enabled.
-  const restsOnHolds = (step: ChainedStep): boolean =>
-    own.some(isHeld) && own.every((one) => isHeld(one) || !one.hosts.includes(step.host ?? ""));
-  const mark = (step: ChainedStep): ChainedStep =>
-    step.verb === "reboot" && restsOnHolds(step) ? { ...step, needsDisabledUnits: true } : step;
   return arrangeOutage(
-    hosts.flatMap((host) => (host.chain.length > 0 ? { ...host, chain: host.chain.map(mark) } : [])),
+    hosts.filter(({ chain }) => chain.length > 0),
     own.some(({ hasCanary }) => hasCanary),
   );
 }

@@ -19,7 +19,7 @@ import type { Ended } from "../../cluster/run/model/run-events.ts";
 export const CLUSTER_VERBS = ["stop", "start", "restart", "roll"] as const satisfies readonly Procedure[];
 export type ClusterVerb = (typeof CLUSTER_VERBS)[number];
 
-export type RunVerb = ClusterVerb | "drain" | "return";
+type RunVerb = ClusterVerb | "drain" | "return";
 export type StepVerb = RunVerb | HostAction | "power-on";
 
 /** A job has reasons of its own. A refusal that blocks a step is named here only if code asks for it. */
@@ -96,7 +96,7 @@ export interface PlannedCommand extends PlannedOnHost {
   readonly staggerMs?: number;
   /** Of a reboot: what the nodes of earlier hosts must have reached, if they start at boot. */
   readonly gates?: readonly BootGate[];
-  /** Set on a reboot that keeps no order among the nodes: the units of its host must be held, or else be seen disabled. */
+  /** Only stored plans have this, on a reboot that keeps no order: the units of its host must be held, or else be seen disabled. */
   readonly needsDisabledUnits?: true;
 }
 

@@ -19,7 +19,7 @@ import {
   type RunsBefore,
 } from "./job-events.ts";
 
-export type JobStatus =
+type JobStatus =
   | { readonly is: "running" }
   | {
       readonly is: "paused";
