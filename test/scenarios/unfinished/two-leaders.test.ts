@@ -179,6 +179,21 @@ test("if both go down together, nothing is started until a person chooses a side
   expect([site.listRunning(), await site.readRecord()]).toEqual([["a", "b"], C_IS_RIVAL]);
 });
 
+test("the start of the chosen side does not pause for a follower with the newest copy, which it has made the leader", async () => {
+  const text = writeCluster("db", "mysql", { a: ["member"], b: ["member"], c: ["member"] });
+  const site = await attachSite(modelFleet(loadBundled("mysql"), text), {});
+  await site.pass(5_000);
+  (site.stage.world as AnyHosts).splitOff("c");
+  await site.pass(NOTICED_MS);
+  await site.cutPower();
+  Object.assign((site.stage.world as AnyHosts).world.hosts.b ?? {}, { writes: 1_000 });
+  await site.carryOut("start db --without c --override two-leaders:a --override primary-uncompared:c");
+  expect(site.commands()).toContain("b bootstrap");
+  expect(site.office().runs("db")[0]?.status).toMatchObject({ is: "ended", how: "done" });
+  await site.pass(NOTICED_MS);
+  expect(site.office().readClusterRecord("db").rivalry?.rivals).toMatchObject([[{ name: "c" }]]);
+});
+
 test("a person may keep the other side than Muster has proposed", async () => {
   const site = await openSplitSite();
   await site.pass(NOTICED_MS);

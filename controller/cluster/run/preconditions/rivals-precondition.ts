@@ -2,6 +2,7 @@
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { TWO_LEADERS } from "../../plan/checks/two-leaders.ts";
+import { goalOf } from "../../plan/node-states.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
 import { findHookPoint } from "../../plan/tasks/task-phases.ts";
 import { refuseRivalStart } from "../../plan/unfinished/evaluate-rivalry.ts";
@@ -21,7 +22,12 @@ export function checkRivals(
   nodes: readonly string[],
 ): Decision | null {
   const one = input.clusterRecord && findRivalry({ cluster: run.cluster, clusterRecord: input.clusterRecord });
-  const reached = one?.nodes.filter((node) => phase.plan.kind === "task" || nodes.includes(node));
+  // A follower that this run has made the leader is on record until it has gone on alone. A further command starts nothing.
+  const isStarted = (node: string): boolean => {
+    const achieved = run.achieved.get(node);
+    return achieved?.part === "start" && !achieved.hook && achieved.condition === goalOf(input.definition, "start");
+  };
+  const reached = one?.nodes.filter((node) => phase.plan.kind === "task" || (nodes.includes(node) && !isStarted(node)));
   const node = reached?.find((name) => !isOverridden(run, TWO_LEADERS, name));
   if (!one || node === undefined) return null;
   const { message, passesWhen, override, risk = "" } = refuseRivalStart(run.cluster.name, one, node);
