@@ -7,8 +7,10 @@ import { describeUnfinished } from "../../cluster/plan/unfinished/describe-unfin
 import { adviseOnRivalry } from "../../cluster/plan/unfinished/evaluate-rivalry.ts";
 import { findRivalry } from "../../cluster/plan/unfinished/unfinished.ts";
 import { OUT_OF_ORDER } from "../../cluster/plan/walk/evaluate-order.ts";
+import { adviseOnSilentHost } from "../../cluster/run/base/silent-commands.ts";
+import { listRuns } from "../../store/jobs/job.ts";
 import { explainRefusal } from "./evaluate-offers.ts";
-import type { ClusterNow } from "./fleet-state.ts";
+import { type ClusterNow, type FleetState, isJob, type Work } from "./fleet-state.ts";
 import { explainNeed, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
 import { type NextStep, type Offer, ONLY_WAITS, type RequestCheck } from "./next-step.ts";
 
@@ -55,6 +57,19 @@ export function offerSilentHosts(now: ClusterNow): NextStep | undefined {
     says: `First bring back the silent agent on ${hosts}. Muster advises no start without ${listNames(nodes)}: ${need}. For a host that is lost for good, see muster docs guides/missing-host`,
     needs: "repair",
   };
+}
+
+/** Undefined unless an abort in this work waits for a command on a silent host. No wait ends that. */
+export function offerEndOfAbort(fleet: FleetState, open: Work): NextStep | undefined {
+  for (const { id, cluster } of isJob(open) ? listRuns(open) : [open]) {
+    const now = fleet.readCluster(cluster);
+    const { awaitedHosts } = now?.runs.find((run) => run.id === id) ?? {};
+    const host = now && awaitedHosts?.find((one) => listSilent(now).some((node) => node.host === one));
+    if (!host) continue;
+    const says = `The abort of ${id} waits for the silent agent on ${host}. ${adviseOnSilentHost(host)}`;
+    return { command: "muster hosts", says, needs: "repair" };
+  }
+  return undefined;
 }
 
 /** The refusal of such a start names a restart, which would take down the nodes that serve. */

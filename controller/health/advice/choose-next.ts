@@ -15,7 +15,7 @@ import { listRuns } from "../../store/jobs/job.ts";
 import { isResting } from "../../store/jobs/occupancy.ts";
 import type { JobScope } from "../../store/jobs/scope.ts";
 import { lacksNeededNode, listMissing } from "./bring-back.ts";
-import { offerRebuild, offerRepair, offerSilentHosts } from "./by-hand.ts";
+import { offerEndOfAbort, offerRebuild, offerRepair, offerSilentHosts } from "./by-hand.ts";
 import { choosePassing, explainRefusal, offerPreview } from "./evaluate-offers.ts";
 import {
   type ClusterNow,
@@ -200,6 +200,8 @@ function findWait(fleet: FleetState, now: ClusterNow): NextStep | undefined {
   // A job waits for its paused run, which may be that of another cluster.
   const paused = [open, ...(open && isJob(open) ? listRuns(open) : [])].find((one) => one?.status.is === "paused");
   if (paused) return { command: `muster why ${paused.id}`, says: `${paused.id} is paused`, needs: "" };
+  const stalled = open && offerEndOfAbort(fleet, open);
+  if (stalled) return stalled;
   if (open) return { command: `muster watch ${open.id}`, says: `Wait for the end of ${open.id}`, needs: "wait" };
   // The result of a command on a silent host may never come.
   const running = listUnfinished(now, { kind: "command" }).find(

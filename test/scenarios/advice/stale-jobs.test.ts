@@ -352,6 +352,11 @@ test.for(["the same controller", "a new controller"])(
     await site.stage.pass(200_000);
     expect(await site.exits(1, "status --check")).toMatch(/the abort of db.1 waits .* muster host dead c /);
     expect((await site.muster("why db")).out).toContain("muster host dead c ");
+    site.stage.hosts.get("b")?.losePower();
+    await site.stage.pass(60_000);
+    const status = await site.exits(1, "status --check");
+    expect(status).toContain("The abort of db.1 waits for the silent agent on c. ");
+    expect(status).not.toContain("Wait for the end");
     await site.exits(0, "host dead c --reason burnt");
     await site.settle();
     expect(site.office().openRuns(null)).toEqual([]);

@@ -9,6 +9,7 @@ import type { NeighbourBaseline } from "../../plan/neighbour-types.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
+import { listHostsHoldingAbort } from "../base/silent-commands.ts";
 import { rememberRollout } from "../model/evolve-rollout.ts";
 import { listAnsweredClusters } from "../model/losses.ts";
 import { currentPhase, type Run, type RunStatus } from "../model/run.ts";
@@ -41,6 +42,8 @@ export interface RunSummary {
   /** A person ran its commands. */
   readonly isManual?: true;
   readonly status: RunStatus;
+  /** While it is aborting: the hosts of the commands that it awaits. */
+  readonly awaitedHosts?: readonly string[];
   /** How often the run has paused. */
   readonly pauses: number;
   readonly startedAtMs: number;
@@ -93,6 +96,7 @@ export function summarizeRun(run: Run): RunSummary {
   return {
     ...about,
     ...(unverified.length > 0 && { unverified }),
+    ...(status.is === "aborting" && { awaitedHosts: listHostsHoldingAbort(run) }),
     ...(parentJob &&
       plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown") && { foundStopped: true }),
     ...(run.approval?.is === "armed" && { byUps: true }),
