@@ -12,7 +12,7 @@ import { listRuns } from "../../store/jobs/job.ts";
 import { explainRefusal } from "./evaluate-offers.ts";
 import { type ClusterNow, type FleetState, isJob, type Work } from "./fleet-state.ts";
 import { explainNeed, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
-import { type NextStep, type Offer, ONLY_WAITS, type RequestCheck } from "./next-step.ts";
+import { type NextStep, type Offer, ONLY_WAITS, type RequestCheck, type Stage } from "./next-step.ts";
 
 const AGENT_SILENT = "agent-silent";
 
@@ -40,9 +40,16 @@ export function offerRepair(now: ClusterNow, offer: Offer, check: RequestCheck):
   const ofSilent = rules.includes(AGENT_SILENT) ? offerSilentHosts(now) : undefined;
   const ofStart = request.verb === "start" ? (ofSilent ?? explainAiling(now, rules)) : undefined;
   const evidence = rules[0] === AGENT_SILENT ? "muster hosts" : `muster nodes ${request.clusters[0] ?? name}`;
-  return (
-    ofRivals ?? ofStart ?? { ...step, command: evidence, says: `${step.says}. Then see the plan (${step.command})` }
-  );
+  const cause = ofRivals ?? ofStart ?? explainFutilePowerOn(request, check);
+  return cause ?? { ...step, command: evidence, says: `${step.says}. Then see the plan (${step.command})` };
+}
+
+/** No plan refuses a power-on for a silent host, so the plan of such a request would only lead to its pause. */
+function explainFutilePowerOn(request: Stage, check: RequestCheck): NextStep | undefined {
+  const silent = request.options.powerOn ? check(request).find(({ rule }) => rule === AGENT_SILENT) : undefined;
+  if (!silent) return undefined;
+  const says = `${capitalize(silent.message)}. First check its console and its power device. For a host that is lost for good, see muster docs guides/missing-host`;
+  return { command: "muster hosts", says, needs: "repair" };
 }
 
 /** Undefined unless the start of the others needs a host that is silent. */

@@ -39,7 +39,9 @@ export function evaluateRequest(
     if (!now) return [];
     // While its hosts are off, a start is planned only once they answer.
     if (scope.options.powerOn && mayHaveHostsOff(now))
-      return request.isAdvice ? refuseFailedPowerOn(fleet, now, scope.options) : [];
+      return request.isAdvice
+        ? [...refuseFailedPowerOn(fleet, now, scope.options), ...refuseFallenHosts(fleet, now, scope.options)]
+        : [];
     const preview = kind?.previewRun?.(fleet, now, scope) ?? { verb: scope.verb, options: omitPower(scope.options) };
     const { verb, options, handled = scope.clusters, refusedFirst = [], refusedLater = [] } = preview;
     const ofNeeds = applyOverrides(evaluateNeeds(fleet, name, verb, handled), options.overrides);
@@ -63,6 +65,27 @@ function refuseFailedPowerOn(fleet: FleetState, now: ClusterNow, { without }: Pl
     if (command?.status.is !== "running" || atMs < command.startedAtMs + command.withinMs) return [];
     const message = `the agent on ${step.host} has not answered since ${last.id} tried to power it on`;
     return { rule: "agent-silent", message, passesWhen: "its agent answers", override: null, cluster: name };
+  });
+}
+
+/** A host that Muster has last seen on, and that has fallen silent while others answer, has a fault of its own. */
+function refuseFallenHosts({ jobs }: FleetState, now: ClusterNow, { without }: PlanOptions): ReturnType<RequestCheck> {
+  if (!now.nodes.some(({ host }) => now.isHeard(host))) return [];
+  const silent = new Set(listSilent(now).flatMap(({ node, host }) => (without.includes(node) ? [] : host)));
+  // Only the newest step that has reached a host counts.
+  const latest = jobs
+    .flatMap(({ steps }) => steps.filter(isPower))
+    .filter(({ host, known }) => known && silent.delete(host));
+  return latest.flatMap(({ verb, host, known }) => {
+    if (verb !== "power-on" || known?.power !== "on") return [];
+    const message = `the agent on ${host} has fallen silent, and Muster has not powered that host off`;
+    return {
+      rule: "agent-silent",
+      message,
+      passesWhen: "its agent answers",
+      override: null,
+      cluster: now.cluster.name,
+    };
   });
 }
 

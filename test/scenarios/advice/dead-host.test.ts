@@ -82,3 +82,32 @@ test("a power-on that has failed is advised again only once its host answers", a
   await repairHost(site, "a");
   expect(readAdvice((await site.muster("why order.1")).out)).toBe("resume db");
 });
+
+/** The job has seen every host on. Its run db.2 goes on. */
+async function abortPowerOn(product: "atscale" | "singlestore"): Promise<Site> {
+  const site = await openSite({ product, prepare: (stage) => void new SimPowerDevices(stage, []) });
+  await site.carryOut("stop db");
+  await site.begin("start db --power-on");
+  await site.until(() => site.office().runs("db")[0]?.verb === "start");
+  await site.exits(0, "abort order.1");
+  return site;
+}
+
+test("a power-on is not advised for a host that was on and has died alone", async () => {
+  const site = await abortPowerOn("singlestore");
+  await site.exits(0, "abort db.2");
+  await site.settle();
+  breakHost(site, "c1");
+  expect(readAdvice(await readPause(site, "order.1"))).toBe("start db --without c1");
+  for (const host of site.stage.hosts.values()) host.switchOff();
+  expect(readAdvice(await readPause(site, "order.1"))).toBe("resume db");
+});
+
+test("if no start without that host is left, the advice does not lead to the plan of the power-on", async () => {
+  const site = await abortPowerOn("atscale");
+  await site.settle();
+  breakHost(site, "q2");
+  const screen = await readPause(site, "order.1");
+  expect(screen).toMatch(/^Next +muster hosts\n +The agent on q2 has fallen silent/m);
+  expect(screen).not.toContain("Then see the plan");
+});
