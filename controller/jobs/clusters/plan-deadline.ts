@@ -52,8 +52,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
     const live = planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, realTime) : planning));
     if (live?.refused.length === 0) return live;
     if (live) refusals.set(name, live.refused);
-    const silent =
-      (busy || live) && !unattended ? listSilentNodes(jobRegistry.readSituation(), name, Boolean(live)) : [];
+    const silent = unattended ? [] : listSilentNodes(jobRegistry.readSituation(), name, Boolean(planning));
     const awaited = silent.filter((node) => !own.without.includes(node));
     if (awaited.length > 0) silences.push(warnOfSilence(name, awaited, scope.clusters.length === 1));
     if (!unattended)

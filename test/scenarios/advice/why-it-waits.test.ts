@@ -1,7 +1,8 @@
 /** What the screens say while work is held up. */
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { describeRefusals, refuse } from "../../../controller/jobs/engine/begin-step.ts";
+import { Planner } from "../../../controller/runtime/planning/planner.ts";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { openSharedSite, openSite } from "../unfinished/site.ts";
@@ -35,6 +36,17 @@ test("a stop of several clusters with a deadline names a node whose agent was ne
   await site.apply(text.replace("nodes:\n", "$&  ghost: { roles: [member] }\n"));
   expect((await site.muster("plan stop db keys --within 10m")).out).toContain(
     "Nothing happens to db while the agent of ghost is silent. To go on without it, take db by itself, and add --without ghost.",
+  );
+});
+
+test("a stop of several clusters with a deadline names a silent node, although the other probes are late", async () => {
+  const site = await openSharedSite();
+  site.stage.hosts.get("c")?.switchOff();
+  await site.pass(120_000);
+  const planning = vi.spyOn(Planner.prototype, "plan").mockReturnValue(new Promise(() => {}));
+  onTestFinished(() => planning.mockRestore());
+  expect((await site.muster("plan stop db keys --within 10m")).out).toContain(
+    "Nothing happens to db while the agent of db-c is silent.",
   );
 });
 
