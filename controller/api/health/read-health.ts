@@ -39,7 +39,9 @@ export function createHealthReader(
       approval,
       blocker: describeBlocker(orchestrator, approval, wallMs),
     }));
-    const records = { approvals, outdatedDefinition: notNewest(known), fileWarning: known.warning };
+    // A host that Muster has powered off cannot report a newer definition.
+    const behind = known.behind.filter((host) => !hostsOff.has(host));
+    const records = { approvals, outdatedDefinition: notNewest({ ...known, behind }), fileWarning: known.warning };
     return evaluateHealth(view, readAssessment(orchestrator, view), records, fleet);
   };
 }
