@@ -7,10 +7,12 @@ import { describeUnfinished } from "../../cluster/plan/unfinished/describe-unfin
 import { adviseOnRivalry } from "../../cluster/plan/unfinished/evaluate-rivalry.ts";
 import { findRivalry } from "../../cluster/plan/unfinished/unfinished.ts";
 import { OUT_OF_ORDER } from "../../cluster/plan/walk/evaluate-order.ts";
+import { adviseOnSilentHost } from "../../cluster/run/base/silent-commands.ts";
+import { listRuns } from "../../store/jobs/job.ts";
 import { explainRefusal } from "./evaluate-offers.ts";
-import type { ClusterNow } from "./fleet-state.ts";
+import { type ClusterNow, type FleetState, isJob, type Work } from "./fleet-state.ts";
 import { explainNeed, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
-import { type NextStep, type Offer, ONLY_WAITS, type RequestCheck } from "./next-step.ts";
+import { type NextStep, type Offer, ONLY_WAITS, type RequestCheck, type Stage } from "./next-step.ts";
 
 const AGENT_SILENT = "agent-silent";
 
@@ -38,9 +40,16 @@ export function offerRepair(now: ClusterNow, offer: Offer, check: RequestCheck):
   const ofSilent = rules.includes(AGENT_SILENT) ? offerSilentHosts(now) : undefined;
   const ofStart = request.verb === "start" ? (ofSilent ?? explainAiling(now, rules)) : undefined;
   const evidence = rules[0] === AGENT_SILENT ? "muster hosts" : `muster nodes ${request.clusters[0] ?? name}`;
-  return (
-    ofRivals ?? ofStart ?? { ...step, command: evidence, says: `${step.says}. Then see the plan (${step.command})` }
-  );
+  const cause = ofRivals ?? ofStart ?? explainFutilePowerOn(request, check);
+  return cause ?? { ...step, command: evidence, says: `${step.says}. Then see the plan (${step.command})` };
+}
+
+/** No plan refuses a power-on for a silent host, so the plan of such a request would only lead to its pause. */
+function explainFutilePowerOn(request: Stage, check: RequestCheck): NextStep | undefined {
+  const silent = request.options.powerOn ? check(request).find(({ rule }) => rule === AGENT_SILENT) : undefined;
+  if (!silent) return undefined;
+  const says = `${capitalize(silent.message)}. First check its console and its power device. For a host that is lost for good, see muster docs guides/missing-host`;
+  return { command: "muster hosts", says, needs: "repair" };
 }
 
 /** Undefined unless the start of the others needs a host that is silent. */
@@ -55,6 +64,19 @@ export function offerSilentHosts(now: ClusterNow): NextStep | undefined {
     says: `First bring back the silent agent on ${hosts}. Muster advises no start without ${listNames(nodes)}: ${need}. For a host that is lost for good, see muster docs guides/missing-host`,
     needs: "repair",
   };
+}
+
+/** Undefined unless an abort in this work waits for a command on a silent host. No wait ends that. */
+export function offerEndOfAbort(fleet: FleetState, open: Work): NextStep | undefined {
+  for (const { id, cluster } of isJob(open) ? listRuns(open) : [open]) {
+    const now = fleet.readCluster(cluster);
+    const { awaitedHosts } = now?.runs.find((run) => run.id === id) ?? {};
+    const host = now && awaitedHosts?.find((one) => listSilent(now).some((node) => node.host === one));
+    if (!host) continue;
+    const says = `The abort of ${id} waits for the silent agent on ${host}. ${adviseOnSilentHost(host)}`;
+    return { command: "muster hosts", says, needs: "repair" };
+  }
+  return undefined;
 }
 
 /** The refusal of such a start names a restart, which would take down the nodes that serve. */
