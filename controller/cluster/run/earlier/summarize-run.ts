@@ -9,7 +9,7 @@ import type { NeighbourBaseline } from "../../plan/neighbour-types.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
-import { listHostsHoldingAbort } from "../base/silent-commands.ts";
+import { listHostsBlockingAbort } from "../base/silent-commands.ts";
 import { rememberRollout } from "../model/evolve-rollout.ts";
 import { listAnsweredClusters } from "../model/losses.ts";
 import { currentPhase, type Run, type RunStatus } from "../model/run.ts";
@@ -96,7 +96,7 @@ export function summarizeRun(run: Run): RunSummary {
   return {
     ...about,
     ...(unverified.length > 0 && { unverified }),
-    ...(status.is === "aborting" && { awaitedHosts: listHostsHoldingAbort(run) }),
+    ...(status.is === "aborting" && { awaitedHosts: listHostsBlockingAbort(run) }),
     ...(parentJob &&
       plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown") && { foundStopped: true }),
     ...(run.approval?.is === "armed" && { byUps: true }),
