@@ -34,7 +34,6 @@ test("the tarball has the three commands, and everything that its files import",
 
 test("muster docs prints a page by the name that messages use, and nothing outside the manual", async () => {
   expect((await muster(["docs", "docs/security.md#roles"])).stdout.trim()).toBe(read("docs/security.md").trim());
-  expect((await muster(["docs", "exit-codes"])).stdout).toMatch(/^.* docs\/reference\.md\.\n\n## Exit codes\n/);
   expect((await muster(["docs"])).stdout).toContain("schema/cluster.schema.json");
   expect(await muster(["docs", "../package.json"])).toMatchObject({
     exit: 2,

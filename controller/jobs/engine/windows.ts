@@ -52,7 +52,7 @@ interface WaitReason {
   readonly rule?: JobPauseRule;
 }
 
-type JobOutline = Pick<Job, "id" | "verb" | "steps" | "options">;
+type JobDraft = Pick<Job, "id" | "verb" | "steps" | "options">;
 
 const CLUSTER_CHANGED = "cluster-changed";
 
@@ -155,7 +155,7 @@ function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): Wait
  * Checks a batch against the windows of its clusters. If the job waits for windows, the expected duration of the batch
  * must fit too; otherwise an open window is enough.
  */
-function evaluateBatch(job: JobOutline, batch: Batch, situation: Situation): WindowVerdict {
+function evaluateBatch(job: JobDraft, batch: Batch, situation: Situation): WindowVerdict {
   const { wallMs, past, openJobs } = situation;
   const clusters = findClusters(batch, situation).filter(({ windows }) => windows);
   if (!job.options.inWindow || clusters.length === 0) return evaluateWindow(clusters, 0, wallMs);

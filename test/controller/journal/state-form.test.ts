@@ -17,7 +17,7 @@ test("the form of the state is the one that belongs to the version of snapshots"
   const state = emptyState();
   const eventsOf = await finishedRuns();
   const ask = { who: "ann", reason: "", ticket: "", onPause: "ask", verb: "stop", steps: [], options: {} };
-  applyEvent(state, "order.1", 1, { type: "order-created", atMs: 1, order: "order.1", ...ask }, silentLogger());
+  applyEvent(state, "order.1", 1, { type: "order-created", atMs: 1, job: "order.1", ...ask }, silentLogger());
   const told = {
     type: "notified",
     ignorable: true,

@@ -78,6 +78,6 @@ test("status: a host that Muster has powered off does not lag behind", () => {
   const orchestrator = halfUpgraded();
   orchestrator.observations = fleetOf(upWorld(), { agents: ["bi-01", "bi-02", "bi-03", "bi-04"] });
   const off = { verb: "power-off", boot: "", who: "ann", job: "order.1", sinceMs: WALL } as const;
-  orchestrator.jobs.listSwitches = () => new Map([["bi-05", off]]);
+  orchestrator.jobs = { ...orchestrator.jobs, listSwitches: () => new Map([["bi-05", off]]) };
   expect(saidBy(orchestrator).join()).toContain("bi-04 does not have the newest definition");
 });

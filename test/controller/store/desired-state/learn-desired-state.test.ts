@@ -8,7 +8,7 @@ const NODES = ["f1", "s1"];
 
 /** The nodes that autostart may start after these events of a roll. */
 function listStartable(events: readonly object[], changes: object = {}): string[] {
-  const intents = NODES.map((host) => [host, { wanted: "up", who: "", sinceMs: 0, ranIn: { host, boot: "1" } }]);
+  const intents = NODES.map((host) => [host, { desired: "up", who: "", sinceMs: 0, ranIn: { host, boot: "1" } }]);
   const records = new Map([["oc", { nodes: Object.fromEntries(intents), tried: null }]]);
   const cluster = { name: "oc", nodes: NODES.map((name) => ({ name, host: name })) };
   const plan = { verb: "roll", phases: [], without: [] };

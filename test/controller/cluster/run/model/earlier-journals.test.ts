@@ -40,9 +40,9 @@ function asRecorded(run: Run, rules: readonly string[]): unknown {
   const overriddenOn = (node: string | null) => rules.filter((rule) => isOverridden(run, rule, node));
   const state = {
     id: run.id,
-    status: run.status,
+    life: run.status,
     events: run.events,
-    watermark: run.watermark,
+    floor: run.watermark,
     mustCheckAgain: run.reverify,
     gapMs: run.gapMs,
     pauses: run.pauses,
