@@ -1,4 +1,4 @@
-/** Lets a person close the record of two leaders. */
+/** Lets a person close a rivalry: the entry in a cluster record that says that two nodes were leaders at the same time. */
 
 import type { Clock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -18,7 +18,7 @@ interface RivalryDependencies {
   readonly announce: () => void;
 }
 
-/** Throws not-found, wrong-run-state. */
+/** Closes the cluster's rivalry. Throws not-found if it has none, and wrong-run-state while two nodes still take writes. */
 export async function acceptRivalry(
   { store, clusters, observations, clock, announce }: RivalryDependencies,
   name: string,

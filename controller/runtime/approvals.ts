@@ -1,6 +1,6 @@
 /**
- * Asks for the approval of a second person, and starts the change as soon as that person approves it: nothing that was approved waits for its
- * start. Whether the approval counts is checked once more where the run or job starts.
+ * Asks for the approval of a second person, and starts the change as soon as that person approves it: nothing that was approved waits for
+ * its start. Whether the approval counts is checked once more where the run or job starts.
  */
 
 import type { Clock } from "../../shared/clock.ts";
@@ -38,16 +38,16 @@ export interface ApprovalsDependencies {
   readonly mustLead: () => void;
   /** Throws not-found, run-open or in-order. */
   readonly mustBeFree: (wants: RequestedChange) => void;
-  /** Of a job one plan for each cluster. */
+  /** Plans the change. A job has one plan for each cluster. */
   readonly plan: (wants: RequestedChange) => Promise<{ readonly id: string; readonly plans: readonly Plan[] }>;
-  /** Returns the plans of what could not start; null if it has started. Throws plan-changed, and what starting throws. */
+  /** Starts the change. Returns null if it has started, or else the refused plans. Throws plan-changed, and what starting throws. */
   readonly start: (wants: RequestedChange, pin: string, approval: GivenApproval) => Promise<readonly Plan[] | null>;
   readonly onChange: () => void;
 }
 
 export class Approvals implements ApprovalApi {
   readonly #dependencies: ApprovalsDependencies;
-  /** Approved a moment ago and being started, with who has approved it: planning takes seconds. */
+  /** Who has approved each change that is being started, by the approval's id. Starting takes seconds, because it plans again. */
   readonly #starting = new Map<string, string>();
 
   constructor(dependencies: ApprovalsDependencies) {
@@ -147,15 +147,16 @@ export interface ApprovalCheckDependencies {
   readonly clock: Pick<Clock, "wall">;
 }
 
-/** Both return what the journal records with the start, null if it needs nobody. They throw approval-needed, own-approval, approval-over. */
+/**
+ * Both functions return the approval that the journal records with the start, or null if none is needed. They throw approval-needed,
+ * own-approval, approval-over.
+ */
 export interface ApprovalCheck {
   readonly ofRun: (request: StartRunRequest) => GivenApproval | null;
   readonly ofJob: (request: StartJobRequest) => GivenApproval | null;
 }
 
-/**
- * Checks right before a run or a job starts whether a second person has approved it, where a cluster needs one. No start goes around it.
- */
+/** Checks right before a run or a job starts whether a second person has approved it, where a cluster needs one. No start bypasses this. */
 export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependencies): ApprovalCheck {
   const thatNeedIt = (names: readonly string[], { verb, options }: StartRunRequest | StartJobRequest) => [
     ...names.filter((name) => needsApproval(clusters.get(name).cluster, verb, hasTasks(options))),
@@ -174,7 +175,10 @@ export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependenc
       alone(hasDeadline(request.options) ? listReadable(clusters, request.clusters) : request.clusters, request),
   };
 
-  /** A job is approved as a whole, before its first run. A cluster may have begun to need it since. */
+  /**
+   * Checks a run that is a step of a job. A job is approved as a whole, before its first run, but a cluster may have begun to need approval
+   * since.
+   */
   function ofStep(request: StartRunRequest, jobId: string): GivenApproval | null {
     const { cluster, verb } = request;
     const given = findJob(store.state.jobs, jobId)?.approval ?? null;
@@ -186,13 +190,19 @@ export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependenc
 
 /** Asks a second person, and starts what that person approves. */
 export interface ApprovalApi {
-  /** Those that wait and the last that are over, newest first. */
+  /** Lists the approvals that wait and the most recent ones that are over, newest first. */
   all(): readonly Approval[];
-  /** By its id, or the name of a cluster for which one waits. Throws MusterError("not-found"). */
+  /** Finds an approval by its id, or by the name of a cluster for which one waits. Throws MusterError("not-found"). */
   get(name: string): Approval;
-  /** Plans the change; starts nothing. If the same plan waits already, returns that. Throws plan-refused, plan-changed, and planning errors. */
+  /**
+   * Plans the change and asks for its approval; starts nothing. If an approval of the same plan already waits, returns that one. Throws
+   * plan-refused, plan-changed, and planning errors.
+   */
   ask(wants: RequestedChange, pin: string): Promise<Approval>;
-  /** Starts the change. `shown`: id of the plan that this person has seen; empty: as asked. Throws own-approval, approval-over, plan-changed, and what starting throws. */
+  /**
+   * Approves and starts the change. `shown` is the id of the plan that the approver has seen; empty means the plan that was asked for.
+   * Throws own-approval, approval-over, plan-changed, and what starting throws.
+   */
   approve(name: string, by: { readonly who: string; readonly shown: string }): Promise<Approval>;
   /** Throws approval-over. */
   decline(name: string, by: { readonly who: string; readonly reason: string }): Promise<Approval>;

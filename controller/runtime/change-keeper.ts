@@ -1,4 +1,7 @@
-/** Writes what becomes of a change after its run or job: the late result of a command, a task that the journal has lost, a person's acceptance. */
+/**
+ * Records what becomes of a change after its run or job: the late result of a command, a task that the journal has lost, or a person's
+ * acceptance.
+ */
 
 import type { Clock } from "../../shared/clock.ts";
 import { listNames } from "../../shared/document/nearest.ts";
@@ -51,8 +54,8 @@ export class ChangeKeeper {
   }
 
   /**
-   * Tells the agents of an ended run that they may delete its ledger entries. Returns at once. An agent that is unavailable keeps them, which does
-   * no harm. Those of an aborted change stay until the next run ends, because a restored journal may lack that change.
+   * Tells the agents of an ended run that they may delete its ledger entries. Returns at once. An unavailable agent keeps the entries,
+   * which does no harm. The entries of an aborted change stay until the next run ends, because a restored journal may lack that change.
    */
   closeRun(run: Run): void {
     const { agents, readClusterRecord, log } = this.#dependencies;
@@ -62,7 +65,7 @@ export class ChangeKeeper {
       run.status.is === "ended" &&
       run.status.how === "aborted" &&
       listAttempts(readClusterRecord(name).changes).some(({ attempt }) => attempt.command.startsWith(`${run.id}/`));
-    // Only closing keeps a command that is still on its way from starting.
+    // A run with an open command is closed anyway: nothing else keeps a command that is still on its way from starting.
     const hasOpenCommand = run.open.size > 0 || run.proxies?.commands.some((one) => !one.ended);
     const isKept = isAbortedChange && !hasOpenCommand;
     this.#unclosed.set(name, isKept ? ended : []);
@@ -100,7 +103,10 @@ export class ChangeKeeper {
     if (isOfRun || mayCloseJob(store.state.jobs.open.values(), jobId, host)) await agents.closeRun(host, jobId);
   }
 
-  /** Call it before a new run, at whose end the hosts forget the earlier ones. */
+  /**
+   * Records the tasks that the hosts remember and the journal has lost. Call it before a new run, at whose end the hosts forget the earlier
+   * runs.
+   */
   async recordLostTasks(cluster: string): Promise<void> {
     const { readClusterRecord, clock } = this.#dependencies;
     const { lostTasks: tasks = [], hasForgottenRuns } = readClusterRecord(cluster);
@@ -141,7 +147,7 @@ export class ChangeKeeper {
     return own.map((one) => ({ job: jobId, kind: one.kind, nodes: one.nodes, message: describeUnfinished(one) }));
   }
 
-  /** A person says that the host is lost for good, so its commands have ended, with an unknown result. */
+  /** Records the commands of a host as ended with an unknown result, because a person has declared the host lost for good. */
   async abandonCommands(host: string, who: string, reason: string): Promise<void> {
     const { store, clusters, clock } = this.#dependencies;
     const ended = { outcome: "unknown", reason: `${who} has declared ${host} dead: ${reason}` } as const;

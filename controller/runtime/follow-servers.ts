@@ -20,7 +20,10 @@ export function listNodeEdits({ clusterRecords }: StoredState, earlier: Cluster 
   };
 }
 
-/** The record of a removed cluster stays under its name. In a cluster of another name, its half changed servers would start unchecked. */
+/**
+ * Lists as problems the unfinished changes that removed clusters have left on the servers of `next`. The record of a removed cluster stays
+ * under its name, so in a cluster of another name its half-changed servers would start unchecked.
+ */
 export function findForeignChanges({ clusterRecords, removed }: StoredState, file: string, next: Cluster): Problem[] {
   return [...removed.keys()].flatMap((name) => {
     const known = clusterRecords.get(name);

@@ -18,9 +18,11 @@ import { requestInSlices } from "./agents/request-in-slices.ts";
 import type { Leadership } from "./leadership.ts";
 import type { RunRegistry } from "./run-registry.ts";
 
-/** As often as agents at rest report. */
+/** How often a cluster is evaluated: as often as idle agents report. */
 const CHECK_EVERY_MS = 30_000;
-/** A problem that has passed must be seen to end before anybody is notified of it. */
+/**
+ * After a problem, the probes are repeated this soon, so that a problem that has passed is seen to end before anybody is notified of it.
+ */
 const CONFIRM_AFTER_MS = 60_000;
 /** Spreads the requests for a large fleet over a minute or so after a takeover. */
 const NODES_PER_TURN = 200;
@@ -43,7 +45,7 @@ interface Round {
   /** The nodes that were up, and those that had a binding. A rule may compare a slow probe with them. */
   readonly layout: string;
   checkedAt: number;
-  /** Its results have shown no problem. */
+  /** Whether the results of this round have shown no problem. */
   isClear: boolean;
 }
 
@@ -63,7 +65,7 @@ export class HealthProbes {
       if (checked < NODES_PER_TURN && this.#check(known)) checked += known.cluster.nodes.length;
   }
 
-  /** Returns whether it has evaluated the cluster's nodes. */
+  /** Requests the cluster's health probes if they are due. Returns whether it has evaluated the cluster's nodes. */
   #check(known: KnownCluster): boolean {
     const { runs, readClusterRecord: readFacts, observations, clock } = this.#dependencies;
     const { cluster, definition } = known;
@@ -104,7 +106,10 @@ export class HealthProbes {
     return true;
   }
 
-  /** `isFirst`: earlier results no longer count, so it does not wait for the next heartbeat of the usual probes either. */
+  /**
+   * Requests the slow health probes of the nodes in `up`. With `isFirst`, earlier results no longer count, so the usual probes are
+   * requested too, instead of waiting for the next heartbeat.
+   */
   #request({ cluster, definition }: KnownCluster, up: readonly string[], isFirst: boolean): void {
     const { leadership, probeScheduler, realTime } = this.#dependencies;
     const isAsked = (probe: string): boolean =>

@@ -21,7 +21,7 @@ export class Leadership {
     this.#dependencies = dependencies;
   }
 
-  /** Also returned while NATS is unavailable, when nothing may be started. Null before this controller leads. */
+  /** The lease, or null before this controller leads. It is also returned while NATS is unavailable, when nothing may be started. */
   get lease(): Lease | null {
     return this.#lease;
   }
@@ -35,20 +35,20 @@ export class Leadership {
   }
 
   /**
-   * The lease also expires while the process is busy or frozen, and the next heartbeat renews it. A request waits for that heartbeat
-   * instead of being refused.
+   * Waits for the next heartbeat to renew an expired lease, so that a request is not refused. The lease also expires while the process is
+   * merely busy or frozen.
    */
   async awaitRenewal(): Promise<void> {
     const { realTime, degraded } = this.#dependencies;
     const lease = this.#lease;
-    // Counted in polls: a deadline would pass during the next stall.
+    // The wait is counted in polls, because a deadline would pass during the next stall.
     for (let polls = HOLD_MS / RENEWED_POLL_MS; polls > 0; polls -= 1) {
       if (!lease || lease.lost.aborted || this.mayIssue() || degraded() !== "") return;
       await trySleep(realTime, RENEWED_POLL_MS, lease.lost);
     }
   }
 
-  /** Throws MusterError("not-leader"). */
+  /** Returns the lease. Throws MusterError("not-leader") unless this controller may act now. */
   mustLead(): Lease {
     if (this.#lease && this.mayIssue()) return this.#lease;
     const { name, degraded } = this.#dependencies;

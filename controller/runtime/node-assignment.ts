@@ -26,13 +26,13 @@ export interface NodeAssignmentDependencies {
 }
 
 export interface Assignment {
-  /** Only the nodes on this host. Left out: those of the whole cluster. */
+  /** Assigns only the nodes on this host. Default: all nodes of the cluster. */
   readonly host?: string;
-  /** The probes to run immediately. Left out: all but those for certain verbs. */
+  /** The probes to run immediately. Default: all but the probes that are limited to certain verbs. */
   readonly probes?: readonly string[];
 }
 
-/** Does nothing before this controller leads. */
+/** Tells the agents of a cluster which nodes to probe at each heartbeat. Does nothing before this controller leads. */
 export function assignNodes(
   { leadership: { lease }, clusters, runs, probeScheduler, realTime }: NodeAssignmentDependencies,
   name: string,
@@ -50,8 +50,8 @@ export function assignNodes(
 }
 
 /**
- * An assignment may be lost, or be overtaken by the last request of a run. The agent would then keep probing by an old file or definition.
- * Call the result after each heartbeat: it repeats the assignment once that has lasted for an idle interval.
+ * Returns a function to call after each heartbeat, which repeats an assignment that has seemed lost for an idle heartbeat interval. An
+ * assignment may be lost, or be overtaken by the last request of a run. The agent would then keep probing by an old file or definition.
  */
 export function repeatLostAssignments(
   dependencies: NodeAssignmentDependencies & { readonly observations: ObservationStore },
@@ -86,8 +86,8 @@ interface Assigner {
 }
 
 /**
- * To be called after each heartbeat. Assigns an agent its nodes when it has restarted, because agents do not keep tokens, and when its
- * clusters use another definition. Returns whether it has restarted.
+ * Returns a function to call after each heartbeat, which says whether the agent has restarted. It assigns the agent its nodes after a
+ * restart, because agents do not keep tokens, and when its clusters use another definition.
  */
 export function assignNodesOnRestart(orchestrator: Assigner): (host: string, start: string) => boolean {
   const lives = new Map<string, string>();
@@ -100,11 +100,11 @@ export function assignNodesOnRestart(orchestrator: Assigner): (host: string, sta
   };
 }
 
-/** What is younger is shown as it is. */
+/** Observations younger than this are shown without probing again. */
 export const FRESH_MS = 5_000;
-/** However many callers insist on new results. */
+/** The least time between two refreshes of a cluster, however many callers insist on new results. */
 const FORCED_EVERY_MS = 500;
-/** A person waits for the answers. Slower ones are shown when they are asked for again. Real time. */
+/** How long a refresh waits for answers, in real time, because a person is waiting. Slower answers are shown at the next request. */
 const ANSWERS_WITHIN_MS = 2_000;
 const POLL_MS = 10;
 
@@ -121,19 +121,22 @@ export interface NodeRefresherDependencies {
 }
 
 /**
- * Has the nodes of a cluster probed again for somebody who looks at it. Only as a heartbeat would: nothing runs on a host that was taken down,
- * and the heartbeats stay as they are.
+ * Has the nodes of a cluster probed again for somebody who looks at it. It probes only as a heartbeat would: nothing runs on a host that
+ * was taken down, and the heartbeats stay as they are.
  */
 export class NodeRefresher {
   readonly #dependencies: NodeRefresherDependencies;
-  /** By cluster: several who look at the same time wait for the same answers. */
+  /** The newest refresh of each cluster. Callers who look at the same time wait for the same answers. */
   readonly #newest = new Map<string, { readonly atMs: number; readonly answered: Promise<void> }>();
 
   constructor(dependencies: NodeRefresherDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /** Returns when the answers are there, or after two seconds. A run probes for itself, and only the leader may call agents. */
+  /**
+   * Probes the cluster, and returns when the answers are there, or after two seconds. Does nothing during a run, which probes for itself,
+   * or on a standby, because only the leader may call agents.
+   */
   async refresh(name: string, isForced = false): Promise<void> {
     const { leadership, clusters, runs, realTime } = this.#dependencies;
     const known = clusters.known.get(name);

@@ -1,7 +1,6 @@
 /**
- * Calls agents over gRPC: one channel per host, every call carries the fence. The only way to call an agent from the
- * controller.
- * It must never decide whether a call should be made.
+ * Calls agents over gRPC, with one channel per host. This is the controller's only way to call an agent, and it must never decide whether a
+ * call should be made. Every call carries the fence, by which an agent refuses a deposed leader.
  */
 import { type ClientReadableStream, connectivityState, type ServiceError } from "@grpc/grpc-js";
 import { MusterError } from "../../../shared/errors.ts";
@@ -21,12 +20,20 @@ export type { CommandUpdate, HostFacts, WireCommand };
 
 /** Every call except `watch` returns at once, so a slower answer counts as none. */
 export const CALL_WITHIN_MS = 5_000;
-/** An agent answers with the end of a command that takes no longer: each further call takes some milliseconds of every step. */
+/**
+ * If a command ends within this time, the answer to `execute` includes its end. That saves further calls, which would add some milliseconds
+ * to every step.
+ */
 export const ENDS_WITHIN_MS = 250;
 
-/** Routine calls go to every host when a controller starts. All at once they took it hundreds of MB, and longer than an answer may take. */
+/**
+ * How many routine calls may be open at a time. They go to every host when a controller starts; all at once they would take hundreds of MB,
+ * and longer than an answer may take.
+ */
 const ROUTINE_CALLS = 128;
-/** Begun in one turn of the event loop. With its connection and the observations that follow, each takes some milliseconds. */
+/**
+ * How many calls begin in one turn of the event loop. Each takes some milliseconds, with its connection and the observations that follow.
+ */
 export const CALLS_PER_TURN = 16;
 
 export interface ProbeRequest {
@@ -60,23 +67,23 @@ export interface CommandRequest {
 /** Every method fails with a MusterError: `agent-away` if no answer came, otherwise the agent's own code. */
 export interface Agents {
   addressOf?(host: string): string;
-  /** `routine`: nobody waits for the answer. */
+  /** Asks an agent to describe itself. `routine` means that nobody waits for the answer. */
   describe(
     host: string,
     routine?: boolean,
     asked?: { readonly tasks: string[]; readonly cluster: string; readonly withDependents?: boolean },
   ): Promise<Description>;
-  /** What runs on a host. `servers` is null from an agent that is too old to search. */
+  /** Asks which servers and commands run on a host. `servers` is null if the agent is too old to search. */
   findServers(host: string): Promise<Pick<Description, "servers" | "open">>;
   probe(host: string, request: ProbeRequest): Promise<{ readonly watching: boolean } | undefined>;
   hostFacts(host: string): Promise<HostFacts>;
   execute(host: string, request: CommandRequest): Promise<WireCommand>;
-  /** Ends after the update that says that the command has ended. Throws if the stream breaks. */
+  /** Streams a command's updates, and ends after the one that reports the command's end. Throws if the stream breaks. */
   watch(host: string, id: string, offset: number, signal: AbortSignal): AsyncIterable<CommandUpdate>;
   resolveCommands(host: string, ids: readonly string[]): Promise<readonly WireCommand[]>;
   closeRun(host: string, run: string): Promise<void>;
   holdUnits(host: string, id: string, node: NodeInput): Promise<void>;
-  /** `running`: those of their nodes that were seen running. */
+  /** Has the agent lift the holds with these ids. `running` lists the held nodes that were seen running. */
   liftHolds(host: string, ids: readonly string[], running: readonly NodeInput[]): Promise<void>;
   /** Closes all channels. */
   end(): void;
@@ -84,10 +91,10 @@ export interface Agents {
 
 interface AgentsOptions {
   readonly addressOf: (host: string) => string;
-  /** Without them only agents on Unix sockets can be called, as in rehearsals. */
+  /** Without certificates, only agents on Unix sockets can be called, as in rehearsals. */
   readonly certificates: Certificates | undefined;
   readonly fence: () => FenceInput;
-  /** What an agent's refusal means. Default: what it says. */
+  /** Turns an agent's refusal into the error that the caller gets. By default the refusal is passed on unchanged. */
   readonly check?: (host: string, refusal: MusterError) => MusterError;
 }
 
@@ -203,13 +210,15 @@ async function* follow(
   }
 }
 
-// The connections to agents: one for each host that is called, opened by its first call and closed a while after its last one. An open
-// connection takes about 0.1 MB and a ping every ten seconds. So a routine call, which goes to every host when a controller starts, closes
-// the one that it opened.
+// The pool of connections to agents. A host's connection is opened by the first call to it, and closed a while after the last. An open
+// connection costs about 0.1 MB and a ping every ten seconds. So a routine call, which goes to every host when a controller starts, closes
+// the connection that it opened.
 
-/** Longer than between two looks at a node that a run waits for. */
+/** How long an unused connection stays open. It is longer than the time between two probes of a node that a run waits for. */
 const IDLE_MS = 60_000;
-/** Beyond these, the one that was used longest ago is closed. Those to 5,000 hosts would double the controller's memory. */
+/**
+ * Beyond this many idle connections, the least recently used is closed. Connections to 5,000 hosts would double the controller's memory.
+ */
 const MAX_IDLE = 1_024;
 
 export type Client = InstanceType<typeof AgentClient>;
@@ -217,14 +226,14 @@ export type Client = InstanceType<typeof AgentClient>;
 interface Connection {
   readonly client: Client;
   calls: number;
-  /** Only routine calls have used it. */
+  /** Whether only routine calls have used this connection. */
   routine: boolean;
   idle?: NodeJS.Timeout;
 }
 
 export class AgentConnections {
   readonly #open = new Map<string, Connection>();
-  /** In the order of their last calls. */
+  /** The unused connections and their hosts, the least recently used first. */
   readonly #idle = new Map<Connection, string>();
   readonly #addressOf: (host: string) => string;
   readonly #certificates: Certificates | undefined;
@@ -236,7 +245,7 @@ export class AgentConnections {
     this.#certificates = certificates;
   }
 
-  /** To be released once the call has ended. `routine`: no other call is expected soon. */
+  /** Returns the client for a host. Call `release` once the call has ended. `routine` means that no other call is expected soon. */
   take(host: string, routine = false): { readonly client: Client; readonly release: () => void } {
     const connection = this.#open.get(host) ?? this.#connect(host);
     clearTimeout(connection.idle);

@@ -2,10 +2,10 @@
 
 import { Turns } from "./turns.ts";
 
-/** Each call occupies a connection, which a controller otherwise opens to the hosts of a run only. */
+/** How many hosts are asked at a time. Each call occupies a connection, which a controller otherwise opens only to the hosts of a run. */
 const AT_ONCE = 64;
 
-/** Each call has a deadline of its own. A host that does not answer is left out. */
+/** Returns the answers by host. Each call has a deadline of its own, and a host that does not answer is left out. */
 export async function askHosts<Answer>(
   hosts: readonly string[],
   ask: (host: string) => Promise<Answer | null>,

@@ -6,7 +6,10 @@ const hasRebooted = ({ agents, host }: CommandDelivery, boot: string): Promise<b
     () => false,
   );
 
-/** A command with an unknown outcome may still be running, until the host reboots. Null if the signal aborts. */
+/**
+ * Asks again for a command's outcome while it is unknown: the command may still be running, until the host reboots. Also gives up when
+ * `isWanted` turns false. Null if the signal aborts.
+ */
 export async function awaitOutcome(
   delivery: CommandDelivery,
   boot: string,
@@ -21,7 +24,10 @@ export async function awaitOutcome(
   return outcome;
 }
 
-/** False if the command has failed or never ran, the signal aborts, or `isWanted` turns false. */
+/**
+ * Waits until the host has another boot id. False if the reboot command has failed or never ran, the signal aborts, or `isWanted` turns
+ * false.
+ */
 export async function awaitReboot(
   delivery: CommandDelivery,
   boot: string,
@@ -29,7 +35,7 @@ export async function awaitReboot(
   isWanted: () => boolean = () => true,
 ): Promise<boolean> {
   if (ended.outcome === "void" || ended.outcome === "refused") return false;
-  // The shutdown may also have cut the command off.
+  // Only an exit code other than 0 shows a failure: the shutdown itself may have cut the command off.
   const isUnderWay = ended.outcome !== "exited" || ended.code === 0;
   while (!delivery.signal.aborted) {
     if (await hasRebooted(delivery, recordedIn)) return true;
@@ -39,7 +45,10 @@ export async function awaitReboot(
   return false;
 }
 
-/** For a run, which reads exit code 0 as success: that is reported after a reboot, and never without one. */
+/**
+ * Returns the outcome of a reboot command for a run. A run reads exit code 0 as success, so that code is reported once the host has
+ * rebooted, and never otherwise. Null if the signal aborts.
+ */
 export async function confirmReboot(
   delivery: CommandDelivery,
   boot: string,

@@ -1,6 +1,6 @@
 /**
- * Sends JSON to a service outside of the fleet. It has a deadline, follows no redirect, reads little of the answer, and never puts a URL or
- * another secret into an error.
+ * Sends JSON to a service outside the fleet. A call has a deadline, follows no redirect, reads little of the answer, and never puts a URL
+ * or another secret into an error.
  */
 import { readFileSync } from "node:fs";
 import type { Login } from "../../../shared/config/notifications.ts";
@@ -11,23 +11,23 @@ import { escapeValue } from "../../../shared/text.ts";
 
 /** Services answer within a second, and are asked again later. */
 const ANSWER_WITHIN_MS = 10_000;
-/** Enough to see what is wrong with a request. */
+/** How much of a service's answer an error quotes: enough to see what is wrong with the request. */
 const SHOWN_CHARACTERS = 200;
 /** A wrong Retry-After must not silence a pager for days. */
 const LONGEST_RETRY_AFTER_MS = 3_600_000;
 
 /** The service answered with an error. */
 export class RefusedError extends MusterError {
-  /** How long it asks to be left alone; 0 if it does not say. */
+  /** How long the service asks callers to wait; 0 if it does not say. */
   readonly retryAfterMs: number;
-  /** It would refuse any other request too. */
+  /** Whether the service would refuse any other request too. */
   readonly isOverloaded: boolean;
 
   constructor(message: string, { status, headers }: Response) {
     super("not-delivered", message);
     this.isOverloaded = status === 429 || status === 503;
     const after = headers.get("retry-after") ?? "";
-    // A date is one of the service's own clock.
+    // Retry-After gives seconds or a date. A date is compared with the service's own clock.
     const ms = /^[\d.]+$/.test(after)
       ? Number(after) * 1000
       : Date.parse(after) - (Date.parse(headers.get("date") ?? "") || Date.now());
@@ -41,14 +41,14 @@ export interface OutsideRequest {
   readonly method?: "POST" | "GET" | "DELETE";
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: unknown;
-  /** Hidden where the service repeats them in its answer. */
+  /** Values that are masked in an error if the service repeats them in its answer. */
   readonly secrets?: readonly string[];
-  /** The answer is needed whole, and may be this long. Default: only its beginning is read. */
+  /** If set, the whole answer is needed, and may have up to this many bytes. By default only its beginning is read. */
   readonly answerBytes?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The answer's text. Throws MusterError("not-delivered") unless the service took the request. */
+/** Sends the request and returns the answer's text. Throws MusterError("not-delivered") unless the service took the request. */
 export async function callOutside(request: OutsideRequest): Promise<string> {
   const { url, method = "POST", headers = {}, body, secrets = [], answerBytes, signal } = request;
   const { host, username, password } = new URL(url);
@@ -77,7 +77,7 @@ export async function callOutside(request: OutsideRequest): Promise<string> {
   }
 }
 
-/** What is longer than the limit is left unread. */
+/** Reads the body of an answer, and stops once it has more than `maxBytes`. */
 async function readSome({ body }: Response, maxBytes: number): Promise<string> {
   const parts: Uint8Array[] = [];
   let bytes = 0;
@@ -111,7 +111,10 @@ export function readLogin({ tokenFile, user, passwordFile }: Login): Pick<Outsid
   return { headers: { authorization: `Basic ${encoded}` }, secrets: [encoded, password] };
 }
 
-/** Read at each use, so that a new secret needs no restart. Throws MusterError("not-delivered") that names the file. */
+/**
+ * Reads a secret from its file. Call it at each use, so that a new secret needs no restart. Throws MusterError("not-delivered") that names
+ * the file.
+ */
 export function readSecret(file: string): string {
   try {
     const secret = readFileSync(file, "utf8").trim();

@@ -19,7 +19,10 @@ const TAIL_BYTES = 16 * 1024;
 export interface Outcome {
   readonly ended: Ended;
   readonly tail: readonly string[];
-  /** The boot in which the agent recorded it. If the journal has lost the command and issued it again, that may be an earlier one. */
+  /**
+   * The id of the boot in which the agent recorded the command. It may be an earlier boot if the journal has lost the command and issued it
+   * again.
+   */
   readonly boot?: string;
 }
 
@@ -35,8 +38,8 @@ export interface CommandDelivery {
 }
 
 /**
- * Null if the signal aborted first. If `mayIssue` turns false (a pause), the command is resolved instead of sent again.
- * So it is if the host has left the boot in which the command was decided.
+ * Sends a command until the agent answers, and returns its outcome; null if the signal aborted first. Only asks for the outcome, instead of
+ * sending again, once `mayIssue` turns false (a pause) or the host has left `boot`, in which the command was decided.
  */
 export async function sendCommand(
   delivery: CommandDelivery,
@@ -64,7 +67,7 @@ export async function sendCommand(
   return null;
 }
 
-/** Asks the agent for the outcome. An id that the agent does not know is void from then on. */
+/** Asks the agent for a command's outcome; null if the signal aborts. The agent voids an id that it does not know, and never starts it. */
 export async function resolveCommand(delivery: CommandDelivery): Promise<Outcome | null> {
   while (!delivery.signal.aborted) {
     try {
@@ -80,7 +83,7 @@ export async function resolveCommand(delivery: CommandDelivery): Promise<Outcome
   return null;
 }
 
-/** The agent refused the call. Only its ledger knows whether an earlier delivery started the command. */
+/** Finds the outcome after the agent has refused the call. Only its ledger knows whether an earlier delivery started the command. */
 async function refused(delivery: CommandDelivery, refusal: MusterError): Promise<Outcome | null> {
   mustStillLead(refusal);
   const resolved = await resolveCommand(delivery);
@@ -107,7 +110,7 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
   let tail = "";
   while (!delivery.signal.aborted) {
     try {
-      // Also if it has already ended: the journal needs its output.
+      // The command is watched even if it has already ended, because the journal needs its output.
       for await (const update of delivery.agents.watch(delivery.host, delivery.id, offset, delivery.signal)) {
         delivery.onUnavailable(null);
         offset = Math.max(offset, update.offset + update.output.length);
@@ -133,7 +136,7 @@ const toOutcome = ({ boot }: WireCommand, ended: Ended, output: string): Outcome
   ...(boot && { boot }),
 });
 
-/** Null while the command runs. */
+/** Converts the outcome that an agent reports for a command. Null while the command runs. */
 export function endedOf(command: WireCommand): Ended | null {
   switch (command.outcome) {
     case "RUNNING":
@@ -163,7 +166,10 @@ export function endedOf(command: WireCommand): Ended | null {
   }
 }
 
-/** Without secrets, because the journal keeps them. A first line that was cut is left out: the name of a secret may stand in the lost part. */
+/**
+ * Returns the last lines of an output, without secrets, because the journal keeps them. A first line that was cut is left out: the name of
+ * a secret may stand in the lost part.
+ */
 function lastLines(text: string): string[] {
   const whole = text.length < TAIL_BYTES ? text : text.slice(text.indexOf("\n") + 1);
   const lines = withoutSecrets(sanitize(whole)).split("\n");

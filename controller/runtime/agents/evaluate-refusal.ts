@@ -1,6 +1,7 @@
 /**
- * Whether an agent's refusal of an epoch means that another controller has led since. Then this one must stop, and starts again above it. One
- * agent with an impossible epoch, or one that has not reported its epoch, must not stop the controller of all others: it counts as unavailable.
+ * Evaluates whether an agent's refusal of an epoch means that another controller has led since. Then this controller must stop, and starts
+ * again with a higher epoch. One agent with an impossible epoch, or one that has not reported its epoch, must not stop the controller of
+ * all the others, so it counts as unavailable.
  */
 import { MusterError } from "../../../shared/errors.ts";
 import { ignoredEpoch } from "../../cluster/observations/highest-epoch.ts";

@@ -4,7 +4,10 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import type { NodeInput } from "../../../shared/wire/generated/muster/agent/v1/Node.ts";
 
-/** Sends only options that the file sets: the same digest means the same defaults, and a host may pin its own. */
+/**
+ * Builds the message with only the options that the cluster file sets: the same digest of the definition means the same defaults, and a
+ * host may pin its own.
+ */
 export function nodeMessage(
   cluster: Cluster,
   definition: Definition,

@@ -6,12 +6,15 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { describeError } from "../../../shared/text.ts";
 import { Turns } from "./turns.ts";
 
-/** For reading, and as many for switching. A call takes two or three of the 64 tasks of the controller's unit. */
+/** How many calls may read at a time; as many again may switch. A call takes two or three of the 64 tasks of the controller's unit. */
 const CALLS_AT_ONCE = 6;
 const OUTPUT_BYTES = 256 * 1024;
 const SECRET_BYTES = 8 * 1024;
 
-/** Switches of the package fence-agents that take no value. From 4.12 on, `NAME=0` turns most of them on, so "off" means leaving them out. */
+/**
+ * The options of the package fence-agents that take no value. From its version 4.12 on, `NAME=0` turns most of them on, so they are turned
+ * off by leaving them out.
+ */
 const SWITCHES = new Set(
   `aptpl baremetalsolution crashdump disable_http_filter disable_ssl earlyexit force graceful help ignore_instance_state
   ignore_tag_write_failure inet4_only inet6_only insecure invert_sg_removal load_on_activate missing_as_off msi network_fencing
@@ -20,16 +23,18 @@ const SWITCHES = new Set(
     /\s+/,
   ),
 );
-/** Some agents default these to on, and read their value. */
+/** Some fence agents turn these options on by default, and do read their value. */
 const ON_BY_DEFAULT = new Set(["instance_filtering", "lanplus", "skip_os_shutdown", "ssl"]);
 
 export type PowerReading = { readonly is: "on" | "off" } | { readonly is: "unknown"; readonly reason: string };
 type DeviceAction = "status" | "on" | "off";
 
 export interface PowerDevices {
-  /** Null if the host has no device. */
+  /** Returns the fence agent of the host's power device. Null if the host has no device. */
   programOf(host: string): string | null;
-  /** The state afterwards; never rejects. `isWanted` is asked when the call's turn has come. */
+  /**
+   * Reads or switches a host's power, and returns the state afterwards. Never rejects. `isWanted` is asked when the call's turn has come.
+   */
   call(host: string, action: DeviceAction, isWanted?: () => boolean): Promise<PowerReading>;
 }
 
@@ -84,29 +89,31 @@ async function runFenceAgent(device: PowerConfig["devices"][string], action: Dev
   return unknown(`${name} exited with ${exitCode}: ${findComplaint(output)} (check its address, user and password)`);
 }
 
-/** For other options 0 is a value, as in `cipher: 0`. */
+/**
+ * Whether an option is off and must therefore be left out. Only a switch is turned off by 0: elsewhere it is a value, as in `cipher: 0`.
+ */
 function isSwitchedOff(name: string, value: string | number | boolean): boolean {
   const key = name.replaceAll("-", "_");
   return value === false ? !ON_BY_DEFAULT.has(key) : SWITCHES.has(key) && /^(0|no|off|false)$/i.test(`${value}`.trim());
 }
 
-/** The last line that says something, without its time. */
+/** Returns the last line of a fence agent's output that says something, without its timestamp. */
 export function findComplaint(output: string): string {
   const lines = sanitize(output).split("\n");
   const last = lines.findLast((line) => line.trim() !== "" && !line.includes("for usage")) ?? "no output";
   return last.slice(0, 240).replace(/^[\d :,-]+ERROR: /, "");
 }
 
-/** With the tools that the fence agent has started. */
+/** Kills a fence agent and the tools that it has started. */
 function killGroup(pid: number | undefined): void {
   try {
     if (pid) process.kill(-pid, "SIGKILL");
   } catch {
-    // It has just ended.
+    // The process group has just ended.
   }
 }
 
-/** A second line would be read as another option. */
+/** Reads a secret from a file. Throws unless it is one line: the fence agent would read a second line as another option. */
 function readSecret(file: string): string {
   const secret = readText(file, SECRET_BYTES).trim();
   if (secret === "" || /\p{Cc}/u.test(secret)) throw new Error(`${file} must contain the secret as one line`);

@@ -20,7 +20,7 @@ export interface PresenceCollectorDependencies {
 
 export class PresenceCollector {
   readonly #dependencies: PresenceCollectorDependencies;
-  /** Infinity until the first request. */
+  /** The time until which answers may still come. Infinity until the first request. */
   #answeredAt = Number.POSITIVE_INFINITY;
 
   constructor(dependencies: PresenceCollectorDependencies) {
@@ -33,7 +33,7 @@ export class PresenceCollector {
     return this.#dependencies.clock.now() < this.#answeredAt;
   }
 
-  /** Does nothing while NATS is unavailable; the reconnect sends the request. */
+  /** Asks all agents to announce themselves. Does nothing while NATS is unavailable; the reconnect sends the request. */
   request(): void {
     const { bus, clock } = this.#dependencies;
     if (!bus.connected) return;

@@ -1,6 +1,6 @@
 /**
- * Sends the probes that decisions ask for: one call per host, and no probe again before it was answered or has timed
- * out. Those that a run keeps waiting for are watched by their agents.
+ * Sends the probes that decisions ask for, in one call per host. A probe is not sent again before it was answered or has timed out. A probe
+ * that a run keeps waiting for is watched: its agent repeats and reports it without further requests.
  */
 import type { Clock } from "../../../shared/clock.ts";
 import { type Cluster, type ClusterNode, findNode, isLarge } from "../../../shared/cluster/cluster.ts";
@@ -21,7 +21,7 @@ export const PROBE_AGAIN_MS = 1_000;
 const PROBE_AGAIN_FLOOR_MS = 250;
 /** A watched probe is requested after all when so many of its reports are missing: its agent may have restarted. */
 const MISSED_REPORTS = 2;
-/** A watch would not report sooner than a confirming probe that is due so soon, and would cost two more calls. */
+/** No watch begins if a confirming probe is due within this time: the watch would not report sooner, and would cost two more calls. */
 const CONFIRMED_SOON_MS = 250;
 /** A probe without an answer after this time is sent again: the call or the observation may be lost. */
 export const PROBE_LOST_MS = 20_000;
@@ -34,9 +34,9 @@ interface WantedProbes {
   readonly node: string;
   readonly probes: readonly string[];
   readonly watermark: number;
-  /** They must run once more at this monotonic time, even if nothing changes. */
+  /** The probes must run once more at this monotonic time, even if nothing changes. */
   readonly confirmAtMs?: number;
-  /** Only these of them need a watch. Default: all. */
+  /** The subset of `probes` that needs a watch. Default: all. */
   readonly awaited?: readonly string[];
 }
 
@@ -59,9 +59,9 @@ export const ROUTINE: ProbeMode = { ...USUAL, routine: true };
 interface PendingProbe {
   readonly watermark: number;
   readonly at: number;
-  /** Token of the newest observation when the request was made. A newer one is the answer. */
+  /** Identifies the newest observation at the time of the request. Any other observation is the answer. */
   readonly before: string;
-  /** The instance of the agent that was last heard then. */
+  /** The instance of the agent that was last heard at the time of the request. */
   readonly instance: string | undefined;
 }
 
@@ -81,7 +81,7 @@ export class ProbeScheduler {
   readonly #watches: AgentWatches;
   /** Hosts whose last call failed, with the reason to show. */
   readonly silent = new Map<string, string>();
-  /** Those of them whose call ran into its deadline: a busy agent may still have received it. */
+  /** The hosts in `silent` whose call ran into its deadline: a busy agent may still have received it. */
   readonly late = new Set<string>();
 
   constructor(dependencies: ProbeSchedulerDependencies) {
@@ -90,8 +90,8 @@ export class ProbeScheduler {
   }
 
   /**
-   * Call this with everything that the cluster's run waits for, after each decision. Most probes are needed once, so a watch begins only
-   * when their answers were not enough.
+   * Updates the agents' watches. Call this after each decision, with everything that the cluster's run waits for. Most probes are needed
+   * once, so a watch begins only when their answers were not enough.
    */
   watch(cluster: Cluster, definition: Definition, wanted: readonly WantedProbes[]): void {
     const { observations, clock, speed } = this.#dependencies;
@@ -116,7 +116,7 @@ export class ProbeScheduler {
       for (const probe of probes) {
         const declared = definition.probes[probe];
         if (!declared || isIntrusive(declared)) continue;
-        // The others are polled, which thousands of hosts cannot afford.
+        // Probes that are not awaited are polled instead, except in a large cluster: polling thousands of hosts costs too much.
         if (awaited && !awaited.includes(probe) && !isLarge(cluster)) continue;
         if (waits || this.#watches.findState(cluster.name, node, probe) !== "none")
           watched.set(node, (watched.get(node) ?? new Set<string>()).add(probe));
@@ -219,14 +219,14 @@ export class ProbeScheduler {
     return (confirms ? Math.min(dueMs, confirmAtMs) : dueMs) - clock.now();
   }
 
-  /** The call did not arrive: the probe may be sent again after the usual interval, without waiting for an answer. */
+  /** Notes that the call did not arrive: the probe may be sent again after the usual interval, without waiting for an answer. */
   #failed(cluster: string, node: string, probe: string): void {
     const key = observationKey(cluster, node, probe);
     const requested = this.#requested.get(key);
     if (requested) this.#requested.set(key, { ...requested, before: "not asked" });
   }
 
-  /** An agent that has restarted knows nothing of the requests to its earlier instance. */
+  /** Whether the agent has restarted since the probe was requested. It knows nothing of the requests to its earlier instance. */
   #isLost(key: string, host: string): boolean {
     const instance = this.#requested.get(key)?.instance;
     return instance !== undefined && instance !== findInstance(this.#dependencies.observations, host);
@@ -242,7 +242,7 @@ export class ProbeScheduler {
   }
 }
 
-/** Changes whenever the host's agent restarts. */
+/** Returns the id of the present instance of a host's agent. It changes whenever the agent restarts. */
 export const findInstance = ({ agents }: ObservationStore, host: string): string | undefined =>
   agents.get(host)?.heartbeat.start;
 
@@ -254,15 +254,18 @@ function observationId(observations: ObservationStore, key: string): string {
 // Keeps the agents' watches equal to what runs wait for: starts, renews and ends them. A watch only makes observations arrive sooner, so
 // a failed call is harmless: that host is polled, as an older agent is.
 
-/** How long an agent goes on after the controller has become unavailable. */
+/** How long a watch lasts without renewal, such as after the controller has become unavailable. */
 export const WATCH_FOR_MS = 10_000;
 const RENEW_AFTER_MS = WATCH_FOR_MS / 2;
-/** A value with a counter in it changes at every probe. This limits a run to about 500 such reports a second, down to one a second each. */
+/**
+ * A value that contains a counter changes, and is reported, at every probe. So each watched probe adds this much to the least interval, up
+ * to SLOWEST_MS. That limits a run to about 500 such reports a second, or to one a second per probe.
+ */
 const MS_PER_WATCHED_PROBE = 2;
 const SLOWEST_MS = 1_000;
 
 interface HostWatch {
-  /** NODE/PROBE. */
+  /** The watched probes, each as NODE/PROBE. */
   readonly probes: ReadonlySet<string>;
   readonly sentMs: number;
   accepted: boolean;
@@ -279,14 +282,16 @@ class AgentWatches {
     this.#clock = clock;
   }
 
-  /** "requested": the agent has not answered yet, cannot be reached, or is too old. */
+  /** Says whether a probe is watched. "requested" means that the agent has not answered yet, cannot be reached, or is too old. */
   findState(cluster: string, { host, name }: ClusterNode, probe: string): "none" | "requested" | "accepted" {
     const watch = this.#watches.get(cluster)?.get(host);
     if (!watch?.probes.has(`${name}/${probe}`)) return "none";
     return watch.accepted ? "accepted" : "requested";
   }
 
-  /** Ends all other watches of this cluster. `token`: for an agent that has restarted and forgotten it. */
+  /**
+   * Starts or renews the wanted watches, and ends all others of this cluster. `token` is sent for an agent that has restarted and lost it.
+   */
   replace(
     cluster: Cluster,
     definition: Definition,

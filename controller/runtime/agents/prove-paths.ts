@@ -1,4 +1,7 @@
-/** Calls each agent in turn. Its reports come through NATS, and say nothing about the path that commands take. */
+/**
+ * Checks that agents can be called, by calling each in turn. An agent's reports come through NATS, and say nothing about the gRPC path that
+ * commands take.
+ */
 import { type Clock, trySleep } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
@@ -8,9 +11,12 @@ import type { Agents } from "./agents.ts";
 const ROUND_MS = 30_000;
 /** Each call costs a TLS handshake. So a round of over 120 hosts takes longer instead of more CPU time. */
 const BETWEEN_CALLS_MS = 250;
-/** By then an agent that has died is known to be silent. */
+/** The pause before a failed call is repeated. By then an agent that has died is known to be silent. */
 const REPEAT_MS = 10_000;
-/** A firewall in front of a whole fleet must not multiply the calls. The other hosts wait for their next turn. */
+/**
+ * How many failing hosts are called repeatedly; the others wait for the next round. A firewall in front of a whole fleet must not multiply
+ * the calls.
+ */
 const MAX_REPEATED = 10;
 
 interface PathDependencies {
@@ -36,7 +42,7 @@ export async function provePaths({
   const findFailure = (host: string): Promise<string | undefined> =>
     agents.describe(host, true).then(
       () => undefined,
-      // A refusal is an answer.
+      // A refusal is an answer too, so the path works.
       (error: unknown) =>
         error instanceof MusterError && error.code === "agent-away"
           ? `${addressOf(host)} (${error.message})`

@@ -4,7 +4,7 @@ import { findNode, isLarge } from "../../../shared/cluster/cluster.ts";
 import { CALLS_PER_TURN } from "./agents.ts";
 import type { ProbeScheduler } from "./probe-scheduler.ts";
 
-/** Resolves when the last is requested. Those of a small cluster are requested at once. */
+/** Resolves when the last probe has been requested. The probes of a small cluster are requested all at once. */
 export async function requestInSlices(
   clock: Pick<Clock, "sleep">,
   scheduler: Pick<ProbeScheduler, "request">,

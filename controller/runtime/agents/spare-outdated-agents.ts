@@ -3,7 +3,10 @@ import { MusterError } from "../../../shared/errors.ts";
 import { describeOutdatedAgent, type ObservationStore } from "../../cluster/observations/observation-store.ts";
 import type { Agents } from "./agents.ts";
 
-/** The other calls stay possible, so that a command that was sent earlier can be resolved. */
+/**
+ * Wraps `agents` to refuse commands, new holds and searches for servers on outdated agents. The other calls stay possible, so that a
+ * command that was sent earlier can be resolved.
+ */
 export function spareOutdatedAgents(agents: Agents, observations: ObservationStore): Agents {
   const refuse = (host: string): Promise<never> | null => {
     const message = describeOutdatedAgent(observations, host);

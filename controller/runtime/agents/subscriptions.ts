@@ -27,7 +27,7 @@ import {
 import { ParsedValues } from "../../cluster/observations/parsed-values.ts";
 import { PULSE_STREAM, pulseStream, STATE_STREAM } from "../../journal/streams.ts";
 
-/** NATS delivers thousands at once, and calls must not wait behind them. */
+/** How many retained messages are read between two pauses. NATS delivers thousands at once, and calls must not wait behind them. */
 const RETAINED_PER_TURN = 1_000;
 
 interface SubscriptionHandlers {
@@ -96,14 +96,15 @@ export async function subscribe(
   }
 }
 
-// Asks NATS every two seconds from which hosts a pulse has come: a stream keeps the last one of each for some seconds. To receive each pulse would
-// take a controller of 5,000 hosts more than all else that it does at rest.
-// No answer never means silence: until the stream answers, pulses are received one by one.
+// Pulses are the empty messages that agents send between heartbeats. A stream keeps each host's last pulse for some seconds, and the
+// controller asks NATS every two seconds which hosts have one there. With 5,000 hosts, receiving each pulse would cost more than all else
+// that an idle controller does. If the stream does not answer, no host counts as silent for that: pulses are received one by one until it
+// does.
 
 const ASK_MS = 2_000;
-/** While the stream does not answer. */
+/** The interval between two requests while the stream does not answer. */
 const ASK_AGAIN_MS = 10_000;
-/** As often as a host sends one, so that a controller that was busy for a moment still finds everybody. */
+/** How long the stream keeps a pulse. A host sends one as often, so a controller that was busy for a moment still finds every host. */
 const PULSE_KEPT_MS = 3_000;
 
 export interface PulseHearing {
@@ -113,7 +114,7 @@ export interface PulseHearing {
   readonly log: Logger;
 }
 
-/** Ends with the signal; never rejects. */
+/** Records which hosts send pulses, until the signal aborts. Never rejects. */
 export async function hearPulses({ bus, observations, clock, log }: PulseHearing, signal: AbortSignal): Promise<void> {
   let direct: AbortController | null = null;
   for (let pauseMs = ASK_MS; !signal.aborted; ) {
@@ -121,7 +122,7 @@ export async function hearPulses({ bus, observations, clock, log }: PulseHearing
     if (signal.aborted || !bus.connected || !anyPulses(observations)) continue;
     const askedAt = clock.now();
     try {
-      // The last pulse of a host is found for the last time when it is up to ASK_MS younger than HELD_MS.
+      // The time of a pulse is estimated: when it is found for the last time, its age is within ASK_MS of PULSE_KEPT_MS.
       for (const host of await heardHosts(bus)) recordPulse(observations, host, askedAt - PULSE_KEPT_MS + ASK_MS / 2);
       direct?.abort();
       direct = null;
@@ -138,7 +139,7 @@ export async function hearPulses({ bus, observations, clock, log }: PulseHearing
   }
 }
 
-/** Not in a rehearsal in compressed time, for example. */
+/** Whether any agent sends pulses. None does in a rehearsal in compressed time, for example. */
 function anyPulses({ agents }: ObservationStore): boolean {
   for (const { heartbeat } of agents.values()) if (heartbeat.pulseMs > 0) return true;
   return false;
@@ -149,7 +150,7 @@ async function heardHosts(bus: PulseHearing["bus"]): Promise<readonly string[]> 
     return (await bus.subjects(PULSE_STREAM, ALL_PULSES)).map(pulsingHost);
   } catch (error) {
     if (!(error instanceof MusterError && error.code === "no-stream")) throw error;
-    // The first time, and after a restart of the only server.
+    // The stream is missing at the first request, and after a restart of the only NATS server.
     await bus.ensureStream(pulseStream(PULSE_KEPT_MS));
     return [];
   }

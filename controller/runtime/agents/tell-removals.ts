@@ -1,5 +1,6 @@
 /**
- * Tells agents which controllers were removed, and the servers of a NATS group. Every call names them; hosts that are called for nothing else are called for this.
+ * Tells agents which controllers were removed, and which servers the NATS group has. Every call to an agent carries both; this file makes a
+ * call so that hosts that are called for nothing else learn them too.
  */
 import type { MemberList } from "../../access/member-list.ts";
 import { removedControllerKeys } from "../../access/members.ts";
@@ -12,11 +13,11 @@ export interface TellRemovalsOptions {
   readonly agents: Pick<Agents, "describe">;
   readonly observations: Pick<ObservationStore, "agents">;
   readonly hasGroup: boolean;
-  /** Agents obey no others. */
+  /** Whether this controller leads. Agents obey only the leader. */
   readonly leads: () => boolean;
 }
 
-/** Returns a function that tells one host, or all that have reported. It is called here after each change. */
+/** Returns a function that tells one host, or all that have reported. It is also called whenever a controller's membership changes. */
 export function tellRemovals({
   members,
   agents,

@@ -1,7 +1,7 @@
-/** Limits on the calls to agents. */
+/** Limits how many calls are open at a time, and how many begin at once. */
 import { setImmediate } from "node:timers/promises";
 
-/** Lets so many calls be open at a time. The others wait in line. */
+/** Lets at most `atOnce` calls be open at a time. The others wait in line. */
 export class Turns {
   #free: number;
   #waiting: (() => void)[] = [];
@@ -22,13 +22,13 @@ export class Turns {
     }
   }
 
-  /** Those that still wait never call. */
+  /** Drops the calls that still wait. They are never made. */
   end(): void {
     this.#waiting = [];
   }
 }
 
-/** Lets so many calls begin in one turn of the event loop. The others wait in line. */
+/** Lets at most `perTurn` calls begin in one turn of the event loop. The others wait in line. */
 export class CallPace {
   readonly #turns: Turns;
 
@@ -46,7 +46,7 @@ export class CallPace {
     });
   }
 
-  /** Those that still wait never call. */
+  /** Drops the calls that still wait. They are never made. */
   end(): void {
     this.#turns.end();
   }

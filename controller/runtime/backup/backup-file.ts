@@ -19,7 +19,10 @@ const FORMAT = 1;
 /** The longest line is the list of members: 10,000 hosts take 3 MB. */
 const LINE_BYTES = 32 * 1024 * 1024;
 
-/** What a backup contains of the state folder. It never has tokens or console links: a restore would make used ones valid again. */
+/**
+ * Matches the files of the state folder that a backup contains. Tokens and console links are never among them: a restore would make used
+ * ones valid again.
+ */
 const STATE_FILE =
   /^(identity\/(authority\.(key|pem)|certificate\.(key|pem)|members\.json|nats-servers)|journal\/(id|format)|definitions\/(index\.json|[\w-]{1,100}\/[0-9a-f]{12}\.yaml))$/;
 
@@ -31,7 +34,7 @@ const headerSchema = z.object({
   journal: z.string().min(1),
   epoch: z.int().min(0).max(LIMITS.epochs),
   clusters: z.array(z.string()),
-  /** Runs and jobs. */
+  /** The runs and jobs that were open. */
   open: z.array(z.string()),
 });
 const recordSchema = z.union([
@@ -59,7 +62,10 @@ function encodeBackup(header: BackupHeader, records: AsyncIterable<BackupRecord>
   return pipeline(listLines(), createGzip(), () => {});
 }
 
-/** Records count only once this has resolved: the checksum comes last. Throws InputError. */
+/**
+ * Reads a backup and passes each record to `onRecord`. Trust the records only once this has resolved: the checksum comes last. Throws
+ * InputError.
+ */
 export async function readBackup(
   file: string,
   onRecord: (record: BackupRecord) => void = () => {},
@@ -112,7 +118,7 @@ function parseLine<T>(schema: z.ZodType<T>, line: Buffer): T | null {
   return tryOr(() => schema.parse(JSON.parse(line.toString())), null);
 }
 
-/** With their newlines. Unlike readline, limits their length. */
+/** Yields the unpacked lines of a file, with their newlines. Unlike readline, it limits their length. */
 async function* readLines(file: string): AsyncIterable<Buffer> {
   let parts: Buffer[] = [];
   let size = 0;
@@ -137,7 +143,7 @@ async function* readLines(file: string): AsyncIterable<Buffer> {
 
 export interface BackupSource {
   readonly name: string;
-  /** Records who takes a backup. `heads`: how many events of these logs it must contain at least. */
+  /** Records who takes a backup. The result's `heads` says for each log how many events the backup must contain at least. */
   beginBackup(who: string): Promise<{
     takenMs: number;
     journal: string;

@@ -1,4 +1,7 @@
-/** `muster-controller restore FILE`: unpacks and checks a backup beside the state, then moves it into place. Never deletes existing state. */
+/**
+ * Implements `muster-controller restore FILE`: unpacks and checks a backup beside the state, then moves it into place. Never deletes
+ * existing state.
+ */
 
 import { randomInt, randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -29,11 +32,11 @@ export interface RestoreOptions {
   readonly replace?: boolean;
   /** Only check the file and say what it contains. */
   readonly check?: boolean;
-  /** Members that must not belong again, as KIND/NAME. */
+  /** The members to remove from the restored fleet, as KIND/NAME. */
   readonly without?: readonly string[];
 }
 
-/** Returns the report for the admin. */
+/** Restores a backup, or only checks it, and returns the report for the admin. */
 export async function restoreBackup(config: ControllerConfig, file: string, options: RestoreOptions): Promise<string> {
   const { state } = config;
   if (!options.check) await assertStopped(config);
@@ -53,7 +56,7 @@ export async function restoreBackup(config: ControllerConfig, file: string, opti
     assertSameController(config, file, backup, draft);
     const note = { id: randomUUID(), who, takenMs: backup.takenMs, epoch: backup.epoch };
     fs.writeFileSync(join(draft, RESTORE_NOTE), JSON.stringify(note));
-    // Children first, and all while only this user can enter the draft.
+    // Changes owners and syncs, a folder's contents before the folder, while only this user can enter the draft.
     for (const name of fs.readdirSync(draft, { recursive: true, encoding: "utf8" }).reverse()) {
       if (owner) fs.chownSync(join(draft, name), owner.uid, owner.gid);
       syncPath(join(draft, name));
@@ -73,7 +76,7 @@ export async function restoreBackup(config: ControllerConfig, file: string, opti
   }
 }
 
-/** A controller that waits for NATS has its socket, but no lock yet. */
+/** Throws if a controller is running. Tries the socket too, because a controller that waits for NATS has its socket, but no lock yet. */
 async function assertStopped({ state, socket }: ControllerConfig): Promise<void> {
   await assertUnlocked(state);
   const probe = connect(socket);
@@ -102,7 +105,8 @@ function assertSameController(
 async function unpackBackup(file: string, draft: string): Promise<BackupHeader & { readonly events: number }> {
   for (const name of FOLDERS) fs.mkdirSync(join(draft, name), { mode: name === "journal" ? 0o750 : 0o700 });
   const heads = new Map<string, number>();
-  // An event that NATS lost and got back stands behind later ones. As in a controller, a log ends before a gap that is never filled.
+  // `early` keeps events until their turn: one that NATS lost and got back comes after later ones in the backup. As in a controller, a log
+  // ends before a gap that is never filled.
   const early = new Map<string, StoredEvent>();
   const backup = await readBackup(file, (record) => {
     if ("path" in record) {
@@ -129,7 +133,7 @@ async function unpackBackup(file: string, draft: string): Promise<BackupHeader &
   return { ...backup, events: heads.values().reduce((sum, count) => sum + count, 0) };
 }
 
-/** Returns those that belong afterwards. */
+/** Removes the members named by `ids` from the unpacked backup, and returns the members that remain. */
 function removeMembers(draft: string, ids: readonly string[], controller: string, who: string): Member[] {
   const list = new MemberList(join(draft, "identity/members.json"));
   for (const id of ids) {
@@ -160,7 +164,7 @@ function describeBackup(backup: BackupHeader & { readonly events: number }, memb
   ].map((line) => sanitize(line));
 }
 
-/** Returns the folder with the previous state, if there was any. */
+/** Moves the unpacked backup into place. Returns the folder that now has the previous state, or null if there was none. */
 function installDraft(
   config: ControllerConfig,
   draft: string,
@@ -207,14 +211,17 @@ function syncPath(path: string): void {
 
 // The note that `muster-controller restore` leaves for the next start, which finishes the restore once it leads.
 
-/** In the state folder. */
+/** The path of the note, relative to the state folder. */
 const RESTORE_NOTE = "journal/restore.json";
-/** Exists while a restore moves its folders into place. */
+/** A marker folder that exists while a restore moves its folders into place. */
 const INSTALLING = "restoring";
 
 const noteSchema = z.object({ id: z.string(), who: z.string(), takenMs: z.number(), epoch: z.int() });
 
-/** Null if there is none. Throws if a restore was interrupted: half a state must not become a new fleet. */
+/**
+ * Reads the note that a restore has left; null if there is none. Throws if a restore was interrupted: half a state must not become a new
+ * fleet.
+ */
 export function readPendingRestore(state: string): Restore | null {
   const file = join(state, RESTORE_NOTE);
   const unfinished = new MusterError("restore-unfinished", `a restore into ${state} did not finish`);
@@ -229,7 +236,7 @@ export function readPendingRestore(state: string): Restore | null {
 export const clearPendingRestore = (state: string): void => fs.rmSync(join(state, RESTORE_NOTE), { force: true });
 
 /**
- * How many epochs a restored controller skips, for agents that it has not heard. Random, so that two restores of one backup do not take the
- * same epoch: an agent notices a lower one, but not the same.
+ * Chooses how many epochs a restored controller skips, to get above those of agents that it has not heard. The number is random, so that
+ * two restores of one backup do not take the same epoch: an agent notices a lower one, but not the same.
  */
 export const chooseEpochSkip = (): number => randomInt(100, 200);

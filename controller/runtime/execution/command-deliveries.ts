@@ -11,7 +11,7 @@ export interface CommandDeliveriesDependencies {
   readonly callClock: Clock;
   /** Called when the agent has answered for a command. */
   readonly onAnswer: (id: string) => void;
-  /** Called after every change here. */
+  /** Called whenever a delivery ends, or reports whether its agent can be reached. */
   readonly onChange: () => void;
 }
 
@@ -36,7 +36,7 @@ export class CommandDeliveries {
     this.#dependencies = dependencies;
   }
 
-  /** Does nothing if this command is being delivered already. */
+  /** Begins to deliver a command by running `work`. Does nothing if this command is being delivered already. */
   deliver(
     id: string,
     host: string,
@@ -75,7 +75,7 @@ export class CommandDeliveries {
     return [...this.#unavailable.values()].map((reason) => ` Cannot be asked now: ${reason}.`).join("");
   }
 
-  /** Stops the deliveries of all other commands. */
+  /** Stops the delivery of every command that is not in `commands`. */
   keepOnly(commands: ReadonlyMap<string, unknown>): void {
     for (const [id, { stop }] of this.#open) if (!commands.has(id)) stop.abort();
   }

@@ -1,6 +1,6 @@
 /**
- * Fills the evaluation cache in slices before a decision about a large cluster, or a view of its run. These are still made in one turn, from
- * the newest observations, and evaluate whatever has changed since.
+ * Fills the evaluation cache in slices before a decision about a large cluster, or before a view of its run. The decision or view itself is
+ * still made in one turn of the event loop, from the newest observations, and evaluates whatever has changed since.
  */
 
 import type { Clock } from "../../../shared/clock.ts";
@@ -17,7 +17,7 @@ const PASSES = 3;
 
 type Question = readonly [node: string, condition: string | null, watermark: number];
 
-/** `readInput` is called for each evaluation. */
+/** Evaluates the nodes that the run's next decision will ask about. `readInput` is called anew for each evaluation. */
 export async function evaluateAhead(
   clock: Pick<Clock, "now" | "sleep">,
   run: Run,

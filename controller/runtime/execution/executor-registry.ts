@@ -21,7 +21,7 @@ export interface ExecutorRegistryDependencies extends Omit<RunExecutorDependenci
   readonly held: AvailableDefinitions;
   readonly log: Logger;
   readonly signal: AbortSignal;
-  /** After each event, with the run as it is then, and after each new sentence. */
+  /** Called after each event, with the run as it is then. Also called, with a null event, when the run's status sentence changes. */
   readonly onEvent: (run: Run, event: RunEvent | null) => void;
   /** Called when another controller leads, so this one cannot continue the run. */
   readonly onLost: (reason: unknown) => void;

@@ -1,4 +1,4 @@
-/** Checks the hosts of a finished stop when its decision asks for that, and keeps the answer. */
+/** Checks whether the hosts of a finished stop may lose power, when the run's decision asks for that, and keeps the answer. */
 import { overridesOf } from "../../cluster/plan/checks/overrides.ts";
 import { BOOT_UNSAFE, type PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { DecisionInput, Effect } from "../../cluster/run/base/decision.ts";
@@ -6,7 +6,7 @@ import type { Run } from "../../cluster/run/model/run.ts";
 import { listUnverified } from "../../cluster/run/model/run-summary.ts";
 import type { PowerQuestion } from "../planning/check-host-power.ts";
 
-/** Never rejects. */
+/** Lists the reasons why the hosts must not lose power. Never rejects. */
 export type CheckHostPower = (question: PowerQuestion) => Promise<PowerBlocker[]>;
 
 export class HostPowerCall {

@@ -1,6 +1,6 @@
 /**
- * A run and its log. What was seen changes the run at once and is written soon after: only probes may follow from it
- * until then. Everything else changes the run only when it is in the journal.
+ * Keeps a run and its log in step. An event that only records what was seen changes the run at once and is written soon after; until then,
+ * only probes may follow from it. Every other event changes the run only when it is in the journal.
  */
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -44,7 +44,7 @@ export class JournalledRun {
   readonly #onFailure: () => void;
   /** Includes the events that are not written yet. */
   #run: Run;
-  /** As the journal has it. */
+  /** The run as the journal has it. */
   #journalled: Run;
   readonly #unwritten: Unwritten[] = [];
   #writing: Promise<void> | null = null;
@@ -53,7 +53,7 @@ export class JournalledRun {
   /** Wall time minus monotonic time, at the last event. */
   #offsetMs: number;
 
-  /** `onEvent` is called after each event that is in the journal, `onFailure` if one could not be written behind. */
+  /** `onEvent` is called after each event that is in the journal, and `onFailure` if a write of `writeBehind` fails. */
   constructor(
     run: Run,
     dependencies: JournalledRunDependencies,
@@ -68,12 +68,12 @@ export class JournalledRun {
     this.#onFailure = onFailure;
   }
 
-  /** To decide by. */
+  /** The run with the events that are not written yet. Decisions use this one. */
   get current(): Run {
     return this.#run;
   }
 
-  /** For everybody else. */
+  /** The run as the journal has it. Everything but decisions uses this one. */
   get journalled(): Run {
     return this.#unwritten.length > 0 || this.#writing ? this.#journalled : this.#run;
   }
@@ -93,7 +93,7 @@ export class JournalledRun {
     }
   }
 
-  /** Begins to write what was noted, and goes on until nothing is left. */
+  /** Begins to write the events given to `note` in the background, and goes on until none is left. */
   writeBehind(): void {
     if (this.#writing || this.#unwritten.length === 0 || this.failure) return;
     this.#writing = this.#write([])
@@ -115,8 +115,8 @@ export class JournalledRun {
   }
 
   /**
-   * Resolves when the events, and all that were noted before, are on disk, after one fsync for each write. Nothing may follow from
-   * them before.
+   * Writes these events after all that were noted before, and resolves when they are on disk, after one fsync for each write. Nothing may
+   * follow from the events before that.
    */
   async append(drafts: readonly UnstampedEvent[]): Promise<void> {
     if (drafts.length === 0) return;
@@ -126,7 +126,7 @@ export class JournalledRun {
       await this.#write(drafts.slice(i, i + EVENTS_PER_WRITE).map((draft) => this.#stamp(draft)));
   }
 
-  /** Whether the run waits for the database from now on. The next event records until when it did. */
+  /** Notes whether the run waits for the database from now on. The next event records until when it did. */
   noteWait(waits: boolean): void {
     if (this.#waits) this.#waitedUntilMs = this.#dependencies.clock.wall();
     this.#waits = waits;
@@ -137,7 +137,7 @@ export class JournalledRun {
     this.#run = { ...this.#run, resultWatermark, watermark: this.#dependencies.nextToken() };
   }
 
-  /** An agent has answered for this command. No event says so, because the next leader asks the agent again. */
+  /** Notes that an agent has answered for this command. No event says so, because the next leader asks the agent again. */
   acknowledge(command: string): void {
     this.#run = acknowledge(this.#run, command);
   }
@@ -173,7 +173,7 @@ export class JournalledRun {
       log.info({ run: id, event: next + i, type: event.type }, describe(event));
       this.#onEvent(event);
     }
-    // What was seen in the meantime may be older than its arrival says.
+    // Observations that arrived during a stalled write may be older than their arrival time says.
     if (stalls.turn()) this.ignoreEarlierObservations();
   }
 

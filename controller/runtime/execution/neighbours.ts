@@ -1,4 +1,7 @@
-/** Finds the other clusters that a run may hurt, records their baselines, and collects what its decisions need to compare with them. */
+/**
+ * Finds the neighbours of a run: the other clusters that it may hurt. Records their baselines (their state before the job took anything
+ * down), and collects what the run's decisions need to compare with those.
+ */
 import type { Clock } from "../../../shared/clock.ts";
 import { type Cluster, type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import { describeVerb, type Verb } from "../../../shared/verbs.ts";
@@ -34,9 +37,9 @@ import type { Planner } from "../planning/planner.ts";
 import { needsAmong } from "../planning/related-clusters.ts";
 import { findOpenRun } from "../run-registry.ts";
 
-/** So many hosts are probed before each step, those of the last commands first. The others report at each heartbeat. */
+/** How many hosts are probed before each step, beginning with the hosts of the last commands. The others report at each heartbeat. */
 const NEAR_HOSTS = 64;
-/** After this, a baseline is made of the newest observations. Real time. */
+/** How long to wait for probes, in real time. After that, a baseline is made of the newest observations. */
 const BASELINE_WITHIN_MS = 3_000;
 
 export interface NeighbourSources {
@@ -64,7 +67,7 @@ export class Neighbours {
     this.#sources = sources;
   }
 
-  /** For a run that is about to begin: the baselines that its job does not have yet. */
+  /** Probes the neighbours of a run that is about to begin, and returns the baselines that its job does not have yet. */
   async recordBaselines(
     planner: Pick<Planner, "probe">,
     run: NewRun,
@@ -102,7 +105,10 @@ export class Neighbours {
     });
   }
 
-  /** `watermark`: null if the newest observations are enough. */
+  /**
+   * Compares the run's neighbours with their baselines. Observations need a token of at least `watermark`; if it is null, the newest ones
+   * are enough.
+   */
   inspect = (run: Run, watermark: number | null): NeighbourReport => {
     const { observations, clock, speed, clusters } = this.#sources;
     const job = this.#findJob(run.parentJob?.id);
@@ -120,7 +126,7 @@ export class Neighbours {
     const found = neighbours.flatMap((neighbour) => {
       const { cluster, definition } = neighbour;
       const before = baselines.get(cluster.name);
-      // Whoever stops a cluster under one that runs has been told what that costs.
+      // Skips a neighbour that needs a cluster that was stopped on purpose: whoever stopped that cluster has been told what it costs.
       const needed = this.#read([...allNeedsOf(needs, cluster.name)]);
       if (!before || needed.some((one) => isMeantDownWhole(one, before.atMs))) return [];
       const now = clock.now();
@@ -146,7 +152,7 @@ export class Neighbours {
     };
   };
 
-  /** Returns the milliseconds until the next probe is due. */
+  /** Sends the probes of neighbours that the effects ask for. Returns the milliseconds until the next probe is due. */
   request(effects: readonly Effect[]): number {
     const wanted = Map.groupBy(
       effects.filter((effect) => effect.do === "probe-neighbour"),
@@ -161,7 +167,10 @@ export class Neighbours {
   #findJob = (id: string | undefined): Job | undefined =>
     id === undefined ? undefined : findJob(this.#sources.store.state.jobs, id);
 
-  /** The clusters on its hosts, those that need one of these, and the others of a roll. */
+  /**
+   * Names the neighbours of `own`: the clusters on its hosts, those that need one of these, and the other clusters of a roll. Leaves out
+   * those that an override waives.
+   */
   #listNames(own: Cluster, job: Job | undefined, overrides: readonly string[]): string[] {
     const { clusters } = this.#sources;
     const onHosts = new Set([own.name, ...own.nodes.flatMap(({ host }) => clusters.listOn(host))]);
@@ -197,13 +206,16 @@ const listHosts = (neighbours: readonly Neighbour[]): string[] => [
   ...new Set(neighbours.flatMap(({ cluster }) => cluster.nodes.map(({ host }) => host))),
 ];
 
-/** Those of all its runs, the oldest first. */
+/** Lists the baselines of all runs of a job, the oldest first. */
 const listBaselines = (job: Job | undefined): NeighbourBaseline[] =>
   (job ? listRuns(job) : [])
     .flatMap(({ neighbourBaselines = [] }) => neighbourBaselines)
     .sort((a, b) => a.token - b.token);
 
-/** The clusters whose baseline still holds. Once a person has answered a loss, the job goes on from the state that it finds next. */
+/**
+ * Lists the clusters whose baseline is still valid. Once a person has answered a neighbour's loss, the job goes on from the state that it
+ * finds next.
+ */
 function listKeptBaselines(job: Job | undefined): Set<string> {
   const newest = new Map(listBaselines(job).map(({ cluster, token }) => [cluster, token]));
   for (const { answeredClusters = [], watermark } of job ? listRuns(job) : [])

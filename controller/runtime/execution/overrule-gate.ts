@@ -1,4 +1,7 @@
-/** Collects what the probes of a shut gate print, so that a person's disagreement is journalled with its evidence. */
+/**
+ * Collects what the probes of a shut gate print. A gate is a condition that a run waits for; when a person overrules one, that is
+ * journalled with this evidence.
+ */
 import { LIMITS } from "../../../shared/limits.ts";
 import { findShutGate, isOverruling } from "../../cluster/run/attended/person-word.ts";
 import type { DecisionInput } from "../../cluster/run/base/decision.ts";
@@ -8,7 +11,10 @@ import type { OperatorRequest } from "../../cluster/run/operator-request.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRecord } from "../run-requests.ts";
 
-/** Any other request is returned as it is. Throws wrong-run-state. */
+/**
+ * Turns a resume that overrules a gate into an `overrule` request with the evidence. Any other request is returned as it is. Throws
+ * wrong-run-state.
+ */
 export async function prepareOverruling(
   { run, definition, speed = 1 }: RunRecord,
   request: OperatorRequest,

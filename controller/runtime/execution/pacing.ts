@@ -1,4 +1,4 @@
-/** When the loop of a run takes its next turn, and whether it has stood still. */
+/** Times the turns of a run's loop, and detects when the loop has stood still. */
 import type { Clock } from "../../../shared/clock.ts";
 
 /** Lets a loop rest until something wakes it or a time has come. */
@@ -11,7 +11,7 @@ export class Alarm {
   /** When the current timer fires. */
   #timerMs = Number.POSITIVE_INFINITY;
 
-  /** `over` ends the timers, but does not wake. */
+  /** When `over` aborts, the timers end without waking the loop. */
   constructor(clock: Clock, over: AbortSignal) {
     this.#clock = clock;
     this.#over = over;
@@ -22,12 +22,12 @@ export class Alarm {
     this.#wake();
   }
 
-  /** Forgets that it was woken. Call this before looking for what is new, so that nothing is missed. */
+  /** Forgets earlier calls of `wake`. Call this before looking for what is new, so that nothing is missed. */
   reset(): void {
     this.#woken = false;
   }
 
-  /** The time to wake at, by the clock. Replaces the one before. */
+  /** Sets the clock time at which to wake, in place of the previous one. */
   set(dueMs: number): void {
     this.#dueMs = dueMs;
   }
@@ -43,7 +43,7 @@ export class Alarm {
     await this.#clock.sleep(0);
   }
 
-  /** An earlier timer is kept, and starts the next one when it fires. */
+  /** Starts a timer for the due time. If one that fires earlier is running, it is kept, and starts the next one when it fires. */
   #startTimer(): void {
     if (this.#timerMs <= this.#dueMs) return;
     const atMs = this.#dueMs;
@@ -58,25 +58,27 @@ export class Alarm {
   }
 }
 
-/** For each node of the phase: 20 ms for a thousand. A decision takes less than a tenth of it on an idle machine. */
+/** The rest for each node of the phase: 20 ms for a thousand. On an idle machine a decision takes less than a tenth of that. */
 const REST_MS_PER_NODE = 0.02;
-/** Phases of fewer than a hundred nodes are decided about as soon as anything changes. */
+/** Shorter rests are skipped, so a phase of fewer than a hundred nodes is decided about as soon as anything changes. */
 const SHORTEST_MS = 2;
-/** Nobody notices a longer one, and after a stall of the machine it would add to it. */
+/** The longest rest for up to a thousand nodes. Nobody notices it, and a longer one would add to a stall of the machine. */
 const LONGEST_MS = 50;
-/** Beyond a thousand nodes, decisions would otherwise leave no time for the calls that they wait for. */
+/**
+ * Beyond a thousand nodes the longest rest grows by this much per node, or decisions would leave no time for the calls that they wait for.
+ */
 const LONGEST_MS_PER_NODE = 0.05;
 
 /**
- * Lets a run rest between its decisions. One about a thousand nodes takes milliseconds, and their observations arrive one by one: whatever
- * comes while the loop rests is taken together, so that a step costs the same in a small phase and in a big one.
+ * Lets a run rest between its decisions. A decision about a thousand nodes takes milliseconds, and their observations arrive one by one.
+ * Whatever comes while the loop rests is taken together, so that a step costs the same in a small phase and in a big one.
  */
 export class DecisionPace {
   readonly #clock: Pick<Clock, "now" | "sleep">;
   #beganMs = 0;
   #nextMs = 0;
 
-  /** Real time, even in a rehearsal. */
+  /** `clock` must give real time, even in a rehearsal. */
   constructor(clock: Pick<Clock, "now" | "sleep">) {
     this.#clock = clock;
   }
@@ -85,7 +87,10 @@ export class DecisionPace {
     this.#beganMs = this.#clock.now();
   }
 
-  /** `nodes`: of the phase that the decision was about. A busy machine rests for at least as long as it has decided. */
+  /**
+   * Call this after a decision about a phase of `nodes` nodes. On a busy machine the rest lasts as long as the decision took, up to a
+   * limit.
+   */
   ends(nodes: number): void {
     const now = this.#clock.now();
     this.#nextMs =
@@ -103,9 +108,9 @@ export class DecisionPace {
   }
 }
 
-/** Longer than any turn takes otherwise. */
+/** A longer gap between two turns of a loop counts as a stall. No turn takes that long otherwise. */
 const STALLED_MS = 5_000;
-/** Lower limit in real time. */
+/** The lower limit of that gap in real time, however much the clock is compressed. */
 const STALLED_FLOOR_MS = 2_000;
 
 /** Notices that a loop stood still because the process was suspended or NATS was unavailable. */
@@ -119,7 +124,7 @@ export class StallDetector {
     this.#stalledMs = Math.max(STALLED_MS, STALLED_FLOOR_MS * speed);
   }
 
-  /** Call this at every turn. Returns whether the last one was too long ago. */
+  /** Call this at every turn of the loop. Returns whether the previous turn was too long ago. */
   turn(): boolean {
     const before = this.#turnedMs;
     this.#turnedMs = this.#clock.now();

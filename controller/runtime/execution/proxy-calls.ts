@@ -8,9 +8,9 @@ import { nodeMessage } from "../agents/node-message.ts";
 import type { ProbeScheduler } from "../agents/probe-scheduler.ts";
 import type { CommandDeliveries } from "./command-deliveries.ts";
 
-/** A proxy is no node of its host: its agent neither keeps it nor probes it at heartbeats. */
+/** The mode for probes of a proxy. A proxy is not a node of its host, so the agent neither remembers it nor probes it at heartbeats. */
 export const FOR_PROXY = { raw: false, once: true } as const;
-/** A command that reaches its agent later is no longer wanted: a late pause would block clients for nothing. The limit is in real time. */
+/** A proxy's command is sent only within this real time after its decision: a late pause would block clients for nothing. */
 export const SENT_WITHIN_MS = 3_000;
 
 export class ProxyCalls {
@@ -24,7 +24,10 @@ export class ProxyCalls {
     this.#deliveries = deliveries;
   }
 
-  /** Returns the milliseconds until the next probe is due. */
+  /**
+   * Sends the probes of proxies that the effects ask for, and asks for the outcomes of their open commands. Returns the milliseconds until
+   * the next probe is due.
+   */
   request(effects: readonly Effect[]): number {
     const dueMs = this.targets.map(({ proxy: { name, host }, cluster, definition }) => {
       const own = effects.filter((effect) => "proxy" in effect && effect.proxy === name);

@@ -14,14 +14,14 @@ interface Waiting {
  */
 export class RequestQueue {
   readonly #waiting: Waiting[] = [];
-  /** Carried out, but not answered yet. */
+  /** Resolves the requests that were carried out, but not answered yet. */
   readonly #done: (() => void)[] = [];
 
   get isEmpty(): boolean {
     return this.#waiting.length === 0;
   }
 
-  /** Resolves after `answer`. Rejects if the request is refused. */
+  /** Queues a request. Resolves when `answer` is called after it was carried out. Rejects if the request is refused. */
   add(request: OperatorRequest): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ request, resolve, reject });

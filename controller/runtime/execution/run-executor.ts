@@ -41,7 +41,7 @@ import { RequestQueue } from "./request-queue.ts";
 
 /** Interval for checking timers and deadlines when nothing else happens and no probe is due sooner. */
 const TICK_MS = 1_000;
-/** Lower limit in real time. */
+/** The lower limit of that interval in real time, however much the clock is compressed. */
 const TICK_FLOOR_MS = 50;
 /** How long an abort waits for a reboot whose phase has no deadline. */
 const REBOOT_WITHIN_MS = 15 * 60_000;
@@ -61,7 +61,7 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
   readonly checkHostPower: CheckHostPower;
   /** The decision function. The simulation replaces it to test deliberate bugs. */
   readonly decider?: typeof decide | undefined;
-  /** Those that the plan uses. */
+  /** The proxies that the plan uses. */
   readonly proxies?: readonly ProxyTarget[];
   /** The other clusters that the run may hurt. `request` probes them, and returns the milliseconds until the next probe is due. */
   readonly neighbours?: {
@@ -70,13 +70,13 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
   };
   readonly readFacts?: () => DecisionInput["clusterRecord"];
   readonly askSite?: AskSite | undefined;
-  /** Called after each event and each new sentence. */
+  /** Called after each event, and with null when the run's status sentence changes. */
   readonly onChange: (event: RunEvent | null) => void;
 }
 
 export class RunExecutor {
   sentence = "";
-  /** The other clusters whose observations it waits for. */
+  /** The other clusters whose observations the run waits for. */
   awaitedClusters: ReadonlySet<string> = new Set();
   readonly definition: Definition;
   readonly #dependencies: RunExecutorDependencies;
@@ -114,7 +114,7 @@ export class RunExecutor {
     this.#proxies = new ProxyCalls(dependencies.proxies ?? [], dependencies.probeScheduler, this.#deliveries);
   }
 
-  /** As the journal has it. */
+  /** The run as the journal has it. */
   get run(): Run {
     return this.#run.journalled;
   }
@@ -163,7 +163,9 @@ export class RunExecutor {
   /** Call this when something changed, to decide again soon. */
   wake = (): void => this.#alarm.wake();
 
-  /** It may take seconds, which are no stall as long as the event loop turns. */
+  /**
+   * Fills the evaluation cache for the next decision. That may take seconds, which do not count as a stall as long as the event loop turns.
+   */
   #evaluateAhead(): Promise<void> {
     return evaluateAhead(this.#dependencies.callClock, this.#run.current, () => {
       if (this.#stalls.turn()) this.#run.ignoreEarlierObservations();
@@ -231,8 +233,8 @@ export class RunExecutor {
   }
 
   /**
-   * Writes all events of a decision to the journal at once, then delivers the issued commands. What was only seen is
-   * written behind. Returns whether to decide again at once.
+   * Writes all events of a decision to the journal at once, then delivers the issued commands. Events that only record what was seen are
+   * written in the background. Returns whether to decide again at once.
    */
   async #perform(effects: readonly Effect[]): Promise<boolean> {
     // Operator requests take precedence over the next command.
@@ -243,7 +245,7 @@ export class RunExecutor {
       this.#run.note(drafts);
       return drafts.length > 0;
     }
-    // A command follows from what is being written. By the time that it is, there may be more to decide by.
+    // A command must wait for the events that are being written. New observations may arrive meanwhile, so the run decides again.
     if (this.#run.isWriting) {
       await this.#run.written();
       return true;
@@ -285,14 +287,14 @@ export class RunExecutor {
     });
   }
 
-  /** The journal keeps the boot id, so that the next leader can tell a reboot too. */
+  /** Adds the host's boot id to the event of a reboot command, so that the next leader can detect the reboot too. */
   #addBoot(draft: UnstampedEvent): UnstampedEvent {
     if (draft.type !== "command-issued" || !isReboot(this.definition, draft.action)) return draft;
     const agent = this.#dependencies.observations.agents.get(this.#hostOf(getActingNode(draft.id)));
     return { ...draft, boot: agent?.heartbeat.boot ?? "" };
   }
 
-  /** Lets the run and autostart tell that a node's host has rebooted since this event. */
+  /** Adds the boot in which the event's node was seen, so that the run and autostart can tell whether its host has rebooted since. */
   #addSeenIn(draft: UnstampedEvent): UnstampedEvent & Pick<RunEvent, "seenIn"> {
     const isOfStep = draft.type === "step-seen" || draft.type === "step-already" || draft.type === "command-issued";
     const node = isOfStep ? draft.node : draft.type === "command-performed" ? getActingNode(draft.id) : null;
@@ -314,7 +316,7 @@ export class RunExecutor {
     );
   }
 
-  /** A reboot ends with a new boot id. An abort waits for that until the deadline of its phase. */
+  /** Returns a command's outcome, for a reboot only once the host has a new boot id. An abort waits for that until the phase's deadline. */
   #confirm(delivery: CommandDelivery, outcome: Outcome | null): Promise<Outcome | null> | Outcome | null {
     const { clock, speed } = this.#dependencies;
     const command = this.#run.current.open.get(delivery.id);
@@ -325,7 +327,8 @@ export class RunExecutor {
   }
 
   async #takeResults(): Promise<void> {
-    // A result may arrive while the end is being written. The log is closed then, and the next run names the hash of its end.
+    // A result may arrive while the run's end is being written. It is dropped: the log is closed, and the next run names the hash of its
+    // end.
     if (this.run.status.is === "ended") return;
     const results = this.#deliveries.takeResults();
     const typeOf = (id: string) => (isProxyCommand(this.#run.current, id) ? "proxy-command-ended" : "command-ended");

@@ -55,7 +55,7 @@ export interface RunStarterDependencies {
     /** Throws wrong-run-state. */
     mustStillWant(step: ParentJob): void;
   };
-  /** Null if the run needs no second person. Throws approval-needed, own-approval, approval-over. */
+  /** Returns the run's approval, or null if it needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
   readonly log: Logger;
 }
@@ -86,13 +86,16 @@ export class RunStarter {
     );
   }
 
-  /** A plan for a job that has ended may still wait for probes, but starts nothing. */
+  /**
+   * Whether a run of the cluster is being started. A plan for a job that has ended does not count: it may still wait for probes, but starts
+   * nothing.
+   */
   isStarting(cluster: string): boolean {
     const claim = this.#starting.get(cluster);
     return claim !== undefined && this.#dependencies.jobRegistry.find(claim.plansFor ?? "")?.status.is !== "ended";
   }
 
-  /** What the same request has started before, also at another controller. */
+  /** Finds the run that a request with the same key has started before, also at another controller. Null if there is none. */
   async #startedBefore({ cluster, key }: StartRunRequest): Promise<RequestedBefore<StartedRun> | null> {
     const { runs, leadership } = this.#dependencies;
     leadership.mustLead();
@@ -258,14 +261,17 @@ export interface RequestedBefore<Answer> {
 }
 
 /**
- * A request that is sent again gets the answer of the first one, so that a lost answer never starts anything twice. Its key is in the journal with what
- * it started.
+ * Gives a request that is sent again the answer of the first one, so that a lost answer never starts anything twice. A request's key is
+ * stored in the journal with the run or job that it started.
  */
 export class RequestKeys<Answer> {
   /** Requests that are being answered. */
   readonly #pending = new Map<string, Promise<Answer>>();
 
-  /** Throws MusterError("bad-input") if the key belongs to another request. */
+  /**
+   * Returns the earlier answer that `before` finds, or else calls `answer`. Throws MusterError("bad-input") if the key belongs to another
+   * request.
+   */
   async once(
     request: Keyed,
     before: () => Promise<RequestedBefore<Answer> | null>,

@@ -5,7 +5,7 @@ import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlit
 import type { HistoryChanges } from "../../health/history/change-rows.ts";
 import { EVENT_SEVERITIES, type EventSeverity, eventSchema, type HistoryEvent } from "../../health/history/event.ts";
 
-/** About 250,000 events. */
+/** The size limit of the file, which is enough for about 250,000 events. */
 const MAX_FILE_BYTES = 128 * 2 ** 20;
 /** With less free space than this, the file stops growing: the journal is on the same disk. */
 const DISK_RESERVE_BYTES = 256 * 2 ** 20;
@@ -36,7 +36,7 @@ const SCHEMA = `
   CREATE TABLE IF NOT EXISTS marks (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;
   CREATE TABLE IF NOT EXISTS progress (id INTEGER PRIMARY KEY, json TEXT NOT NULL);`;
 
-/** An event is listed at its last change, or at its beginning if that change is after the span. */
+/** Selects one page. An event is listed at its last change, or at its beginning if that change is after the queried time span. */
 const PAGE = `
   SELECT at_ms, id FROM entries
   WHERE scope IN (SELECT value FROM json_each(?)) AND severity IN (SELECT value FROM json_each(?))
@@ -46,7 +46,7 @@ const PAGE = `
 export interface EventQuery {
   /** Null: all events, including those of no cluster. */
   readonly clusters: readonly string[] | null;
-  /** The lowest to list. */
+  /** The lowest severity to list. */
   readonly severity: EventSeverity;
   readonly sinceMs: number;
   /** Exclusive. */
@@ -73,7 +73,7 @@ export class EventIndex {
     this.#maxBytes = maxBytes;
   }
 
-  /** Newest first. */
+  /** Lists one page of events, newest first. */
   list({ clusters, severity, sinceMs, untilMs, after, limit }: EventQuery): ListedEvent[] {
     const scopes = JSON.stringify(clusters ?? [WHOLE_FLEET]);
     const ranks = JSON.stringify([...EVENT_SEVERITIES.keys()].slice(EVENT_SEVERITIES.indexOf(severity)));
@@ -103,7 +103,7 @@ export class EventIndex {
     return this.#select("is_open = 1");
   }
 
-  /** Those that are not open, newest first. */
+  /** Lists the closed events that have changed since `sinceMs`, newest first. */
   listClosed(sinceMs: number, limit: number): HistoryEvent[] {
     return this.#select("is_open = 0 AND changed_ms >= ? ORDER BY changed_ms DESC LIMIT ?", sinceMs, limit);
   }
@@ -112,7 +112,7 @@ export class EventIndex {
     return new Map(this.#run("SELECT key, value FROM marks").map(({ key, value }) => [String(key), String(value)]));
   }
 
-  /** What `apply` was last given. Undefined in a new file. */
+  /** Returns the progress that `apply` was last given. Undefined in a new file. */
   readProgress(): unknown {
     const [row] = this.#run("SELECT json FROM progress");
     return row && this.#decode(row.json, (value) => value);
@@ -173,7 +173,7 @@ export class EventIndex {
     return rows.map(({ json }) => this.#decode(json, (value) => eventSchema.parse(value)));
   }
 
-  /** SQLite does not notice damage inside a value. */
+  /** Parses a stored value. If that fails, deletes the file and throws: SQLite does not notice damage inside a value. */
   #decode<Value>(json: unknown, parse: (value: unknown) => Value): Value {
     try {
       return parse(JSON.parse(String(json)));

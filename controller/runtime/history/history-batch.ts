@@ -10,7 +10,7 @@ export const HISTORY_STREAM = "MUSTER_HISTORY";
 export const MAX_AGE_MS = 90 * 86_400_000;
 /** A 64th of the store that NATS has by default. */
 const STREAM_BYTES = 32 * 2 ** 20;
-/** What the history keeps of a store that is nearly full. */
+/** The size limit of the stream while the store of NATS is nearly full. */
 const TIGHT_STREAM_BYTES = 2 ** 20;
 /** A batch is closed at this length of its JSON: about 250 rows, which the index takes in a few milliseconds. */
 export const BATCH_CHARACTERS = 128 * 1024;
@@ -28,7 +28,7 @@ export const historyStream = (replicas: 1 | 3, isStoreFilling: boolean): StreamS
   denyPurge: false,
 });
 
-/** `number` counts the batches of one epoch. */
+/** Says which leader wrote a batch, and in which position: `number` counts the batches of one epoch. */
 export const stampSchema = z.object({ journal: z.string(), epoch: z.number(), number: z.number() });
 export type Stamp = z.infer<typeof stampSchema>;
 
@@ -41,13 +41,16 @@ export type HistoryBatch = z.infer<typeof batchSchema>;
 
 export const encodeBatch = (batch: HistoryBatch): Buffer => gzipSync(JSON.stringify(batch));
 
-/** Null if it is damaged, or of a later format. */
+/** Unpacks a batch. Null if it is damaged, or of a later format. */
 export const decodeBatch = (bytes: Uint8Array): HistoryBatch | null =>
   tryOr(
     () => batchSchema.parse(JSON.parse(gunzipSync(bytes, { maxOutputLength: MAX_UNPACKED_BYTES }).toString())),
     null,
   );
 
-/** False for a batch that was read before, and for a late one of a deposed leader. Epochs of different journals cannot be compared. */
+/**
+ * Whether a batch follows the last one applied. False for a batch that was read before, and for a late one of a deposed leader. Epochs of
+ * different journals cannot be compared, so a batch of another journal counts as newer.
+ */
 export const isNewer = (batch: Stamp, last: Stamp | null): boolean =>
   batch.journal !== last?.journal || (batch.epoch - last.epoch || batch.number - last.number) > 0;

@@ -30,7 +30,7 @@ const MAX_PENDING = 20_000;
 const REFILLED_ROWS = 10_000;
 /** The open rows and the marks are written again this often, so that a new controller finds them in the stream. */
 const CHECKPOINT_EVERY_MS = 86_400_000;
-/** NATS may take seconds to refuse a stream. */
+/** The pause before a failed attempt to create or change the stream is repeated. NATS may take seconds to refuse a stream. */
 const RESHAPE_AFTER_MS = 30_000;
 const PRUNE_EVERY_MS = 3_600_000;
 
@@ -38,7 +38,7 @@ const progressSchema = z.object({
   /** The last message that was read. */
   sequence: z.number().default(0),
   storedAt: z.string().default(""),
-  /** Of the last batch that was applied. */
+  /** The stamp of the last batch that was applied. */
   stamp: stampSchema.nullable().default(null),
   /** When the last checkpoint was written. Null: this stream has none, so it may lack what the index has. */
   checkpointMs: z.number().nullable().default(null),
@@ -60,7 +60,7 @@ interface HistoryDependencies {
   readonly log: Logger;
 }
 
-/** Call one of its asynchronous methods at a time. They throw the errors of the bus and of the index. */
+/** Writes and reads the history. Call only one of its asynchronous methods at a time. They throw the errors of the bus and of the index. */
 export class History {
   /** Why events may be missing from the index. Empty while it is current. */
   degraded = "This controller is still reading the history.";
@@ -192,7 +192,7 @@ export class History {
     this.#prunedAt = clock.now();
   }
 
-  /** A wall clock that jumps ahead does not age the history. */
+  /** Returns the time before which closed events are dropped. A wall clock that jumps ahead does not age the history. */
   #findOldestMs(): number {
     const { clock } = this.#dependencies;
     return Math.min(clock.wall(), clock.now() + this.#wallOffsetMs) - MAX_AGE_MS;
@@ -219,7 +219,7 @@ export class History {
         }
         return taken;
       };
-      // Marks go last: after a crash in between, a change is found twice and not never.
+      // Marks are written after the events: after a crash in between, a change is then found twice instead of being missed.
       const events = take(this.#pendingEvents.values());
       const marks = take<MarkChange>(this.#pendingMarks);
       await this.#put(epoch, { events, marks }, isStoreFilling);
@@ -241,7 +241,10 @@ export class History {
     }
   }
 
-  /** Never rejects: a stream that cannot be corrected now, such as while one of three servers is unavailable, may still take messages. */
+  /**
+   * Creates the stream or corrects its settings. Never rejects: a stream that cannot be corrected now, such as while one of three servers
+   * is unavailable, may still take messages.
+   */
   async #ensureStream(isStoreFilling: boolean): Promise<void> {
     const { bus, replicas, clock } = this.#dependencies;
     const shape = this.#shape;

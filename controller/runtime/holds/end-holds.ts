@@ -1,4 +1,4 @@
-/** The ways in which a person ends holds, and what that person is told. */
+/** Lets a person end the holds on systemd units, and words what that person is told. */
 
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { isBootHold } from "../../../shared/boot-holds.ts";
@@ -40,7 +40,10 @@ function listOpenWork(holds: readonly FoundHold[], clusterRecord: ClusterRecord)
   return cluster ? listUnfinished({ cluster, clusterRecord }, { kind: "open-work" }).map(({ work }) => work) : [];
 }
 
-/** Refuses while a job is open, or something unfinished forbids the start of a held node. Throws not-found, wrong-run-state. */
+/**
+ * Ends all holds of a cluster. Refuses while a job is open, or something unfinished forbids the start of a held node. Throws not-found,
+ * wrong-run-state.
+ */
 export async function endHolds(dependencies: EndingDependencies, cluster: string, by: Person): Promise<ClosedChange[]> {
   const clusterRecord = dependencies.readClusterRecord(cluster);
   const holds = dependencies.holds.list(cluster);
@@ -55,7 +58,10 @@ export async function endHolds(dependencies: EndingDependencies, cluster: string
   return [await endAndDescribe(dependencies, cluster, HOLDS, holds, by)];
 }
 
-/** Those of a run whose nodes no cluster file has. The rest of its job may still be unfinished. Empty if there are none. */
+/**
+ * Ends the holds that a run has placed on nodes that no cluster file has. The rest of its job may still be unfinished. Returns an empty
+ * list if there are no such holds.
+ */
 export async function endOrphanedHolds(
   dependencies: EndingDependencies,
   cluster: string,
@@ -68,7 +74,7 @@ export async function endOrphanedHolds(
   return holds.length === 0 ? [] : [await endAndDescribe(dependencies, cluster, run, holds, by)];
 }
 
-/** After a person has accepted a job: the holds of its tasks, except on nodes whose start something else still forbids. */
+/** Ends the holds of a job's tasks after a person has accepted the job, except on nodes whose start something else still forbids. */
 export async function endTaskHolds(
   dependencies: EndingDependencies,
   cluster: string,
@@ -88,14 +94,14 @@ export async function endTaskHolds(
   if (!isAtWork) await dependencies.holds.end(cluster, holds, { run: jobId, ...by });
 }
 
-/** Throws units-held. */
+/** Throws units-held if a cluster that is to be removed has holds, and the person has not chosen what becomes of them. */
 export function mustChooseForHolds({ holds }: EndingDependencies, cluster: string, choice: HoldsChoice): void {
   const held = nameNodes(holds.list(cluster));
   if (held.length > 0 && choice === "")
     throw new MusterError("units-held", `Muster holds the units of ${listSome(held)}. Without that, ${COST}`);
 }
 
-/** After the removal. Returns sentences for the person. */
+/** Lifts or keeps the holds of a cluster after its removal, as the person has chosen. Returns sentences for that person. */
 export async function applyHoldsChoice(
   dependencies: EndingDependencies,
   cluster: string,

@@ -33,17 +33,17 @@ export interface HeldNode {
 /** A hold that is on record, or that the last heartbeat of its host has reported. */
 export interface FoundHold {
   readonly hold: Hold;
-  /** That of its node, or else the one that its id names. */
+  /** The cluster of the held node, or else the cluster that the hold's id names. */
   readonly cluster: string;
-  /** Missing if no cluster file has a node in its place. */
+  /** The held node. Undefined if no cluster file has a node in its place. */
   readonly owner: HeldNode | undefined;
   readonly isRecorded: boolean;
   readonly isReported: boolean;
-  /** Its host reports it with all its files, under its own id or under the present name of its node. */
+  /** Whether the host reports the hold with all its files, under the hold's own id or under the present name of its node. */
   readonly isInForce: boolean;
 }
 
-/** `released`: a start of its node is under way. The hold is needed again if that ends with the node stopped. */
+/** `released` means that a start of the held node is under way. The hold is needed again if that start ends with the node stopped. */
 export type HoldVerdict = "wanted" | "released" | "ended";
 
 export function listHoldingHosts({ store, observations }: HoldSources): string[] {
@@ -67,7 +67,9 @@ export function listHoldsOn(sources: HoldSources, host: string): FoundHold[] {
   });
 }
 
-/** An open run keeps the names of the file with which it began. */
+/**
+ * Builds a hold from the id that an agent reports. Looks in an open run first, which keeps the node names of the file with which it began.
+ */
 function describeHold({ store, clusters }: HoldSources, host: string, id: string): Hold {
   const { cluster: name, node } = readNodeCommand(id);
   const files = [findOpenRun(store.state, name)?.cluster, clusters.known.get(name)?.cluster];
@@ -76,7 +78,7 @@ function describeHold({ store, clusters }: HoldSources, host: string, id: string
   return { id, product, node: recordNode(found ?? { name: node, host, port: null, roles: [] }) };
 }
 
-/** The servers of a removed cluster may have come back in a file of another name. */
+/** Finds the node that a hold belongs to now. The servers of a removed cluster may have come back in a file of another name. */
 function findOwner({ store, clusters }: HoldSources, hold: Hold): HeldNode | undefined {
   const { cluster } = readNodeCommand(hold.id);
   for (const name of store.state.removed.has(cluster) ? clusters.listOn(hold.node.host) : [cluster]) {
@@ -98,8 +100,9 @@ export const isRunning = (sources: HoldSources, held: HeldNode): boolean =>
   !["stopped", "unknown"].includes(observeNode(sources, held));
 
 /**
- * A hold outlasts its job, an edit of the cluster file and the removal of the cluster. It ends when Muster has started its node, or when the
- * node runs by other means and nothing unfinished forbids its start. `lastRun`: one that has just ended.
+ * Evaluates whether a hold is still needed. A hold outlasts its job, an edit of the cluster file and the removal of the cluster. It ends
+ * when Muster has started its node, or when the node runs by other means and nothing unfinished forbids its start. `lastRun` is a run that
+ * has just ended.
  */
 export function evaluateHold(sources: HoldSources, found: FoundHold, lastRun?: Run): HoldVerdict {
   const { hold, cluster, owner, isReported } = found;
@@ -134,7 +137,7 @@ function isOfClosedRivalry({ store, clusters }: HoldSources, { hold, owner }: Fo
   );
 }
 
-/** The stopped rivals whose units have no hold yet. Such a hold belongs to no run. */
+/** Lists the stopped rivals (nodes that were leaders at the same time) whose units have no hold yet. Such a hold belongs to no run. */
 export function listUnheldRivals(sources: HoldSources): (HeldNode & { readonly id: string })[] {
   const { store, clusters } = sources;
   return [...clusters.known.values()].flatMap((known) => {

@@ -62,16 +62,19 @@ export class HoldKeeper {
   readonly #dependencies: HoldKeeperDependencies;
   /** By host: the last call about its holds, until it has ended. The next call waits for it, so that they arrive in order. */
   readonly #calls = new Map<string, Promise<void>>();
-  /** By hold that no heartbeat shows yet. */
+  /** The last request for each hold that no heartbeat shows yet, and the pause before the next. */
   #attempts = new Map<string, { readonly atMs: number; readonly pauseMs: number }>();
-  /** The ended holds whose agents know that their nodes run. */
+  /** The ended holds whose agents have been told that the nodes run, so that they activate the units that a boot skipped. */
   #activated = new Set<string>();
 
   constructor(dependencies: HoldKeeperDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /** Resolves when the record is written; the calls to agents go on. `lastRun`: one that has just ended. Never rejects. */
+  /**
+   * Evaluates all holds, has agents place or lift them, and records the changes. Resolves when the record is written; the calls to agents
+   * go on. `lastRun` is a run that has just ended. Never rejects.
+   */
   async review(lastRun?: Run): Promise<void> {
     const sources = this.#dependencies;
     if (!sources.mayIssue()) return;
@@ -97,7 +100,7 @@ export class HoldKeeper {
   /** Resolves when the calls that are under way have ended. */
   awaitCalls = (): Promise<unknown> => Promise.all(this.#calls.values());
 
-  /** Rejects if the agent has not placed it. */
+  /** Has an agent place a hold. Rejects if the agent has not placed it. */
   async place({ id, host, node }: HoldRequest): Promise<void> {
     const { store, agents } = this.#dependencies;
     const gone = store.state.holds.get(host)?.filter((hold) => hold.id === id && hold.isEnded) ?? [];
@@ -106,8 +109,9 @@ export class HoldKeeper {
   }
 
   /**
-   * Call it before a node's command is sent. An agent lifts only the holds that bear the name of the node that it starts. So this lifts those
-   * of an earlier name, and those of other nodes that a task may start. Null if there is nothing to wait for.
+   * Lifts the holds in the way of a node's command; call it before the command is sent. An agent lifts only the holds that bear the name of
+   * the node that it starts. So this lifts the holds under an earlier name, and those of other nodes that a task may start. Returns null if
+   * there is nothing to wait for.
    */
   prepareCommand(host: string, { id, parameters }: CommandRequest): Promise<unknown> | null {
     const sources = this.#dependencies;
@@ -116,7 +120,7 @@ export class HoldKeeper {
     // No hold is in the way of a stop, which may have a deadline.
     if (definition && definition.actions[action]?.goal === goalOf(definition, "stop")) return null;
     const found = parameters?.hold === "no" ? this.#listAll() : listHoldsOn(sources, host);
-    // After the command, no heartbeat may show such a hold any more.
+    // Unrecorded holds are recorded now, because after the command no heartbeat may show them any more.
     if (found.some(({ isRecorded }) => !isRecorded)) void this.review();
     const inTheWay = found
       .filter((one) => one.cluster === cluster && one.hold.id !== renameHold(one.hold.id, cluster, node))
@@ -151,14 +155,14 @@ export class HoldKeeper {
       const { host, name } = hold.node;
       const isLost = !isInForce && this.#isPresent(host);
       if ((owner && !isLost) || evaluateHold(sources, found) !== "wanted") return [];
-      // The problem of two leaders names a rival that has left the cluster file.
+      // A rival leader that has left the cluster file is already named in the problem about two leaders.
       const isSaid = !owner && isOfRival(hold) && sources.clusters.known.has(cluster);
       if (isSaid || (owner && isRunning(sources, owner))) return [];
       return [{ id: hold.id, cluster, host, node: owner?.node.name ?? name, isStray: !owner, isLost }];
     });
   }
 
-  /** A person ends these holds. Resolves to the hosts that have not lifted theirs yet, and will when their agents answer. */
+  /** Ends these holds at a person's request. Resolves to the hosts that have not lifted theirs yet, and will when their agents answer. */
   async end(
     cluster: string,
     holds: readonly FoundHold[],
@@ -226,13 +230,16 @@ export class HoldKeeper {
     announce();
   }
 
-  /** An agent refuses to hold a unit that runs. */
+  /**
+   * Returns the request that puts back a wanted hold that its host has lost. There is none for a running node: an agent refuses to hold a
+   * unit that runs.
+   */
   #findLost({ hold, cluster, owner, verdict, isInForce }: EvaluatedHold): HoldRequest[] {
     if (verdict !== "wanted" || isInForce || !owner || isRunning(this.#dependencies, owner)) return [];
     return [toRequest(renameHold(hold.id, cluster, owner.node.name), owner)];
   }
 
-  /** For rival leaders, and for the tasks that running runs are about to begin. */
+  /** Lists the new holds to place: for rival leaders, and for the tasks that running runs are about to begin. */
   #listNewRequests(): HoldRequest[] {
     const { store, clusters, observations } = this.#dependencies;
     const ofRuns = [...store.state.runs.values()].flatMap((run) => {
@@ -263,7 +270,10 @@ export class HoldKeeper {
     }
   }
 
-  /** A boot may have skipped the unit of a server that now runs outside it. The agent mends that when it is told to lift the hold. */
+  /**
+   * Whether the agent must still be told that the node of an ended hold runs. A boot may have skipped the unit of a server that now runs
+   * outside systemd. The agent activates that unit when it is told to lift the hold.
+   */
   #awaitsActivation({ hold, owner, verdict }: FoundHold & { readonly verdict?: HoldVerdict }): boolean {
     if (
       verdict === "wanted" ||
@@ -287,7 +297,7 @@ export class HoldKeeper {
     for (const { hold } of started) this.#activated.add(nameKey(host, hold.id));
   }
 
-  /** Resolves to whether the agent has lifted them. */
+  /** Has the agent lift these holds, and resolves to whether it did. */
   #tryLift(host: string, holds: readonly FoundHold[]): Promise<boolean> {
     return this.#lift(host, holds).then(
       () => true,

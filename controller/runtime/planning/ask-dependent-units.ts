@@ -30,7 +30,7 @@ interface Sources {
   readonly observeNodes: (cluster: string, hosts: readonly string[]) => Promise<PlannedNode[]>;
 }
 
-/** Never rejects. */
+/** Asks a host's agent which nodes systemd would stop along with others. Never rejects: a failure is returned in `error`. */
 export async function askDependentNodes(agents: Sources["agents"], host: string): Promise<DependentNodes> {
   try {
     const { dependents } = await agents.describe(host, false, { tasks: [], cluster: "", withDependents: true });
@@ -41,7 +41,10 @@ export async function askDependentNodes(agents: Sources["agents"], host: string)
   }
 }
 
-/** `isOfJob`: the plan stands for steps of a job, which evaluates what it finds by their sequence. */
+/**
+ * Refuses a plan if systemd would stop other nodes along with the planned ones. With `isOfJob`, the plan stands for steps of a job and only
+ * lists these dependencies: the job evaluates them by the sequence of its steps.
+ */
 export async function addDependentUnits(
   sources: Sources,
   { cluster, definition }: KnownCluster,
@@ -92,7 +95,9 @@ export async function addDependentUnits(
   return isOfJob ? { ...warned, unitDependencies: found } : refuseDependentUnits(warned, found, options.overrides);
 }
 
-/** The unit of a node that runs outside it stays active after the node's stop. */
+/**
+ * Leaves out the dependent nodes that are already stopped. If a node runs outside its unit, the unit stays active after the node's stop.
+ */
 async function omitStopped({ clusters, observeNodes }: Sources, found: UnitDependency[]): Promise<UnitDependency[]> {
   const running = [...Map.groupBy(found, ({ cluster }) => cluster)].map(async ([name, own]) => {
     const definition = clusters.known.get(name)?.definition;

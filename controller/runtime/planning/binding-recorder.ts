@@ -1,4 +1,4 @@
-/** Writes to the journal which nodes have a binding, when observations outside a run show a change. */
+/** Writes to the journal which node has each binding, such as that of the leader, when observations outside a run show a change. */
 
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
@@ -32,7 +32,7 @@ export class BindingRecorder {
     this.#dependencies = dependencies;
   }
 
-  /** Leaves out clusters with an open run, which records its own bindings. */
+  /** Records the bindings that have changed. Leaves out clusters with an open run, which records its own bindings. */
   async record(): Promise<void> {
     const { store, clusters, runs, observations, readClusterRecord, clock } = this.#dependencies;
     for (const { cluster, definition } of clusters.known.values()) {
@@ -65,8 +65,8 @@ export class BindingRecorder {
  */
 const RECORDED_AGAIN_MS = 24 * 3_600_000;
 /**
- * When a binding is no longer observed, records its last observation if it differs by this much, so that a flaky
- * listing writes little.
+ * When a binding is no longer observed, its last observation is recorded only if it is this much newer than the recorded one, so that a
+ * flaky listing writes little.
  */
 const LAST_SEEN_WORTH_MS = 10 * 60_000;
 

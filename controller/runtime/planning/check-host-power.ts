@@ -1,4 +1,4 @@
-/** Collects new evidence of what runs on some hosts, and has it judged. Changes nothing. */
+/** Collects new evidence of what runs on some hosts, and evaluates whether they may lose power. Changes nothing. */
 import type { Clock } from "../../../shared/clock.ts";
 import { estimateCallQueueMs, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { describeError } from "../../../shared/text.ts";
@@ -22,7 +22,7 @@ import { Turns } from "../agents/turns.ts";
 
 /** Longer than a round of probes usually waits for a host. */
 const CHECK_WITHIN_MS = 60_000;
-/** Each call holds a connection. */
+/** Each call occupies a connection. */
 const HOSTS_AT_ONCE = 128;
 
 export interface HostPowerDependencies {
@@ -43,15 +43,18 @@ export interface PowerQuestion {
   readonly wholeClusters?: readonly string[];
   /** The state of a node that the caller knows, so that it is not probed. */
   readonly findState?: (cluster: string, node: string) => HostedNode["state"] | undefined;
-  /** Which open work counts. Default: all but stops and drains, which start nothing. `none`: for a plan, which will wait for it. */
+  /**
+   * Which open work is a blocker. Default: all but stops and drains, which start nothing. `none` is for a plan, which will wait for that
+   * work.
+   */
   readonly counts?: "all" | "none" | undefined;
-  /** What has not answered by then is unknown. */
+  /** How long to wait for answers. What has not answered by then is unknown. */
   readonly withinMs?: number | undefined;
-  /** After a stop: a person has overridden `boot-unsafe`. */
+  /** Whether a person has overridden `boot-unsafe`. Only for the check after a stop. */
   readonly acceptsBoot?: boolean;
 }
 
-/** Empty if all these hosts may lose power. Never rejects. */
+/** Lists the reasons why these hosts must not lose power; empty if they all may. Never rejects. */
 export async function checkHostPower(
   dependencies: HostPowerDependencies,
   question: PowerQuestion,
@@ -126,7 +129,7 @@ const failSearch = (error: string): HostSearch => ({ servers: { found: [], error
 async function searchHost({ agents, observations, clock }: HostPowerDependencies, host: string): Promise<HostSearch> {
   const isSilent = (): boolean => agentPresence(observations, host, clock.now()).is === "silent";
   try {
-    // A connection from before says nothing about the host now.
+    // A failed call is tried once more: it may have used an old connection, which says nothing about the host now.
     const { servers, open } = await agents
       .findServers(host)
       .catch((error: unknown) => (isSilent() ? Promise.reject(error) : agents.findServers(host)));
@@ -138,7 +141,7 @@ async function searchHost({ agents, observations, clock }: HostPowerDependencies
 
 export type MemberRecords = Pick<HostPowerDependencies, "clusters" | "observations" | "readClusterRecord" | "clock">;
 
-/** For work that patches or reboots these hosts. No plan stops a member that its cluster file lacks. */
+/** Refuses to patch or reboot hosts that have a member that its cluster file lacks, because no plan stops such a member. */
 export const refuseUndeclaredMembers = (records: MemberRecords, hosts: readonly string[]): Refusal[] =>
   listUndeclaredMembers(records, { hosts }).map(({ rule, what, host }) => ({
     rule,

@@ -19,7 +19,7 @@ export interface FleetReader {
   listUnusable(): readonly Unusable[];
   readClusterRecord(cluster: string): ClusterRecord;
   drainedHosts(cluster?: string): ReadonlyMap<string, DrainedHost>;
-  /** Null in a rehearsal. */
+  /** The redundancy of Muster's own controllers. Null in a rehearsal. */
   redundancy(): Redundancy | null;
   /** The error that names the open run or job of this cluster and who started it. Null if the cluster is free. */
   occupied(cluster: string): MusterError | null;
@@ -67,7 +67,7 @@ export async function checkOkToStop(
   });
 }
 
-/** Answers `ok-to-stop --power-off`. An open run may start a node at any moment. */
+/** Answers `ok-to-stop --power-off`. Every open run is a blocker, because it may start a node at any moment. */
 export async function checkOkToPowerOff(
   fleet: FleetReader,
   dependencies: HostPowerDependencies,

@@ -5,7 +5,10 @@ import type { ObservationStore } from "../../cluster/observations/observation-st
 import { isHurried } from "../../cluster/plan/origin.ts";
 import type { PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 
-/** For work with a deadline, such an agent is like a silent one: its nodes can be left out. */
+/**
+ * Returns one refusal for each outdated version. Work with a deadline is not refused: it treats such an agent like a silent one, whose
+ * nodes can be left out.
+ */
 export function refuseOutdatedAgents(
   { agents }: ObservationStore,
   hosts: readonly string[],

@@ -84,13 +84,15 @@ export interface PlannerDependencies {
   readonly onChange: (handler: () => void) => () => void;
 }
 
-/** With `--yes` the start follows its plan within this time. A person who reads the plan takes longer. */
+/**
+ * For this long after a plan, its start reuses its observations. With `--yes` the start follows that soon; a person who reads takes longer.
+ */
 const STARTED_WITHIN_MS = 500;
-/** The first answers of a slower plan are not used again. */
+/** Observations are not reused later than this after planning began, because the first answers of a slow plan are too old. */
 const PLANNED_WITHIN_MS = 5_000;
 
 interface ShownPlan {
-  /** The plan and everything that its observations depend on. */
+  /** The plan's id and everything that its observations depend on. */
   readonly key: string;
   readonly watermark: number;
   readonly untilMs: number;
@@ -106,8 +108,9 @@ export class Planner {
   }
 
   /**
-   * `handled`: clusters that the same job stops or starts first, so that their current state causes no refusal. `pin`: the plan that is
-   * being started. If it was made a moment ago, the nodes are not probed a second time; the run probes before each command anyway.
+   * Plans a verb for one cluster. `handled` names the clusters that the same job stops or starts first, so that their current state causes
+   * no refusal. `pin` is the id of the plan that is being started. If that plan was made a moment ago, the nodes are not probed a second
+   * time; the run probes before each command anyway.
    */
   async plan(
     name: string,
@@ -132,7 +135,7 @@ export class Planner {
       findStartingJob: (other: string) =>
         findUpsStart(jobRegistry.openJobs, name) && findUpsStart(jobRegistry.openJobs, other)?.id,
     };
-    // A plan may show what a job would wait for.
+    // Only a job can wait for a window, but a plan may show what it would wait for, so `inWindow` is not refused here.
     mustFitRun(verb, { ...options, inWindow: false });
     await awaitRest(clock, runs.all(name)[0], options, () => this.observeNodes(name));
     clusters.review(name);
@@ -178,7 +181,7 @@ export class Planner {
     const invalid = refuseInvalidDefinition(product, this.#dependencies.definitions, observations, used);
     const faults = isForPerson ? listAgentFaults(observations, used, beganMs) : [];
     const outdated = refuseOutdatedAgents(observations, used, options);
-    // Its own refusals and warnings rest on what these agents could not be asked.
+    // The plan's own refusals and warnings are dropped: they only result from what these agents could not be asked.
     if (outdated.length > 0) return { ...plan, warnings: [], notes: [], refused: outdated };
     if (faults.length > 0 && plan.refused.length > 0) return { ...plan, warnings: [], notes: [], refused: faults };
     const observing = refuseObservingHosts(observations, known.cluster, plan, options);
@@ -187,7 +190,7 @@ export class Planner {
       isForPerson && handled.size === 0 && !isHostStep(options) && !isRestartStep(options) && !options.resumes;
     return {
       ...plan,
-      // It would say that these hosts may run the commands.
+      // The roll call would say that the hosts that only observe may run the commands.
       ...(observing.length > 0 && { rollCall: [] }),
       // Other refusals would come from a definition that the user has replaced.
       refused: invalid.length > 0 ? invalid : [...observing, ...plan.refused],
@@ -226,7 +229,7 @@ export class Planner {
     );
   }
 
-  /** The start of a cluster whose hosts cannot be asked, from its file and from who was last seen leading. */
+  /** Plans the start of a cluster whose hosts cannot be asked, from its file and from the node that was last seen leading. */
   previewStart(name: string, asked: PlanOptions): Plan {
     const { cluster: declared, definition } = this.#dependencies.clusters.get(name);
     const cluster = withRunOptions(declared, definition, asked.set);

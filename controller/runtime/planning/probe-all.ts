@@ -33,11 +33,11 @@ import { requestInSlices } from "../agents/request-in-slices.ts";
 
 /** Even a quick probe gets this long on a busy host. All times here are real ones, also in a rehearsal. */
 const SHORTEST_WAIT_MS = 20_000;
-/** Whatever a definition says: somebody waits for the answer. */
+/** The longest wait for a probe, whatever its definition says, because somebody waits for the answer. */
 const LONGEST_WAIT_MS = 600_000;
-/** For the call, and the observation's way back. */
+/** The time allowed for the call to the agent and for the observation's way back. */
 const TRANSIT_MS = 5_000;
-/** An intrusive probe answers that it runs, or why not, once it has listed its folders. */
+/** The time allowed for an intrusive probe's first answer. Once it has listed its folders, it says that it runs, or why not. */
 const INTRUSIVE_ANSWER_MS = 10_000;
 /** Agents run this many commands of probes at a time. */
 const COMMANDS_AT_ONCE = 4;
@@ -65,9 +65,9 @@ export interface ProbeRound {
   readonly mode: ProbeMode;
   /** The token of a round that has just ended: its answers count, and only missing ones are requested. */
   readonly watermark?: number | undefined;
-  /** Default: all. */
+  /** The nodes to probe. Default: all. */
   readonly nodes?: readonly ClusterNode[];
-  /** Default: those of the definition. */
+  /** Lists the probes to run on a node. Default: those of the definition. */
   readonly listProbes?: (node: ClusterNode) => readonly string[];
   /** Whether a node can do without the probes that have not answered yet. */
   readonly isEnough?: (node: ClusterNode, missing: readonly string[], read: ObservationReader) => boolean;
@@ -79,14 +79,17 @@ type ProbeAnswer =
   | { readonly is: "answered"; readonly observation: Observation }
   | { readonly is: "silent"; readonly reason: string };
 
-/** Only what was observed after the request. */
+/** The results of a round of probes. They contain only what was observed after the request. */
 export interface ProbeResults {
-  /** For a large cluster, which is evaluated over many turns, it shows the moment at which the round ended. */
+  /**
+   * Reads the observations. For a large cluster, which is evaluated over many turns of the event loop, it shows the moment at which the
+   * round ended.
+   */
   readonly read: ObservationReader;
   readonly findAnswer: (node: string, probe: string) => ProbeAnswer;
 }
 
-/** Never rejects: probes without an answer say why. */
+/** Runs one round of probes. Never rejects: for a probe without an answer, the result says why. */
 export async function probeAll(
   { probeScheduler, observations, now, nextToken, onChange, signal, realTime = systemClock }: ProbeAllDependencies,
   cluster: Cluster,
@@ -139,7 +142,7 @@ export async function probeAll(
       return missing.some((probe) => waitedMs <= findDeadline(probe)) && !isEnough?.(declared, missing, read);
     };
   };
-  /** The search begins at the first node that is awaited: evaluating all the others at each poll would be quadratic. */
+  /** Drops the nodes before the first one that is still awaited. Evaluating all nodes at each poll would be quadratic. */
   const skipAnswered = async (among: typeof wanted): Promise<typeof wanted> => {
     const isAwaited = createCheck();
     let first = among.length;
@@ -149,13 +152,13 @@ export async function probeAll(
     return among.slice(first);
   };
   let awaited = wanted;
-  // Kept on arrival: the observation of the next heartbeat replaces this one and has no raw output.
+  // Answers are kept on arrival, because the observation of the next heartbeat replaces them and has no raw output.
   const keepAll = () => {
     for (const { node, probes } of awaited) for (const probe of probes) keepAnswer(node, probe);
   };
   const instances = new Map(nodes.map(({ host }) => [host, findInstance(observations, host)]));
   const failed = new Set<string>();
-  /** A host that has come back since the request has lost it, or has never received it. */
+  /** Repeats the request for hosts that have come back since it was sent: they have lost it, or have never received it. */
   const repeatLost = (): void => {
     const isBack = (host: string): boolean =>
       instances.get(host) !== findInstance(observations, host) ||
@@ -183,7 +186,7 @@ export async function probeAll(
         repeatLost();
       }
       awaited = await skipAnswered(awaited);
-      // An agent that has restarted meanwhile says nothing about its earlier answer.
+      // All nodes are checked once more: an earlier answer no longer counts if its agent has restarted meanwhile.
       if (awaited.length === 0) awaited = await skipAnswered(wanted);
       if (awaited.length === 0) break;
       await realTime.sleep(POLL_MS);
@@ -225,7 +228,7 @@ function computeDeadlines(definition: Definition, nodes: readonly ClusterNode[])
   }
   const callsMs = estimateCallQueueMs({ nodes });
   return (name) => {
-    // A periodic run that has just begun ends first.
+    // A probe that also runs at heartbeats may have just begun such a run, which must end first.
     const runs = probes[name]?.beats === false ? 1 : 2;
     const ms = runs * computeRunMs(name) + (isCommand(name) ? queueMs : 0) + TRANSIT_MS;
     return Math.min(Math.max(ms, SHORTEST_WAIT_MS) + callsMs, LONGEST_WAIT_MS);
@@ -297,8 +300,8 @@ function describeAgent(
 }
 
 /**
- * Leaves out outputs that the agent rejected for a reason that the text does not show (truncated or killed): a capture
- * would read more from them than was observed.
+ * Returns a probe's raw output, or why it is missing. Leaves out outputs that the agent rejected for a reason that the text does not show
+ * (truncated or killed): a capture would read more from them than was observed.
  */
 function outputOf(definition: Definition, probe: string, answer: ProbeAnswer): CapturedProbe["output"] {
   if (answer.is === "silent") return { missing: answer.reason };

@@ -9,13 +9,13 @@ import { BLIND_STOP_MS, listOwed } from "./decide-ups.ts";
 import { evaluateFit, findBatteryFault, findStartBlocker, findStopReason } from "./evaluate-battery.ts";
 import type { Site } from "./ups-site.ts";
 
-/** Beyond the stop's deadline: for noticing the forced shutdown, probing and logging out. */
+/** What NUT's HOSTSYNC needs beyond the stop's deadline: time to notice the forced shutdown, to probe and to log out. */
 const HOSTSYNC_MARGIN_MS = 30_000;
 
 export interface DescribedSite extends Site {
-  /** Clusters without an earlier stop to measure. */
+  /** The clusters that have no earlier stop from which to estimate the duration of the next one. */
   readonly unmeasured: readonly string[];
-  /** What keeps this controller from acting. */
+  /** The reasons why this controller cannot act on a power cut. */
   readonly hindrances: readonly string[];
 }
 

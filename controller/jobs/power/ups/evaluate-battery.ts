@@ -1,15 +1,15 @@
-/** When the battery calls for a stop, and when it allows a start. Pure. */
+/** Evaluates when the battery calls for a stop, and when it allows a start. Pure. */
 import type { UpsConfig } from "../../../../shared/config/ups.ts";
 import { inTwoUnits } from "../../../../shared/duration-text.ts";
 import { isArmed, isPowerCut, type UpsReading, type UpsState } from "../../../store/ups-state.ts";
 
-/** Silence counts as lost contact after this: NUT's default DEADTIME. */
+/** Contact with the UPS counts as lost after this time without a reading. It is NUT's default DEADTIME. */
 export const DEAD_AFTER_MS = 15_000;
 
 export interface PowerView {
-  /** The last one, however old. */
+  /** The last reading, however old. Null if there is none. */
   readonly reading: UpsReading | null;
-  /** Whether the last poll gave it. */
+  /** Whether `reading` comes from the last poll. */
   readonly isCurrent: boolean;
   readonly silentMs: number;
   /** How long mains power has been seen without a break. */
@@ -33,7 +33,7 @@ export function findRuntimeLeft({ reading, isCurrent, silentMs }: PowerView): nu
   return runtimeMs === null || isCurrent ? runtimeMs : Math.max(0, runtimeMs - silentMs);
 }
 
-/** Null if no stop is due. */
+/** Says why the clusters must be stopped now. Null if no stop is due. */
 export function findStopReason({ config, power, stopMs }: Battery): string | null {
   const { reading, silentMs, onBatteryMs } = power;
   if (reading?.source === "forced") return "NUT has set forced shutdown";
@@ -50,7 +50,7 @@ export function findStopReason({ config, power, stopMs }: Battery): string | nul
 export const isMainsBack = ({ config, power }: Battery): boolean =>
   power.isCurrent && power.reading?.source === "mains" && power.onlineMs >= config.onlineFor;
 
-/** What a start waits for; null if nothing. */
+/** Says what a start after a power cut must wait for. Null if it may begin. */
 export function findStartBlocker(battery: Battery): string | null {
   const { config, power } = battery;
   if (!power.isCurrent || !power.reading) return "contact with the UPS";
@@ -63,7 +63,10 @@ export function findStartBlocker(battery: Battery): string | null {
   return flags.includes("LB") || (isCharging && evaluateFit(battery) !== "yes") ? "the battery to recharge" : null;
 }
 
-/** Without an outage the battery's rules apply only while the UPS answers, and for one that is not armed only its source counts. */
+/**
+ * Says what autostart must wait for because of the UPS; null if nothing. With no outage on record and no power cut seen, the battery's
+ * rules apply only while the UPS is armed and answers.
+ */
 export function findAutostartBlocker(battery: Battery, state: UpsState): string | null {
   const { reading, isCurrent, silentMs } = battery.power;
   if (state.outage) return "the start that follows the power cut: muster ups";

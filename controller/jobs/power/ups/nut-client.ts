@@ -10,7 +10,7 @@ import type { UpsReading } from "../../../store/ups-state.ts";
 import type { UpsAnswer, UpsPort } from "../../engine/services.ts";
 import { parseError, parseReading, parseVariable, quoteWord } from "./nut-protocol.ts";
 
-/** For one whole poll. upsd answers from memory; upsmon waits as long. */
+/** The deadline of one whole poll. upsd answers from memory, and NUT's own client upsmon waits equally long. */
 const POLL_WITHIN_MS = 10_000;
 
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -23,7 +23,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   "FEATURE-NOT-SUPPORTED": "this upsd was built without TLS",
 };
 
-/** The connection is still usable after it. */
+/** An error after which the connection is still usable. */
 class Refusal extends Error {}
 
 export class NutClient implements UpsPort {
@@ -53,7 +53,7 @@ export class NutClient implements UpsPort {
       if (logsOut || !this.#socket?.writable) await this.#connect();
       if (logIn && !this.#loggedIn) await this.#logIn().catch(noteRefusal);
       reading = await this.#read().catch(noteRefusal);
-      // upsd takes one password a connection.
+      // upsd accepts only one password per connection, so another attempt to log in needs a new one.
       if (logIn && !this.#loggedIn) this.close();
     } catch (error) {
       this.close();
@@ -114,7 +114,7 @@ export class NutClient implements UpsPort {
     if (!/^OK(?: |$)/.test(line)) rejectAnswer(line);
   }
 
-  /** Each request has exactly one line as its answer. */
+  /** Sends a request and returns its answer, which is always exactly one line. */
   async #ask(request: string): Promise<string> {
     const socket = this.#socket;
     if (socket?.readableLength) rejectAnswer("");
@@ -143,7 +143,7 @@ export class NutClient implements UpsPort {
   }
 }
 
-/** Never quotes the line: a server that echoes would put the password into the status. */
+/** Throws for an unexpected answer. Never quotes the line: a server that echoes would put the password into the status. */
 function rejectAnswer(line: string): never {
   const code = parseError(line);
   if (code === null) throw new Error("the answer is not NUT's protocol; check ups.server");

@@ -1,16 +1,16 @@
-/** Lines of the protocol of Network UPS Tools (RFC 9271), and what its variables mean. Pure. */
+/** Formats and parses lines of the protocol of Network UPS Tools (NUT, RFC 9271), and interprets its variables. Pure. */
 import type { UpsReading } from "../../../store/ups-state.ts";
 
-/** A longer runtime is a driver's marker for "unknown", as is 65535. */
+/** A runtime above this limit, or of exactly 65535 seconds, is a driver's marker for "unknown". */
 const LONGEST_RUNTIME_SECONDS = 30 * 86_400;
 
-/** upsd takes an unescaped # for a comment, even inside quotes. */
+/** Quotes an argument of a request. upsd takes an unescaped # for a comment, even inside quotes. */
 export const quoteWord = (word: string): string => `"${word.replaceAll(/["\\#]/g, "\\$&")}"`;
 
 /** The code of an `ERR` line; null for any other line. */
 export const parseError = (line: string): string | null => /^ERR ([A-Z-]{1,40})(?: |$)/.exec(line)?.[1] ?? null;
 
-/** Null unless the line answers `GET VAR` for exactly this variable. */
+/** Returns the value in an answer to `GET VAR`. Null unless the line is a valid answer for exactly this variable. */
 export function parseVariable(line: string, ups: string, variable: string): string | null {
   const start = `VAR ${ups} ${variable} "`;
   if (!line.startsWith(start) || !line.endsWith('"') || line.length === start.length) return null;
@@ -18,10 +18,11 @@ export function parseVariable(line: string, ups: string, variable: string): stri
   return /["\\]|[^ -~]/.test(value.replaceAll(/\\[ -~]/g, "")) ? null : value.replaceAll(/\\(.)/g, "$1");
 }
 
-/** Null if the status names no source of power, such as WAIT while the driver starts. */
+/** Builds a reading from NUT's variables. Null if the status names no source of power, such as WAIT while the driver starts. */
 export function parseReading(status: string, runtime: string | null, charge: string | null): UpsReading | null {
   const flags = status.toUpperCase().split(" ").filter(Boolean);
-  // Older drivers for HP add OB for as long as mains power lasts; in a cut OL goes. With LB, upsmon acts on it.
+  // Older drivers for HP report OB (on battery) beside OL (online) on mains power, and drop OL in a power cut. So OB is ignored beside OL,
+  // unless LB (low battery) is set too: upsmon acts on that.
   const doubted = flags.includes("OL") && !flags.includes("LB") ? "OB" : "";
   const [, source] = SOURCES.find(([flag]) => flag !== doubted && flags.includes(flag)) ?? [];
   if (!source) return null;
@@ -30,7 +31,7 @@ export function parseReading(status: string, runtime: string | null, charge: str
   return { source, flags, runtimeMs, charge: parseNumber(charge, 100) };
 }
 
-/** The first match counts. */
+/** The source of power that each flag of `ups.status` stands for. The first match counts. */
 const SOURCES = [
   ["FSD", "forced"],
   ["CAL", "test"],

@@ -50,9 +50,9 @@ import { POLL_MS, UpsMonitor } from "./ups-monitor.ts";
 import { listMissingUpsProblems, listUpsProblems } from "./ups-problems.ts";
 import type { ClusterView } from "./ups-site.ts";
 
-/** A host that hangs must not use up the battery: after this, earlier observations count. */
+/** How long to wait for probes before earlier observations are used. A host that hangs must not use up the battery. */
 const PROBE_WITHIN_MS = 3_000;
-/** After a job that could not be created. */
+/** The pause after a failed turn of the main loop, such as one that could not create a job. */
 const AGAIN_MS = 5_000;
 
 interface UpsExecutorDependencies {
@@ -81,9 +81,9 @@ interface UpsExecutorDependencies {
 export class UpsExecutor implements UpsApi {
   readonly #dependencies: UpsExecutorDependencies;
   readonly #monitor: UpsMonitor | undefined;
-  /** Why the last turn failed; empty if it did not. */
+  /** Why the last turn of the main loop failed; empty if it did not. */
   #failure = "";
-  /** On the technical clock. */
+  /** When the power source last changed or the main loop began, by `realTime`. */
   #changedAt = 0;
 
   constructor(dependencies: UpsExecutorDependencies) {
@@ -126,14 +126,14 @@ export class UpsExecutor implements UpsApi {
   async disarm(who: string, reason: string): Promise<void> {
     const { leadership, store } = this.#dependencies;
     leadership.mustLead();
-    // The first such event keeps older controllers from leading.
+    // Writes nothing if the UPS was never armed: the first such event keeps older controllers from leading.
     if (store.state.ups.arming) await this.#write({ type: "ups-disarmed", who, reason });
   }
 
-  /** Polls until the controller stops. Call it on standbys too, once the journal is read. */
+  /** Polls the UPS until the controller stops. Call it on standbys too, once the journal is read. */
   watch = async (): Promise<void> => await this.#monitor?.watch(this.#dependencies.log, this.#dependencies.signal);
 
-  /** Before jobs continue: a stop that the loss of power has interrupted must not go on after the reboot. */
+  /** Aborts the UPS's open stops if mains is back, so that none goes on after a reboot. Call it before jobs continue. */
   async takeOver(): Promise<void> {
     const stops = listOpenUpsJobs(this.#dependencies.jobs.all()).filter(({ verb }) => verb === "stop");
     if (stops.length === 0) return;
@@ -142,7 +142,7 @@ export class UpsExecutor implements UpsApi {
     for (const { id } of stops) await this.#carryOut({ do: "abort", job: id, reason: "mains power is back" });
   }
 
-  /** Acts until the controller stops. Never rejects. */
+  /** Carries out the decisions about the UPS until the controller stops. Never rejects. */
   async runMainLoop(): Promise<void> {
     const { realTime, signal, log } = this.#dependencies;
     this.#changedAt = realTime.now();
@@ -165,7 +165,7 @@ export class UpsExecutor implements UpsApi {
     for (let action = this.#decide(); action; action = this.#decide()) {
       const event = action.do === "append" ? action.event : null;
       if (event && event.type !== "ups-power-changed" && !isProbed) {
-        // The event says what runs and what does not.
+        // The event records which nodes run, so they are probed first.
         const probing = Promise.allSettled(this.#listNames().map((name) => planner.observeNodes(name)));
         await Promise.race([probing, realTime.sleep(PROBE_WITHIN_MS)]);
         isProbed = true;
@@ -181,7 +181,7 @@ export class UpsExecutor implements UpsApi {
     }
   }
 
-  /** The report already names the clusters that have not stopped. A silent host is off, or has a node that it names. */
+  /** Lists why hosts must not lose power. The stop's report already names unstopped clusters, and the nodes of silent hosts. */
   #checkHosts(stopped: readonly string[]): Promise<PowerBlocker[]> {
     const { clusters, observations, clock, jobRegistry } = this.#dependencies;
     const names = this.#listNames();
@@ -238,7 +238,7 @@ export class UpsExecutor implements UpsApi {
     });
   }
 
-  /** Hosts that the start would not power on again, unless their power goes anyway; and upsd's, which must switch the UPS. */
+  /** Lists hosts to leave on: upsd's, which must switch the UPS, and (unless power goes anyway) any that the start would leave off. */
   #listKeptOn(names: readonly string[]): string[] {
     const { clusters, store, power, ups } = this.#dependencies;
     const { outage, power: seen } = store.state.ups;
@@ -278,7 +278,7 @@ export class UpsExecutor implements UpsApi {
     if (!ups || !this.#monitor) return null;
     const names = this.#listNames();
     const byCluster = Map.groupBy(runs.all(null), ({ cluster }) => cluster);
-    // By number: a clock that was without power may have jumped.
+    // Sorts newest first by run number, not by time: a clock that was without power may have jumped.
     const listRuns = (name: string) =>
       (byCluster.get(name) ?? []).toSorted((a, b) => b.id.length - a.id.length || (a.id < b.id ? 1 : -1));
     const known = names.flatMap((name) => clusters.known.get(name) ?? []);
@@ -318,7 +318,7 @@ export class UpsExecutor implements UpsApi {
       allBut && !overridable ? rule : [],
     );
     const open = work.find((one) => !one.byUps && one.status.is !== "ended");
-    // The outage of a patch starts its cluster again at any moment.
+    // A patch that has stopped its whole cluster may start it again at any moment, so it counts as a restart.
     const isOutage = open && "steps" in open && open.verb === "patch" && hasStartAhead(open, name);
     const intent = isOutage ? "restart" : (open?.verb ?? null);
     let nodes: ClusterView["nodes"] | undefined;
@@ -335,7 +335,7 @@ export class UpsExecutor implements UpsApi {
       get missingNeeds() {
         return listNeeds().filter(isStopped);
       },
-      // Only an outage needs them, and every status would pay for them.
+      // A getter, because only an outage needs the nodes, and computing them would slow every status.
       get nodes() {
         return viewNodes();
       },
@@ -355,7 +355,7 @@ export class UpsExecutor implements UpsApi {
     const recorded = { ...known, clusterRecord: readClusterRecord(name) };
     const { baseline } = recorded.clusterRecord;
     const readObservation = latestObservations(observations, name, clock.now(), definition);
-    // Its last observation may still be young enough to be shown.
+    // A node of a silent agent counts as unknown, although its last observation may still be young enough to be shown.
     const isLost = (node: ClusterNode) => {
       const { is } = agentPresence(observations, node.host, clock.now());
       return is === "silent" || (is !== "present" && last?.stop?.unverified.includes(node.name));
@@ -383,7 +383,7 @@ export class UpsExecutor implements UpsApi {
         isDownForWork: findStoppingWork(readIntent(readDesiredState(store.state, name), node.name)) !== undefined,
         isNeeded:
           managers.includes(node) || (isNeededAtStart(order, node) && !hasLeftCluster(recorded, order, node.name)),
-        // Reads the open jobs, and only the account of a stop needs it.
+        // A getter, because it reads the open jobs and only the report of a stop needs it.
         get isBooting() {
           if (isNow === "unknown" && hasBootedSinceRun(node)) return true;
           const command = jobRegistry.traceHost(node.host)?.switched;

@@ -1,6 +1,6 @@
 /**
- * Polls the UPS and keeps the login, whatever NATS and the journal do. Standbys log in too: otherwise the death of the leader would
- * release the power.
+ * Polls the UPS and stays logged in to upsd, whatever NATS and the journal do. Standbys log in too: otherwise the death of the leader would
+ * end the only login, and NUT could cut the power.
  */
 import type { Clock } from "../../../../shared/clock.ts";
 import type { Logger } from "../../../../shared/log.ts";
@@ -10,7 +10,7 @@ import { DEAD_AFTER_MS, type PowerView } from "./evaluate-battery.ts";
 
 /** NUT's drivers poll every two seconds, and upsd drops a client that is idle for a minute. */
 export const POLL_MS = 1_000;
-/** Assumed for a battery whose UPS reports no runtime. */
+/** The longest that a battery is assumed to last if its UPS reports no runtime. */
 const LONGEST_CUT_MS = 3_600_000;
 
 export class UpsMonitor {
@@ -22,7 +22,10 @@ export class UpsMonitor {
   #readAt: number;
   #onlineMs = 0;
   #onBatteryMs = 0;
-  /** Some devices always report a runtime of 0. It counts only after a higher one, with no 0 on mains in between. */
+  /**
+   * Whether the reported runtime is trusted. Some devices always report 0, so a 0 counts only after a higher runtime, with no 0 on mains in
+   * between.
+   */
   #measuresRuntime = false;
   /** Resolves when the poll that is under way has ended. */
   polled: Promise<unknown> = Promise.resolve();
@@ -77,7 +80,10 @@ export class UpsMonitor {
     this.#readAt = this.#clock.now();
   }
 
-  /** What an earlier leader saw last, unless that battery would be empty by now: then power must have returned. */
+  /**
+   * Returns the power cut that a leader last recorded. Null if there is none, or if the battery would be empty by now: then power must have
+   * returned.
+   */
   #recallCut(): (UpsReading & { readonly ageMs: number }) | null {
     const { power } = this.#readState();
     if (!power || !isPowerCut(power.source)) return null;

@@ -1,4 +1,4 @@
-/** The problems of the UPS, and of the stop and start that it has asked for. Pure. */
+/** Lists the problems of the UPS, and of the stop and start that it has asked for. Pure. */
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
 import type { Problem } from "../../../health/problem.ts";
 import type { UpsProblemCode } from "../../../health/problems.ts";
@@ -8,13 +8,13 @@ import { type DescribedSite, describeFit, describeNext, describePower } from "./
 import { DEAD_AFTER_MS, evaluateFit, findBatteryFault, findStartBlocker, isMainsBack } from "./evaluate-battery.ts";
 import type { Site } from "./ups-site.ts";
 
-/** For a controller without `ups` in its configuration. */
+/** Lists the UPS problems of a controller that has no `ups` in its configuration. */
 export function listMissingUpsProblems(state: UpsState): Problem[] {
   const message = "the UPS is armed, but this controller has no `ups` in controller.yaml: add it, or disarm";
   return isArmed(state) ? [raise("ups-hindered", message)] : [];
 }
 
-/** What the UPS reports on mains that would spoil the next stop or start. */
+/** Lists the faults that the UPS reports while on mains power and that would spoil the next stop or start. */
 function listWarnings(site: Site): Problem[] {
   const { power, state } = site;
   if (!power.isCurrent || power.reading?.source !== "mains") return [];
