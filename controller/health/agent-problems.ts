@@ -19,7 +19,7 @@ export interface AgentSituation {
   readonly isRemoved: (host: string) => boolean;
   /** The hosts that cannot reach NATS, because it listens on loopback only. */
   readonly cannotReport: ReadonlySet<string>;
-  /** Agents report through NATS: without it, their silence says nothing. */
+  /** Agents report through NATS, so their silence says nothing while NATS is unavailable. */
   readonly natsIsUnavailable: boolean;
 }
 
@@ -27,7 +27,7 @@ type Hosts = ReadonlyMap<string, AgentPresence>;
 
 const CANNOT_ACT = "Muster cannot stop or start the nodes there.";
 
-/** `outdated`: why the cluster does not use the newest definition, in sentences. */
+/** Lists the agents' problems. `outdated` has sentences that say why the cluster does not use the newest definition. */
 export function listAgentProblems(
   view: ClusterView,
   serving: Serving,
@@ -82,7 +82,7 @@ function omitHosts(hosts: Hosts, omitted: readonly string[]): Hosts {
   return left;
 }
 
-/** A silent agent says nothing about the database on its host. */
+/** Lists the problems that silent agents cause. A silent agent says nothing about the database on its host. */
 function listSilent(view: ClusterView, serving: Serving, hosts: Hosts): Problem[] {
   const gone = new Map<string, string>();
   for (const [host, presence] of hosts) {
@@ -93,7 +93,7 @@ function listSilent(view: ClusterView, serving: Serving, hosts: Hosts): Problem[
   const subjects = [...gone.keys()];
   const count = gone.size === 1 ? "1 agent is silent" : `${gone.size} agents are silent`;
   const message = `${count}: ${listSome([...gone].map(([host, since]) => `${host} (${since})`))}`;
-  // A host that never reported has not joined yet, and `muster hosts` says how it does.
+  // A host that never reported has not joined yet, and `muster hosts` says how to join it.
   if (subjects.every((host) => hosts.get(host)?.is === "never-seen"))
     return [{ code: "agent-silent", subjects, message, cost: CANNOT_ACT, command: "muster hosts" }];
   const wanted = view.nodes.filter(
@@ -118,7 +118,10 @@ function listSilent(view: ClusterView, serving: Serving, hosts: Hosts): Problem[
   ];
 }
 
-/** Null if the nodes that report are enough to serve, or if a job or another problem explains why they are not. */
+/**
+ * Says that the cluster serves only if silent hosts still run. Returns null if the nodes that report are enough to serve, or if a job or
+ * another problem explains why they are not.
+ */
 function describeTooFewSeen(
   { open, nodes }: ClusterView,
   serving: Serving,

@@ -15,9 +15,9 @@ import { listDrainedNodes, listQuorums, listStoppingNodes, listTolerances } from
 
 export type Serving =
   | { readonly is: "yes" }
-  /** `wouldLack`: what it lacks if the nodes in an unknown state are down. */
+  /** `wouldLack` says what the cluster lacks if the nodes in an unknown state are down. */
   | { readonly is: "unknown"; readonly wouldLack: string | undefined }
-  /** `because`: what it lacks. */
+  /** `because` says what the cluster lacks. */
   | { readonly is: "no"; readonly because: string };
 
 interface ServingView extends Pick<ClusterView, "cluster" | "definition" | "snapshot" | "bindings" | "hostsOff"> {
@@ -49,7 +49,7 @@ export function evaluateServing(view: ServingView): Serving {
   if (unmet && isDisputed) return { is: "unknown", wouldLack: undefined };
   if (unmet) return { is: "no", because: unmet.need.else };
   if (results.length > 0 && results.every(({ holds }) => holds === "yes")) return { is: "yes" };
-  // A cluster may serve without the node that only tells about it.
+  // A cluster may serve without a node that only reports the cluster's state.
   const lacking = evaluateNeeds((node) => node?.isNow === "unknown").find(
     ({ need, holds }) => holds === "no" && need.enough !== "told",
   );
@@ -81,7 +81,7 @@ const toRequirement = ({ else: says, ...need }: ServingDefinition): RequirementD
   overridable: false,
 });
 
-/** Null if no node, or more than one, is seen to lead. */
+/** Finds the node that is seen to lead. Returns null if there is none, or more than one. */
 export function findLeader(snapshot: ClusterSnapshot, bindings: ClusterView["bindings"]): string | null {
   const { cluster, definition } = snapshot;
   const leads = definition.health?.leads;
@@ -100,7 +100,10 @@ export function findLeader(snapshot: ClusterSnapshot, bindings: ClusterView["bin
 export const hasLeader = ({ health, bindings }: Definition): boolean =>
   health?.leads === undefined ? Object.keys(bindings).length > 0 : health.leads !== "false";
 
-/** For a cluster that serves: the tightest of its quorums and tolerances. Null if its definition has none, or one is unknown. */
+/**
+ * Counts how many more nodes a serving cluster can lose, by the tightest of its quorums and tolerances. Returns null if its definition has
+ * none of these, or one is unknown.
+ */
 export function countSpareNodes(view: ClusterView): number | null {
   const { snapshot, clusterRecord, open, nodes, definition } = view;
   const leaving = [...listDrainedNodes(snapshot, clusterRecord), ...(open ? listStoppingNodes(open) : [])];

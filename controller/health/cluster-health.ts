@@ -1,6 +1,6 @@
 /**
- * The one model of a cluster's health: whether it serves, how many more nodes it can lose, who leads, and what its problems are. The status,
- * doctor, metrics, notifications, the history and the console all show this result, and decide nothing themselves. Pure.
+ * The one model of a cluster's health: whether it serves, how many more nodes it can lose, who leads, and what its problems are. The
+ * status, doctor, metrics, notifications, the history and the console all show this result, and decide nothing themselves. Pure.
  */
 
 import type { Definition } from "../../shared/definition/schema.ts";
@@ -19,7 +19,7 @@ import { listLeaderProblems } from "./two-leaders-problem.ts";
 
 export interface ClusterHealth {
   readonly serving: Serving["is"];
-  /** Null if that is unknown, or if it does not serve. */
+  /** How many more nodes the cluster can lose. Null if that is unknown, or if the cluster does not serve. */
   readonly spareNodes: number | null;
   readonly leader: string | null;
   /** The product has a leader, and none is seen. */
@@ -41,13 +41,15 @@ export interface FleetSituation extends AgentSituation {
 /** What the controller's own records say about one cluster. */
 export interface ClusterRecords {
   readonly approvals: readonly WaitingApproval[];
-  /** Why it does not use the newest definition, in sentences. */
+  /** Sentences that say why the cluster does not use the newest definition. */
   readonly outdatedDefinition: readonly string[];
-  /** How its file in the controller's folder differs from the one in use. Empty if it does not. */
+  /** How the cluster's file in the controller's folder differs from the one in use. Empty if it does not. */
   readonly fileWarning: string;
 }
 
-/** The part of the model that evaluates the definition's expressions. It is costly, so callers keep it while the observations are the same. */
+/**
+ * The part of the model that evaluates the definition's expressions. It is costly, so callers keep it while the observations are the same.
+ */
 export interface Assessment {
   readonly serving: Serving;
   readonly spareNodes: number | null;
@@ -55,7 +57,7 @@ export interface Assessment {
   readonly unchecked: readonly string[];
 }
 
-/** `forRules`: the view's snapshot, with the observations that health rules may use. */
+/** Evaluates the costly part of a cluster's health. `forRules` is the view's snapshot, with the observations that health rules may use. */
 export function assessCluster(view: ClusterView, forRules: ClusterView["snapshot"]): Assessment {
   const serving = evaluateServing(view);
   const up = new Set(view.nodes.flatMap(({ node, isNow }) => (isNow === "up" ? node : [])));

@@ -18,7 +18,7 @@ import type { AutostartStatus } from "./autostart-status.ts";
 export interface CurrentNode extends PlannedNode {
   readonly restart: PendingRestart;
   readonly mayComeUp: boolean;
-  /** It is stopped, but not cleanly. */
+  /** Whether the node is stopped, but not cleanly. */
   readonly hasFailed: boolean;
   readonly refusedLogin: RefusedLogin | undefined;
 }
@@ -26,7 +26,7 @@ export interface CurrentNode extends PlannedNode {
 /** A node that was seen starting, and has not been up since. */
 export interface Starting {
   readonly forMs: number;
-  /** After this long it needs a person. */
+  /** After this long, the node needs a person. */
   readonly limitMs: number;
 }
 
@@ -60,17 +60,17 @@ export interface ClusterView extends RecordedCluster {
   /** The runs that are remembered, newest first. */
   readonly listRuns: () => readonly RunSummary[];
   readonly findJob: (id: string) => Job | undefined;
-  /** The hosts of its nodes. */
+  /** The hosts of the cluster's nodes. */
   readonly hosts: ReadonlyMap<string, AgentPresence>;
-  /** The hosts among them that Muster has switched off. */
+  /** The cluster's hosts that Muster has switched off. */
   readonly hostsOff: ReadonlyMap<string, Shutdown>;
   readonly observations: ObservationStore;
-  /** Monotonic, by the clock of the observations. */
+  /** The present time, by the monotonic clock of the observations. */
   readonly now: number;
   readonly wallMs: number;
 }
 
-/** More names than this do not help; the command lists all. */
+/** The most names that a message shows. More do not help, and the problem's command lists all. */
 const NAMES_SHOWN = 5;
 
 export function listSome(items: readonly string[], between = ", "): string {

@@ -4,11 +4,11 @@ import type { Problem } from "./problem.ts";
 
 interface ControllerFacts {
   readonly controllers: readonly ControllerState[];
-  /** What Muster would survive now. */
+  /** A sentence that says which failures Muster would survive now. */
   readonly sentence: string;
   /** The first gap that a controller has found in the journal. */
   readonly gap: string | undefined;
-  /** Just after a start, what is not known yet is not a problem. */
+  /** True just after a start, when what is not known yet is not a problem. */
   readonly isSettling: boolean;
   /** How full the store of NATS is, once that is near its limit. */
   readonly storeUse: string | null;

@@ -1,4 +1,4 @@
-/** The problems of clusters that Muster cannot plan, because it lacks a usable file of them. Pure. */
+/** The problems of clusters that Muster cannot plan, because it lacks a usable file for them. Pure. */
 
 import { listSome } from "./cluster-view.ts";
 import { type HoldFault, listHoldProblems } from "./hold-problems.ts";
@@ -12,7 +12,7 @@ export interface FleetFacts {
   readonly holdFaults: readonly HoldFault[];
 }
 
-/** `cluster` is empty for a definition that no cluster uses. */
+/** Lists each problem with its cluster. `cluster` is empty for a definition that no cluster uses. */
 export function listFleetProblems({ unusable, missing, holdFaults }: FleetFacts): (Problem & { cluster: string })[] {
   const problems = unusable.map(({ cluster, message, command }): Problem & { cluster: string } => ({
     code: "definition-invalid",
@@ -25,7 +25,7 @@ export function listFleetProblems({ unusable, missing, holdFaults }: FleetFacts)
     const message = `${seen}. Apply its file again; if it is retired, run muster cluster remove ${cluster}`;
     problems.push({ code: "cluster-missing", cluster, message, command: `muster apply -f ${cluster}.yaml` });
   }
-  // Without its file, every node of a cluster would seem to have left it.
+  // Without a cluster's file, every node would seem to have left that cluster.
   const isPlannable = ({ cluster }: HoldFault): boolean =>
     !missing.has(cluster) && !unusable.some((one) => one.cluster === cluster);
   return [...problems, ...listHoldProblems(holdFaults.filter(isPlannable))];

@@ -14,14 +14,17 @@ export interface HealthRule extends Omit<ProblemDefinition, "cost" | "remedy"> {
   readonly code: "unhealthy" | "would-not-start";
   readonly name: string;
   readonly cost: string;
-  /** Missing: the `passesWhen` of what fails. */
+  /** What a person does about the problem. Default: the `passesWhen` of the rule, requirement or check that fails. */
   readonly remedy?: string;
 }
 
 const BLOCKS_ROLL = "Muster refuses a roll, a drain and a patch while this lasts.";
 const MAY_STAY_DOWN = "It still runs, but may stay down after a reboot or a power cut. Muster refuses to restart it.";
 
-/** The definition's own problems, and then the requirements of its roll and the checks for its next start that it does not list. */
+/**
+ * Lists the definition's own problems, and then those requirements of its roll and checks for its next start that its `health` does not
+ * mention.
+ */
 export const listHealthRules = memoizeLast((definition: Definition): readonly HealthRule[] => {
   const { problems = {}, ignores } = definition.health ?? {};
   const own = Object.entries(problems).map(([name, problem]): HealthRule => ({ code: "unhealthy", name, ...problem }));

@@ -12,9 +12,9 @@ export interface HoldFault {
   readonly cluster: string;
   readonly host: string;
   readonly node: string;
-  /** No cluster file has a node in its place. */
+  /** Whether no cluster file has a node in the place of this hold. */
   readonly isStray: boolean;
-  /** Its agent is present, and does not report it. */
+  /** Whether the host's agent is present, but does not report the hold. */
   readonly isLost: boolean;
 }
 

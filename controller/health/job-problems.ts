@@ -25,7 +25,7 @@ import { isExpectedDown } from "./shutdowns.ts";
 
 export interface WaitingApproval {
   readonly approval: Approval;
-  /** Why it could not start any more, as a sentence. */
+  /** A sentence that says why the requested change could no longer start. Undefined if it could. */
   readonly blocker: string | undefined;
 }
 
@@ -49,7 +49,10 @@ function findPausedRun({ open, autostart, ongoingWork, cluster, wallMs }: Cluste
   return [{ code: "run-paused", subjects: [id], message, command: `muster why ${cluster.name}` }];
 }
 
-/** Such a run does not pause, and keeps every other job and autostart from its cluster. */
+/**
+ * Reports an abort that waits for a command on a silent host. Such a run does not pause, and keeps every other job and autostart from its
+ * cluster.
+ */
 function listStalledAborts({ open, hosts }: ClusterView): Problem[] {
   if (!open) return [];
   return listHostsBlockingAbort(open.run).flatMap((host): Problem[] => {
@@ -71,7 +74,7 @@ function listDeadHostsThatAnswer({ open, hosts }: ClusterView): Problem[] {
   });
 }
 
-/** A paused run of a job is reported as that run. */
+/** Reports paused jobs. A paused run of a job is reported as that run instead. */
 function listPausedJobs(view: ClusterView): Problem[] {
   return listUnfinished(view, { kind: "open-work" }).flatMap(({ work: { id } }): Problem[] => {
     const { status } = view.findJob(id) ?? {};
@@ -97,7 +100,7 @@ function listUnfinishedChanges(view: ClusterView): Problem[] {
     const text = describeUnfinished(one);
     const subjects = one.nodes;
     if (one.kind === "trial") {
-      // An open run reports it by its own pause.
+      // An open run reports a failed trial by its own pause.
       if (one.trial.is !== "failed" || view.open?.run.trials[one.node]) return [];
       const message = `${text}. Muster changes no other node until ${one.node} has passed a new trial`;
       return [{ code: "trial-failed", subjects, message }];
@@ -146,7 +149,10 @@ function findBlockedAutostart({ autostart, open, cluster: { name }, listRuns }: 
   return [{ code: "autostart-blocked", message, command: `muster why ${name}` }];
 }
 
-/** Among the failed tries right before the open run, one whose pause has called a person. `earlier`: newest first. */
+/**
+ * Finds, among autostart's failed tries right before the open run, one that paused and took long enough to call a person. `earlier` must be
+ * newest first.
+ */
 function findLongTry(earlier: readonly RunSummary[]): RunSummary | undefined {
   for (const run of earlier) {
     const { isUnattended, verb, status, pauses, startedAtMs, lastAtMs } = run;
@@ -156,7 +162,10 @@ function findLongTry(earlier: readonly RunSummary[]): RunSummary | undefined {
   return undefined;
 }
 
-/** What no open run will switch on again. In a stopped cluster that waits for the start, and on a drained host for its return. */
+/**
+ * Reports what is left to restore, and that no open run will switch on again. A stopped cluster and a drained host are left out, because
+ * their start or return restores it.
+ */
 export function findDebts(view: ClusterView): Problem[] {
   const { open, state, snapshot, cluster, definition } = view;
   if (open || state === "stopped") return [];

@@ -26,9 +26,9 @@ export interface Neighbour {
 export interface NeighbourSight {
   /** The newest observations, of any age that the status accepts. */
   readonly readLatest: ObservationReader;
-  /** Those made after the job's last result. */
+  /** The observations made after the job's last result. */
   readonly readFresh: ObservationReader;
-  /** Whether the nodes there need fresh observations even while the newest show them up. */
+  /** Whether the nodes on this host need fresh observations even while the newest show them up. */
   readonly isNear: (host: string) => boolean;
 }
 
@@ -39,7 +39,7 @@ export interface NeighbourFindings {
   readonly isComplete: boolean;
 }
 
-/** Those that tell whether the node is up or stopped, and whether the cluster serves. */
+/** Lists the probes that tell whether the node is up or stopped, and whether the cluster serves. */
 export function listStateProbes(definition: Definition, node: ClusterNode): string[] {
   const serves = definition.health?.serves?.map(({ show }) => show) ?? [];
   const probes = [goalOf(definition, "start"), goalOf(definition, "stop"), ...serves].flatMap((name) => {
@@ -64,7 +64,10 @@ function readServing(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[]): 
   return evaluateServing({ cluster, definition, snapshot, nodes, bindings, hostsOff: new Map() });
 }
 
-/** Returns null if no node is up, so that the cluster has nothing to lose. `jobId`: the job that the run is a step of, if any. */
+/**
+ * Records which nodes are up and whether the cluster serves. Returns null if no node is up, so that the cluster has nothing to lose.
+ * `jobId` is the job that the run is a step of, if any.
+ */
 export function recordBaseline(
   neighbour: Neighbour,
   read: ObservationReader,
@@ -84,7 +87,7 @@ export function recordBaseline(
   };
 }
 
-/** Without those that some job, this one or another, has taken down or may take down at any moment. */
+/** Drops the nodes that some job, this one or another, has taken down or may take down at any moment. */
 function omitMeantDown(neighbour: Neighbour, nodes: readonly ClusterNode[], baselineMs: number): ClusterNode[] {
   const { open } = neighbour;
   const drained = new Set(listHostDrains(neighbour).map(({ host }) => host));
@@ -93,7 +96,7 @@ function omitMeantDown(neighbour: Neighbour, nodes: readonly ClusterNode[], base
     if (desired === "down" || drained.has(host)) return false;
     // A paused run does nothing to the nodes that it has not touched.
     if (stoppedBy !== undefined) return open?.status.is === "paused" && open.id === stoppedBy && !open.issued.has(name);
-    // As after a quiesce or a skip.
+    // Somebody has made the desired state unknown since the baseline, as a quiesce or a skip does.
     return !(desired === "unknown" && who !== "" && sinceMs >= baselineMs);
   });
 }
@@ -101,7 +104,7 @@ function omitMeantDown(neighbour: Neighbour, nodes: readonly ClusterNode[], base
 export const isMeantDownWhole = (neighbour: Neighbour, baselineMs: number): boolean =>
   omitMeantDown(neighbour, neighbour.cluster.nodes, baselineMs).length === 0;
 
-/** The cluster file may have been edited since: a node that was renamed is known by its host. */
+/** Finds the nodes that were up in the baseline. The cluster file may have been edited since, so a renamed node is found by its host. */
 function findBaselineNodes(cluster: Cluster, { up }: NeighbourBaseline): ClusterNode[] {
   const found = up.flatMap(({ node, host }) => {
     const onHost = listNodesOn(cluster, host);
@@ -137,7 +140,7 @@ export function findLosses(neighbour: Neighbour, before: NeighbourBaseline, sigh
     (names.has(node) ? sight.readFresh : sight.readLatest)(node, probe),
   );
   const states = cluster.nodes.map((node) => nodeStateNow(snapshot, node));
-  // While a run of its own is at work, its other nodes may follow a new leader, and its service may pause. That run watches both.
+  // While a run is at work in this cluster, the other nodes may follow a new leader, and the service may pause. That run watches both.
   const isBusy = open !== null && open.status.is !== "paused";
   const losses = states.flatMap(({ node, host, isNow, evidence }): Loss[] => {
     if (!names.has(node) || isNow === "up" || (isBusy && isNow !== "stopped" && isNow !== "unknown")) return [];

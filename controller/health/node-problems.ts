@@ -42,7 +42,7 @@ export function listNodeProblems(view: ClusterView, serving: Serving, ups: UpsSi
   if (cause === null) return ofNodes;
   if (state === "stopped")
     return [{ code: "cluster-stopped", message: `every node is stopped, and ${cause}`, cost: NO_SERVICE }];
-  // What the loss of a single node costs is untrue of a cluster that is down.
+  // The stated cost of losing a single node does not apply to a cluster that is down.
   const ofDownNodes = ofNodes.map((problem) => ({ ...problem, cost: "" }));
   if (isAllStopped) return [describeSeenStopped(view, serving, cause), ...ofDownNodes];
   const message = `it does not serve: ${serving.is === "no" ? serving.because : cause}`;
@@ -57,7 +57,7 @@ function describeSeenStopped({ nodes }: ClusterView, serving: Serving, cause: st
     : { code: "not-serving", message, cost: `Only ${unseen} could still serve, and Muster cannot check that.` };
 }
 
-/** Null if the nodes that are seen are meant to be down. */
+/** Says why the cluster is down. Returns null if the nodes that are seen are meant to be down. */
 function findCauseOfOutage(view: ClusterView, seen: readonly CurrentNode[], ups: UpsSituation): string | null {
   const runs = view.listRuns();
   const last = findLastDecisiveRun(runs);
@@ -131,7 +131,7 @@ export function describeLoss({ definition }: ClusterView, nodes: readonly Curren
     .join(" ");
 }
 
-/** A start does nothing for a node that runs. */
+/** Returns a remedy if an odd node runs only in part and none is stopped, because a start does nothing for a node that runs. */
 function findRepair(
   { definition, snapshot, cluster }: ClusterView,
   odd: readonly CurrentNode[],
@@ -143,7 +143,7 @@ function findRepair(
   return { remedy: own || `Muster cannot repair a node that runs. Look for the cause in its log on ${running.host}` };
 }
 
-/** After a finished stop, the odd nodes are those that run. Null if a node that it saw stopped has been started since. */
+/** Reports the nodes that still run after a finished stop. Returns null if a node that the stop saw stopped has been started since. */
 function findLeftRunning({ cluster, state, nodes, listRuns }: ClusterView): Problem | null {
   if (state !== "partial") return null;
   const [last] = listRuns().toSorted(compareNewestFirst);
@@ -157,7 +157,7 @@ function findLeftRunning({ cluster, state, nodes, listRuns }: ClusterView): Prob
   };
 }
 
-/** A node that is down counts with the version in which a job has left it. */
+/** Reports nodes that run different versions. A node that is down counts with the version in which a job has left it. */
 export function findMixedVersions(view: ClusterView): Problem[] {
   const { versionChanges = [] } = view.clusterRecord;
   const last = new Map(Object.entries(listLastReleases(versionChanges.filter((change) => change.now))));
@@ -165,7 +165,7 @@ export function findMixedVersions(view: ClusterView): Problem[] {
     restart.version || last.get(node)?.version;
   const first = view.nodes.map(findVersion).find(Boolean);
   if (view.nodes.every((node) => (findVersion(node) ?? first) === first)) return [];
-  // Open work may be what levels them.
+  // Open work may be about to bring all nodes to one version.
   if (listUnfinished(view, { kind: "open-work" }).length > 0) return [];
   const versions = view.nodes.flatMap((node) => {
     const version = findVersion(node);

@@ -7,10 +7,10 @@ export interface Problem {
   readonly code: ProblemCode;
   /** Tells several problems of one code and cluster apart. */
   readonly name?: string;
-  /** The nodes, hosts or jobs that it is about. A problem grows when it gets a further one. */
+  /** The nodes, hosts or jobs that the problem is about. A problem grows when it gets a further subject. */
   readonly subjects?: readonly string[];
   readonly message: string;
-  /** What it means for the database and its users. */
+  /** What the problem means for the database and its users. */
   readonly cost?: string;
   /** What to type next. Missing if that depends on the state of the whole cluster. */
   readonly command?: string;
@@ -18,7 +18,7 @@ export interface Problem {
   readonly remedy?: string;
 }
 
-/** `cluster`: empty for a problem of Muster itself, or of the UPS. */
+/** Converts a problem to its form in the API. `cluster` is empty for a problem of Muster itself, or of the UPS. */
 export function toAttention(problem: Problem, cluster = ""): Attention {
   const { code, name = "", subjects = [], message, cost = "", command = "", remedy } = problem;
   const byHand = { command, needs: "repair", risk: "", verb: "", clusters: [], options: null };

@@ -3,19 +3,19 @@
  * its row here. Alerts and scripts depend on the codes, so a released code never changes.
  */
 
-/** critical wakes somebody; a warning can wait for the morning. */
+/** A critical problem wakes somebody; a warning can wait for the morning. */
 export type Severity = "critical" | "warning";
 
 export interface ProblemKind {
   readonly severity: Severity;
-  /** How long it must last before anybody is notified. The status shows it at once. */
+  /** How long the problem must last before anybody is notified. The status shows it at once. */
   readonly afterMs: number;
   /** A few words, shown after the name of the cluster or the UPS. */
   readonly title: string;
   readonly meaning: string;
 }
 
-/** A battery lasts only minutes. */
+/** The problems of the UPS are notified at once, because a battery lasts only minutes. */
 const AT_ONCE = 0;
 /** Longer than a failover, or the restart of a server. */
 const ONE_MINUTE = 60_000;

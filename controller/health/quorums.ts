@@ -16,7 +16,7 @@ import { currentPhase, type Run } from "../cluster/run/model/run.ts";
 export const listDrainedNodes = ({ cluster }: ClusterSnapshot, clusterRecord: ClusterRecord): string[] =>
   listUnfinished({ cluster, clusterRecord }, { kind: "drain" }).flatMap(({ nodes }) => nodes);
 
-/** A node may still be seen up after its stop command has begun. */
+/** Lists the nodes whose stop command has begun in the current phase. Such a node may still be seen up. */
 export function listStoppingNodes({
   run,
   definition,
@@ -29,7 +29,7 @@ export function listStoppingNodes({
   return [...phase.steps].flatMap(([node, { is }]) => (is === "open" || is === "ended" ? node : []));
 }
 
-/** For the status: "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 1/3 ?" if a node is unknown. */
+/** Describes each quorum for the status: "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 1/3 ?" if a node is unknown. */
 export function describeQuorums(snapshot: ClusterSnapshot, clusterRecord: ClusterRecord): string[] {
   return Object.values(snapshot.definition.requirements).flatMap((requirement) => {
     if (requirement.status === undefined) return [];
@@ -63,7 +63,7 @@ export function listQuorums(snapshot: ClusterSnapshot, leaving: readonly string[
   });
 }
 
-/** The definition's own counts, for what no majority or parity describes. `nodes`: the present state of each. */
+/** Lists the definition's own counts of spare nodes, for what no majority or parity describes. `nodes` has each node's present state. */
 export function listTolerances(
   snapshot: ClusterSnapshot,
   leaving: readonly string[],
@@ -86,7 +86,7 @@ export function listTolerances(
   });
 }
 
-/** For a pause: what the cluster can still bear. Groups with a node to spare are named only if all have one. */
+/** Describes, for a pause, how many more nodes the cluster can lose. Groups with a node to spare are named only if all groups have one. */
 export function describeMargin(
   snapshot: ClusterSnapshot,
   leaving: readonly string[],

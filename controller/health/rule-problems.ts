@@ -33,7 +33,7 @@ import { listDrainedNodes } from "./quorums.ts";
 
 /** The interval of the probes that agents do not run by themselves. */
 export const SLOW_PROBES_EVERY_MS = 5 * 60_000;
-/** Rules quote the output of other programs. */
+/** The limit of a message's length, because rules quote the output of other programs. */
 const MESSAGE_CHARACTERS = 300;
 
 /**
@@ -57,19 +57,19 @@ export function readHealthObservations(
   };
 }
 
-/** One rule, requirement or check that does not hold. */
+/** One rule, requirement or check that is not met. */
 interface Failure {
-  /** False if it could not be evaluated. */
+  /** False if the rule could not be evaluated. */
   readonly known: boolean;
-  /** Empty if it is about the whole cluster. */
+  /** The nodes at fault. Empty if the failure is about the whole cluster. */
   readonly nodes: readonly string[];
-  /** The first node on which it fails, also if that only tells about the others. */
+  /** The first node on which the rule fails, even if that node only reports on the others. */
   readonly seenOn?: string | undefined;
   readonly message: string;
   readonly passesWhen: string;
 }
 
-/** `up`: the nodes that are seen up. */
+/** Lists the problems that the health rules find. `up` has the nodes that are seen up. */
 export function listRuleProblems(
   snapshot: ClusterSnapshot,
   clusterRecord: ClusterRecord,
@@ -144,7 +144,7 @@ function describeProblem(input: RuleInput, rule: HealthRule, first: Failure, all
   };
 }
 
-/** With the options that the node's agent has found or pinned, such as its paths. */
+/** Returns the options for a node, including those that its agent has found or pinned, such as its paths. */
 function readNodeOptions(snapshot: ClusterSnapshot, node: ClusterNode): Readonly<Record<string, unknown>> {
   const readings = probesOf(snapshot.definition, node).map((probe) => ({
     probe,
@@ -202,7 +202,7 @@ function findUnmetRequirement(
   };
   const self = chooseHardestTurn(requirement, rolled, evaluateNode);
   const question = { cluster, definition, self, without: [], relaxed: false, boundNodes, evaluate: evaluateNode };
-  // A cluster that is too small for it was built that way.
+  // A cluster that is too small ever to meet the requirement was built that way, so that is no problem.
   if (neverHolds(question, requirement) !== null) return undefined;
   const { holds, detail } = evaluateRequirement(question, requirement);
   const members = membersOf(question, requirement).map((node) => node.name);
@@ -237,7 +237,10 @@ function listRolledNodes(
   return [...nodes].flatMap((node) => (up.has(node.name) ? node.name : []));
 }
 
-/** One evaluation stands for every turn. A count is hardest to meet in the turn of a node that counts; null excludes no node. */
+/**
+ * Chooses the node whose turn makes the requirement hardest to meet, so that one evaluation stands for every turn. For a count, that is a
+ * node that counts towards it. Null means that no node is excluded.
+ */
 function chooseHardestTurn(
   { self, enough }: RequirementDefinition,
   rolled: readonly string[],
@@ -253,8 +256,8 @@ const isNormal = (input: RuleInput, { unless }: HealthRule, node: string): boole
   unless !== undefined && evaluateOn(input, node, unless) === true;
 
 /**
- * In the scope of a rule, and with the shared probes that a condition could read. `node.down` also has the nodes that are seen not to be up.
- * Undefined if the result is unknown.
+ * Evaluates an expression for a node, in the scope of a rule and with the shared probes that a condition could read. `node.down` also has
+ * the nodes that are seen not to be up. Returns undefined if the result is unknown.
  */
 function evaluateOn({ request, snapshot, boundNodes }: RuleInput, name: string, source: string): unknown {
   const shared = Object.keys(request.definition.probes).flatMap((probe) => {

@@ -27,7 +27,10 @@ export function findRefusedLogin({ cluster, nodes }: ClusterView): Problem[] {
   }));
 }
 
-/** Proxies are asked only for plans and runs, so the problem lasts until one of those gets an answer. */
+/**
+ * Reports the proxies that failed their last check. Proxies are asked only for plans and runs, so the problem lasts until one of those gets
+ * an answer.
+ */
 export function listFailedProxies(
   { cluster, open, observations: { observations, speed }, now }: ClusterView,
   findProduct: (product: string) => Definition | undefined,
@@ -54,7 +57,7 @@ export function listFailedProxies(
   });
 }
 
-/** What agents see on their hosts instead of what the cluster file or a pin says. */
+/** Reports where the settings that agents see on their hosts differ from what the cluster file or a pin says. */
 export function findDrift({ open, cluster, definition, snapshot }: ClusterView): Problem[] {
   if (open || !definition.servers) return [];
   const found = cluster.nodes.flatMap(({ name }) =>

@@ -11,7 +11,7 @@ import type { ClusterView, Shutdown } from "./cluster-view.ts";
 /** Longer than patching and rebooting take. A host that is drained for longer may have been forgotten. */
 const EXPECTED_FOR_MS = 4 * 3_600_000;
 
-/** While this holds, nobody is told that the host is silent or that its nodes are down. */
+/** Whether a drained host is still expected to be down. While it is, nobody is told that the host is silent or that its nodes are down. */
 export const isExpectedDown = ({ state, atMs }: DrainedHost, wallMs: number): boolean =>
   state !== "incomplete" && wallMs - atMs < EXPECTED_FOR_MS;
 
@@ -32,7 +32,10 @@ export function findHostsOff(
   return off;
 }
 
-/** Set if no node is seen running, and somebody has stopped those that are seen, or all if none is. */
+/**
+ * Says who has stopped the cluster on purpose. Returns null unless no node is seen running, and somebody has stopped the nodes that are
+ * seen, or all nodes if none is seen.
+ */
 export function findClusterStop({ nodes, desiredState, listRuns }: ClusterView): Shutdown | null {
   if (nodes.some(({ isNow }) => isNow !== "stopped" && isNow !== "unknown")) return null;
   const seen = nodes.filter(({ isNow }) => isNow === "stopped");

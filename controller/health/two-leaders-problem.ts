@@ -12,7 +12,7 @@ export function listLeaderProblems(view: ClusterView): Problem[] {
   return live.length > 0 ? live : [...findRecordedRivals(view), ...listDisputes(view)];
 }
 
-/** Once they are on record, two leaders are no hand-over, however briefly this controller has seen them. */
+/** Reports two leaders that are seen now. Once they are on record, they are no hand-over, however briefly this controller has seen them. */
 function findTwoLeaders({ snapshot, cluster, clusterRecord, rivalsForMs }: ClusterView): Problem[] {
   const writers = rivalsForMs === null ? [] : listRivalWriters(snapshot);
   const isUndecided = writers.length > 0 && clusterRecord.rivalry?.kept.length === 0;

@@ -8,7 +8,7 @@ import { SOAK } from "./model/evolve-rollout.ts";
 import { isOverridden } from "./model/is-overridden.ts";
 import type { Run } from "./model/run.ts";
 
-/** Why the first of these overrides that would have no effect has none. Null if each takes effect, or is in effect already. */
+/** Explains why an override would have no effect, for the first such one. Returns null if each takes effect or is in effect already. */
 export function explainIneffective(run: Run, definition: Definition, overrides: readonly string[]): string | null {
   for (const text of overrides.filter((one) => one !== SOAK && !isInEffect(run, one))) {
     if (run.status.is !== "paused") return `it is not paused, so --override ${text} cannot be applied; pause it first`;
@@ -34,7 +34,7 @@ const takesEffect = (run: Run, text: string): boolean =>
   (text === "roles-changed" && run.status.is === "paused" && run.status.rule === text) ||
   Object.keys(run.trials).some((node) => isWaivedBy([text], node));
 
-/** Of an option that says what to do about whatever blocks a node's stop. */
+/** Lists the choices of an option that says what to do about a blocker of a node's stop. The list is empty for any other option. */
 function listChoices({ phases }: Run, { options }: Definition, name: string): readonly string[] {
   const option = options[name];
   return option?.type === "choice" && phases.some(({ plan }) => plan.held?.option === name) ? option.of : [];

@@ -1,4 +1,4 @@
-/** The nodes that have left the state in which a paused run needs them, and that it will not bring back there by itself. Pure. */
+/** Finds the nodes that have left the state in which a paused run needs them, and that the run will not return to it by itself. Pure. */
 
 import { isVerified } from "../../../shared/wire/step-states.ts";
 import { takesDown } from "../plan/checks/stop-checks.ts";
@@ -39,7 +39,7 @@ export function findUnexpectedNodes(run: Run, input: DecisionInput): UnexpectedN
   return { nodes: unexpectedlyDown.length > 0 ? unexpectedlyDown : (deadEnd?.missing ?? []), need: "start" };
 }
 
-/** The stopped nodes that a start leaves out, although the definition names that as a risk. */
+/** Lists the stopped nodes that a start leaves out, although the definition names that as a risk. */
 export function listNeededLeftOut(run: Run, input: DecisionInput): string[] {
   if (currentPhase(run)?.phase.plan.part !== "start") return [];
   const order = arrangeRun(run, input.definition);
@@ -50,7 +50,7 @@ export function listNeededLeftOut(run: Run, input: DecisionInput): string[] {
     .map(({ name }) => name);
 }
 
-/** Those that run again although the run needs them down: after their stop was verified, or their host has rebooted during it. */
+/** Lists the nodes that run again although the run needs them down: after their stop was verified, or after a reboot during their stop. */
 function listUnexpectedlyUp(run: Run, input: DecisionInput, current: RunPhase): string[] {
   const { definition } = input;
   const { plan, steps } = current;
@@ -70,7 +70,7 @@ function listUnexpectedlyUp(run: Run, input: DecisionInput, current: RunPhase): 
   });
 }
 
-/** A stop does not mind a node that has gone down by itself, unless one of its rules refuses to go on. */
+/** Lists the nodes that have gone down by themselves before a stop's outage. They matter only if a rule refuses to let the stop go on. */
 function listMissedNodes(run: Run, input: DecisionInput): string[] {
   if (run.status.is !== "paused" || !run.status.refusal || hasBegunOutage(run)) return [];
   return run.plan.nodes.flatMap(({ node, isNow: was }) =>
@@ -78,7 +78,7 @@ function listMissedNodes(run: Run, input: DecisionInput): string[] {
   );
 }
 
-/** Those that have started before the run's own start of them, for example with their host. */
+/** Lists the stopped nodes that have started before the run starts them, for example with their host. */
 function listEarlyNodes(run: Run, input: DecisionInput, stopped: string): string[] {
   return [...run.achieved].flatMap(([node, achieved]) => {
     const mustStayDown = achieved.condition === stopped && mustLast(run, input.definition, achieved);
@@ -117,7 +117,7 @@ function listUnexpectedlyDown(run: Run, input: DecisionInput, current: RunPhase)
     const hasChanged = run.status.is === "paused" && run.status.rule === "changed" && run.status.node === node;
     if (wasStartedInTurn(node) || hasLostStart(node) || hasChanged) return node;
     if (awaitsUp(node)) return node;
-    // A roll or a drain that was planned without it can do without it.
+    // A roll or a drain that was planned while this node was not up can do without the node.
     const wasDownBefore = current.plan.part === "roll" && was !== "up" && !run.issued.has(node);
     return wasDownBefore || isExpected({ ...planned, isNow: "stopped" }) ? [] : node;
   });

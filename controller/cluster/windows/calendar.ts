@@ -2,19 +2,19 @@
 import { Temporal } from "temporal-polyfill";
 import { DAY_MS, LONGEST_OPENING_MS, type Opening, type Windows } from "../../../shared/cluster/windows.ts";
 
-/** Milliseconds since 1970. The end is exclusive. Either may be infinite. */
+/** A period, in milliseconds since 1970. The end is exclusive. Either bound may be infinite. */
 export interface Span {
   readonly opensMs: number;
   readonly closesMs: number;
 }
 
 const ALWAYS: Span = { opensMs: Number.NEGATIVE_INFINITY, closesMs: Number.POSITIVE_INFINITY };
-/** Openings that overlap for this long, through both clock changes, never close. */
+/** Openings that overlap for this long, through both clock changes of a year, are taken never to close. */
 const ENDLESS_MS = 370 * DAY_MS;
-/** Windows that a search passes: a year of daily ones. */
+/** The most windows that one search looks at: about a year of daily ones. */
 const MAX_SEARCHED = 400;
 
-/** The spans in which all are open, beginning with the one that contains `fromMs` or follows it. */
+/** Lists the spans in which the windows of all clusters are open, beginning with the span that contains `fromMs` or follows it. */
 export function* listWindows(all: readonly Windows[], fromMs: number): Generator<Span> {
   let atMs = fromMs;
   for (let searched = 0; searched < MAX_SEARCHED && Number.isFinite(atMs); searched += 1) {
@@ -30,18 +30,18 @@ export function* listWindows(all: readonly Windows[], fromMs: number): Generator
 export const findFreezeEnd = (windows: Windows, atMs: number): number | null =>
   listFreezes(windows).find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs)?.untilMs ?? null;
 
-/** "Sat 2027-03-27 22:00" */
+/** Formats a time like "Sat 2027-03-27 22:00". */
 export function formatLocal(ms: number, zone: string): string {
   const local = Temporal.Instant.fromEpochMilliseconds(Math.floor(ms)).toZonedDateTimeISO(zone).toPlainDateTime();
   const weekday = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"][local.dayOfWeek - 1];
   return `${weekday} ${local.toString({ smallestUnit: "minute" }).replace("T", " ")}`;
 }
 
-/** "Sat 2027-03-27 22:00 Europe/Berlin (21:00 UTC)" */
+/** Formats a time like "Sat 2027-03-27 22:00 Europe/Berlin (21:00 UTC)". */
 export const formatInstant = (ms: number, zone: string): string =>
   `${formatLocal(ms, zone)} ${zone}${/utc$/i.test(zone) ? "" : ` (${formatLocal(ms, "UTC").slice(-5)} UTC)`}`;
 
-/** The first window that closes after this time, as freezes leave it. */
+/** Finds the first window that closes after this time, with the freezes cut out. */
 function findWindow(windows: Windows, afterMs: number): Span {
   const freezes = listFreezes(windows);
   for (let atMs = afterMs; ; ) {
@@ -57,11 +57,11 @@ function findWindow(windows: Windows, afterMs: number): Span {
   }
 }
 
-/** Without freezes. Openings that overlap or touch are one. */
+/** Finds the first opening that closes after this time, ignoring freezes. Openings that overlap or touch count as one. */
 function findOpening({ zone, open }: Windows, afterMs: number): Span {
   if (!open) return ALWAYS;
   let span: Span | null = null;
-  // Ends, because every opening occurs at least twice a year.
+  // This loop ends, because every opening occurs at least twice a year.
   for (let dayMs = (Math.floor((afterMs - LONGEST_OPENING_MS) / DAY_MS) - 2) * DAY_MS; ; dayMs += DAY_MS) {
     const begun = open
       .filter((opening) => beginsOn(opening, dayMs))
@@ -91,18 +91,21 @@ function beginsOn({ weekdays, nth }: Opening, dayMs: number): boolean {
   return nth === null || Math.ceil(day.getUTCDate() / 7) === nth;
 }
 
-/** A freeze that ends in a doubled hour covers both. */
+/** Resolves the freezes to instants. A freeze that ends in an hour which a clock change repeats covers both occurrences. */
 const listFreezes = ({ zone, closed }: Windows): { fromMs: number; untilMs: number }[] =>
   closed.map(({ fromLocalMs, untilLocalMs }) => ({
     fromMs: resolveLocal(zone, fromLocalMs),
     untilMs: resolveLocal(zone, untilLocalMs, untilLocalMs % DAY_MS === 0 ? "compatible" : "later"),
   }));
 
-/** A waiting job asks for the same times every few seconds, and the zone's rules are slow to read. */
+/** The cache of `resolveLocal`. A waiting job asks for the same times every few seconds, and the zone's rules are slow to read. */
 const resolved = new Map<string, number>();
 const MAX_RESOLVED = 50_000;
 
-/** `compatible`, as in iCalendar: a missing time moves forward by the gap, and a doubled time is the first of the two. */
+/**
+ * Resolves a local time to an instant. With `compatible`, as in iCalendar, a time that a clock change skips moves forward by the gap, and a
+ * repeated time is its first occurrence.
+ */
 function resolveLocal(zone: string, localMs: number, disambiguation: "compatible" | "later" = "compatible"): number {
   const key = `${zone} ${localMs} ${disambiguation}`;
   const known = resolved.get(key);

@@ -15,7 +15,10 @@ import { findFreezeEnd, formatInstant, listWindows } from "./calendar.ts";
 
 export const WINDOW_RULE = "window";
 
-/** With `inWindow` nothing is refused here: the job waits. */
+/**
+ * Adds a refusal to a disruptive plan outside the windows, or a warning if it may outlast the open window. With `inWindow` nothing is
+ * refused here, because the job waits.
+ */
 export function applyWindowRule(
   plan: Plan,
   cluster: WindowedCluster,
@@ -48,7 +51,7 @@ export function refuseByWindow(verdict: Exclude<WindowVerdict, { is: "open" }>, 
   };
 }
 
-/** Throws bad-input. */
+/** Throws bad-input if `--override window` is combined with `--in-window`, or lacks a reason. */
 export function validateWindowOptions({
   verb,
   options,
@@ -70,17 +73,20 @@ export type WindowedCluster = Pick<Cluster, "name" | "windows">;
 
 export type WindowVerdict =
   | { readonly is: "open" }
-  /** `opens`: the next usable opening, for people. */
+  /** `opens` is the next usable opening, formatted for people. */
   | { readonly is: "closed"; readonly why: string; readonly opens: string }
   | { readonly is: "never"; readonly why: string };
 
 /** Work that was never measured needs this much of a window, or half of a shorter one. */
 export const UNMEASURED_MS = 15 * 60_000;
-/** Checks follow the opening. Work that fits only without them would wait for one window after another. */
+/** The time allowed for the checks after a window opens. Work that fits only without them would wait for one window after another. */
 const PLANNING_MS = 60_000;
-/** Monthly patches need a window every month, and two third Sundays can be five weeks apart. */
+/**
+ * A longer wait for the next window earns a warning. Monthly patches need a window every month, and two third Sundays can be five weeks
+ * apart.
+ */
 const RARE_DAYS = 35;
-/** A week of daily windows. */
+/** How many coming windows `assumeDuration` compares: a week of daily ones. */
 const COMPARED_WINDOWS = 7;
 
 const assumeWithin = ({ opensMs, closesMs }: Span): number => Math.min(UNMEASURED_MS, (closesMs - opensMs) / 2);
@@ -91,7 +97,10 @@ export function assumeDuration(clusters: readonly WindowedCluster[], wallMs: num
   return Math.max(0, ...listWindows(all, wallMs).take(COMPARED_WINDOWS).map(assumeWithin));
 }
 
-/** `usualMs` must fit before the window closes: 0 if being open is enough, null if it was never measured. */
+/**
+ * Evaluates whether work may begin now. Its duration `usualMs` must fit before the window closes; pass 0 if an open window is enough, and
+ * null if the work was never measured.
+ */
 export function evaluateWindow(
   clusters: readonly WindowedCluster[],
   usualMs: number | null,

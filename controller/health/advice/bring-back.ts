@@ -19,7 +19,10 @@ import type { JobScope } from "../../store/jobs/scope.ts";
 import { type ClusterNow, type FleetState, NO_OPTIONS, readState } from "./fleet-state.ts";
 import { explainNeed, isNeededForDebts, isRunningOn, listAiling, listSilent } from "./leave-out.ts";
 
-/** Somebody who has not let Muster act alone is never given a command that does. Nodes that were left out stay so. */
+/**
+ * Keeps only the options that restrict a request. Somebody who has not let Muster act alone is never given a command that does, and nodes
+ * that were left out stay left out.
+ */
 export const keepRestrictions = ({ without, manual, step }: PlanOptions): PlanOptions => ({
   ...NO_OPTIONS,
   without,
@@ -27,6 +30,7 @@ export const keepRestrictions = ({ without, manual, step }: PlanOptions): PlanOp
   ...(step && { step }),
 });
 
+/** Whether the node is up and has nothing left to restore. */
 export const isBack = (now: ClusterNow, node: string): boolean =>
   readState(now, node) === "up" && listUnfinished(now, { kind: "debt", node }).length === 0;
 
@@ -41,8 +45,8 @@ export function lacksNeededNode(now: ClusterNow, { verb, options: { without, whi
 }
 
 /**
- * Lists a start of every node, then one without those that a drain or an unfinished change blocks, and then also without those that no start brings
- * back. Empty if a start would do nothing.
+ * Lists a start of every node, then one without those that a drain or an unfinished change blocks, and then also without those that no
+ * start brings back. Empty if a start would do nothing.
  */
 export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): JobScope[] {
   if (!now.definition.procedures.start) return [];
@@ -57,7 +61,7 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
     .filter(isBlocking)
     .flatMap(({ nodes }) => nodes)
     .filter((node) => !leftOut.includes(node) && !isBack(now, node));
-  // The planner does not probe a left-out node, but no other node comes online without a manager that is seen stopped.
+  // The planner does not probe a left-out node, but no other node comes online while a manager is stopped.
   const lacksManager = listManagers(now).some(
     ({ name }) => blocked.includes(name) && readState(now, name) === "stopped",
   );
@@ -66,14 +70,14 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
   const mayExcludeBlocked = blocked.length > 0 && !lacksManager && canStartWithoutBlocked();
   const exclusions = mayExcludeBlocked ? [leftOut, [...new Set([...leftOut, ...blocked])]] : [leftOut];
   const choices = [...exclusions, ...listWithoutUnstartable(now, exclusions)];
-  // Beside nodes that are seen, one that is unknown for a moment is no reason for a start.
+  // If other nodes are seen, a node that is unknown for a moment is no reason for a start.
   const seen = now.nodes.filter(({ isNow }) => isNow !== "unknown");
   const missing = (seen.length > 0 ? seen : now.nodes).flatMap(({ node }) => (isBack(now, node) ? [] : node));
   const hasEffect = (without: readonly string[]): boolean => {
     const included = now.nodes.flatMap(({ node }) => (without.includes(node) ? [] : node));
     return included.some((node) => missing.includes(node) || (hasTasks(options) && isTaskNode(options, node)));
   };
-  // A manual run uses no proxy. A stepwise one also does nothing unasked.
+  // A manual run uses no proxy, so a stepwise run restores the proxies instead. It also does nothing unasked.
   const owesOnlyProxies = (node: string): boolean =>
     readState(now, node) === "up" && listUnfinished(now, { kind: "debt", node }).every(({ debt }) => debt.proxy);
   const isManualWithoutTasks = (): boolean => Boolean(options.manual) && !hasTasks(options);
@@ -86,7 +90,10 @@ export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): 
   }));
 }
 
-/** Adds the rivals and the silent nodes to each choice, and then those that run but are not up, where the others do not need them. */
+/**
+ * Returns longer lists of nodes to leave out: each of `choices` plus the rivals of the leader and the silent nodes, and then also plus the
+ * nodes that run but are not up. A list is dropped if the other nodes need one of its nodes.
+ */
 function listWithoutUnstartable(now: ClusterNow, choices: readonly (readonly string[])[]): string[][] {
   const rivals = (findRivalry(now)?.nodes ?? []).filter((node) => readState(now, node) !== "up");
   const absent = [...rivals, ...listSilent(now).map(({ node }) => node)];
@@ -101,8 +108,8 @@ function listWithoutUnstartable(now: ClusterNow, choices: readonly (readonly str
 }
 
 /**
- * Adds a suggestion for nodes that have run on without a leader: they are stopped first, by a stop that the definition refuses while any node takes
- * writes. Started around them, an older copy could be elected.
+ * Adds a suggestion for nodes that have run on without a leader: they are stopped first, by a stop that the definition refuses while any
+ * node takes writes. If the other nodes were started around them, an older copy could be elected.
  */
 export function addLeaderlessSuggestions<Request extends JobScope>(
   fleet: FleetState,
@@ -128,8 +135,8 @@ export function addLeaderlessSuggestions<Request extends JobScope>(
 }
 
 /**
- * A failover may have replaced the remembered leader. If no candidate runs, none is named at first, so that the plan compares the copies.
- * Otherwise the run compares them after its stop.
+ * Lists the leaders that a suggestion may name; null names none. A failover may have replaced the remembered leader. If no candidate runs,
+ * null comes first, so that the plan compares the copies. Otherwise the run compares them after its stop.
  */
 function listLeaderChoices(
   now: ClusterNow,
@@ -140,7 +147,10 @@ function listLeaderChoices(
   return able.every(({ name }) => readState(now, name) === "stopped") ? [null, node] : [node];
 }
 
-/** If none was ever seen, the only candidate that runs. The copies are compared again before it starts. */
+/**
+ * Finds the remembered leader or, if none was ever seen, the only candidate that runs. The copies are compared again before that node
+ * starts.
+ */
 function findLastLeader(now: ClusterNow): Pick<RecordedBinding, "binding" | "node"> | undefined {
   const [remembered] = Object.values(now.clusterRecord.bindings);
   const [binding, declared] = Object.entries(now.definition.bindings)[0] ?? [];
@@ -152,5 +162,6 @@ function findLastLeader(now: ClusterNow): Pick<RecordedBinding, "binding" | "nod
 const isHalfUp = ({ nodes }: ClusterNow): boolean =>
   nodes.some(({ isNow }) => isNow !== "stopped") && nodes.some(({ isNow }) => isNow !== "up");
 
+/** Lists the nodes that are not up or have something left to restore, except those on drained hosts. */
 export const listMissing = (now: ClusterNow): PlannedNode[] =>
   now.nodes.filter(({ node, host }) => !isBack(now, node) && !findHostDrain(now, host));

@@ -1,4 +1,6 @@
-/** The steps for which no request passes: what a person does first, with a command that only shows the evidence or closes the matter. Pure. */
+/**
+ * The advice for when no request passes: what a person does first, with a command that only shows the evidence or closes the matter. Pure.
+ */
 
 import { listNames } from "../../../shared/document/nearest.ts";
 import { capitalize } from "../../../shared/text.ts";
@@ -16,7 +18,7 @@ import { type NextStep, type Offer, ONLY_WAITS, type RequestCheck, type Stage } 
 
 const AGENT_SILENT = "agent-silent";
 
-/** Undefined unless two leaders are on record. */
+/** Advises how to resolve two leaders. Returns undefined unless two leaders are on record. */
 export function offerRebuild(now: ClusterNow): NextStep | undefined {
   const one = findRivalry(now);
   if (!one) return undefined;
@@ -24,7 +26,7 @@ export function offerRebuild(now: ClusterNow): NextStep | undefined {
   return { command, says: `${capitalize(describeUnfinished(one))}. ${remedy}`, needs: "repair" };
 }
 
-/** Undefined if the offer has no request that is refused. */
+/** Advises what to repair so that the offer passes. Returns undefined if the offer has no refused request. */
 export function offerRepair(now: ClusterNow, offer: Offer, check: RequestCheck): NextStep | undefined {
   const [first] = offer.requests;
   if (!first) return undefined;
@@ -44,7 +46,10 @@ export function offerRepair(now: ClusterNow, offer: Offer, check: RequestCheck):
   return cause ?? { ...step, command: evidence, says: `${step.says}. Then see the plan (${step.command})` };
 }
 
-/** No plan refuses a power-on for a silent host, so the plan of such a request would only lead to its pause. */
+/**
+ * Advises checking a silent host before a power-on. No plan refuses a power-on for a silent host, so such a request would only lead to a
+ * pause.
+ */
 function explainFutilePowerOn(request: Stage, check: RequestCheck): NextStep | undefined {
   const silent = request.options.powerOn ? check(request).find(({ rule }) => rule === AGENT_SILENT) : undefined;
   if (!silent) return undefined;
@@ -52,7 +57,7 @@ function explainFutilePowerOn(request: Stage, check: RequestCheck): NextStep | u
   return { command: "muster hosts", says, needs: "repair" };
 }
 
-/** Undefined unless the start of the others needs a host that is silent. */
+/** Advises bringing back the silent hosts. Returns undefined unless the start of the other nodes needs one of them. */
 export function offerSilentHosts(now: ClusterNow): NextStep | undefined {
   const silent = listSilent(now);
   const nodes = silent.map(({ node }) => node);
@@ -66,7 +71,7 @@ export function offerSilentHosts(now: ClusterNow): NextStep | undefined {
   };
 }
 
-/** Undefined unless an abort in this work waits for a command on a silent host. No wait ends that. */
+/** Advises on an abort in this work that waits for a command on a silent host, which no waiting ends. Otherwise returns undefined. */
 export function offerEndOfAbort(fleet: FleetState, open: Work): NextStep | undefined {
   for (const { id, cluster } of isJob(open) ? listRuns(open) : [open]) {
     const now = fleet.readCluster(cluster);
@@ -79,7 +84,10 @@ export function offerEndOfAbort(fleet: FleetState, open: Work): NextStep | undef
   return undefined;
 }
 
-/** The refusal of such a start names a restart, which would take down the nodes that serve. */
+/**
+ * Advises a repair by hand if nodes that run but are not up block a start. The start's own refusal names a restart, which would take down
+ * the nodes that serve.
+ */
 function explainAiling(now: ClusterNow, rules: readonly string[]): NextStep | undefined {
   const ailing = listAiling(now).map(({ node }) => node);
   const isInTheWay = rules[0] === ONLY_WAITS || (rules[0] === OUT_OF_ORDER && isRunningOn(now));

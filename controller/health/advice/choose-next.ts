@@ -44,9 +44,9 @@ import { offerNeeded } from "./suggest-needed.ts";
 import { offerAcceptance, offerReversal, offerUndo } from "./suggest-reversal.ts";
 
 /**
- * The step that continues the work comes first, then a start of the nodes that are unexpectedly down and the undo, if those pass too.
- * The list is empty if there is nothing to do. Without `planner`, only a
- * plan is advised. `asked`: the clusters whose advice is being chosen already, so that two which block each other end the search.
+ * Lists the next steps for a cluster, or none if there is nothing to do. The step that continues the work comes first, then a start of the
+ * nodes that are unexpectedly down and the undo, if those pass too. Without `planner`, only a plan is advised. `asked` names the clusters
+ * whose advice is being chosen already, so that two which block each other end the search.
  */
 export function listNextSteps(
   fleet: FleetState,
@@ -74,7 +74,7 @@ export function listNextSteps(
   return [first, ...passing.filter(({ command, needs }) => command !== first.command && !needs)];
 }
 
-/** What a person who looks at the latest job may want instead, although no alarm asks for it. */
+/** Lists what a person who looks at the latest job may want although no alarm asks for it: that job's resume or reversal. */
 export function listOtherSuggestions(fleet: FleetState, now: ClusterNow, check: RequestCheck | null): NextStep[] {
   const [latest] = listWork(fleet, now);
   if (!latest) return [];
@@ -87,7 +87,10 @@ export function listOtherSuggestions(fleet: FleetState, now: ClusterNow, check: 
   return suggestions.flatMap((suggestion) => suggestion ?? []);
 }
 
-/** Lists the ids of the root jobs that concern the cluster, the latest first. The latest may have been on a shared host, and have changed nothing here. */
+/**
+ * Lists the ids of the root jobs that concern the cluster, the latest first. The latest may have been on a shared host, and have changed
+ * nothing here.
+ */
 function listJobs(fleet: FleetState, now: ClusterNow): string[] {
   const lastRun = findLastDecisiveRun(now.runs);
   const ids = [
@@ -126,7 +129,7 @@ function listOffers(fleet: FleetState, now: ClusterNow, jobs: readonly string[],
   return outage && isEmpty ? [offerStart(fleet, now, listWork(fleet, now)[0], true)] : offers;
 }
 
-/** Of the requests for a large cluster, the first that the nodes' states alone do not rule out. */
+/** Advises without the planner, as for a large cluster: previews the first request that the nodes' states alone do not rule out. */
 function offerUnchecked(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
   const unstartable = [...listSilent(now).map(({ node }) => node), ...(findRivalry(now)?.nodes ?? [])];
   const isPossible = (request: Stage): boolean =>
@@ -138,7 +141,10 @@ function offerUnchecked(now: ClusterNow, offers: readonly Offer[]): NextStep[] {
   return step ? [step] : [];
 }
 
-/** No offer passes. Another cluster may have to move first; otherwise a person removes the blocker, or closes the change by hand. */
+/**
+ * Advises when no offer passes. Another cluster may have to move first; otherwise a person removes the blocker, or closes the change by
+ * hand.
+ */
 function offerFallback(
   fleet: FleetState,
   now: ClusterNow,
@@ -152,7 +158,7 @@ function offerFallback(
   return ofOther ?? offerAcceptance(now, request ? check(request) : []) ?? refused ?? offerRebuild(now);
 }
 
-/** Work that is open in another cluster of the request, or in one that it needs, comes first. */
+/** Finds open work in another cluster of the request, or in a cluster that this one needs. Such work comes first. */
 function findWaitOfNeighbour(fleet: FleetState, now: ClusterNow, { request, needs }: NextStep): NextStep | undefined {
   const related = [...(request?.clusters ?? []), ...(needs === "repair" ? (now.cluster.needs ?? []) : [])];
   const ofHosts = request?.verb === "return" ? listNeighboursOnDrains(fleet, now) : [];
@@ -160,7 +166,7 @@ function findWaitOfNeighbour(fleet: FleetState, now: ClusterNow, { request, need
   return neighbours.flatMap((one) => (one === now ? [] : (findWait(fleet, one) ?? [])))[0];
 }
 
-/** Another cluster that refuses the request, or is tied to it by `needs`, has its own next step, such as the resume of its job. */
+/** Finds the next step of another cluster that blocks the request, itself or through `needs`, such as the resume of that cluster's job. */
 function findStepOfBlocker(
   fleet: FleetState,
   request: JobScope,
@@ -190,6 +196,7 @@ export function warnOfRepeat(fleet: FleetState, cluster: string, verb: Verb): st
   return [`${jobId} is unfinished, and this ${verb} begins again. To do only what is left: ${resume}`];
 }
 
+/** Advises on the open work or running command that the cluster must wait for. Returns undefined if there is none. */
 function findWait(fleet: FleetState, now: ClusterNow): NextStep | undefined {
   const { name } = now.cluster;
   const [latest] = listWork(fleet, now);

@@ -1,4 +1,4 @@
-/** Turns offers into the candidates of the chooser, which the planner's rules and its walk evaluate. Pure. */
+/** Chooses among offers by checking their requests against the planner's rules, and words the result as a next step. Pure. */
 
 import { formatChange, formatPreview, formatSteering } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
@@ -6,10 +6,13 @@ import { type Candidate, chooseSuggestion } from "../../cluster/plan/chooser.ts"
 import { WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
 import type { NextStep, Offer, RequestCheck, Stage } from "./next-step.ts";
 
-/** Waiving these is a matter of timing. Any other override may cost data, so it is named with its risk, and never made the command. */
+/**
+ * The rules whose override may be advised, because it is only a matter of timing. Any other override may cost data, so it is named with its
+ * risk, and never put in the command.
+ */
 const ADVISABLE_OVERRIDES: readonly string[] = ["host-drained", "drained-by-other", WINDOW_RULE];
 
-/** The first request that is accepted as it is, or else the first that an advisable override lets pass. */
+/** Chooses the first request that is accepted as it is, or else the first that an advisable override lets pass. */
 export function choosePassing(offers: readonly Offer[], check: RequestCheck): NextStep | undefined {
   return chooseSuggestion<NextStep | undefined>(listCandidates(offers, check), () => undefined);
 }
@@ -38,7 +41,7 @@ function* listCandidates(offers: readonly Offer[], check: RequestCheck): Generat
   }
 }
 
-/** Its command only shows the plan, with every refusal. */
+/** Explains why the offer's first request is refused, if it is. The advised command only shows the plan, with every refusal. */
 export function explainRefusal(offer: Offer, check: RequestCheck): NextStep | undefined {
   const [preview] = offerPreview(offer);
   const request = preview?.request;
@@ -72,7 +75,7 @@ function buildStep({ steering, describe, risk }: Offer, request: Stage): NextSte
   return { command, says: describe(request), needs: "", request, ...(risk && { risk }) };
 }
 
-/** "the roll of b, c", "the start of db, then the patch" */
+/** Describes a request, such as "the roll of b, c" or "the start of db, then the patch". */
 export function describeStage({ verb, clusters, options, afterwards, includes }: Stage): string {
   const subjects = [options.nodes, options.hosts, clusters].find((names) => names?.length) ?? [];
   const what = options.undo ? `undo, by a ${verb}` : verb;

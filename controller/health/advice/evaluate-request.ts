@@ -1,4 +1,4 @@
-/** What the planner's rules say of a request, on the observations at hand. What only a new probe could show refuses nothing. Pure. */
+/** Evaluates a request by the planner's rules, on the observations at hand. What only a new probe could show causes no refusal. Pure. */
 
 import { isLarge, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { Verb } from "../../../shared/verbs.ts";
@@ -21,7 +21,7 @@ import { type ClusterNow, type FleetState, findRootJobId, readState } from "./fl
 import { isRunningOn, listAiling, listSilent } from "./leave-out.ts";
 import { type EvaluatedRequest, ONLY_WAITS, type RequestCheck } from "./next-step.ts";
 
-/** Throws MusterError if the request does not fit the fleet. */
+/** Returns the refusals that the request would meet now. Throws MusterError if the request does not fit the fleet. */
 export function evaluateRequest(
   fleet: FleetState,
   request: EvaluatedRequest,
@@ -37,7 +37,7 @@ export function evaluateRequest(
   return scope.clusters.flatMap((name) => {
     const now = fleet.readCluster(name);
     if (!now) return [];
-    // While its hosts are off, a start is planned only once they answer.
+    // While the cluster's hosts are off, a start is planned only once they answer.
     if (scope.options.powerOn && mayHaveHostsOff(now))
       return request.isAdvice
         ? [...refuseFailedPowerOn(fleet, now, scope.options), ...refuseFallenHosts(fleet, now, scope.options)]
@@ -53,7 +53,7 @@ export function evaluateRequest(
 const mayHaveHostsOff = ({ hostsOff, nodes, isHeard }: ClusterNow): boolean =>
   hostsOff.length > 0 || nodes.some(({ isNow, host }) => isNow === "unknown" && !isHeard(host));
 
-/** The cluster's last job has waited in vain for the boot of a host, so another power-on would only pause there again. */
+/** Refuses a power-on if the cluster's last job has waited in vain for the boot of a host, because it would only pause there again. */
 function refuseFailedPowerOn(fleet: FleetState, now: ClusterNow, { without }: PlanOptions): ReturnType<RequestCheck> {
   const { name } = now.cluster;
   const last = fleet.jobs.find(({ clusters }) => clusters.includes(name));
@@ -68,7 +68,7 @@ function refuseFailedPowerOn(fleet: FleetState, now: ClusterNow, { without }: Pl
   });
 }
 
-/** A host that Muster has last seen on, and that has fallen silent while others answer, has a fault of its own. */
+/** Refuses a power-on if a host that Muster last saw on has fallen silent while others answer. That host has a fault of its own. */
 function refuseFallenHosts({ jobs }: FleetState, now: ClusterNow, { without }: PlanOptions): ReturnType<RequestCheck> {
   if (!now.nodes.some(({ host }) => now.isHeard(host))) return [];
   const silent = new Set(listSilent(now).flatMap(({ node, host }) => (without.includes(node) ? [] : host)));
@@ -89,7 +89,7 @@ function refuseFallenHosts({ jobs }: FleetState, now: ClusterNow, { without }: P
   });
 }
 
-/** What the next run of a paused job would be refused for. The job itself deals with windows. */
+/** Returns the refusals that the next run of a paused job would meet. Windows are left out, because the job itself deals with them. */
 export function evaluateStep(fleet: FleetState, job: Job, step: RunStep, wallMs: number): Refusal[] {
   const now = fleet.readCluster(step.cluster);
   if (!now || isLarge(now.cluster)) return [];
@@ -127,8 +127,8 @@ function evaluateRun(
 }
 
 /**
- * A start does nothing for a node that already runs, unless it has a command for a part of that node, or for a node that it needs. In a
- * cluster that is coming up, such a node may only be slow.
+ * Refuses a start that would only wait for a node that runs but is not up. A start does nothing for such a node, unless it has a command
+ * for a part of that node, or for a node that it needs. In a cluster that is coming up, such a node may only be slow.
  */
 function refuseWaitingStart(now: ClusterNow, { phases, without }: Plan): Refusal[] {
   const first = phases.findIndex((phase) => issuesCommands(phase) && phase.nodes.length > 0);
@@ -155,7 +155,10 @@ function refuseWaitingStart(now: ClusterNow, { phases, without }: Plan): Refusal
     }));
 }
 
-/** Only a plan asks a stopped node for its copy of the data. Until then it is open whether that can be read. */
+/**
+ * Lists the rules about copies that cannot be evaluated yet. Only a plan asks a stopped node for its copy of the data, and until then it is
+ * unknown whether the copy can be read.
+ */
 function listRulesOfUnaskedCopies(now: ClusterNow, readObservation: ObservationReader): string[] {
   return Object.keys(now.definition.bindings).flatMap((name) => {
     const unasked = new Set<string>();
@@ -170,7 +173,7 @@ function listRulesOfUnaskedCopies(now: ClusterNow, readObservation: ObservationR
   });
 }
 
-/** Heartbeats renew only some probes. An old result of another counts as missing, unless the whole node is unknown. */
+/** Returns a reader that treats an old result as never probed, unless the whole node is unknown. Heartbeats renew only some probes. */
 function forgetOldResults({ readObservation, nodes }: ClusterNow): ObservationReader {
   const unknown = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "unknown" ? node : [])));
   return (node, probe) => {

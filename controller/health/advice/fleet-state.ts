@@ -1,4 +1,4 @@
-/** All that advice is chosen from, and which runs and jobs belong to one root job. Pure. */
+/** The state from which advice is chosen, and the functions that tell which runs and jobs belong to one root job. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -21,10 +21,10 @@ export interface ClusterNow extends RecordedCluster {
   readonly nodes: readonly PlannedNode[];
   readonly readObservation: ObservationReader;
   readonly desiredState: DesiredState;
-  /** Those that a job has switched off, and whose agents have not reported since. */
+  /** The hosts that a job has switched off, and whose agents have not reported since. */
   readonly hostsOff: readonly string[];
   readonly isHeard: (host: string) => boolean;
-  /** Those that are remembered, newest first. */
+  /** The runs that are remembered, newest first. */
   readonly runs: readonly RunSummary[];
 }
 
@@ -33,18 +33,23 @@ export interface FleetState {
   readonly clusters: readonly { readonly cluster: Cluster }[];
   /** Undefined for a cluster that was removed, or whose file cannot be used. */
   readonly readCluster: (name: string) => ClusterNow | undefined;
-  /** Those that are remembered, newest first. */
+  /** The jobs that are remembered, newest first. */
   readonly jobs: readonly Job[];
   readonly refuseUnfitWindows?: (job: Job) => Refusal | undefined;
 }
 
 /** What the advice asks a kind of job. */
 export interface AdvisedKind extends ScopedKind {
-  /** Default: a run with the request's own verb and options. `scope` is resolved. */
+  /**
+   * Returns the run that stands for a request in one cluster. Default: a run with the request's own verb and options. `scope` is already
+   * resolved.
+   */
   readonly previewRun?: (fleet: FleetState, now: ClusterNow, scope: JobScope) => RunPreview;
-  /** The requests that could continue an ended job, best first. Empty if nothing is left. `now`: any of its clusters. */
+  /** Lists the requests that could continue an ended job, best first, or none if nothing is left. `now` is any of the job's clusters. */
   readonly listResumes: (fleet: FleetState, now: ClusterNow, job: Job) => Stage[];
-  /** Like `listResumes`, for a job whose clusters each continue alone; undefined for any other. `first`: the root job, before any resume. */
+  /**
+   * Like `listResumes`, for a job whose clusters each continue alone; undefined for any other. `first` is the root job, before any resume.
+   */
   readonly listResumesByCluster?: (fleet: FleetState, first: Job) => Stage[] | undefined;
   /** Why a paused job has nothing left to do. */
   readonly explainSuperseded?: (job: Job, clusters: readonly ClusterNow[]) => string | undefined;
@@ -56,7 +61,10 @@ export interface AdvisedKind extends ScopedKind {
 
 /** The run that stands for a request in one cluster, as in the plan of a job. */
 export interface RunPreview extends RequestedWork {
-  /** The clusters whose present state refuses nothing that needs them. Default: all of the request. */
+  /**
+   * The clusters that the request itself deals with, so that their present state causes no refusal through `needs`. Default: all clusters
+   * of the request.
+   */
   readonly handled?: readonly string[];
   /** What the kind itself refuses, ahead of the run's refusals and after them. */
   readonly refusedFirst?: readonly Refusal[];
@@ -79,10 +87,13 @@ export const readOptions = (work: Work | undefined): PlanOptions =>
 
 export const isDone = ({ status }: Work): boolean => status.is === "ended" && status.how === "done";
 
-/** The last run that says whether the cluster is to be up. `runs`: newest first. */
+/** Finds the last run that says whether the cluster is meant to be up. `runs` must be newest first. */
 export const findLastDecisiveRun = (runs: readonly RunSummary[]): RunSummary | undefined => runs.find(isDecisive);
 
-/** A quiesce concerns single nodes. On a stopped cluster, work on a host changes nothing, and neither does a stop of the UPS. */
+/**
+ * Whether a run says if the cluster is meant to be up. A quiesce concerns single nodes. On a stopped cluster, work on a host changes
+ * nothing, and neither does a stop of the UPS.
+ */
 function isDecisive({ verb, foundStopped, byUps }: RunSummary): boolean {
   if (verb === "quiesce") return false;
   const isWorkOnHost = verb === "drain" || verb === "return";
@@ -90,7 +101,7 @@ function isDecisive({ verb, foundStopped, byUps }: RunSummary): boolean {
   return !foundStopped || !(isWorkOnHost || isUpsStop);
 }
 
-/** What people have asked of a cluster, newest first. A job stands for its runs. */
+/** Lists the runs and jobs that people have asked for in a cluster, newest first. A job stands for its runs. */
 export function listWork({ jobs }: FleetState, { cluster, runs }: ClusterNow): Work[] {
   const own = jobs.filter(({ clusters, approval }) => clusters.includes(cluster.name) && !isStanding(approval));
   const work: Work[] = [];
@@ -105,7 +116,10 @@ export function listWork({ jobs }: FleetState, { cluster, runs }: ClusterNow): W
   return [...work, ...own];
 }
 
-/** A job precedes the runs that belong to it or continue it, and so does every older job. `jobs`: newest first. */
+/**
+ * Drops the jobs known to precede `runs`: a job that one of the runs belongs to or continues, and every older job. `jobs` must be newest
+ * first.
+ */
 function omitEarlierJobs(jobs: readonly Job[], runs: readonly RunSummary[]): readonly Job[] {
   const index = jobs.findIndex(({ id }) =>
     runs.some(({ parentJob, job: jobId }) => parentJob?.id === id || jobId === id),
@@ -132,7 +146,7 @@ export function findRootJobIdOf({ jobs }: FleetState, id: string): string {
   return job ? findRootJobId(job) : id;
 }
 
-/** The cluster's last run or job, if that was to bring it back. */
+/** Returns the id of the cluster's last run or job, if that was meant to bring the cluster back and has ended unfinished. */
 export function findUnfinishedOutage(
   cluster: string,
   runs: readonly RunSummary[],

@@ -17,10 +17,10 @@ export const listSilent = (now: ClusterNow): PlannedNode[] =>
 export const isRunningOn = ({ clusterRecord, nodes }: ClusterNow): boolean =>
   !clusterRecord.isStoppedOnPurpose && nodes.some(({ isNow }) => isNow === "up");
 
-/** Those that run, and are neither up nor on their way. */
+/** Lists the nodes that run, but are neither up nor starting or stopping. */
 export const listAiling = (now: ClusterNow): PlannedNode[] => now.nodes.filter(({ isNow }) => isNow === "partial");
 
-/** Whether something is owed to another node that only a command through one of these can restore. */
+/** Whether another node has something to restore that only a command on one of the nodes in `without` can restore. */
 export function isNeededForDebts(now: ClusterNow, without: readonly string[]): boolean {
   const included = now.cluster.nodes.filter(({ name }) => !without.includes(name));
   const owed = included.flatMap(({ name }) => listUnfinished(now, { kind: "debt", node: name }));
@@ -30,7 +30,10 @@ export function isNeededForDebts(now: ClusterNow, without: readonly string[]): b
   );
 }
 
-/** Why Muster advises no start without these nodes. A plan only warns of some of this, because there a person has left them out. */
+/**
+ * Explains why Muster advises no start without these nodes, or returns undefined if they are not needed. A plan only warns of some of these
+ * reasons, because there a person has left the nodes out.
+ */
 export function explainNeed(now: ClusterNow, without: readonly string[]): string | undefined {
   const manager = listManagers(now).find(({ name }) => without.includes(name) && readState(now, name) !== "up");
   if (manager) return `no other node comes online without ${manager.name}`;
@@ -43,7 +46,10 @@ export function explainNeed(now: ClusterNow, without: readonly string[]): string
   return unknown.length > 0 ? `${listNames(unknown)} may have the newest data` : undefined;
 }
 
-/** While a leader is seen, the others join it. Otherwise the first node to start decides which data survive. */
+/**
+ * Lists the nodes in `without` that may have the newest data. While a leader is seen, the other nodes join it. Otherwise the first node to
+ * start decides which data survive.
+ */
 function listPossiblyNewest(now: ClusterNow, without: readonly string[]): string[] {
   const { cluster, definition, readObservation, clusterRecord } = now;
   if (!startsLeaderFirst(definition)) return [];

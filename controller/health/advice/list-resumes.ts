@@ -29,7 +29,10 @@ import { addAfterwards, continueRun, listRepairStarts } from "./resume-run.ts";
 
 export const isUndo = (work: Work): boolean => Boolean(isJob(work) ? work.options.undo : work.isUndo);
 
-/** Finds the last run or job of the root job `jobId` in this cluster, apart from the starts that only brought nodes back for it, and the new trials of a restart. */
+/**
+ * Finds the last run or job of the root job `jobId` in this cluster, apart from the starts that only brought nodes back for it, and the new
+ * trials of a restart.
+ */
 export function findLastWork(fleet: FleetState, now: ClusterNow, jobId: string): Work | undefined {
   const own = listWork(fleet, now).filter((work) => findRootJobId(work) === jobId);
   const isOfRestart = own.some((work) => work.verb === "restart" && !isUndo(work));
@@ -37,7 +40,9 @@ export function findLastWork(fleet: FleetState, now: ClusterNow, jobId: string):
   return own.find((work) => work.verb !== "start" && !isTrial(work)) ?? own[0];
 }
 
-/** The requests that could continue the root job `jobId` now, best first. Empty if nothing is left. `now`: any of its clusters. */
+/**
+ * Lists the requests that could continue the root job `jobId` now, best first, or none if nothing is left. `now` is any of its clusters.
+ */
 export function listResumeStages(fleet: FleetState, now: ClusterNow, jobId: string): Stage[] {
   const last = findLastWork(fleet, now, jobId);
   if (last && isUndo(last)) return continueUndo(now, last);
@@ -52,7 +57,7 @@ export function listResumeStages(fleet: FleetState, now: ClusterNow, jobId: stri
   return listRepairStarts(now, NO_OPTIONS, jobId);
 }
 
-/** Without the nodes and hosts that have left the cluster files since. Empty if the request was only for those. */
+/** Removes from a request the nodes and hosts that have left the cluster files since. Returns nothing if the request was only for those. */
 function fitToFiles(fleet: FleetState, stage: Stage): Stage[] {
   const declared = fleet.clusters.flatMap(({ cluster }) =>
     stage.clusters.includes(cluster.name) ? cluster.nodes : [],
@@ -84,13 +89,18 @@ function revivesUndoneTasks(fleet: FleetState, { clusters, options }: Stage, job
   });
 }
 
-/** Once a root job was undone in one cluster, it continues with its undo in the others. */
+/**
+ * Lists the requests that undo the root job in this cluster. Once a root job was undone in one cluster, it continues with its undo in the
+ * others.
+ */
 function listUndos(now: ClusterNow, jobId: string): Stage[] {
   if (listUndoable(now.clusterRecord.changes, jobId).length === 0) return [];
   return listUndoRequests(now, jobId).map((undo) => ({ ...undo, clusters: [now.cluster.name] }));
 }
 
-/** A left-out node that somebody, or a boot, has brought back since would run on while the others stop. */
+/**
+ * Includes again the left-out nodes that somebody, or a boot, has brought back since. They would otherwise run on while the others stop.
+ */
 function includeReturned(fleet: FleetState, stage: Stage, last: Work | undefined): Stage {
   if (!last) return stage;
   // The stop of an outage deals with a booted node itself, and then leaves it down.
@@ -113,7 +123,10 @@ function includeReturned(fleet: FleetState, stage: Stage, last: Work | undefined
   };
 }
 
-/** The last resort where the newest copy starts first: that of a left-out node is not read, so the others may not show which copy is the newest. */
+/**
+ * Returns the request with its stopped, left-out nodes included, as a last resort where the newest copy starts first. The copy of a
+ * left-out node is not read, so the other nodes may not show which copy is the newest.
+ */
 function includeCopies(fleet: FleetState, stage: Stage): Stage[] {
   const { without } = stage.options;
   const includes = stage.clusters.flatMap((name) => {
@@ -153,7 +166,7 @@ export function continueUndo(now: ClusterNow, work: Work): Stage[] {
     return isOpen ? [{ verb: "start", clusters: [now.cluster.name], options }] : starts;
   }
   const requests = listUndoRequests(now, jobId);
-  // A cluster that can spare no node has begun its undo by a restart, and can only finish it so.
+  // A cluster that can spare no node has begun its undo by a restart, and only a restart can finish it.
   const isRestartMissing = work.verb === "restart" && requests.every(({ verb }) => verb !== "restart");
   const ofRestart = isRestartMissing ? [{ verb: "restart", options: requests[0].options } as const] : [];
   const undos = [...requests, ...ofRestart].map((undo) => ({
@@ -161,7 +174,7 @@ export function continueUndo(now: ClusterNow, work: Work): Stage[] {
     clusters: [now.cluster.name],
     options: { ...undo.options, ...attendance, ...(given.noCanary && { noCanary: true }) },
   }));
-  // The next turn needs what is owed, such as a rebalancing, and the nodes that the undo itself will not bring back.
+  // The next turn needs what is left to restore, such as a rebalancing, and the nodes that the undo itself will not bring back.
   const isLeftAlone = (node: string): boolean => work.verb === "roll" && !undoable.some((one) => one.node === node);
   const beginsWithStart = now.nodes.every(({ node, isNow }) => isNow === "up" || isLeftAlone(node));
   const firstStarts = beginsWithStart ? listStarts(now, options) : [];

@@ -4,8 +4,9 @@ import type { SteeringRequest } from "../../../shared/advice/format-request.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import type { JobScope } from "../../store/jobs/scope.ts";
 
+/** A request that does all or part of what is left of a job. */
 export interface Stage extends JobScope {
-  /** What is still left after it, for display. Missing if it finishes the job. */
+  /** What is still left after this request, for display. Missing if the request finishes the job. */
   readonly afterwards?: string;
   /** Nodes that the job had left out, and that this request includes. For display. */
   readonly includes?: readonly string[];
@@ -13,7 +14,7 @@ export interface Stage extends JobScope {
 
 export interface NextStep {
   readonly command: string;
-  /** What it does, or what stands in the way. */
+  /** What the command does, or what stands in the way. */
   readonly says: string;
   /** `override`: a rule must be waived. `repair`: somebody must work by hand first. `wait`: other work has the cluster. */
   readonly needs: "" | "override" | "repair" | "wait";
@@ -23,21 +24,24 @@ export interface NextStep {
 }
 
 export interface EvaluatedRequest extends JobScope {
-  /** It is to be advised, so it must also do something. */
+  /** Set if the request is to be advised, in which case it must also have an effect. */
   readonly isAdvice?: true;
 }
 
-/** Stands among the refusals of a start that the planner accepts, and that would wait for a node which no command of it helps. */
+/**
+ * The rule by which the advice refuses a start that the planner accepts, but that would wait for a node which none of its commands helps.
+ */
 export const ONLY_WAITS = "only-waits";
 
-/** The refusals that a request would meet now. `cluster`: the one whose plan has the refusal. */
+/** Returns the refusals that a request would meet now. `cluster` names the cluster whose plan has the refusal. */
 export type RequestCheck = (request: EvaluatedRequest) => readonly (Refusal & { readonly cluster?: string })[];
 
+/** One possible course of action, with the alternative requests that would carry it out. */
 export interface Offer {
   /** Best first. */
   readonly requests: readonly Stage[];
   readonly describe: (request: Stage) => string;
-  /** Missing: the request is typed as it is. */
+  /** The resume or undo that a person types to make the request. If it is missing, the request is typed as it is. */
   readonly steering?: Extract<SteeringRequest, { do: "resume" | "undo" }>;
   readonly risk?: string;
 }

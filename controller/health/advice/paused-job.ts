@@ -1,4 +1,4 @@
-/** What stands in the way of a paused job, so that resuming it would only lead to the next pause. Pure. */
+/** Ranks the choices of a paused job, by finding the blockers that would make a resume lead only to the next pause. Pure. */
 
 import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
@@ -22,13 +22,13 @@ import { listSilent } from "./leave-out.ts";
 import type { NextStep, RequestCheck } from "./next-step.ts";
 import { offerReturn, offerStart } from "./suggest-continuation.ts";
 
-/** The planner's rules: for the job's own step, and for any request in a fleet. */
+/** The checks by the planner's rules: one for the job's own step, and one for any request in a fleet. */
 export interface JobChecks {
   readonly evaluateStep: (step: RunStep) => readonly Refusal[];
   readonly createCheck: (fleet: FleetState) => RequestCheck;
 }
 
-/** These pass with time, or with the resume itself. */
+/** The rules of pauses whose cause ends with time, or with the resume itself. */
 const PASSING_RULES: readonly JobPauseRule[] = ["asked", "window", "cluster-changed", "run-open", "still-starting"];
 
 /** The choices of a paused job, the best first. The resume is the first candidate, and the abort is the fallback. */
@@ -70,7 +70,7 @@ export function rankJobChoices(fleet: FleetState, job: Job, choices: Choice[], c
   return rankChoices(choices, candidates, (why) => end(why, follows), isAssured);
 }
 
-/** Somebody else's paused run is in the way. */
+/** Offers to deal first with somebody else's paused run, if one is in the way. */
 function offerAnswer(fleet: FleetState, job: Job, paused: JobStep | undefined): Choice[] {
   const run =
     paused?.kind === "run" && fleet.readCluster(paused.cluster)?.runs.find(({ status }) => status.is === "paused");
@@ -111,14 +111,16 @@ function listAwaitedHosts(job: Job, clusters: readonly ClusterNow[], pause: Job[
   return pause.rule === "not-stopped" ? listHosts(stopped) : [];
 }
 
-/** The same run could not begin, for the same reason as before the last resume. */
+/** Whether the same run could not begin, for the same reason as before the last resume. */
 function isRefusedAgain({ status, steps, resumedFrom }: Job): boolean {
   if (status.is !== "paused" || status.rule !== resumedFrom?.rule || status.step !== resumedFrom.step) return false;
   const step = steps[status.step ?? -1];
   return step?.kind === "run" && step.state === "ahead" && !PASSING_RULES.includes(status.rule);
 }
 
-/** What a paused job may need first: the return of a host that others have drained, or the start of nodes that it has not stopped itself. */
+/**
+ * What a paused job may need first: the return of a host that others have drained, or the start of nodes that it has not stopped itself.
+ */
 function findPrerequisite(
   fleet: FleetState,
   job: Job,
@@ -163,7 +165,10 @@ function findPrerequisite(
   );
 }
 
-/** The planner's walk refuses the job's next run, and ending the job makes another request possible. Otherwise it may as well wait for the repair. */
+/**
+ * Returns a reason to end the job if the planner refuses its next run, and ending the job makes another request possible. Otherwise the job
+ * may as well wait for the repair.
+ */
 function explainRefusedStep(fleet: FleetState, job: Job, { evaluateStep, createCheck }: JobChecks): string | undefined {
   for (const step of [...listInState(job, "broken"), ...listDue(job)].filter(isRun)) {
     const [refusal] = evaluateStep(step);

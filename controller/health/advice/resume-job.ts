@@ -15,7 +15,7 @@ import { addAfterwards, inheritOptions, keepParallel, listHalfDoneTasks, listRep
 
 interface ResumeBasis {
   readonly job: string;
-  /** Those that its resume inherits. */
+  /** The options that the job's resume inherits. */
   readonly options: PlanOptions;
   readonly clusters: readonly ClusterNow[];
 }
@@ -29,7 +29,7 @@ export function readResumeBasis(fleet: FleetState, job: Job): ResumeBasis {
   return { job: jobId, options, clusters: listOwnClusters(job).flatMap((name) => fleet.readCluster(name) ?? []) };
 }
 
-/** Without the neighbours that only share its hosts, and those that a person has skipped. */
+/** Lists the job's clusters, without the neighbours that only share its hosts, and without the clusters that a person has skipped. */
 export function listOwnClusters({ steps }: Job): string[] {
   const runs = steps.filter(isRun).filter(({ state }) => state !== "skipped");
   return [...new Set(runs.map(({ cluster }) => cluster))];
@@ -47,7 +47,10 @@ export function wasStartedSince({ runs }: ClusterNow, work: Work): boolean {
   return later.some((run) => startsNodes(run) && isDone(run) && isWhole(run));
 }
 
-/** Nodes that are down elsewhere come back before the work on a host goes on. `isUnexpectedlyDown`: that work cannot go first. */
+/**
+ * Adds starts to a request, so that nodes which are down elsewhere come back before the work on a host goes on. With `isUnexpectedlyDown`
+ * that work cannot go first, so only the starts are returned, if there are any.
+ */
 export function addStarts(
   stage: Stage,
   clusters: readonly ClusterNow[],
@@ -74,7 +77,7 @@ export const listSteps = ({ steps }: Job, { cluster }: ClusterNow, verb: Verb): 
 const lacksTasks = (now: ClusterNow, job: Job): boolean =>
   listUnfinished(now, { kind: "incomplete" }).some(({ job: jobId }) => jobId === findRootJobId(job));
 
-/** Those that the job was to start, and that are still down or lack a task. */
+/** Lists the clusters that the job was to start, and that are still down or lack a task. */
 export function listUnstarted(job: Job, clusters: readonly ClusterNow[]): ClusterNow[] {
   const isAfterDue = (now: ClusterNow): boolean =>
     Boolean(job.options.after) &&
@@ -99,7 +102,10 @@ const startAgain = (clusters: readonly ClusterNow[], options: PlanOptions): Stag
   },
 });
 
-/** The start that ends a job. A node that was skipped at its failed task cannot start without that task. */
+/**
+ * Lists the start that ends a job, and then the starts that repeat a half done task. A node that was skipped at its failed task cannot
+ * start without that task.
+ */
 export function listLastStarts(job: Job, left: readonly ClusterNow[], options: PlanOptions): Stage[] {
   const repairs = left.flatMap((now) => listRepairStarts(now, options, findRootJobId(job)));
   const isMoreLeft = Boolean(options.after) || left.length > 1;

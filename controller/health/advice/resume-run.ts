@@ -19,14 +19,14 @@ export interface EndedWork {
   readonly job: string;
   readonly verb: Verb;
   readonly left: WorkLeft;
-  /** A start has finished since, whoever asked for it. */
+  /** Whether a start has finished since this work began, whoever asked for it. */
   readonly wasStartedSince: boolean;
 }
 
-/** The options that a person could have given, to resume the root job whose id is `job`. */
+/** Returns the options for a resume of the root job whose id is `job`. Only options that a person could have given are inherited. */
 export function inheritOptions(options: PlanOptions, job: string): PlanOptions {
   const { withinMs } = options;
-  // That there was no leader, and who was taken for it, was true only then.
+  // The lack of a leader, and the node that was named instead, applied only to the earlier run.
   const { [LEADERLESS]: wasLeaderless, ...set } = options.set ?? {};
   const typed = dropUnset({
     ...options,
@@ -36,7 +36,9 @@ export function inheritOptions(options: PlanOptions, job: string): PlanOptions {
   return { ...NO_OPTIONS, ...typed, set, ...(withinMs && { withinMs }), overrides: [], resumes: job };
 }
 
-/** For a start that catches up on these tasks. A start has no canary, so an untried task goes on node by node. */
+/**
+ * Returns the `parallel` option for a start that catches up on these tasks. A start has no canary, so an untried task runs node by node.
+ */
 export const keepParallel = (
   { parallel, canary }: PlanOptions,
   tasks: Partial<PlanOptions>,
@@ -49,7 +51,7 @@ export const keepParallel = (
 export const addAfterwards = (stages: readonly Stage[], afterwards: string): Stage[] =>
   stages.map((stage) => ({ afterwards, ...stage }));
 
-/** Empty if nothing is left. */
+/** Lists the requests that could continue the run, best first, or none if nothing is left. */
 export function continueRun(now: ClusterNow, work: EndedWork): Stage[] {
   const { verb, left, job, wasStartedSince } = work;
   if (verb === "roll") return continueRoll(now, work);
@@ -61,7 +63,7 @@ export function continueRun(now: ClusterNow, work: EndedWork): Stage[] {
   return [{ verb, clusters: [now.cluster.name], options: { ...options, ...nodes } }];
 }
 
-/** A stop that has begun is over only when a start has finished, with its last checks. */
+/** Whether the whole cluster is back. A stop that has begun is over only when a start has finished, with its last checks. */
 const isWhole = (now: ClusterNow): boolean =>
   !now.clusterRecord.isStoppedOnPurpose && now.nodes.every(({ node }) => isBack(now, node));
 
@@ -94,7 +96,7 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   const unfinished = [...new Set([...left.turns, ...repeated, ...Object.keys(trials)])].filter((node) =>
     now.nodes.some((one) => one.node === node && !left.options.without.includes(node)),
   );
-  // These need no second stop: a start, with the tasks that they lack, completes their turn.
+  // These nodes need no second stop: a start, with the tasks that they lack, completes their turn.
   const halfway = unfinished.filter(
     (node) => wasStoppedOnPurpose(now, left, node) && (!lacksChange(node) || readState(now, node) === "stopped"),
   );
@@ -115,7 +117,8 @@ function continueRoll(now: ClusterNow, work: EndedWork): Stage[] {
   const starts = listStarts(now, { ...keepRestrictions(left.options), ...tasks, resumes: job });
   if (rolled.length === 0) return isOnceDue ? starts : [];
 
-  // A node that another job has restarted since no longer needs a restart, and still lacks the task. Nor does a stopped one, which must come back.
+  // A node that another job has restarted since no longer needs a restart, but still lacks the task. A stopped node needs none either, but
+  // must come back. `ifNeeded` would skip both.
   const { ifNeeded, ...unconditional } = inheritOptions(left.options, job);
   const isOwedTurn = Boolean(ifNeeded) && rolled.some((node) => lacksAnyTask(node) || !isBack(now, node));
   const isUntouched = !left.hasFinishedTurn && rolled.length === left.turns.length && !isOwedTurn;
@@ -184,7 +187,10 @@ function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
   return [start, ...listPartialStarts(now, start.options)];
 }
 
-/** A restart can try only one node again as its canary, and never the leader. A roll can try any. */
+/**
+ * Lists a roll that gives the nodes on trial a new trial. A restart can try only one node again as its canary, and never the leader. A roll
+ * can try any node.
+ */
 function listNewTrials(now: ClusterNow, options: PlanOptions): Stage[] {
   const nodes = Object.keys(listTrials(now));
   if (nodes.length === 0 || partsOf(now.definition, "roll")[0] !== "roll") return [];
@@ -195,7 +201,7 @@ function listNewTrials(now: ClusterNow, options: PlanOptions): Stage[] {
 export function listHalfDoneTasks(now: ClusterNow, job: string): Partial<PlanOptions> {
   const halfDone = listUnfinished(now, { kind: "half-changed" }).filter(({ change, attempt, nodes }) => {
     const isOwnWhileDown = change.job === job && change.moment === "whileDown";
-    // Of a task that only a host's ledger knows, the hook point is a guess.
+    // If only a host's ledger knows a task, its hook point is a guess.
     const isRepeatable = !attempt.isUndo && attempt.digest !== "";
     return isOwnWhileDown && isRepeatable && nodes.every((node) => readState(now, node) === "stopped");
   });
@@ -209,7 +215,7 @@ export function listRepairStarts(now: ClusterNow, options: PlanOptions, job: str
   return tasks.whileDown ? listStarts(now, { ...keepRestrictions(options), ...tasks, resumes: job }) : [];
 }
 
-/** The tasks that have failed or were interrupted, with their nodes. */
+/** Describes each task of the root job that has failed or was interrupted, with its nodes. */
 export const listFailedTasks = ({ clusterRecord }: ClusterNow, job: string): string[] => {
   const failed = listApplied(clusterRecord.changes, job).filter(
     ({ attempt }) => attempt.result !== "done" && !attempt.acceptedBy,

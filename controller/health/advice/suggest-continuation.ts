@@ -54,8 +54,8 @@ export function offerResume(fleet: FleetState, now: ClusterNow, jobId: string): 
 }
 
 /**
- * A resume is advice only if it does no more than bring nodes back, or if an alarm is about that very root job: it has left a change or a
- * trial unfinished, or a cluster down in the middle of its patch.
+ * Whether the resume is to be advised. It is only if it does no more than bring nodes back, or if an alarm is about that very root job: the
+ * job has left a change or a trial unfinished, or a cluster down in the middle of its patch.
  */
 export function mendsAlarm(fleet: FleetState, now: ClusterNow, jobId: string, stages: readonly Stage[]): boolean {
   const onlyStarts = ({ verb, options, afterwards }: Stage): boolean =>
@@ -68,7 +68,7 @@ export function mendsAlarm(fleet: FleetState, now: ClusterNow, jobId: string, st
     !clusterRecord.changes?.some((change) => findRootJobIdOf(fleet, change.job) === jobId);
   const hasOnlyUnbegunTasks =
     !hasPatched && stages.some(({ options }) => hasTasks(options)) && clusters.every(hasNoChange);
-  // A new trial mends that alarm too, without the tasks of a job that was given up before any of them began.
+  // A new trial also mends the alarm of a failed trial, without the tasks of a job that was given up before any of them began.
   const isGivenUp = hasOnlyUnbegunTasks && offerNewTrial(now).requests.length > 0;
   const isOfJob = (one: Unfinished): boolean =>
     one.kind === "trial"
@@ -101,7 +101,7 @@ export function offerNewTrial(now: ClusterNow): Offer {
   };
 }
 
-/** `isOwed`: offers the start even if every node is stopped and its desired state is down. */
+/** Offers a start of the missing nodes. With `isOwed`, it does so even if every node is stopped and its desired state is down. */
 export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | undefined, isOwed = false): Offer {
   const missing = listMissing(now);
   const isStopped = !isOwed && now.nodes.every(({ node, isNow }) => isNow === "stopped" && isDesiredDown(now, node));
@@ -125,8 +125,8 @@ export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | un
 }
 
 /**
- * A product without a roll has no return for a single node, and the returns of several hosts may each need the other first. The hosts then
- * return once a start has brought their nodes back.
+ * Offers a start of the stopped nodes on drained hosts. A product without a roll has no return for a single node, and the returns of
+ * several hosts may each need the other first. The hosts then return once a start has brought their nodes back.
  */
 export function offerStartBeforeReturn(now: ClusterNow): Offer {
   const down = now.nodes.filter(({ host, isNow }) => isNow === "stopped" && findHostDrain(now, host));
@@ -142,7 +142,7 @@ export function offerStartBeforeReturn(now: ClusterNow): Offer {
   };
 }
 
-/** A return may leave a stopped cluster as it is, so nodes are promised only to clusters that run. */
+/** Offers the return of a drained host. A return may leave a stopped cluster as it is, so nodes are promised only to clusters that run. */
 export const offerReturn = (
   { host, job: jobId }: Pick<DrainedHost, "host" | "job">,
   clusters: readonly ClusterNow[],

@@ -22,7 +22,9 @@ import {
 } from "./fleet-state.ts";
 import type { NextStep, Offer, RequestCheck, Stage } from "./next-step.ts";
 
-/** One command undoes the root job, whose id is `job`, in all its clusters, so the others must allow that too. */
+/**
+ * Offers the undo of the root job whose id is `job`. One command undoes it in all its clusters, so the other clusters must allow that too.
+ */
 export function offerUndo(fleet: FleetState, now: ClusterNow, job: string, check: RequestCheck): Offer {
   const listUndos = (one: ClusterNow): Stage[] =>
     listUndoable(one.clusterRecord.changes, job).length > 0
@@ -60,9 +62,9 @@ export function offerReversal(now: ClusterNow, latest: Work | undefined): Offer 
 }
 
 /**
- * For a change that no command can finish: its job has nothing left, no longer fits, would take down another cluster, or waits for the
- * very nodes that it blocks.
- * `refused`: of the first request. While a node is not seen at rest, that refusal may yet pass.
+ * Advises closing by hand a change that no command can finish: its job has nothing left, no longer fits, would take down another cluster,
+ * or waits for the very nodes that it blocks. `refused` has the refusals of the first request. While a node is unknown, starting or
+ * stopping, such a refusal may yet pass.
  */
 export function offerAcceptance(now: ClusterNow, refused: readonly Refusal[]): NextStep | undefined {
   const changes = listUnfinished(now).filter(isUnfinishedChange);

@@ -1,6 +1,6 @@
 /**
- * Finds changes of leader, version and boot. Each is a value that differs from its mark, the value that was seen last. Marks are stored with
- * the history, so a change is also found if no controller ran when it happened. Pure.
+ * Finds changes of leader, version and boot. Each is a value that differs from its mark, the value that was seen last. Marks are stored
+ * with the history, so a change is also found if no controller ran when it happened. Pure.
  */
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import {
@@ -26,14 +26,14 @@ export interface HistoryChanges {
   readonly marks: readonly MarkChange[];
 }
 
-/** So many of the last leaders are named in a folded row. */
+/** A folded row, which stands for several changes of leader, names this many of the last leaders. */
 const MAX_LEADERS = 6;
 
 /** The same change of several nodes or hosts. */
 interface Group {
   readonly kind: EventKind;
   readonly clusters: readonly string[];
-  /** Follows the names of its subjects. */
+  /** The text that follows the names of the subjects, such as "rebooted". */
   readonly predicate: string;
   /** For how long the row takes further subjects. */
   readonly gathersMs: number;
@@ -58,7 +58,7 @@ export class ChangeRows {
       if (!isWithin(FOLD_MS, changedMs, wallMs)) this.#recent.delete(id);
     const marks: MarkChange[] = [];
     const unused = new Set(view.watchedMs >= AGENTS_HEARD_MS ? this.#marks.keys() : []);
-    /** Returns the earlier value if there was another one. An empty value is unknown, and changes nothing. */
+    /** Sets a mark, and returns its earlier value if that differs. An empty value means unknown, and changes nothing. */
     const replace = (key: string, value: string): string | undefined => {
       unused.delete(key);
       const before = this.#marks.get(key);

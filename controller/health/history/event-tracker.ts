@@ -1,4 +1,4 @@
-/** Turns successive views of the fleet into changes of the history. A new leader continues from what is stored. Pure. */
+/** Turns successive views of the fleet into changes of the history. A controller that takes over continues from what is stored. Pure. */
 import { ChangeRows, type HistoryChanges } from "./change-rows.ts";
 import { changeEvent, createEvent, FOLD_MS, type HistoryEvent, isWithin, MAX_SUBJECTS, toProblemKey } from "./event.ts";
 import type { FleetView, ViewedJob, ViewedProblem } from "./fleet-view.ts";
@@ -23,7 +23,7 @@ export class EventTracker {
   #jobs: FleetView["jobs"] | null = null;
   #created = 0;
 
-  /** `writer`: begins the ids of new rows, and is different for each tracker. */
+  /** `writer` is the prefix of the ids of new rows, and must differ for each tracker. */
   constructor({ recent, marks, readEvent }: StoredHistory, writer: string) {
     const ofKinds = (...kinds: string[]): HistoryEvent[] => recent.filter(({ kind }) => kinds.includes(kind));
     this.#readEvent = readEvent;
@@ -34,7 +34,7 @@ export class EventTracker {
     this.#openJobs = ofKinds("job").filter(({ isOpen }) => isOpen);
   }
 
-  /** The row that tells the reader where the history may have a gap. */
+  /** Returns the row for a controller that begins to lead. It tells the reader where the history may have a gap. */
   noteTakeover(controller: string, wallMs: number): HistoryEvent {
     const key = `controller/${controller}`;
     const earlier = this.#takeovers.find((event) => event.key === key && isWithin(FOLD_MS, event.changedMs, wallMs));
@@ -66,7 +66,7 @@ export class EventTracker {
   readonly #createId = (): string => `${this.#writer}-${(++this.#created).toString(36).padStart(5, "0")}`;
 }
 
-/** The id of the row has the time, because a journal that was lost gives its numbers out again. */
+/** Builds a job's row. The row's id includes the start time, because job numbers are given out again after a journal was lost. */
 function describeJob({ id, startedMs, endedMs, verdict, ...job }: ViewedJob): HistoryEvent {
   return createEvent(startedMs, {
     ...job,

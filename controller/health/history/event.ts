@@ -1,4 +1,4 @@
-/** One row of the history, as it is stored. Its fields may grow, and never change. Pure. */
+/** One row of the history, as it is stored. Fields may be added, but existing ones never change. Pure. */
 import { z } from "zod";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { shortenText } from "../../../shared/shorten-text.ts";
@@ -13,7 +13,7 @@ export type EventKind = "problem" | "mute" | "leader" | "version" | "reboot" | "
 export const FOLD_MS = 15 * 60_000;
 /** What happens to several nodes within this time has one cause, and shares a row. Idle agents report every 30 s. */
 export const TOGETHER_MS = 2 * 60_000;
-/** Further subjects get another row, so that no row grows with the fleet. */
+/** The most subjects in one row. Further subjects get another row, so that no row grows with the fleet. */
 export const MAX_SUBJECTS = 200;
 const MAX_TEXT_CHARACTERS = 600;
 
@@ -24,20 +24,20 @@ const time = z.number().min(0).max(8.64e15);
 
 export const eventSchema = z.object({
   id: z.string(),
-  /** An EventKind, or one of a later version. */
+  /** An EventKind, or a kind that a later version of Muster has written. */
   kind: z.string(),
   /** Only events with the same key are folded into one row. */
   key: text,
   severity: z.enum(EVENT_SEVERITIES).catch("info"),
   beganMs: time,
   changedMs: time,
-  /** A problem or job that has not ended. Such a row is never dropped. */
+  /** True for a problem or job that has not ended. Such a row is never dropped. */
   isOpen: z.boolean().default(false),
   state: text,
   count: z.int().min(1).max(0xffff_ffff).default(1),
   clusters: names,
   subjects: names,
-  /** Of an open problem: the subjects that have recovered, and when it last began. */
+  /** For an open problem, `recovered` has the subjects that no longer have it, and `openedMs` is when it last began. */
   recovered: names,
   openedMs: time.default(0),
   text,
@@ -59,18 +59,18 @@ export function createEvent(wallMs: number, fields: NewEvent): HistoryEvent {
   return { ...event, text: toLine(event.text), reason: toLine(event.reason), who: toLine(event.who) };
 }
 
-/** Makes a text of a person or a program one short, harmless line. */
+/** Turns text from a person or a program into one short, harmless line. */
 export const toLine = (line: string): string =>
   shortenText(sanitize(line).replaceAll(/\s+/g, " ").trim(), MAX_TEXT_CHARACTERS);
 
-/** A row never changes before it began, even if the clock was set back. */
+/** Returns the row with new fields. Its time of change is never before its beginning, even if the clock was set back. */
 export const changeEvent = (event: HistoryEvent, wallMs: number, fields: Partial<HistoryEvent>): HistoryEvent => ({
   ...event,
   ...fields,
   changedMs: Math.max(wallMs, event.beganMs),
 });
 
-/** The distance counts in both directions, because the clock may have been set back. */
+/** Whether two times are less than `spanMs` apart, in either direction, because the clock may have been set back. */
 export const isWithin = (spanMs: number, oneMs: number, otherMs: number): boolean => Math.abs(oneMs - otherMs) < spanMs;
 
 export const splitSubjects = (subjects: readonly string[]): string[][] =>
@@ -78,6 +78,6 @@ export const splitSubjects = (subjects: readonly string[]): string[][] =>
     subjects.slice(i * MAX_SUBJECTS, (i + 1) * MAX_SUBJECTS),
   );
 
-/** Together, these three identify a problem. */
+/** Builds the key of a problem. Its cluster, code and name together identify it. */
 export const toProblemKey = (cluster: string, code: string, name: string): string =>
   `problem/${cluster}/${code}/${name}`;

@@ -6,7 +6,7 @@ export interface FleetView {
   readonly wallMs: number;
   /** For how long this controller has led and listened to the agents without a break, by a monotonic clock. */
   readonly watchedMs: number;
-  /** Muted ones too. */
+  /** All present problems, including muted ones. */
   readonly problems: readonly ViewedProblem[];
   readonly clusters: ReadonlyMap<string, ViewedCluster>;
   /** The boot id of each host that has an agent. Empty if it is not known now. */
@@ -21,11 +21,11 @@ export type ViewedProblem = Readonly<
 >;
 
 export interface ViewedCluster {
-  /** Empty if none is seen. */
+  /** The node that leads. Empty if none is seen. */
   readonly leader: string;
-  /** yes, no or unknown. */
+  /** Whether the cluster serves: "yes", "no" or "unknown". */
   readonly serving: string;
-  /** A job is working on it. */
+  /** Whether a job is working on the cluster. */
   readonly isInJob: boolean;
   readonly nodes: readonly ViewedNode[];
 }
@@ -34,9 +34,9 @@ export interface ViewedNode {
   readonly name: string;
   readonly host: string;
   readonly isUnknown: boolean;
-  /** Its agent does not report, or was not heard yet. */
+  /** Whether the node's agent does not report, or was not heard yet. */
   readonly isSilent: boolean;
-  /** Empty if it is not known now. */
+  /** Empty if the version is not known now. */
   readonly version: string;
 }
 
@@ -48,9 +48,9 @@ export interface ViewedJob {
   readonly reason: string;
   readonly ticket: string;
   readonly state: string;
-  /** Empty until it has ended. */
+  /** Empty until the job has ended. */
   readonly verdict: string;
   readonly startedMs: number;
-  /** Null while it is open. */
+  /** Null while the job is open. */
   readonly endedMs: number | null;
 }

@@ -18,14 +18,14 @@ import {
 } from "./event.ts";
 import type { FleetView, ViewedNode, ViewedProblem } from "./fleet-view.ts";
 
-/** After three idle heartbeats, a new leader has heard every agent that lives. */
+/** After this long, which covers three idle heartbeats, a controller that has taken over has heard every live agent. */
 export const AGENTS_HEARD_MS = 100_000;
 /** Within this time after a takeover or a job, the slow probes of health have been asked again, also in a large fleet. */
 export const RECHECKED_MS = 3 * 60_000;
 
-/** The journal alone tells whether these exist. */
+/** The journal alone tells whether these problems exist. */
 const OF_JOURNAL: ReadonlySet<string> = new Set<ProblemCode>(["run-paused", "order-paused", "approval-waiting"]);
-/** These can be seen only on a node whose state is known. For all others it is enough that its agent reports. */
+/** These problems can be seen only on a node whose state is known. For all others it is enough that the node's agent reports. */
 const OF_DATABASE: ReadonlySet<string> = new Set<ProblemCode>([
   "two-leaders",
   "not-serving",
@@ -39,13 +39,13 @@ const OF_DATABASE: ReadonlySet<string> = new Set<ProblemCode>([
   "member-undeclared",
   "layout-differs",
 ]);
-/** The rules of a product are checked only while the cluster serves and no job works on it. */
+/** These problems come from a product's rules, which are checked only while the cluster serves and no job works on it. */
 const OF_RULES: ReadonlySet<string> = new Set<ProblemCode>(["unhealthy", "would-not-start", "health-unknown"]);
 const HEALTH_UNKNOWN: ProblemCode = "health-unknown";
 const LOGIN_REFUSED: ProblemCode = "login-refused";
 const NOT_SERVING: ProblemCode = "not-serving";
 
-/** An age in a message would be wrong by the time that somebody reads it. */
+/** Matches an age in a message. It is removed, because it would be wrong by the time that somebody reads it. */
 const AGE = / \(last heard [^()]{1,40} ago\)/g;
 
 interface Row {
@@ -97,7 +97,7 @@ export class ProblemRows {
     return [...this.#rows.values()].flat();
   }
 
-  /** Gives a row to each subject that no open row has: its earlier one, that of the others, or a new one. */
+  /** Gives a row to each subject that no open row has: the subject's earlier row, the row of the other subjects, or a new one. */
   #begin(key: string, rows: Row[], problem: ViewedProblem, { wallMs }: FleetView): void {
     const open = rows.filter(({ event }) => event.isOpen);
     const covered = new Set(open.flatMap(({ event }) => listAffected(event)));
@@ -136,7 +136,7 @@ export class ProblemRows {
 const listAffected = ({ subjects, recovered }: HistoryEvent): readonly string[] =>
   recovered.length === 0 ? subjects : subjects.filter((subject) => !recovered.includes(subject));
 
-/** `only`: the subjects of the row, if the message is about others too. */
+/** Returns the text of a row. `only` has the row's subjects if the message is about others too, and is otherwise empty. */
 const describe = ({ message }: ViewedProblem, only: readonly string[]): string =>
   toLine(only.length > 0 ? `About ${listed(only)}: ${message}` : message).replaceAll(AGE, "");
 
@@ -153,14 +153,20 @@ function reopen(event: HistoryEvent, returned: ReadonlySet<string>, wallMs: numb
   });
 }
 
-/** A new leader takes a node for unknown until it has heard its agent, and that is no event. */
+/**
+ * Whether a problem may be recorded yet. A controller that has taken over sees a node as unknown until it has heard its agent, and that is
+ * no event.
+ */
 function isTrusted({ cluster, reason }: ViewedProblem, view: FleetView): boolean {
   if (view.watchedMs >= AGENTS_HEARD_MS || OF_JOURNAL.has(reason)) return true;
   if (cluster === "") return reason.startsWith("ups-");
   return reason !== HEALTH_UNKNOWN && view.clusters.get(cluster)?.nodes.every(({ isUnknown }) => !isUnknown) === true;
 }
 
-/** Notes which subjects of an open row have recovered, and ends it with the last. `present`: null if the problem is not in the view. */
+/**
+ * Notes which subjects of an open row have recovered, and ends the row with the last. `present` has the problem's present subjects, and is
+ * null if the problem is not in the view.
+ */
 function follow(row: Row, present: ReadonlySet<string> | null, view: FleetView): void {
   const { event } = row;
   const { wallMs, watchedMs } = view;

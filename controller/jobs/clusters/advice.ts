@@ -46,7 +46,10 @@ function continueRestart(job: Job, clusters: readonly ClusterNow[], options: Pla
   return [...addStarts(restart, left, findRootJobId(job)), ...ofAll, ...addAfterwards(repairs, "the restart")];
 }
 
-/** The resume of a restart leaves out the clusters that are back, so only the others know what has become of it. */
+/**
+ * Lists the requests that could continue the job. The resume of a restart leaves out the clusters that are back, so only the other clusters
+ * know what has become of the restart.
+ */
 export function continueLatest(fleet: FleetState, now: ClusterNow, job: Job): Stage[] {
   const stages = continueJob(fleet, job);
   const { clusters = [] } = stages[0] ?? {};
@@ -56,11 +59,14 @@ export function continueLatest(fleet: FleetState, now: ClusterNow, job: Job): St
   return other && latest && latest.id !== job.id && !isUndo(latest) ? continueWork(fleet, other, latest) : stages;
 }
 
-/** A roll, and a restart of clusters that do not need each other, have a run of their own verb for each cluster. */
+/** Whether the job has a run of its own verb for each cluster, as a roll has, and a restart of clusters that do not need each other. */
 const isClusterByCluster = ({ verb, steps }: Job): boolean =>
   verb === "roll" || (verb === "restart" && steps.some((step) => step.verb === verb));
 
-/** `first`: the root job, before any resume. Each of its clusters continues alone, in the same sequence. */
+/**
+ * Continues a job whose clusters each continue alone, in their original sequence. Returns undefined for any other job. `first` is the root
+ * job, before any resume.
+ */
 export function continueEachCluster(fleet: FleetState, first: Job): Stage[] | undefined {
   if (!isClusterByCluster(first)) return undefined;
   const continueSteps = (now: ClusterNow, job: Job): Stage[] =>
@@ -78,7 +84,7 @@ export function continueEachCluster(fleet: FleetState, first: Job): Stage[] | un
   return addAfterwards(next.stages, `the ${first.verb} of ${listNames(later.map(({ name }) => name))}`);
 }
 
-/** Clusters that need each other have a stop and a start instead, and continue together. */
+/** Continues one cluster's restart. Clusters that need each other have a stop and a start instead, and continue together. */
 function continueRestartStep(fleet: FleetState, now: ClusterNow, job: Job): Stage[] {
   const jobId = findRootJobId(job);
   const step = job.steps.filter(isRun).find(({ cluster }) => cluster === now.cluster.name);
@@ -101,7 +107,7 @@ function continueRestartStep(fleet: FleetState, now: ClusterNow, job: Job): Stag
   ];
 }
 
-/** A job that waits for windows has a run for each turn; any other has one for the cluster. */
+/** Continues one cluster's roll. A job that waits for windows has a run for each turn; any other job has one run for the cluster. */
 function continueRollSteps(now: ClusterNow, job: Job): Stage[] {
   const jobId = findRootJobId(job);
   const steps = job.steps.filter(isRun).filter(({ cluster }) => cluster === now.cluster.name);

@@ -1,4 +1,7 @@
-/** The policy of a job with a deadline: it takes shortcuts, gives up what is stuck and accounts for it. It never pauses by itself, and kills nothing. Pure. */
+/**
+ * The policy of a job with a deadline: it takes shortcuts, gives up what is stuck and accounts for it. It never pauses by itself, and kills
+ * nothing. Pure.
+ */
 
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { shortenText } from "../../../shared/shorten-text.ts";
@@ -20,12 +23,12 @@ import { append, type JobEffect, type Policy, type Situation } from "../engine/p
 import { listOverriddenRules, mergeFlags, needsShortcuts } from "./estimate-stop.ts";
 import { cutWaitsShort, makeWay } from "./make-way.ts";
 
-/** However late it is, a step may be stuck for so long: elections end and agents reconnect. */
+/** However late it is, a step may be stuck for this long, so that elections can end and agents can reconnect. */
 const PATIENCE_MS = 30_000;
 /** A stop that was never measured is not taken for stuck before this. */
 const UNMEASURED_STOP_MS = 120_000;
 
-/** The job's steps and its log have the whole reason. */
+/** The limit of a reason's length in the verdict. The job's steps and its log have the whole reason. */
 const REASON_CHARACTERS = 300;
 
 export const DEADLINE_POLICY: Partial<Policy> = {
@@ -39,7 +42,10 @@ export const DEADLINE_POLICY: Partial<Policy> = {
   conclude: writeAccount,
 };
 
-/** `isShort`: whether time is short. Shortcuts that override a rule do not depend on that. */
+/**
+ * Adds the cluster's shortcuts to the options of a run. Their flags are set only if time is short (`isShort`); their overrides always
+ * apply.
+ */
 export function applyShortcuts(
   { withinMs: _, ...options }: PlanOptions,
   timing: ClusterTiming | undefined,
@@ -65,7 +71,9 @@ export function isTimeShort({ options }: Job, { atMs, clusters }: Deadline, step
   return needsShortcuts(timing, options.withinMs ?? 0) || neededMs > atMs - wallMs || step.runs.length > 0;
 }
 
-/** One step at a time, because giving it up may give up those that follow. */
+/**
+ * Gives up or overtakes a step that is stuck or late. It handles one step at a time, because giving one up may give up those that follow.
+ */
 export function decideDeadline(job: Job, situation: Situation): JobEffect[] {
   const { deadline, status, steps } = job;
   if (!deadline || status.is !== "running") return [];
@@ -101,7 +109,10 @@ const giveUp = ({ index }: JobStep, reason: string): JobEventBody => ({
 });
 const nameGoal = ({ verb }: Job): string => (verb === "stop" ? "stopped" : "up");
 
-/** At the last moment at which the rest still fits; at half-time if that is unknown. */
+/**
+ * Whether the runs that follow must stop waiting for this step now: at the last moment at which the rest still fits, or at half-time if
+ * that moment is unknown.
+ */
 function mustOvertake(job: Job, { clusters, atMs }: Deadline, step: RunStep, wallMs: number): boolean {
   const afterMs = clusters[step.cluster]?.afterMs ?? null;
   const neededMs = afterMs === null ? (job.options.withinMs ?? 0) / 2 : afterMs + PATIENCE_MS;
@@ -109,7 +120,7 @@ function mustOvertake(job: Job, { clusters, atMs }: Deadline, step: RunStep, wal
   return isAwaited && mayOvertake(job, step) && wallMs >= atMs - neededMs;
 }
 
-/** Whether the clusters that this one needs may stop under it, rather than lose their power while they run. */
+/** Whether the clusters that this one needs may stop before it has stopped, rather than lose their power while they run. */
 const mayOvertake = ({ options }: Job, { verb, cluster }: RunStep): boolean =>
   verb === "stop" &&
   (isUnattendedRequest(options) ||
@@ -126,7 +137,10 @@ function findStuck({ waiting, work }: RunStep, wallMs: number): string | null {
     : null;
 }
 
-/** A run that makes progress is not given up, whether it is the step's own or one that the step waits for. */
+/**
+ * Whether the step waits for another run in its cluster. A run that makes progress is not given up, whether it is the step's own or one
+ * that the step waits for.
+ */
 function awaitsOtherRun({ verb, cluster, work }: RunStep, { findLastRun, wallMs }: Situation): boolean {
   const run = verb === "stop" && !work ? findLastRun(cluster) : null;
   if (!run) return false;
@@ -141,7 +155,7 @@ function findOverrun(run: RunSummary | null, timing: ClusterTiming | undefined, 
   return `${run.id} has not ended after ${inTwoUnits(wallMs - run.startedAtMs)}`;
 }
 
-/** What reached its goal, what did not and why, and at what cost. */
+/** Writes the job's result and verdict: what reached its goal, what did not and why, and at what cost. */
 function writeAccount(job: Job): ReturnType<Policy["conclude"]> {
   const { deadline, verb, options, steps } = job;
   const goal = nameGoal(job);

@@ -7,7 +7,7 @@ import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { findLeaderNode } from "./follow-leader.ts";
 import { NEEDED_WITHIN_MS, OPTIONAL_WITHIN_MS, type ProxyTurn } from "./proxy-turn.ts";
 
-/** Whether the leader's command, which has these parameters, must still wait. */
+/** Checks each proxy again, and returns whether the command on the leader must still wait. `parameters` are those of that command. */
 export function recheckProxies(turn: ProxyTurn, phase: number, parameters?: Readonly<Record<string, string>>): boolean {
   const { cluster, phases } = turn.run;
   const leader = findLeaderNode(turn.run) ?? "";
@@ -20,6 +20,7 @@ export function recheckProxies(turn: ProxyTurn, phase: number, parameters?: Read
     .includes(true);
 }
 
+/** Lists the candidates for the lead that have been up, and that the run has not stopped since. */
 function listAble({ run, input: { definition } }: ProxyTurn): string[] {
   const binding = definition.bindings[Object.keys(run.bound)[0] ?? ""];
   const isUp = (node: string): boolean =>

@@ -1,4 +1,4 @@
-/** The one guard of versions: whether a patch or a task has brought a node back in another release series. Pure. */
+/** The only guard of versions: checks whether a patch or a task has brought a node back in another release series. Pure. */
 
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
@@ -30,13 +30,16 @@ interface Compared {
 
 const isOfPatch = ({ options }: Run): boolean => options?.job === PATCH_JOB;
 
-/** Tasks are meant for upgrades, unless the vendor has its own way. */
+/**
+ * Whether versions are compared after this run's tasks. Tasks are meant for upgrades, so this applies only where the vendor has its own way
+ * to upgrade.
+ */
 const isTaskGuarded = (run: Run, { definition }: DecisionInput): boolean =>
   definition.running?.upgradedBy !== undefined &&
   run.plan.tasks?.every(({ moment, isUndo }) => moment !== "byTask" && !isUndo) === true &&
   !isOverridden(run, VERSION_RULE, null);
 
-/** At the end of a run. */
+/** Compares the nodes' releases at the end of a run with those in its plan. Returns a decision if the run must wait or pause. */
 export function compareReleases(run: Run, input: DecisionInput): Compared | Decision {
   if (isOfPatch(run)) return compareNodes(run, input, listReturnedNodes(run));
   if (!isTaskGuarded(run, input)) return { says: [], series: [] };
@@ -45,7 +48,7 @@ export function compareReleases(run: Run, input: DecisionInput): Compared | Deci
   return compareNodes(run, input, returned);
 }
 
-/** Before the phase that follows a turn with tasks. Null if the run may go on. */
+/** Compares releases before the phase that follows a turn with tasks. Returns null if the run may go on. */
 export function compareReleasesAfterTurn(run: Run, input: DecisionInput): Decision | null {
   if (halfOf(run) || !isTaskGuarded(run, input)) return null;
   const last = run.phases.findLast(({ state, isRetired }) => state === "done" && !isRetired);
@@ -68,7 +71,7 @@ function compareNodes(run: Run, input: DecisionInput, nodes: readonly ClusterNod
     found.some(({ now }) => now === null) &&
     input.now - timers.sinceMs < scaledDeadline(READ_WITHIN_MS, input.speed)
   ) {
-    // With `listedBy`, another node tells the version.
+    // With `listedBy`, a node's version may come from another node, so all nodes are probed.
     const effects = (definition.running?.listedBy ? cluster.nodes : returned).map(
       (node): Effect => ({
         do: "probe",

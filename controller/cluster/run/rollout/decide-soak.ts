@@ -1,6 +1,6 @@
 /**
- * Makes a run wait until the nodes of a turn have been healthy for the time of the soak. Only observed time counts, and the journal keeps it for
- * the next controller. A crash pauses the run at once. A short failure begins the soak again. Pure.
+ * Makes a run wait until the nodes of a turn have been healthy for the time of the soak. Only observed time counts, and the journal keeps
+ * it for the next controller. A crash pauses the run at once. A short failure begins the soak again. Pure.
  */
 
 import { inTwoUnits } from "../../../../shared/duration-text.ts";
@@ -24,17 +24,17 @@ import { announcePause, evaluateSite, pauseForSite } from "./site-checks.ts";
 
 const UNHEALTHY_FOR_MS = 15_000;
 const MAX_SETBACKS = 2;
-/** A takeover repeats at most this much of a short soak, or a twentieth of a long one. */
+/** The journal notes a soak's progress this often, or each twentieth of a long soak. A new controller repeats at most that much. */
 const NOTED_EVERY_MS = 30_000;
-/** In real time. A longer gap between two decisions is a stall of the controller. */
+/** A longer gap between two decisions, in real time, is a stall of the controller. */
 const LONGEST_TICK_MS = 5_000;
 
-/** What keeps the time from counting. */
+/** Something that keeps the soak's time from counting. */
 interface Trouble {
-  /** Each concern has a clock of its own. */
+  /** The node or check that the trouble is about. Each concern is timed separately. */
   readonly concern: string;
   readonly says: string;
-  /** Otherwise something is only unknown. */
+  /** True if something was seen to fail, and false if it is only unknown. */
   readonly isFailure: boolean;
   readonly limitMs: number;
   readonly pause: (reason: string) => Decision;
@@ -109,7 +109,7 @@ function countTime(
       return trouble.pause(`${trouble.says}, after ${noted.setbacks} earlier failures`);
     return append({ type: "soak-noted", phase: index, healthyMs: 0, setback: trouble.says });
   }
-  // Each note asks for new observations, so the soak ends on some that were made after its time was up.
+  // Each `soak-noted` event asks for new observations, so the soak ends on observations made after its time was up.
   const instances = Object.fromEntries(nodes.map((node) => [node, readInstance(run, input, node).instance]));
   if (noted && (noted.cutBy !== undefined || noted.healthyMs >= soakMs))
     return append(...nodes.map((node) => passNode(phase, index, node)));

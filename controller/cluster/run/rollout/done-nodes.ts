@@ -1,4 +1,7 @@
-/** With trials, the nodes that have had their turn stay watched. A crash counts even if no probe saw the server down. Pure. */
+/**
+ * In a run with trials, keeps watching the done nodes: those that have had their turn. A crash counts even if no probe saw the server down.
+ * Pure.
+ */
 
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
@@ -21,7 +24,10 @@ import { evaluateNode } from "../nodes/evaluate-node.ts";
 import { pauseWithError } from "../nodes/last-error.ts";
 import { listRestarts, readInstance } from "../nodes/read-instance.ts";
 
-/** For the event that ends a phase: the servers of the nodes that are back, and of done nodes that a person may have repaired. */
+/**
+ * Returns the server instances to record in the event that ends a phase: those of the nodes that are back, and of done nodes that a person
+ * may have repaired.
+ */
 export function recordInstances(
   run: Run,
   input: DecisionInput,
@@ -30,7 +36,7 @@ export function recordInstances(
   const turn = findTurn(run, phase);
   if (!hasTrials(run) || !turn) return {};
   const readNow = (node: string): Instance => readInstance(run, input, node, 0).instance;
-  // A part may have been unknown when the turn ended.
+  // A part of a done node's instance may have been unknown when its turn ended.
   const completed = listDoneNodes(run).flatMap((node) => {
     const known = run.instances?.[node] ?? {};
     const whole = { ...readNow(node), ...known };
@@ -54,7 +60,7 @@ function listDoneNodes(run: Run): string[] {
   return Object.keys(run.instances ?? {}).filter((node) => !unavailable.has(node) && findNode(run.cluster, node));
 }
 
-/** Null unless the node was seen to stop or to restart since its turn. */
+/** Describes how the node was seen to stop or to restart since its turn. Returns null if neither was seen. */
 export function describeCrash(run: Run, input: DecisionInput, node: string, watermark: number): string | null {
   const stopped = goalOf(input.definition, "stop");
   const verdict = stopped === null ? null : evaluateNode(run, input, node, stopped, watermark).verdict;
@@ -63,7 +69,10 @@ export function describeCrash(run: Run, input: DecisionInput, node: string, wate
   return restarts.length === 0 ? null : `${node} has restarted without a command (${restarts.join("; ")})`;
 }
 
-/** Agents report the end of a process by themselves, so this requests no probe. Null if no done node has crashed. */
+/**
+ * Pauses the run if a done node has crashed, and otherwise returns null. Requests no probe, because agents report the end of a process by
+ * themselves.
+ */
 export function checkDoneNodes(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   for (const node of listDoneNodes(run)) {
     const crash = describeCrash(run, input, node, 0);
@@ -77,7 +86,7 @@ export function checkDoneNodes(run: Run, input: DecisionInput, phase: RunPhase):
   return null;
 }
 
-/** Before the run ends as done, on new observations. */
+/** Checks the done nodes on new observations, before the run ends as done. Returns null if the run may end. */
 export function checkDoneNodesAtEnd(run: Run, input: DecisionInput): Decision | null {
   const last = run.phases.at(-1);
   const unread = listDoneNodes(run).filter((node) => !readInstance(run, input, node).isAnswered);
@@ -107,7 +116,10 @@ export function checkDoneNodesAtEnd(run: Run, input: DecisionInput): Decision | 
   };
 }
 
-/** While a trial is unresolved, only nodes that are on trial themselves may go down. */
+/**
+ * Pauses the run for a crashed done node or an unresolved trial, and otherwise returns null. While a trial is unresolved, only nodes that
+ * are on trial themselves may go down.
+ */
 export function checkTrials(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const isOwnTurn =
     resumesHostOnTrial(run) ||
@@ -115,13 +127,16 @@ export function checkTrials(run: Run, input: DecisionInput, phase: RunPhase): De
   return checkDoneNodes(run, input, phase) ?? (isOwnTurn ? null : pauseForTrial(run, input, listUnresolved(run)[0]));
 }
 
-/** The nodes of a host go down together, and a resumed patch has begun them together. */
+/**
+ * Whether this is a resumed drain that includes every node with an unresolved trial. The nodes of a host go down together, and a resumed
+ * patch has begun them together.
+ */
 function resumesHostOnTrial(run: Run): boolean {
   const { resumes, nodes = [] } = run.options ?? {};
   return run.plan.verb === "drain" && Boolean(resumes) && listUnresolved(run).every((node) => nodes.includes(node));
 }
 
-/** The node shares the turn of a group with one that has failed. */
+/** Whether the node's trial is open, and the node shares its group's turn with a node that has failed. */
 const isRetried = (run: Run, phase: RunPhase, node: string): boolean =>
   isOpen(run.trials[node]) && findTurn(run, phase)?.nodes.some((other) => run.trials[other]?.is === "failed") === true;
 

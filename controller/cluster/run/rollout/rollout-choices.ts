@@ -12,7 +12,7 @@ import type { Run } from "../model/run.ts";
 import { hasUnansweredTask } from "../model/run-tasks.ts";
 import { listPhasesAfterTurns, readNodeState } from "../turns/replan-turns.ts";
 
-/** While the run is soaking. */
+/** Offers to end the soak early, if the run is soaking. */
 export function offerSoakEnd(run: Run): Choice[] {
   if (!findSoak(run)) return [];
   const follows = "a fault that shows only later can then reach every node; recorded with your name";
@@ -67,7 +67,7 @@ export function offerRestartOfAll(run: Run): Choice[] {
   ];
 }
 
-/** Null unless a person has given up the canary. */
+/** Plans the rest of a restart without its canary, once a person has given the canary up. Otherwise returns null. */
 export function dropCanary(run: Run, { timers }: DecisionInput): Decision | null {
   if (!isInCanary(run) || hasUnansweredTask(run) || run.open.size > 0 || !isOverridden(run, CANARY, null)) return null;
   const reason = `the restart goes on although its canary ${run.plan.rollout?.canary} has not passed`;

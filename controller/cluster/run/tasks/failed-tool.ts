@@ -1,4 +1,4 @@
-/** The first choice after a task that restarts the nodes itself has failed. Pure. */
+/** The first choice to offer after the failure of a tool, which is a task that restarts the nodes itself. Pure. */
 
 import { findTask } from "../../plan/phase-kinds.ts";
 import { askFor, type Choice } from "../base/choice.ts";
@@ -6,7 +6,10 @@ import { evaluateEnding, nameRootJob } from "../model/evolve-changes.ts";
 import { currentPhase, type Run } from "../model/run.ts";
 import { mayCloseByHand } from "../model/run-tasks.ts";
 
-/** Only its vendor knows whether such a tool may run again on a half upgraded cluster. */
+/**
+ * Offers to finish the change by hand and close the job. Only its vendor knows whether such a tool may run again on a half upgraded
+ * cluster.
+ */
 export function offerClosing(run: Run): Choice[] {
   const phase = currentPhase(run)?.phase;
   const hasBegun = phase?.steps

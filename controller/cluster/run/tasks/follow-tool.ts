@@ -1,4 +1,4 @@
-/** Follows a task that restarts the nodes itself: who is down, who is back, and who was left behind. Pure. */
+/** Follows a tool, which is a task that restarts the nodes itself: which nodes are down, which are back, and which it left behind. Pure. */
 
 import { goalOf } from "../../plan/node-states.ts";
 import type { Instance } from "../../plan/rollout/rollout-types.ts";
@@ -12,17 +12,18 @@ import { shortList } from "../model/truncate-evidence.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
 import { listRestarts, readInstance } from "../nodes/read-instance.ts";
 
-/** The rule of the pause, and its override. */
+/** The rule of the pause when the tool has not reached every node, and the name of its override. */
 export const LEFT_BEHIND = "left-behind";
 const UNKNOWN = "Unknown whether restarted";
 
 const listNodes = (run: Run): string[] =>
   run.plan.nodes.flatMap(({ node }) => (run.plan.without.includes(node) || skippedIn(run).includes(node) ? [] : node));
 
-/** The node on which such a task runs. */
+/** Finds the node on which the tool runs. Returns undefined if the run has no tool. */
 export const findToolNode = ({ plan }: Run): string | undefined =>
   plan.tasks?.find(({ moment }) => moment === "byTask")?.commands[0]?.nodes[0];
 
+/** Reads which server instance runs on each node. `awaited` has the probe requests for the nodes that have not answered yet. */
 export function readServers(
   run: Run,
   input: DecisionInput,
@@ -63,7 +64,7 @@ export function describeToolProgress(
   };
 }
 
-/** Sentences for the verdict, or a pause if the tool has left a node behind. `found`: each node's version now. */
+/** Returns sentences for the verdict, or a pause if the tool has left a node behind. `found` has each node's present version. */
 export function evaluateTool(
   run: Run,
   input: DecisionInput,
@@ -101,7 +102,7 @@ export function evaluateTool(
   );
 }
 
-/** The tool may have failed before it restarted anything. */
+/** Whether the run undoes a tool that did not succeed. That tool may have failed before it restarted anything. */
 const isUndoOfFailedTool = ({ plan, options }: Run): boolean =>
   listUndoable(plan.changes, options?.undo).some(
     ({ change, attempt }) => change.moment === "byTask" && attempt.result !== "done",

@@ -6,7 +6,10 @@ import type { Run } from "../model/run.ts";
 import type { LostCommand } from "../model/run-events.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 
-/** A run that goes on sends the same ids again, and so learns their results. One that is aborted must record them. */
+/**
+ * Lists the run's tasks that heartbeats report and the journal lacks. A run that goes on sends the same ids again, and so learns their
+ * results. An aborted run must record these tasks.
+ */
 export function listLostCommands(run: Run, { observations }: DecisionInput): LostCommand[] {
   if (!run.plan.tasks) return [];
   return run.cluster.nodes.flatMap(({ name, host }) => {

@@ -1,4 +1,7 @@
-/** A task that runs once may change every node, so the units of the others are held before it begins. Pure. */
+/**
+ * Finds the holds that a task still waits for. A task that runs once may change every node, so the units of the other nodes are held before
+ * it begins. Pure.
+ */
 
 import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
@@ -7,17 +10,17 @@ import { isOverridden } from "../model/is-overridden.ts";
 import { commandId, currentPhase, type Run } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 
-/** The rule of the pause, and its override. */
+/** The rule of the pause when a unit could not be held, and the name of its override. */
 export const NOT_HELD = "not-held";
 
 export interface MissingHold {
-  /** Like the id of a command, though none runs there. */
+  /** The hold's id. It has the form of a command's id, although no command runs on this node. */
   readonly id: string;
   readonly node: string;
   readonly host: string;
 }
 
-/** Those that the run's next task needs, and that no heartbeat shows yet. */
+/** Lists the holds that the run's next task needs, and that no heartbeat shows yet. */
 export function listMissingHolds(run: Run, { agents }: ObservationStore): MissingHold[] {
   const current = currentPhase(run);
   if (current?.phase.plan.kind !== "task") return [];

@@ -11,10 +11,10 @@ import { mayStartServer } from "../../plan/tasks/unit-holds.ts";
 import { listShown } from "../model/evolve-manual.ts";
 import type { Run, RunPhase, Step } from "../model/run.ts";
 
-/** `begun`: the command was sent, or is shown to a person now. `seen`: it has reached its goal. */
+/** `begun`: the start command was sent, or is shown to a person now. `seen`: the command has reached its goal. */
 export type StartProgress = "none" | "begun" | "seen";
 
-/** The last command that starts the node or needs it down decides. */
+/** Reads how far the run has got with starting the node. The last command that starts the node or needs it down decides. */
 export function readStartProgress(run: Run, definition: Definition, node: string): StartProgress {
   const shown = listShown(run).map(({ command }) => command);
   for (let index = run.phases.length - 1; index >= 0; index -= 1) {
@@ -30,7 +30,7 @@ export function readStartProgress(run: Run, definition: Definition, node: string
   return "none";
 }
 
-/** Null if the task has not reached the node, or leaves its server alone. */
+/** Reads what a task means for the node's start. Returns null if the task has not reached the node, or leaves its server alone. */
 function readTask(
   { plan, overrides }: Run,
   { steps }: RunPhase,
@@ -45,7 +45,7 @@ function readTask(
   return mayStartServer(task, node, overrides) ? "begun" : "none";
 }
 
-/** Null if the phase has no command for the node, or one that neither starts nor stops it. */
+/** Reads what a phase means for the node's start. Returns null unless the phase has a command that starts or stops the node. */
 function readAction(
   definition: Definition,
   { plan, steps }: RunPhase,

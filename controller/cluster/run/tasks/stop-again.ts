@@ -12,7 +12,9 @@ import type { Run, RunPhase } from "../model/run.ts";
 import { isAboutRunningNode, isTaskOver, mayStopAgain } from "../model/run-tasks.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 
-/** The other nodes are down, so the roles and requirements of the first stop no longer apply. */
+/**
+ * The fields that a repeated stop phase gets. The other nodes are down, so the roles and requirements of the first stop no longer apply.
+ */
 const ALONE = { on: "all", already: [], remembers: null, requires: [], meanwhile: [], follows: false } as const;
 
 export function replanStop(run: Run, input: DecisionInput, nodes: readonly string[]): Decision {
@@ -34,7 +36,10 @@ export function replanStop(run: Run, input: DecisionInput, nodes: readonly strin
   return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
 }
 
-/** The plan has no hook before the stop of a node that it found stopped. Now that it runs, the node needs one. */
+/**
+ * Adds the `before` hook to a repeated stop phase. The plan has no such hook for a node that it found stopped, but that node runs now and
+ * needs one.
+ */
 function addMissingHooks(run: Run, input: DecisionInput, phase: PlannedPhase): PlannedPhase[] {
   const { definition } = input;
   const { stop } = definition.procedures;
@@ -48,7 +53,10 @@ function addMissingHooks(run: Run, input: DecisionInput, phase: PlannedPhase): P
   return phasesOn(snapshot, { ...written, after: undefined }, { part: "stop", nodes: phase.nodes, already: [] });
 }
 
-/** Such as the stop of a loader that runs beside the server. A boot undoes it, and its goal shows whether it is needed. */
+/**
+ * Whether the phase prepares a node for its stop, such as by stopping a loader that runs beside the server. A boot undoes that action, and
+ * its goal shows whether it is needed.
+ */
 function preparesNode({ actions }: Definition, { kind, action, until }: PlannedPhase): boolean {
   return kind === "action" && until !== null && !actions[action]?.via && !actions[action]?.each;
 }
@@ -66,8 +74,8 @@ export function offerStopAgain(run: Run, node: string | null): Choice[] {
 }
 
 /**
- * Empty unless the decision pauses because a node runs. It can be stopped again only when no task runs or waits for an answer, so the
- * nodes with such a task go first.
+ * Lists the nodes whose task still runs or waits for a person's answer, if the decision pauses because a node runs. These nodes go first,
+ * because the running node can be stopped again only when no such task is left.
  */
 export function listFirstAnswered(
   run: Run,

@@ -70,7 +70,10 @@ function beginTask(context: Context, task: PlannedTask, attempt: number): StepDe
   return { ...append(context, `Running the ${nameTask(task)} on ${node}.`, event), issues: true };
 }
 
-/** The controller asks for the holds by itself, within seconds. */
+/**
+ * Waits for the holds that the task needs, and pauses if they take too long. Returns null if none is missing. The controller asks for the
+ * holds by itself, within seconds.
+ */
 function awaitHolds(context: Context, task: PlannedTask): StepDecision | null {
   const { run, view } = context;
   const missing = listNames(listMissingHolds(run, view.observations).map(({ node }) => node));
@@ -87,14 +90,14 @@ function awaitHolds(context: Context, task: PlannedTask): StepDecision | null {
   );
 }
 
-/** A task that starts the server must not find the hold of an earlier one. */
+/** Chooses whether the task's command holds the node's unit. A task that starts the server must not find the hold of an earlier task. */
 function chooseHold({ run, node }: Context, task: PlannedTask): { readonly hold?: "yes" | "no" } {
   if (task.moment === "byTask") return { hold: "no" };
   if (findHookPoint(task) !== "whileDown") return {};
   return { hold: mayStartServer(task, node, run.overrides) ? "no" : "yes" };
 }
 
-/** A last task for the whole cluster may finalize an upgrade that the skipped nodes lack. */
+/** Pauses before a last task for the whole cluster if nodes were skipped, because the task may finalize an upgrade that they lack. */
 function askIfSkipped({ run, view, node }: Context, task: PlannedTask): StepDecision | null {
   const skipped = [...skippedIn(run), ...(readStepOrigin(run.options)?.taskJob?.skipped ?? [])];
   if (!task.isOnce || findHookPoint(task) !== "after" || skipped.length === 0 || isOverridden(run, NODES_SKIPPED, node))
@@ -129,7 +132,7 @@ function awaitTask(context: Context, task: PlannedTask, id: string): StepDecisio
   );
 }
 
-/** The signal reaches every process in the command's unit. */
+/** Tells a person how to kill an overdue task, and at what risk. The signal reaches every process in the command's unit. */
 function describeKill({ cluster, overrides }: Run, task: PlannedTask, node: string, id: string): string {
   const { host } = nodeNamed(cluster, node);
   const unit = `muster-${id.replaceAll("/", ":")}`;
@@ -142,7 +145,10 @@ function describeKill({ cluster, overrides }: Run, task: PlannedTask, node: stri
   return `Muster does not end it, because that ${half}${servers}. To do so anyway, on ${host}: systemctl kill ${unit}`;
 }
 
-/** By heartbeats. No pause yet, because an installer may run the server's program for a moment. */
+/**
+ * Warns if heartbeats show a server running during a task that needs it down. The run does not pause yet, because an installer may run the
+ * server's program for a moment.
+ */
 function warnOfServer({ run, view, node }: Context, task: PlannedTask): string {
   const stopped = goalOf(view.definition, "stop");
   if (stopped === null || findHookPoint(task) !== "whileDown" || mayStartServer(task, node, run.overrides)) return "";
@@ -166,7 +172,10 @@ function endTask(context: Context, task: PlannedTask, step: Step & { is: "ended"
   return blocked ?? append(context, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence });
 }
 
-/** With `--parallel`, a retry leads to the next pause until each is answered. */
+/**
+ * Names the other nodes where the task has not succeeded. With `--parallel`, a retry leads to the next pause until each failure is
+ * answered.
+ */
 function nameOtherFailures({ run, phase, node }: Context, task: PlannedTask): string {
   const others = [...phase.steps].flatMap(([name, { is }]) =>
     name !== node && is === "ended" && !isTaskOver(run, task, name) ? name : [],
@@ -175,7 +184,10 @@ function nameOtherFailures({ run, phase, node }: Context, task: PlannedTask): st
   return `. Nor has it succeeded on ${listNames(others)}: retry or skip each, and only then does the run continue`;
 }
 
-/** Every task needs its node seen. Null unless that is awaited, or the node runs although it must be down. */
+/**
+ * Waits while the node's state is unknown, which every task needs to know, and pauses if the node runs although it must be down. Otherwise
+ * returns null.
+ */
 function checkStopped(context: Context, task: PlannedTask, hasRun: boolean): StepDecision | null {
   const { run, view, phase, node } = context;
   const stopped = goalOf(view.definition, "stop");
@@ -183,7 +195,7 @@ function checkStopped(context: Context, task: PlannedTask, hasRun: boolean): Ste
   const { verdict, probeRequest } = evaluateNode(run, view, node, stopped);
   const evidence = truncateEvidence(verdict.evidence);
   if (verdict.holds === "unknown") return waitUntilSeen(context, `the state of ${node} (${evidence})`, [probeRequest]);
-  // In a turn its start would follow anyway. In an outage, the order of the starts protects the data.
+  // In a turn, the node's start would follow anyway. In an outage, the order of the starts protects the data.
   const mayAccept = hasRun && phase.plan.part === "roll";
   if (
     verdict.holds === "yes" ||

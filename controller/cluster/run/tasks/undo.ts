@@ -1,4 +1,4 @@
-/** The undo as a choice of a paused run. Pure. */
+/** Offers the undo of a paused run's tasks as one of its choices. Pure. */
 
 import { latestObservations } from "../../observations/observation-store.ts";
 import { readRelease } from "../../plan/pending-restart.ts";
@@ -12,7 +12,7 @@ import { nameRootJob } from "../model/evolve-changes.ts";
 import type { Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 
-/** `versionChanges`: of its cluster. */
+/** Offers the undo, if one is possible. `versionChanges` are those on record for the run's cluster. */
 export function offerUndo(run: Run, input: DecisionInput, versionChanges?: readonly VersionChange[]): Choice[] {
   const applied = listApplied(run.changes, nameRootJob(run));
   const { undoable = [], lasting = [] } = Object.groupBy(applied, ({ attempt }) =>
@@ -34,7 +34,10 @@ export function offerUndo(run: Run, input: DecisionInput, versionChanges?: reado
   ];
 }
 
-/** The plan of the undo would be refused then. The record learns of a node's release some seconds after its probes. */
+/**
+ * Whether a node has moved to another release series, so that the plan of the undo would be refused. The cluster record learns a node's
+ * release some seconds after its probes, so these are read too.
+ */
 function hasNewSeries(run: Run, input: DecisionInput, versionChanges?: readonly VersionChange[]): boolean {
   if (run.status.is === "paused" && run.status.rule === VERSION_RULE) return true;
   const { cluster, plan } = run;

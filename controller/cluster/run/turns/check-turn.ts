@@ -31,9 +31,9 @@ import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
 import { evaluateNode, isStopped } from "../nodes/evaluate-node.ts";
 import { readNodeState, replanTurns, sortRemainingTurns } from "./replan-turns.ts";
 
-/** New plans in a row without a finished turn. */
+/** The most new plans in a row without a finished turn. */
 const MAX_REPLANS = 3;
-/** In real time. After this, the answers that have arrived are enough, if that of the turn's own node is among them. */
+/** After this much real time, the answers about the leader that have arrived are enough, if the turn's own node has answered. */
 const ANSWERS_WITHIN_MS = 5_000;
 /** A node that is unhealthy for a shorter time is probably connecting to a new leader. */
 const UNHEALTHY_FOR_MS = 15_000;
@@ -50,13 +50,16 @@ export function precedesStopInRoll(run: Run, definition: Definition, phase: RunP
   return !hasStopped && plans.findLastIndex((plan) => plan.name === name) <= stop;
 }
 
-/** The commands of a change up to the one that takes a node down: in each turn, and before the outage of a restart or a patch. */
+/**
+ * Whether the phase belongs to a change, and comes no later than the command that takes a node down: in a turn, or before the outage of a
+ * restart or a patch.
+ */
 export function precedesChange(run: Run, definition: Definition, phase: RunPhase): boolean {
   if (phase.plan.part !== "stop") return precedesStopInRoll(run, definition, phase);
   return isChange(run.plan.verb, run.options) && !hasBegunOutage(run);
 }
 
-/** Null if the turn goes on as planned. */
+/** Checks the leader and the nodes' health before a command. Returns null if the turn goes on as planned. */
 export function checkTurn(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   for (const binding of Object.keys(run.bound)) {
     const decision = checkLead(run, input, phase, binding);
@@ -65,7 +68,7 @@ export function checkTurn(run: Run, input: DecisionInput, phase: RunPhase): Deci
   return checkHealth(run, input, phase);
 }
 
-/** For a command that is decided and not yet sent: whether the newest listings name another leader than it expects. */
+/** Whether the newest listings name another leader than expected by a command that is decided but not yet sent. */
 export function hasLeadMoved(run: Run, input: DecisionInput, phase: RunPhase): boolean {
   if (!precedesStopInRoll(run, input.definition, phase)) return false;
   return Object.keys(run.bound).some((binding) => {
@@ -146,13 +149,16 @@ function checkLead(run: Run, input: DecisionInput, phase: RunPhase, binding: str
   );
 }
 
-/** The order of the restart depends on the leader, so a person decides, as in any restart. */
+/**
+ * Pauses when the lead moves during the canary's turn. The order of the restart depends on the leader, so a person decides, as in any
+ * restart.
+ */
 function pauseCanary(input: DecisionInput, { steps }: RunPhase, reason: string, seen: SeenInstead): Decision {
   if (!steps.has(seen.node)) return pause(input, "roles-changed", reason, seen.node, seen);
   return pause(input, "lead-moved", `${reason}, which was to be the canary. A new restart chooses another`, null);
 }
 
-/** Returns a probe if that is needed to tell. */
+/** Evaluates whether `leader` is the one that the plan expects at this phase. Returns a probe request if that is needed to tell. */
 function evaluateLead(
   run: Run,
   input: DecisionInput,
@@ -180,13 +186,16 @@ function evaluateLead(
     // Without a goal, only an optional action is known to be a hand-over. The definition allows the stop if it has failed.
     return definition.actions[action]?.optional && hasSucceeded ? "moved" : "as-planned";
   }
-  // The goal also holds where the product has no successor, or several leaders.
+  // The hand-over's goal is also met where the product has no successor, or several leaders.
   const goal = evaluateNode(run, input, planned, until);
   if (goal.verdict.holds === "unknown") return goal.probeRequest;
   return goal.verdict.holds === "yes" ? "as-planned" : "moved";
 }
 
-/** Before the first command of a turn. Heartbeats show which node may have failed, and new probes confirm it. */
+/**
+ * Before a turn's first command, checks whether the nodes' states call for a new plan. Returns null if they do not. Heartbeats show which
+ * node may have failed, and new probes confirm it.
+ */
 function checkHealth(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const turn = findTurn(run, phase);
   const up = goalOf(input.definition, "start");
@@ -228,7 +237,7 @@ function checkHealth(run: Run, input: DecisionInput, phase: RunPhase): Decision 
   };
 }
 
-/** Such a command would need a running server. */
+/** Whether the phase prepares the stop of a node that has already stopped. Such a command would need a running server. */
 function preparesStoppedNode(run: Run, input: DecisionInput, turn: RunTurn, phase: RunPhase): boolean {
   const plans = turn.phases.map(({ plan }) => plan);
   if (!turn.nodes.includes(turn.name) || dropPreparations(input.definition, plans).includes(phase.plan)) return false;

@@ -40,7 +40,7 @@ interface Change {
   readonly moved?: SeenInstead;
   /** A node whose turn was planned for another state. */
   readonly changed?: string;
-  /** A turn that begins again. */
+  /** The name of a turn that begins again. */
   readonly repeats?: string;
 }
 
@@ -100,11 +100,14 @@ export function replanTurns(run: Run, input: DecisionInput, { reason, moved, cha
   };
 }
 
-/** The stop and start that follow a canary, or the last check of a return. */
+/** Lists the phases after the last turn: the stop and start that follow a canary, or the last check of a return. */
 export const listPhasesAfterTurns = ({ phases }: Run): PlannedPhase[] =>
   phases.slice(phases.findLastIndex(({ plan }) => plan.turn !== undefined) + 1).map(({ plan }) => plan);
 
-/** Without skipped nodes. A turn that has done more than a hand-over is finished first. `watermark`: of the observations that count. */
+/**
+ * Sorts the remaining turns, without skipped nodes. A turn that has done more than a hand-over is finished first. `watermark` decides which
+ * observations are new enough to count.
+ */
 export function sortRemainingTurns(
   run: Run,
   input: DecisionInput,
@@ -148,7 +151,10 @@ export function readNodeState(
   ).isNow;
 }
 
-/** The roll's `first` phases depend on the leader too. If some are left, they are chosen again from new observations. */
+/**
+ * Plans the roll's `first` phases again from new observations if some are left, because they depend on the leader too. Returns a decision
+ * if the run must wait or pause for those observations.
+ */
 function replanFirstPhases(
   run: Run,
   input: DecisionInput,
@@ -183,7 +189,7 @@ function replanFirstPhases(
 interface WrittenRoll {
   readonly each: RollDefinition;
   readonly first: readonly FirstPhaseDefinition[];
-  /** Those of a turn. */
+  /** The phases of one turn. */
   readonly phases: readonly PhaseDefinition[];
 }
 
@@ -198,7 +204,9 @@ function readRoll(run: Run, definition: Definition): WrittenRoll {
   return { each: procedure.each, first: procedure.first ?? [], phases };
 }
 
-/** The proxies are not asked here: the run checks them right before the command that needs them. */
+/**
+ * Builds the planner's request from the run. The proxies are not asked here: the run checks them right before the command that needs them.
+ */
 function describeRequest(run: Run, input: DecisionInput): PlanRequest {
   const { cluster, plan, debts, options } = run;
   return {

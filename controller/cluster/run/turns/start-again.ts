@@ -24,7 +24,7 @@ export function replanStart(run: Run, { timers }: DecisionInput, node: string): 
   return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
 }
 
-/** A node that is still starting needs time, and no second command. */
+/** Offers to repeat the start of a node that is seen stopped. A node that is still starting needs time, and no second command. */
 export function offerStartAgain(run: Run, input: DecisionInput, node: string | null): Choice[] {
   if (node === null || listStartToRepeat(run, node).length === 0) return [];
   if (readNodeState(run, input, node, 0) !== "stopped") return [];
