@@ -1,15 +1,17 @@
 /**
- * The one place that chooses a person's next step: for a paused run, for a paused job and for the status. Pure.
- * Each of them offers candidates, the smallest first, and one fixed suggestion for the case that none passes.
+ * Chooses the next step to suggest to a person, for a paused run, a paused job or the status; nothing else makes that choice. Each caller
+ * offers candidates, the smallest step first, and one fixed suggestion for the case that none passes. Pure.
  */
 
 export interface Candidate<Suggestion> {
   readonly suggestion: Suggestion;
-  /** Why it would not work now, or would do harm. Undefined if it passes. Called only if no earlier candidate has passed. */
+  /**
+   * Says why the suggestion would not work now, or would do harm. Undefined if it passes. Called only if no earlier candidate has passed.
+   */
   readonly findBlocker: () => string | undefined;
 }
 
-/** `offerFallback` gets the blocker of the first candidate. */
+/** Returns the first suggestion without a blocker. If there is none, calls `offerFallback` with the blocker of the first candidate. */
 export function chooseSuggestion<Suggestion>(
   candidates: Iterable<Candidate<Suggestion>>,
   offerFallback: (blocker: string) => Suggestion,
@@ -24,8 +26,8 @@ export function chooseSuggestion<Suggestion>(
 }
 
 /**
- * The chosen one first, and then the other choices in their own sequence. Only the chosen one can be recommended. `isAssured`: whether it is
- * expected to work, and adds no risk.
+ * Lists the chosen suggestion first, and then the other choices in their own sequence. Only the chosen one can be recommended, and only if
+ * `isAssured` says that it is expected to work and adds no risk.
  */
 export function rankChoices<Choice extends { readonly command?: string; readonly recommended?: boolean }>(
   choices: readonly Choice[],

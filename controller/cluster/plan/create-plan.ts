@@ -209,7 +209,7 @@ function planProcedure(request: PlanRequest): Plan {
   return { id: planId(request, draft), ...draft };
 }
 
-/** What the stop found on each node that was not stopped yet. For stopped nodes, what an earlier stop found. */
+/** By node, the values that the next start must bring back: read now from nodes that run, and kept from an earlier stop for the others. */
 function baselines(
   snapshot: ClusterSnapshot,
   nodes: readonly PlannedNode[],
@@ -220,21 +220,21 @@ function baselines(
   for (const node of snapshot.cluster.nodes) {
     const now = states.get(node.name);
     if (now?.isNow !== "up" && now?.isNow !== "partial") continue;
-    // An earlier run stopped it halfway: what still runs there is less than what must come back.
+    // If an earlier run stopped this node halfway, what still runs there is less than what must come back.
     const drain = findHostDrain({ cluster: snapshot.cluster, clusterRecord }, node.host);
     const wasStopped = clusterRecord.isStoppedOnPurpose || drain?.clusters[snapshot.cluster.name] !== undefined;
     if (wasStopped && Object.keys(snapshot.definition.baseline).some((name) => name in (kept[node.name] ?? {})))
       continue;
     const found = baselineOf(snapshot, node);
     if (Object.keys(found).length === 0) continue;
-    // The data folder can be read while the server tells nothing. What an earlier stop found then stays.
+    // The data folder can be read even if the server does not answer. The values that an earlier stop found are then kept.
     const hasAnswered = Object.keys(found).some((name) => !Object.hasOwn(DATA_FOLDER.baseline, name));
     kept[node.name] = { ...(hasAnswered ? keptAnnotations(snapshot, kept[node.name]) : kept[node.name]), ...found };
   }
   return kept;
 }
 
-/** Values that a condition recorded for the node. A later stop cannot observe them again. */
+/** The baseline values that a condition has recorded for the node. They are kept, because a later stop cannot observe them again. */
 function keptAnnotations({ definition }: ClusterSnapshot, known: Baseline = {}): Baseline {
   return Object.fromEntries(Object.entries(known).filter(([name]) => !Object.hasOwn(definition.baseline, name)));
 }
@@ -284,8 +284,8 @@ const noSuchProcedure = (verb: Verb, why: string) => ({
 });
 
 /**
- * One cause, one refusal: where a node is blocked, its remedy is all that helps. Whatever else comes of the same cause
- * is not said again, and no suggestion to avoid it is offered.
+ * Reduces refusals with one cause to one. Where a node is blocked, only its remedy helps, so other refusals with the same cause are
+ * dropped, along with their suggestions for avoiding it.
  */
 function oneRemedy(snapshot: ClusterSnapshot, refused: readonly Refusal[]): readonly Refusal[] {
   const blocked = refused.filter(({ rule }) => rule === "blocked");
@@ -298,7 +298,7 @@ function oneRemedy(snapshot: ClusterSnapshot, refused: readonly Refusal[]): read
   });
 }
 
-/** Nobody leads while those who could are kept from coming up, or were left without what lets them lead. */
+/** The rules (`no-BINDING`) that fail for lack of a leader only because a node that could lead is blocked from starting or stopping. */
 function bornByNobodyYet(snapshot: ClusterSnapshot): ReadonlySet<string> {
   const { cluster, definition } = snapshot;
   const goals = [goalOf(definition, "start"), goalOf(definition, "stop")];
@@ -365,7 +365,7 @@ function mayRun(
   return `${may}/${names.length} may run ${spoken(cluster, definition, action, first)}`;
 }
 
-/** "systemctl as root". The action's name if its command is unknown. */
+/** Describes an action's command, such as "systemctl as root". Returns the action's name if its command is unknown. */
 function spoken(cluster: Cluster, definition: Definition, action: string, node: ClusterNode | undefined): string {
   const defined = definition.actions[action];
   if (!defined || !node) return action;

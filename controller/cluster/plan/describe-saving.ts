@@ -1,8 +1,11 @@
-/** What `--parallel` would save. Pure. */
+/** Writes the note in a plan that says how much time `--parallel` would save. Pure. */
 
 import { formatRounded } from "../../../shared/estimate-text.ts";
 
-/** `rounds`: the hosts or nodes that would go together. `usualMs`: what one takes, if that is known. */
+/**
+ * Returns the note, or nothing if no work could overlap. Each of `rounds` lists the hosts or nodes that would be worked on together.
+ * `usualMs` is how long one of them takes, or null if that is unknown.
+ */
 export function describeSaving(work: string, rounds: readonly (readonly string[])[], usualMs: number | null): string[] {
   const count = rounds.flat().length;
   if (rounds.length === count) return [];

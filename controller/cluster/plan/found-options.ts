@@ -6,7 +6,7 @@ import type { ConditionInput } from "../observations/condition-input.ts";
 import { findNodeOptions, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { Reading } from "../observations/observation-reader.ts";
 
-/** By node: those that differ from the cluster's. */
+/** By node, the options whose values differ from the cluster's. */
 export type FoundOptions = Readonly<Record<string, Cluster["options"]>>;
 
 export function listFoundOptions(
@@ -23,13 +23,13 @@ export function listFoundOptions(
   return Object.fromEntries(found);
 }
 
-/** For display only: sent to an agent, they would count as stated. */
+/** Adds the found options to the cluster's nodes. For display only: an agent would take them for values that the cluster file states. */
 export function withFound(cluster: Cluster, found: FoundOptions = {}): Cluster {
   if (Object.keys(found).length === 0) return cluster;
   const nodes = cluster.nodes.map((node) => ({ ...node, options: { ...node.options, ...found[node.name] } }));
   return { ...cluster, nodes };
 }
 
-/** Where a node's host differs from its cluster file, by its roll call. */
+/** Reads from a node's roll call where its host differs from the cluster file. */
 export const readDrift = (rollCall: Reading): readonly string[] =>
   (rollCall.seen && readSite(rollCall.value)?.drift) || [];

@@ -1,4 +1,4 @@
-/** What a plan or a run knows and says of intrusive probes. Pure. */
+/** Tracks and describes intrusive probes, which open a node's data, for plans and runs. Pure. */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { isIntrusive, isPending } from "../../../shared/state/intrusive-probe.ts";
@@ -9,7 +9,7 @@ export interface PendingProbe {
   readonly node: string;
   readonly probe: string;
   readonly reason: string;
-  /** False: it starts with the next request for a start. */
+  /** False if the probe has not begun. It then begins with the next request for a start. */
   readonly running: boolean;
   /** The probe's deadline. */
   readonly withinMs: number;

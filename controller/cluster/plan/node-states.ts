@@ -16,13 +16,14 @@ import { listReadableProbes, probesOn } from "./required-probes.ts";
 export { goalOf };
 
 export interface ClusterSnapshot {
-  /** As in the request of its plan. */
+  /** A canary that is not up now, but will be running again when the phases begin. Copied from the plan's request. */
   readonly restartedFirst?: string | undefined;
   readonly cluster: Cluster;
   readonly definition: Definition;
   readonly readObservation: ObservationReader;
+  /** For captures: a probe that was not recorded drops its clauses instead of making everything unknown. */
   readonly forgiving?: boolean;
-  /** Read as `node.down`. */
+  /** The names of the nodes that count as down. Expressions read this as `node.down`. */
   readonly down?: readonly string[];
   /** Baselines by node. */
   readonly baseline: Readonly<Record<string, Baseline>>;
@@ -31,14 +32,14 @@ export interface ClusterSnapshot {
 export const nodeStateNow = (snapshot: ClusterSnapshot, node: ClusterNode): PlannedNode =>
   checkNode(snapshot, node).state;
 
-/** For whoever must stop it: a node that is seen not to be stopped runs in part, even if its health is unknown. */
+/** A node's state for the purpose of stopping it. A node that is seen not to be stopped is `partial`, even if its health is unknown. */
 export function readStateForStop(snapshot: ClusterSnapshot, node: ClusterNode): PlannedNode["isNow"] {
   const { isNow } = nodeStateNow(snapshot, node);
   if (isNow !== "unknown") return isNow;
   return isSeenFalse(evaluateState(snapshot, node, goalOf(snapshot.definition, "stop"))) ? "partial" : "unknown";
 }
 
-/** `by`: the condition whose evidence and age are the node's. */
+/** Determines a node's state. `by` names the condition from which the state's evidence and age come. */
 export function checkNode(
   snapshot: ClusterSnapshot,
   node: ClusterNode,
@@ -71,7 +72,7 @@ export function evaluateState(snapshot: ClusterSnapshot, node: ClusterNode, cond
   return evaluateOnNode(input, definition, probes);
 }
 
-/** The condition was evaluated and does not hold, now or ever. */
+/** Whether the condition was evaluated and found false, for now or for good. */
 export const isSeenFalse = ({ verdict }: ConditionOnNode): boolean =>
   verdict.holds === "no" || verdict.holds === "hopeless";
 
@@ -118,8 +119,8 @@ export function moving(snapshot: ClusterSnapshot, node: ClusterNode, part: Part)
 export type ClusterState = "up" | "stopped" | "partial" | "starting" | "stopping" | "rolling" | "unknown";
 
 /**
- * Only what is true whatever the unknown nodes are: `up` and `stopped` need every node observed so, `partial` needs one
- * node observed as not up and one as not stopped. Everything else is unknown.
+ * Sums up the nodes' states, claiming only what is true whatever state the unknown nodes are in. `up` and `stopped` need every node
+ * observed so; `partial` needs one node observed as not up and one as not stopped. Everything else is unknown.
  */
 export function clusterState(nodes: readonly Pick<PlannedNode, "isNow">[]): ClusterState {
   const seen = nodes.filter((node) => node.isNow !== "unknown");
@@ -130,7 +131,7 @@ export function clusterState(nodes: readonly Pick<PlannedNode, "isNow">[]): Clus
   return notUp ? "stopped" : "up";
 }
 
-// Names a condition for people: "LAT on l-1", "stopped". Its own name is for definitions and journals.
+// Names a condition for people, such as "LAT on l-1" and "stopped". The condition's own name is only for definitions and journals.
 
 interface SpokenState {
   readonly what: string;
@@ -151,11 +152,11 @@ export function isSeenRestored(snapshot: ClusterSnapshot, debt: Debt): boolean {
   return evaluateState(snapshot, node, debt.paidBy).verdict.holds === "yes";
 }
 
-/** Undefined for a debt of one value of `each`, which only a run can evaluate. */
+/** Finds the goal of the action that causes the debt `what`. Undefined for a debt of one value of `each`, which only a run can evaluate. */
 const findOwedGoal = (definition: Definition, what: string): string | undefined =>
   Object.values(definition.actions).find(({ owes }) => owes?.what === what)?.goal;
 
-/** What the action that owes this has brought about: "detached", "autostart off". */
+/** Names the state that the action behind the debt `what` has brought about, such as "detached" or "autostart off". */
 export function nameOwedState(definition: Definition, what: string): string {
   const goal = findOwedGoal(definition, what);
   if (!goal) return `${what.replace(": ", " ")} switched off`;

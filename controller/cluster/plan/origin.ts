@@ -1,11 +1,11 @@
-/** Why a plan is made, where no person has typed its request. Only the controller sets the origin. Pure. */
+/** Defines the origin of a plan: why it is made, if no person has typed its request. Only the controller sets the origin. Pure. */
 
 import type { RolloutMemory } from "./rollout/rollout-types.ts";
 import type { TaskJob } from "./tasks/task-types.ts";
 
 export type Origin = Unattended | Step;
 
-/** The stop is part of an outage that a start will end. `continues`: the cluster is out of service already. */
+/** Marks a stop as part of an outage that a start will end. `continues` means that the cluster is already out of service. */
 type Outage = "begins" | "continues";
 
 /** A request of the UPS or of autostart: nobody is there to answer. */
@@ -27,7 +27,7 @@ interface AnyStep {
   readonly warnsOfBoot?: true;
 }
 
-/** A step of a job of several clusters. Those of a restart count on the start that follows. */
+/** A step of a job of several clusters. A `restart-step` is part of a restart, so it may count on the start that follows. */
 interface ClusterStep extends AnyStep {
   readonly is: "cluster-step" | "restart-step";
   readonly outage?: Outage;
@@ -49,7 +49,7 @@ interface DeadlineStep extends AnyStep {
   readonly seenOff?: readonly string[];
 }
 
-/** A run has no options if its log records none. */
+/** The options of a plan or run. They may be missing, because a run has none if its log records none. */
 type WithOrigin = { readonly origin?: Origin } | null | undefined;
 
 export const isUnattendedRequest = (options: WithOrigin): boolean => options?.origin?.is === "unattended";
@@ -58,14 +58,14 @@ export const isRestartStep = (options: WithOrigin): boolean => options?.origin?.
 export const isDeadlineStep = (options: WithOrigin): boolean => options?.origin?.is === "deadline-step";
 export const beginsOutage = (options: WithOrigin): boolean => options?.origin?.outage === "begins";
 
-/** Undefined unless the plan is for a step of a job. */
+/** Returns the origin if the plan is for a step of a job, and otherwise undefined. */
 export const readStepOrigin = (options: WithOrigin): Step | undefined =>
   options?.origin?.is === "unattended" ? undefined : options?.origin;
 
 export const findRebootedNodes = (options: WithOrigin): readonly string[] | undefined =>
   options?.origin?.is === "host-step" ? options.origin.rebooted : undefined;
 
-/** Adds to what a step knows of its job. The origin of the job itself is not passed on. */
+/** Adds fields to the origin of a step. An origin that is not a step's, such as that of the job itself, is not passed on. */
 export function extendStepOrigin<Options extends { readonly origin?: Origin }>(
   options: Options,
   added: AnyStep & { readonly outage?: Outage },

@@ -1,4 +1,4 @@
-/** What a node runs, and whether it needs a restart, by the definition's `running`. Pure. */
+/** Determines which version a node runs and whether it needs a restart, from the `running` section of its definition. Pure. */
 
 import { basename } from "node:path";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
@@ -18,15 +18,15 @@ import type { Release } from "./rollout/rollout-types.ts";
 export interface PendingRestart {
   /** Empty if unknown. */
   readonly version: string;
-  /** As the definition's `series` and `upgradedBy` say, if it has them. */
+  /** `series` and `upgradedBy` are the values of the definition's expressions of those names, if it has them. */
   readonly series?: string;
   readonly upgradedBy?: string;
   readonly needed: "yes" | "no" | "unknown";
-  /** Names of settings, or paths of their files. */
+  /** The names of changed settings, or the paths of their files. */
   readonly settings: readonly string[];
   /** Paths of replaced programs and libraries. */
   readonly programs: readonly string[];
-  /** Why one of the two lists is not known. Empty if both are. */
+  /** Why `settings` or `programs` is not known. Empty if both are known. */
   readonly unknown: string;
 }
 
@@ -43,7 +43,7 @@ export const listRunningProbes = (definition: Definition, node: ClusterNode): st
     Object.values(definition.running ?? {}).filter((source) => source !== undefined),
   );
 
-/** A stopped node needs none: its start loads everything. */
+/** Determines whether the node needs a restart, and why. A stopped node needs none, because its start loads everything. */
 export function findPendingRestart(
   snapshot: ClusterSnapshot,
   node: ClusterNode,
@@ -86,14 +86,14 @@ export function findPendingRestart(
   };
 }
 
-/** Null if the version is unknown. */
+/** Reads the version that the node runs, and its release series. Null if the version is unknown. */
 export function readRelease(snapshot: ClusterSnapshot, node: ClusterNode): Release | null {
   const { version, series, upgradedBy } = findPendingRestart(snapshot, node, "up");
   if (version === "") return null;
   return { version, series: upgradedBy ? version : (series ?? /\d+\.\d+/.exec(version)?.[0] ?? version) };
 }
 
-/** The first result of that probe on any node, without that node's options. */
+/** Finds the first result of the probe on any node, and strips that node's options from it. */
 function findListing(snapshot: ClusterSnapshot, probe: string): { probe: string; reading: Reading }[] {
   for (const { name } of listProbedNodes(snapshot.cluster, snapshot.definition.probes[probe]?.on)) {
     const reading = snapshot.readObservation(name, probe);
@@ -111,7 +111,7 @@ function listEntries(result: Evaluated): string[] {
   return entries.slice(0, MAX_ENTRIES).map((entry) => sanitize(String(entry)).slice(0, LONGEST_ENTRY));
 }
 
-/** "changed: max_connections; replaced: libssl.so.3", or why that is unknown. */
+/** Says why a restart is needed, such as "changed: max_connections; replaced: libssl.so.3", or why the need is unknown. */
 export function describeNeed({ needed, settings, programs, unknown }: PendingRestart): string {
   if (needed !== "yes") return unknown;
   const name = (what: string, all: readonly string[]): string[] => {
@@ -122,11 +122,11 @@ export function describeNeed({ needed, settings, programs, unknown }: PendingRes
   return [...name("changed", settings), ...name("replaced", files)].join("; ");
 }
 
-/** The nodes with the same text together. */
+/** Groups the nodes that have the same text. */
 export const groupNodes = (entries: readonly (readonly [node: string, text: string])[]): [string[], string][] =>
   [...Map.groupBy(entries, ([, text]) => text)].map(([text, group]) => [group.map(([node]) => node), text]);
 
-/** Of a plan that restarts nodes: the version of each before it, empty if unknown. */
+/** For a live plan that restarts nodes, records the version that each runs beforehand. An unknown version is empty. */
 export function recordVersions(
   snapshot: ClusterSnapshot,
   { verb, probing }: PlanRequest,
@@ -136,7 +136,7 @@ export function recordVersions(
   return { versions: Object.fromEntries(versions) };
 }
 
-/** What a plan with `--if-needed` says about its choice. */
+/** The notes and warnings in which a plan with `--if-needed` explains which nodes it restarts. */
 export function explainChoice(
   snapshot: ClusterSnapshot,
   { options, cluster, definition }: PlanRequest,

@@ -1,21 +1,24 @@
-/** What each kind of phase is. A new kind does not compile without its row. Pure. */
+/** The table of the traits of each kind of phase. A new kind does not compile without its row. Pure. */
 
 import type { PhaseKind, PlannedPhase } from "./plan-types.ts";
 import type { PlannedTask } from "./tasks/task-types.ts";
 
 interface PhaseTraits {
-  /** Otherwise it only observes. */
+  /** False if the phase only observes. */
   readonly issuesCommands: boolean;
-  /** It accompanies another phase, and says nothing about the state of the node itself. */
+  /** The phase accompanies another phase, and says nothing about the state of the node itself. */
   readonly isAuxiliary: boolean;
-  /** It belongs to the procedure. Otherwise an option has added it. */
+  /** True if the phase belongs to the procedure, false if an option has added it. */
   readonly isOwn: boolean;
-  /** How many of its steps may be in progress, if it is parallel or only observes. */
+  /** How many of the phase's steps may be in progress at once, if it is parallel or only observes. */
   readonly mostActive: number;
 }
 
 const ALL = Number.POSITIVE_INFINITY;
-/** Each answer makes room for the next node. A decision about all of thousands would be repeated for every few answers. */
+/**
+ * How many nodes a roll call asks at once; each answer makes room for the next node. Without a limit, a decision about thousands of nodes
+ * would be repeated for every few answers.
+ */
 const CALLED_AT_ONCE = 256;
 
 // biome-ignore format: a table
@@ -38,7 +41,7 @@ export const isAuxiliary = (phase: OfKind | undefined): boolean =>
 
 export const isOwnPhase = ({ kind }: OfKind): boolean => PHASE_KINDS[kind].isOwn;
 
-/** Whether its commands are an action of the definition. */
+/** Whether the phase's commands come from an action of the definition, and not from a task. */
 export const runsAction = (phase: OfKind): boolean => issuesCommands(phase) && isOwnPhase(phase);
 
 export const findTask = (phase: PlannedPhase | undefined): PlannedTask | undefined =>

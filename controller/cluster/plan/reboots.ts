@@ -26,8 +26,8 @@ export const listOthersOn = (hosts: readonly string[], own: string, fleet: reado
   );
 
 /**
- * Before there is a plan: the other clusters on every host that the request may reboot. Their roles and approvals apply, as to a patch.
- * Throws InputError for an option that cannot be set.
+ * Lists the other clusters on every host that the request may reboot, before there is a plan. Their roles and approvals apply, as they do
+ * to a patch. Throws InputError for an option that cannot be set.
  */
 export function listRebootNeighbours(
   {

@@ -26,7 +26,7 @@ export function probesOn(definition: Definition, node: Roles, condition: Conditi
   return probes;
 }
 
-/** All probes of a node but those for its errors, which tell only of a command, and those for a discovery. */
+/** Lists a node's probes, except those that read its errors, which only explain a command, and those that are meant for a discovery. */
 export function probesOf(definition: Definition, node: Roles): string[] {
   const known = within(keptLists, definition, newMap);
   const key = node.roles.join(" ");
@@ -42,7 +42,10 @@ const listProbes = (definition: Definition, node: Roles, ofErrors: boolean): str
     .filter(([name, probe]) => "errors" in probe === ofErrors && appliesTo(definition, name, node))
     .flatMap(([name, { verbs }]) => (verbs?.includes(FOR_DISCOVERY) ? [] : [name]));
 
-/** Without `servers` every host is probed, so only with what a discovery reads: as a value, or for its failure. */
+/**
+ * Lists the probes that a discovery runs on a node. If the definition has no `servers`, every host is probed, so the list is limited to
+ * probes whose value or failure a discovery reads.
+ */
 export function listDiscoveryProbes(definition: Definition, node: Roles): string[] {
   const { servers, probes } = definition;
   const sources = [...listExpressions(definition)].flatMap(({ path: [section], source }) =>
@@ -60,7 +63,7 @@ export function listDiscoveryProbes(definition: Definition, node: Roles): string
   ];
 }
 
-/** The probes that these expressions read on this node. For `row`, the listings that have it. */
+/** The probes that these expressions read on this node. If they read `row`, includes the listings that contain the node's row. */
 export function probesReadBy(definition: Definition, node: Roles, sources: readonly string[]): string[] {
   const names = new Set(sources.flatMap((source) => [...freeNames(source)]));
   const listings = names.has("row") ? Object.values(definition.bindings).map(({ probe }) => probe) : [];

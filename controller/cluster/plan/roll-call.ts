@@ -26,7 +26,7 @@ export const rollCallCondition: ConditionDefinition = {
   steady: { for: 0, looks: 1 },
 };
 
-/** Fields of `node` that the condition reads. */
+/** The fields of `node` that `rollCallCondition` reads. */
 export function rollCallAbout(definition: Definition, actions: readonly string[]): Readonly<Record<string, unknown>> {
   return { digest: definition.digest, actions: actions.filter((name) => !definition.actions[name]?.optional) };
 }

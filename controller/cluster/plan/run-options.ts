@@ -16,7 +16,7 @@ import { isHostStep, isRestartStep } from "./origin.ts";
 import { partsOf } from "./phases/phases.ts";
 import type { PlanOptions, PlanRequest } from "./plan-types.ts";
 
-/** Throws InputError if the definition has no such option, or it cannot be set for one run. */
+/** Returns the cluster with the options in `set` applied. Throws InputError if one does not exist, or cannot be set for one run. */
 export function withRunOptions(
   cluster: Cluster,
   definition: Definition,
@@ -44,7 +44,10 @@ export function withRunOptions(
   return { ...cluster, options: resolved.values };
 }
 
-/** With nodes, rules and values spelled as the cluster and the definition spell them. The plan refuses a name that fits no node, or several. */
+/**
+ * Returns the options with nodes, rules and values spelled as the cluster and the definition spell them. A name that fits no node, or
+ * several, is left for the plan to refuse.
+ */
 export function resolvePlanOptions(cluster: Cluster, definition: Definition, typed: PlanOptions): PlanOptions {
   const resolve = (name: string): string => resolveNodeName(cluster, name);
   const resolveEach = (names: readonly string[]): string[] => [...new Set([...new Set(names)].map(resolve))];
@@ -60,7 +63,10 @@ export function resolvePlanOptions(cluster: Cluster, definition: Definition, typ
   };
 }
 
-/** A job gives this warning once for all its steps. A flag of the definition is unused if only the phases of other procedures depend on it. */
+/**
+ * Warns of options that change nothing. A job gives this warning once for all its steps. A flag of the definition is unused if only the
+ * phases of other procedures depend on it.
+ */
 export function warnOfUnusedOptions({ definition, verb, options }: PlanRequest): string[] {
   const isLeaderless = options.leader !== null && Object.keys(definition.bindings).length === 0;
   const ofLeader = isLeaderless
@@ -81,5 +87,8 @@ export function warnOfUnusedOptions({ definition, verb, options }: PlanRequest):
   ];
 }
 
-/** The flag by which a definition allows a stop of nodes that run without a leader. One of its rules refuses that while any node takes writes. */
+/**
+ * The flag by which a definition allows a stop of nodes that run without a leader. A rule of the definition refuses that stop while any
+ * node takes writes.
+ */
 export const LEADERLESS = "leaderless";

@@ -39,7 +39,7 @@ export function buildDrainPhases(
     const names = on.map(({ name }) => name);
     return buildPhase(snapshot, phase, "roll", names, [], goalOf(definition, phase));
   };
-  // Other hosts get no command, and requirements count a silent one as down.
+  // The roll call covers only these nodes: other hosts get no command, and requirements count a silent one as down.
   const rollCall = phases.filter((phase) => phase.do === ROLL_CALL_ACTION).map((phase) => check(phase, nodes));
   if (isIdle) return [...rollCall, check(finalCheck(definition, "stop"), nodes)];
   const listLeft = (node: ClusterNode): readonly PhaseDefinition[] => {
@@ -48,7 +48,7 @@ export function buildDrainPhases(
   };
   const turns = groupIntoTurns(snapshot, request, each, nodes);
   const stepsOf = (turn: TurnNodes): PlannedPhase[] => {
-    // A group takes the steps of its node that has the most left.
+    // A group takes the steps of whichever of its nodes has the most steps left.
     const left = turn.nodes.map(listLeft).reduce((a, b) => (b.length > a.length ? b : a));
     const node = turn.nodes.find(({ name }) => name === turn.name);
     return node
@@ -77,7 +77,10 @@ export function buildDrainPhases(
   ];
 }
 
-/** What prepares a stop needs a node that serves. It is not repeated on one that is stopped, or half started after a finished drain. */
+/**
+ * Selects the phases that a drain still needs on the node. Phases that prepare a stop need a node that serves, so they are not repeated on
+ * one that is stopped. On one that is half started after a finished drain, they are repeated only if their goal is seen to be unmet.
+ */
 function selectDrainSteps(
   snapshot: ClusterSnapshot,
   { cluster, definition, clusterRecord }: PlanRequest,
@@ -113,7 +116,7 @@ function selectReturnSteps(
     // An action without a goal would run again at every repetition.
     if (isBack && !isCheckAction(phase.do) && goalOf(definition, phase) === null) return [];
     if (cluster.nodes.length === 1) return { ...phase, meanwhile: [] };
-    // Hours may have passed since the stop: the leader that it is to follow is seen before the command, not only after.
+    // Hours may have passed since the stop, so the leader that the node will follow is checked before the start command, not only after.
     const follows = index === start && startsLeaderFirst(definition);
     return follows ? { ...phase, requires: [...phase.requires, ...phase.meanwhile] } : phase;
   });
@@ -122,7 +125,7 @@ function selectReturnSteps(
 const startsNode = (definition: Definition, phase: PhaseDefinition): boolean =>
   isStartAction(definition, phase.do, goalOf(definition, phase));
 
-/** A step takes a single observation as "already there". A check also needs the state to be steady. */
+/** Builds the check that ends a drain or return. A step is skipped on a single observation of its goal; a check needs a steady state. */
 function finalCheck(definition: Definition, part: "stop" | "start"): PhaseDefinition {
   const about =
     part === "stop"

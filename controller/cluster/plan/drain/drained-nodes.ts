@@ -12,7 +12,7 @@ import { findRequestedTool } from "../tasks/requested-tasks.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 import { canDrain, isRollHalf } from "./roll-halves.ts";
 
-/** The job of `muster patch`. While a patch is open, this name keeps others out; afterwards anybody may take over. */
+/** The job name with which `muster patch` drains hosts. While a patch is open, it keeps others out; afterwards anybody may take over. */
 export const PATCH_JOB = "patch";
 
 type DrainRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "clusterRecord">;
@@ -20,7 +20,10 @@ type DrainRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "clusterR
 const listNamed = ({ cluster, options }: DrainRequest): ClusterNode[] =>
   cluster.nodes.filter(({ name }) => options.nodes?.includes(name));
 
-/** The undo or resume of a patch takes back those of its hosts that a patch has left drained. */
+/**
+ * Finds the host's drain, as it counts for this request. The undo or resume of a patch takes back those of its hosts that a patch has left
+ * drained, so their drains do not count.
+ */
 function findDrain(request: DrainRequest, host: string): DrainedHost | undefined {
   const { options, verb } = request;
   const drain = findHostDrain(request, host);
@@ -30,7 +33,7 @@ function findDrain(request: DrainRequest, host: string): DrainedHost | undefined
   return isNamed ? undefined : drain;
 }
 
-/** Those go first. */
+/** Lists the drained nodes that the undo or resume of a patch takes back. They have their turns first. */
 export const listTakenBack = (request: PlanRequest): string[] =>
   request.cluster.nodes.flatMap(({ name, host }) =>
     findHostDrain(request, host) && !findDrain(request, host) ? name : [],
@@ -56,7 +59,7 @@ export function listDrainedLeftOut(request: PlanRequest): string[] {
   );
 }
 
-/** A patch is done with that host, which stays drained only for stopped clusters, such as one in the patch's outage. */
+/** Whether the patch is done with the host, which stays drained only for other, stopped clusters, such as one in the patch's outage. */
 export function hasPatchReturned(
   { cluster, options }: DrainRequest,
   { job: jobId, verb, clusters }: DrainedHost,
@@ -93,7 +96,7 @@ export function drainRefusals(
 ): Refusal[] {
   const acted = new Set(phases.flatMap((phase) => (issuesCommands(phase) && phase.part !== "stop" ? phase.nodes : [])));
   if (request.verb === "quiesce") return [];
-  // The roll of a patch stands for its drains.
+  // A patch is planned as a roll, which must pass the same check as the drains that it stands for.
   const ofPatch = request.verb === "roll" && request.options.job === PATCH_JOB ? refuseOtherJobs(request) : [];
   if (!isRollHalf(request.verb)) return [...refuseStarts(request, acted), ...ofPatch];
   const starts = request.verb === "return" && request.probing !== "none" && acted.size > 0;
@@ -122,9 +125,9 @@ const listDrains = (request: DrainRequest, nodes: readonly ClusterNode[]): Drain
   ...new Set(nodes.flatMap(({ host }) => findDrain(request, host) ?? [])),
 ];
 
-/** Leaving the node out silently could start an older copy first, so a person chooses. */
+/** Refuses to start nodes on drained hosts. Leaving such a node out silently could start an older copy first, so a person chooses. */
 function refuseStarts(request: PlanRequest, acted: ReadonlySet<string>): Refusal[] {
-  // A tool starts every node, whatever the plan leaves out.
+  // A task that restarts the nodes itself (`--by-task`) starts every node, whatever the plan leaves out.
   const tool = findRequestedTool(request);
   return request.cluster.nodes.flatMap(({ name, host }) => {
     const drain = (tool || acted.has(name)) && findDrain(request, host);
@@ -139,7 +142,7 @@ function refuseStarts(request: PlanRequest, acted: ReadonlySet<string>): Refusal
   });
 }
 
-/** Otherwise the first job to finish would return a host that the second is about to reboot. */
+/** Refuses hosts that another job has drained. Otherwise the first job to finish would return a host that the second is about to reboot. */
 export function refuseOtherJobs(request: DrainRequest): Refusal[] {
   return listDrains(request, listNamed(request))
     .filter(({ job: jobId }) => jobId !== PATCH_JOB && jobId !== (request.options.job ?? ""))
@@ -152,7 +155,7 @@ export function refuseOtherJobs(request: DrainRequest): Refusal[] {
     }));
 }
 
-/** A drained node has an old copy. It may join a cluster, but only a start may choose who goes first. */
+/** Refuses a return if no cluster runs for the node to join. A drained node has an old copy, and only a start may choose who goes first. */
 function refuseLoneStart(request: PlanRequest, nodes: readonly PlannedNode[]): Refusal[] {
   const { cluster, definition, options } = request;
   // A boot may have started a node on another drained host, which is no cluster to join.

@@ -12,7 +12,10 @@ export type RollHalf = "drain" | "return";
 
 export const isRollHalf = (verb: Verb | undefined): verb is RollHalf => verb === "drain" || verb === "return";
 
-/** Null for any other run. Outside a job these verbs name a procedure of the definition itself. */
+/**
+ * Tells whether a run is the drain or the return of a job; null for any other run. Outside a job, these verbs name a procedure of the
+ * definition itself.
+ */
 export const halfOf = ({
   plan,
   parentJob,
@@ -21,7 +24,10 @@ export const halfOf = ({
   readonly parentJob?: object | null | undefined;
 }): RollHalf | null => (parentJob && isRollHalf(plan.verb) ? plan.verb : null);
 
-/** If the request is for a definition's own `drain` or `return`: the same request under a name that planning takes as any other. */
+/**
+ * If the request is for a definition's own `drain` or `return` procedure, returns it under another verb, so that it is planned like any
+ * other procedure and not as half of a roll. Returns null for all other requests.
+ */
 export function renameOwnProcedure(request: PlanRequest): PlanRequest | null {
   const { definition, verb, options } = request;
   const own = definition.procedures[verb];
@@ -39,7 +45,10 @@ export function renameOwnProcedure(request: PlanRequest): PlanRequest | null {
   };
 }
 
-/** Without a roll no node gets a command, but one that is already stopped, or up again, does not block its host. */
+/**
+ * The drain and return of a product without a roll. No node gets a command, but one that is already stopped, or up again, does not block
+ * its host.
+ */
 const ONLY_CHECKS: ProcedureDefinition = {
   warns: [],
   phases: [],
@@ -53,7 +62,7 @@ export function procedureOf(definition: Definition, verb: Verb): ProcedureDefini
   return "refused" in half ? ONLY_CHECKS : half;
 }
 
-/** Null if the product can be drained. */
+/** Says why the product cannot be drained, or returns null if it can. */
 export function whyNotDrainable(definition: Definition): string | null {
   const half = cutRoll(definition, "drain");
   return "refused" in half ? half.refused : null;
@@ -63,7 +72,7 @@ export const canDrain = (definition: Definition): boolean => whyNotDrainable(def
 
 export const CANNOT_ROLL = "cannot-roll";
 
-/** For the patch of a running cluster that cannot be drained. */
+/** Refuses to patch a running cluster that cannot be drained, until its outage is accepted. */
 export const refuseUnacceptedOutage = ({ title }: Definition, cluster: string): Refusal => ({
   rule: CANNOT_ROLL,
   message: `${title} has no rolling restart, so patching ${cluster} takes an outage: stop, patch, start`,
@@ -71,7 +80,10 @@ export const refuseUnacceptedOutage = ({ title }: Definition, cluster: string): 
   override: null,
 });
 
-/** Whether a rule or note applies. A return has those of a start, and those that a roll checks again before it starts a node. */
+/**
+ * Whether a rule or note applies to the verb. A drain has those of a roll. A return has those of a start, and those that a roll checks
+ * again before it starts a node.
+ */
 export function appliesTo(
   { verbs, recheck = false }: { readonly verbs: readonly string[]; readonly recheck?: boolean },
   verb: Verb,
@@ -86,7 +98,7 @@ export function stopsNode(definition: Definition, phase: PhaseDefinition): boole
   return !isCheckAction(phase.do) && goals.includes(goalOf(definition, "stop") ?? "");
 }
 
-/** In a roll such a check runs once, before the first node. */
+/** Whether the phase is a check of all nodes. In a roll, such a check runs once, before the first node. */
 export const checksWholeCluster = (phase: PhaseDefinition): boolean =>
   isCheckAction(phase.do) && phase.on === "all" && phase.enough.length === 0;
 
@@ -124,7 +136,9 @@ function overlap(a: SelectorDefinition, b: SelectorDefinition): boolean {
 
 // Rewrites a roll that restarts a node with one command into one that stops and starts it, so that it can be cut. Pure.
 
-/** Returns the phases unchanged unless the restart, the stop and the start are each one certain action. */
+/**
+ * Splits the restart phase in two. Returns the phases unchanged unless the restart, the stop and the start each have exactly one action.
+ */
 function splitRestart(definition: Definition, phases: readonly PhaseDefinition[]): readonly PhaseDefinition[] {
   const { actions, conditions } = definition;
   const acting = phases.flatMap((phase) => (!isCheckAction(phase.do) ? phase.do : []));
@@ -146,7 +160,7 @@ function splitRestart(definition: Definition, phases: readonly PhaseDefinition[]
   });
 }
 
-/** The action with which that procedure brings every node to its goal. */
+/** Finds the action with which the stop or start brings nodes to its goal. Undefined unless there is exactly one. */
 function findAction(definition: Definition, part: "stop" | "start"): string | undefined {
   const procedure = definition.procedures[part];
   const used = procedure && "phases" in procedure ? procedure.phases.map((phase) => phase.do) : [];

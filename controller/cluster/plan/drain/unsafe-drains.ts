@@ -8,7 +8,7 @@ import { listPhaseNodes } from "../tasks/task-phases.ts";
 import { listHostDrains } from "../unfinished/unfinished.ts";
 import { hasPatchReturned } from "./drained-nodes.ts";
 
-/** What `muster ok-to-stop` finds beyond the roll's checks of each single node. */
+/** Lists the refusals that `muster ok-to-stop` would add to the roll's checks of each single node. Rules in `found` are not repeated. */
 export function refuseUnsafeStop(request: PlanRequest, found: readonly Refusal[]): Refusal[] {
   const { cluster, options } = request;
   const hostsOf = (names: readonly string[] = []) => names.flatMap((name) => findNode(cluster, name)?.host ?? []);
@@ -22,7 +22,10 @@ export function refuseUnsafeStop(request: PlanRequest, found: readonly Refusal[]
   return refused.filter((refusal) => !isSaid(refusal) && !isOfBinding(refusal));
 }
 
-/** The roll of a patch stands for its drains. Nodes that are not up and have no turn stay unavailable for all of them. */
+/**
+ * Refuses the roll that stands for a patch if one of the patch's drains would be unsafe. Nodes that are not up and have no turn count as
+ * unavailable during all of those drains.
+ */
 export function refuseLaterDrains(
   request: PlanRequest,
   nodes: readonly PlannedNode[],

@@ -24,18 +24,21 @@ export interface StoppingGroup {
   readonly snapshot: ClusterSnapshot;
   /** The nodes to stop, without those that were seen stopped. */
   readonly going: readonly ClusterNode[];
-  /** Nodes on drained hosts: down, whatever they show. */
+  /** The nodes on drained hosts. They count as down, whatever their probes show. */
   readonly drained: ReadonlySet<string>;
-  /** The names of both. */
+  /** The names of the nodes in `going` and in `drained`. */
   readonly down: readonly string[];
   readonly boundNodes: BoundNodes;
-  /** Each has stopped before the next begins to. */
+  /** True if each node has stopped before the next begins to stop. */
   readonly inTurn: boolean;
-  /** By condition and staying node. Several requirements read the same condition, perhaps on thousands of nodes. */
+  /** Caches results by condition and by node that stays up. Several requirements read the same condition, perhaps on thousands of nodes. */
   readonly evaluated: Map<string, Map<string, ConditionOnNode>>;
 }
 
-/** `leaderGoes`: then what a phase needs `meanwhile`, such as another leader, holds only after the handover. */
+/**
+ * Returns a refusal for each requirement that stopping the group would break. If `leaderGoes`, what a phase needs `meanwhile`, such as
+ * another leader, is not checked, because it becomes true only after the handover.
+ */
 export function checkGroupRequirements(
   group: StoppingGroup,
   phases: readonly PhaseDefinition[],
@@ -55,7 +58,7 @@ export function checkGroupRequirements(
   const guarded = new Set<ClusterNode>();
   const floored = new Set<ClusterNode>();
   for (const [name, requirement] of Object.entries(definition.requirements)) {
-    // A floor counts wherever it is used: a roll may do without one because it stops only one node.
+    // A floor is a minimum of nodes that must stay up. It counts even if the roll, which stops only one node, does not use it.
     const isFloor = requirement.self === "down";
     const selectors = phases.filter((phase) => listGuards(phase).includes(name)).map(({ on }) => on);
     const nodes = [...selectors, ...(isFloor ? [requirement.of] : [])].flatMap((on) => selectGoing(group, on));
@@ -68,7 +71,10 @@ export function checkGroupRequirements(
   return [...refused, ...checkMajorities(group, unfloored, guarded)];
 }
 
-/** Where a definition declares no floor, its other requirements vouch for one missing node. Beyond that, each role keeps a majority. */
+/**
+ * Checks the roles for which the definition declares no minimum of nodes that stay up. Its other requirements vouch for one missing node;
+ * beyond that, each role must keep a majority.
+ */
 function checkMajorities(
   group: StoppingGroup,
   nodes: readonly ClusterNode[],
@@ -97,7 +103,10 @@ const defineMajority = (definition: Definition, role: string): RequirementDefini
   passesWhen: "fewer hosts go down, or more nodes are up",
 });
 
-/** The floors and majorities that the later drains of a patch would break. They take one node each, while `absent` stay down. */
+/**
+ * Returns a refusal for each minimum or majority of running nodes that the later drains of a patch would break. Each drain takes down one
+ * node of `drained`, while the nodes in `absent` stay down.
+ */
 export function checkLaterDrains(
   { cluster, definition }: Pick<ClusterSnapshot, "cluster" | "definition">,
   drained: readonly ClusterNode[],

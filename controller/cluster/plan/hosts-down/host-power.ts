@@ -1,4 +1,4 @@
-/** The one decision whether a host may lose power, and the words of the verdict. Pure. */
+/** Decides whether a host may lose power, and words the verdict. Nothing else makes that decision. Pure. */
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
 import type { Cluster } from "../../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../../shared/document/nearest.ts";
@@ -19,22 +19,22 @@ export const BOOT_UNSAFE = "boot-unsafe";
 
 export interface HostedNode {
   readonly cluster: string;
-  /** Its product, and those that are a part of it. */
+  /** The node's product, and the products that are a part of it. */
   readonly products: readonly string[];
-  /** `to-be-stopped`: the plan that asks will stop it first. */
+  /** `to-be-stopped` means that the plan being evaluated will stop the node first. */
   readonly state: PlannedNode["isNow"] | "to-be-stopped";
 }
 
 export interface HostEvidence {
   readonly host: string;
-  /** Of every cluster. */
+  /** The nodes on the host, of every cluster. */
   readonly nodes: readonly HostedNode[];
   readonly servers: RunningServers;
   /** Clusters whose files cannot be read, so their hosts are unknown. */
   readonly unread: readonly string[];
-  /** What forbids a power-off, in each cluster on it. */
+  /** The unfinished work that forbids a power-off, in each cluster on the host. */
   readonly unfinished: readonly (Unfinished & { readonly cluster: string })[];
-  /** The ids of the commands that its agent is running. The journal may have lost one. */
+  /** The ids of the commands that the host's agent is running. The journal may have lost one. */
   readonly commands: readonly string[];
 }
 
@@ -49,15 +49,18 @@ export interface PowerBlocker {
     | "run-open"
     | typeof BOOT_UNSAFE
     | typeof UNDECLARED_NODE;
-  /** Empty if it is about none. */
+  /** The cluster that the blocker is about, or empty if it is about none. */
   readonly cluster: string;
-  /** "on HOST" follows it. */
+  /** Describes the blocker, in words that "on HOST" can follow. */
   readonly what: string;
   /** The command that makes the host safe, or shows how. */
   readonly remedy: string;
 }
 
-/** Empty if the host may lose power: every node on it was seen stopped, no work goes on there, and its agent finds no other server. */
+/**
+ * Lists what forbids a power-off. Empty if every node on the host was seen stopped, no work goes on there, and its agent finds no other
+ * server.
+ */
 export function evaluateHostPower(evidence: HostEvidence): PowerBlocker[] {
   const { host, nodes, servers, unread } = evidence;
   const unstopped = nodes.filter(({ state }) => state !== "stopped");
@@ -66,7 +69,7 @@ export function evaluateHostPower(evidence: HostEvidence): PowerBlocker[] {
     const what = state === "unknown" ? `${cluster} was not seen stopped` : `${cluster} runs`;
     return [{ host, rule: "not-stopped", cluster, what, remedy: formatVerb("stop", cluster) }];
   });
-  // A server that may be such a node's is judged once that node has stopped.
+  // A server that may belong to a node that is not stopped yet is evaluated only once that node has stopped.
   const explained = new Set(unstopped.flatMap(({ products }) => products));
   const ofServers = servers.found
     .filter(({ products }) => !products.some((product) => explained.has(product)))
@@ -135,7 +138,7 @@ export function listOngoingWork({
   return [...running, ...open];
 }
 
-/** No stop of its cluster has reached such a member. */
+/** The blocker for a member that the cluster file lacks. No stop of its cluster has reached such a member. */
 export const describeUndeclaredMember = (cluster: string, { name, host = name }: ListedMember): PowerBlocker => ({
   host: sanitize(splitEntry(host).host),
   rule: UNDECLARED_NODE,
@@ -144,7 +147,7 @@ export const describeUndeclaredMember = (cluster: string, { name, host = name }:
   remedy: `add it to the cluster file, apply that, and run ${formatVerb("stop", cluster)}`,
 });
 
-/** The host could lose power, but its enabled unit would start a node of the stopped cluster when power returns. */
+/** The blocker for a host that could lose power, but whose enabled unit would start a node of the stopped cluster when power returns. */
 export const describeUnsafeBoot = ({ name, options }: Cluster, host: string, unit: string): PowerBlocker => ({
   host,
   rule: BOOT_UNSAFE,
@@ -156,7 +159,7 @@ export const describeUnsafeBoot = ({ name, options }: Cluster, host: string, uni
       : `systemctl disable ${sanitize(unit)} there; after the boot, ${formatVerb("start", name)}`,
 });
 
-/** After a stop by which autostart or the UPS only clears the way. */
+/** The blocker for a cluster that autostart or the UPS has stopped only to clear the way for its start. */
 export const describeComingStart = (cluster: string, host: string): PowerBlocker => ({
   host,
   rule: "run-open",
@@ -169,7 +172,7 @@ export const describeBlocker = ({ what, host }: PowerBlocker): string => `${what
 
 const MAX_CAUSES_SHOWN = 5;
 
-/** "Do not power off: pg-store runs on pg-1, pg-2 (muster stop pg-store)" */
+/** Joins blockers into one warning, such as "Do not power off: pg-store runs on pg-1, pg-2 (muster stop pg-store)". */
 export function warnOfBlockers(blockers: readonly PowerBlocker[]): string {
   const causes = [...Map.groupBy(blockers, ({ what, remedy }) => `${what} ${remedy}`).values()].map(
     (same) => `${same[0]?.what} on ${listNames([...new Set(same.map(({ host }) => host))])} (${same[0]?.remedy})`,

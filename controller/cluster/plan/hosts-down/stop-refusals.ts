@@ -71,14 +71,14 @@ export function findStopRefusals(
       ...checkGroupRequirements(group, phases, leaders.notes.length > 0),
       ...checkRules(asPlan, group),
       ...leaders.refused,
-      // The plan of a drain has compared them already.
+      // The plan of a drain has already compared the cluster file with the observed layout.
       ...(verb === "drain" ? [] : compareLayout(snapshot).differences.map(refuseDifference)),
     ],
     notes: [...leaders.notes, ...planNotes(asPlan, { ...snapshot, down }, boundNodes)],
   };
 }
 
-/** The phases until a node is down. All of them, if one command both stops and starts it. */
+/** Lists the roll's phases up to the one that stops a node, or all of them if one command both stops and starts it. */
 function listStoppingPhases(
   { cluster, definition }: ClusterSnapshot,
   all: readonly PhaseDefinition[],
@@ -90,7 +90,7 @@ function listStoppingPhases(
   return last < 0 ? phases : phases.slice(0, last + 1);
 }
 
-/** `used`: the bindings that the roll depends on. There is a note for each whose node goes down. */
+/** Resolves the bindings. For each that the roll depends on (`used`), adds a refusal if it is unknown, or a note if its node goes down. */
 function findLeaders(
   { cluster, definition, readObservation }: ClusterSnapshot,
   used: readonly (string | null)[],

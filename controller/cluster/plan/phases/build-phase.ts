@@ -53,7 +53,7 @@ const isTogether = (
   options: ClusterSnapshot["cluster"]["options"],
 ): boolean => mode.startsWith("parallel") && (apart === undefined || !isEnabled(definition, apart, options));
 
-/** A wait that the product reports counts only if the first node tells it now. */
+/** The time that the phase must wait in any case. A wait that the product reports counts only if the phase's first node reports it now. */
 function readPrescribedWait(
   snapshot: ClusterSnapshot,
   phase: PhaseDefinition,
@@ -68,7 +68,10 @@ function readPrescribedWait(
   return prescribedMs > 0 ? { prescribedMs } : {};
 }
 
-/** If it is on now and off when the phase begins, this run switched it off, even if the journal has lost that event. */
+/**
+ * Records, with its value, what the phase will switch off and is on now. If that is off when the phase begins, this run has switched it
+ * off, even if the journal has lost that event.
+ */
 function wasOn(
   snapshot: ClusterSnapshot,
   phase: PhaseDefinition,
@@ -85,7 +88,7 @@ function wasOn(
   return on.length === 0 ? {} : { wasOn: Object.fromEntries(on.map(({ name }) => [name, value(name)])) };
 }
 
-/** The run reads these values again when the phase begins. */
+/** Reads, by node, the values for which an action with `each` is repeated. The run reads them again when the phase begins. */
 function repeatedFor(
   snapshot: ClusterSnapshot,
   phase: PhaseDefinition,
@@ -104,7 +107,7 @@ function repeatedFor(
 const limitWritten = ({ within }: PhaseDefinition, options: ClusterSnapshot["cluster"]["options"]) =>
   within === undefined ? null : timeMs(within, options);
 
-/** The longest limit that the nodes report, null if one of them is unknown. The run reads them again. */
+/** The longest time limit that the nodes report, or null if one is unknown. The run reads the limits again. */
 function limitSeen(
   snapshot: ClusterSnapshot,
   { withinSeconds }: PhaseDefinition,

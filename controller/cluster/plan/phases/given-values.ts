@@ -23,7 +23,7 @@ interface Input {
   readonly scope: Scope;
 }
 
-/** `leader`: the node that the plan has bound, if any. */
+/** Adds to each phase the arguments that its commands would get. `leader` is the node that the plan has bound, if any. */
 export function addGivenValues(
   snapshot: ClusterSnapshot,
   request: PlanRequest,

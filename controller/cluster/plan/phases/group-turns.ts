@@ -14,14 +14,14 @@ import type { BoundNodes } from "./select.ts";
 import { select } from "./select.ts";
 
 export interface TurnNodes {
-  /** Of the node, or of the group. The name of a group has a space, which no node's name has. */
+  /** The name of the node, or of the group. The name of a group has a space, which no node's name has. */
   readonly name: string;
   readonly nodes: readonly ClusterNode[];
 }
 
 type Groups = NonNullable<RollDefinition["groups"]>;
 
-/** A node that is in no group has a turn of its own. */
+/** Divides the nodes into turns. A node that is in no group has a turn of its own. */
 export function groupIntoTurns(
   snapshot: ClusterSnapshot,
   { options }: PlanRequest,
@@ -33,7 +33,7 @@ export function groupIntoTurns(
   return [...Map.groupBy(nodes, nameTurn)].map(([name, members]) => ({ name, nodes: members }));
 }
 
-/** Null if its role has no groups, or its group is unknown. */
+/** Reads the name of the node's group. Null if the node's role has no groups, or its group is unknown. */
 function readGroup(snapshot: ClusterSnapshot, { role, title, by }: Groups, node: ClusterNode): string | null {
   const value = node.roles.includes(role) ? readNow(snapshot, node.name, by) : null;
   return value === null || value === "" ? null : `${title} ${sanitize(String(value))}`;
@@ -67,7 +67,7 @@ export function buildGroupPhases(
   });
 }
 
-/** What a plan with `--by-group` must say. */
+/** The refusals and warnings of a plan with `--by-group`. */
 export function evaluateGroups(
   request: PlanRequest,
   phases: readonly PlannedPhase[],

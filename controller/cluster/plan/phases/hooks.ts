@@ -18,7 +18,7 @@ export interface Over {
   readonly already: readonly string[];
 }
 
-/** `first`: the phase starts from the current state. */
+/** Builds a phase and the phases of its hooks. `first` is true if the phase starts from the current state. */
 export function phasesWithHooks(
   snapshot: ClusterSnapshot,
   probing: PlanRequest["probing"],
@@ -47,21 +47,21 @@ export function phasesOn(snapshot: ClusterSnapshot, phase: PhaseDefinition, over
 }
 
 /**
- * Whether only some nodes need the hook, which files alone do not show: the plan then names it in a warning. An action
+ * Whether only some nodes need the hook. Files alone do not show which, so a plan made from them names the hook in a warning. An action
  * that switches something off is needed on every node that is up, and one without a goal always runs.
  */
 const isForSome = ({ actions }: ClusterSnapshot["definition"], action: string) =>
   actions[action]?.goal !== undefined && actions[action].owes === undefined;
 
-/** When the hook runs, the debt that selected the nodes of the phase is paid. The hook still applies to all of them. */
+/** The phase as its `after` hook sees it. By then the debt that selected the phase's nodes is paid, but the hook applies to all of them. */
 const afterwards = (phase: PhaseDefinition): PhaseDefinition => ({ ...phase, owing: undefined });
 
 const wholePhase = (snapshot: ClusterSnapshot, phase: PhaseDefinition, { part, nodes, already }: Over) =>
   buildPhase(snapshot, phase, part, nodes, already, goalOf(snapshot.definition, phase));
 
 /**
- * Nodes that already meet the hook's goal go in parallel, the others one by one, because the hook must not run on two
- * at once.
+ * Builds a parallel phase whose `before` hook must not run on two nodes at once. Nodes that already meet the hook's goal go in parallel,
+ * and the others one by one.
  */
 function oneByOne(
   snapshot: ClusterSnapshot,
@@ -101,7 +101,7 @@ function nodeByNode(
   ]);
 }
 
-/** Empty if every node already meets the hook's goal. */
+/** Builds one phase of a hook for all nodes. Empty if there is no hook, or if `seen` is true and every node already meets its goal. */
 function together(
   snapshot: ClusterSnapshot,
   phase: PhaseDefinition,
@@ -145,7 +145,7 @@ function hookPhase(
   };
 }
 
-/** The action's name. Null if there is none, or if its option is off. */
+/** Returns the action's name, or null if there is no action or its option is off. */
 function enabled({ definition, cluster }: ClusterSnapshot, action: string | undefined): string | null {
   if (action === undefined) return null;
   return isEnabled(definition, definition.actions[action]?.when, cluster.options) ? action : null;

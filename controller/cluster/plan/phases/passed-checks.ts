@@ -1,10 +1,13 @@
-/** Leaves out of a continued stop the waits for work that an earlier stop has passed, and that can no longer be answered. Pure. */
+/** Shortens a stop that continues an earlier one, by leaving out checks that can no longer be answered. Pure. */
 
 import { listNames } from "../../../../shared/document/nearest.ts";
 import { issuesCommands } from "../phase-kinds.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest } from "../plan-types.ts";
 
-/** For example, servers no longer list their queries once the storage under them has stopped. */
+/**
+ * Leaves out, with a warning, each wait for running work that an earlier stop has gone past, if none of its nodes is up. For example,
+ * servers no longer list their queries once the storage under them has stopped.
+ */
 export function omitPassedChecks(
   { clusterRecord }: PlanRequest,
   nodes: readonly PlannedNode[],

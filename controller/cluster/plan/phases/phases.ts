@@ -20,7 +20,7 @@ import { buildRollingPhases } from "./rolling-phases.ts";
 import { type BoundNodes, bindingOf, select } from "./select.ts";
 import { findProcedureOfPart } from "./turns.ts";
 
-/** The parts of a procedure. One that goes node by node is a roll, whatever its name. */
+/** Lists the parts of a procedure, such as the stop and start of a restart. One that goes node by node is a roll, whatever its name. */
 export function partsOf(definition: Definition, verb: Verb): readonly Part[] {
   const procedure = procedureOf(definition, verb);
   if (!procedure || "refused" in procedure) return [];
@@ -28,7 +28,7 @@ export function partsOf(definition: Definition, verb: Verb): readonly Part[] {
   return [procedure.each ? "roll" : (verb as Part)];
 }
 
-/** `first`: the part that starts from the current state. A later part starts where the one before ends. */
+/** Builds the phases of one part. The `first` part starts from the current state; a later part starts where the one before ends. */
 export function buildPhases(
   snapshot: ClusterSnapshot,
   request: PlanRequest,
@@ -60,7 +60,7 @@ export function buildPhases(
   });
 }
 
-/** A node that an earlier run has begun to start or stop must get there before the next one begins. */
+/** Puts first the nodes that an earlier run has begun to start or stop. They must get there before the next node begins. */
 function putUnderwayFirst(snapshot: ClusterSnapshot, part: Part, names: readonly string[]): string[] {
   const isUnderway = (name: string): boolean => {
     const node = nodeNamed(snapshot.cluster, name);
@@ -97,8 +97,8 @@ function selectNow(
 }
 
 /**
- * In a restart, the stop may switch off what this phase restores. Which nodes owe it is then only known when the phase
- * begins.
+ * Lists the nodes on which the stop of a restart may switch off what this phase restores. Which of them really owe it is only known when
+ * the phase begins.
  */
 function mayOwe(
   snapshot: ClusterSnapshot,

@@ -84,7 +84,10 @@ interface FirstSteps {
   readonly warnings: readonly string[];
 }
 
-/** The roll's `first` phases that have nodes. One may rely on another, so there are none unless every node is taken and can tell. */
+/**
+ * Selects the roll's `first` phases, which precede all turns, with the nodes that need each. One may rely on another, so none is selected
+ * unless the roll takes every node, and it is known of every node whether it needs them.
+ */
 export function selectFirstSteps(snapshot: ClusterSnapshot, request: PlanRequest, boundNodes: BoundNodes): FirstSteps {
   const { cluster, definition, verb, options, probing } = request;
   const procedure = isRollHalf(verb) ? undefined : definition.procedures[verb];
@@ -112,7 +115,7 @@ export function selectFirstSteps(snapshot: ClusterSnapshot, request: PlanRequest
   return { steps, warnings: steps.flatMap((step) => step.phase.warns ?? []) };
 }
 
-/** In the order for a healthy cluster. */
+/** Lists the nodes that the roll takes, in the order for a healthy cluster. */
 export function listRolledNodes(
   snapshot: ClusterSnapshot,
   request: PlanRequest,

@@ -7,12 +7,14 @@ import { type BoundNodes, bindingOf, select } from "./select.ts";
 
 export interface StopTier {
   readonly name: string;
-  /** `unknown`: their order depends on a binding that is not known. `none`: no phase has their stop as its goal. */
+  /**
+   * How the tier's nodes stop. `unknown`: their order depends on a binding that is not known. `none`: no phase has their stop as its goal.
+   */
   readonly mode: "serial" | "parallel" | "unknown" | "none";
   readonly nodes: string[];
 }
 
-/** Every node is in exactly one tier. */
+/** Lists the tiers in the order of the stop. Every node is in exactly one tier. */
 export function listStopTiers(cluster: Cluster, definition: Definition, boundNodes: BoundNodes): StopTier[] {
   const stop = definition.procedures.stop;
   const declared = stop && "phases" in stop && !stop.each ? stop.phases : [];
@@ -27,7 +29,7 @@ export function listStopTiers(cluster: Cluster, definition: Definition, boundNod
   return earlier.some(({ mode }) => mode === "none") ? tiers : earlier;
 }
 
-/** As in a plan, a node that several phases name belongs to the last of them. */
+/** Builds a tier for each phase. As in a plan, a node that several phases name belongs to the last of them. */
 function groupNodes(cluster: Cluster, phases: readonly PhaseDefinition[], boundNodes: BoundNodes): StopTier[] {
   const candidates = mergeUnordered(
     phases.map((phase) => buildTier(cluster, phase, boundNodes)).filter(({ nodes }) => nodes.length > 0),
@@ -42,7 +44,7 @@ function groupNodes(cluster: Cluster, phases: readonly PhaseDefinition[], boundN
   return tiers.filter(({ nodes }) => nodes.length > 0);
 }
 
-/** Without its binding, a phase may take any node of its roles. */
+/** Builds the tier of one phase. If the phase's binding is unknown, the tier has every node of the phase's roles. */
 function buildTier(cluster: Cluster, { phase, on, mode }: PhaseDefinition, boundNodes: BoundNodes): StopTier {
   const binding = bindingOf(on);
   const isKnown = on === "all" || binding === null || boundNodes[binding] !== undefined;

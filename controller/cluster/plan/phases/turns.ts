@@ -14,14 +14,15 @@ import type { BoundNodes } from "./select.ts";
 export interface OrderInput {
   readonly each: RollDefinition;
   readonly boundNodes: BoundNodes;
-  /** These go before all others, even if one of them leads. */
+  /** These nodes go before all others, even if one of them leads. */
   readonly onTrial?: readonly string[];
   readonly readState: (node: ClusterNode) => PlannedNode["isNow"];
 }
 
 /**
- * The leader goes last. Stopped nodes go first, because the others may only go down once they are back. The rest go by role, with the
- * unhealthy nodes of a role first, and otherwise keep their order. A node with several roles goes with the last of them.
+ * Sorts the turns of a roll. The leader goes last. Stopped nodes go first, because the others may only go down once they are back. The rest
+ * go by role, with the unhealthy nodes of a role first, and otherwise keep their order. A node with several roles goes with the last of
+ * them.
  */
 export function sortTurns<T>(
   turns: readonly T[],
@@ -46,7 +47,7 @@ export function sortTurns<T>(
   return ranked.map(({ turn }) => turn);
 }
 
-/** Whether its command moves the lead to another node: it is for the leader alone, and neither stops nor starts it. */
+/** Whether the phase's command moves the lead to another node: it runs on the leader alone, and neither stops nor starts it. */
 export function isHandOver(definition: Definition, phase: PlannedPhase): boolean {
   const { turn, on, action, until } = phase;
   if (turn === undefined || !issuesCommands(phase) || on === "all" || on.is === undefined) return false;
@@ -65,7 +66,10 @@ export function findStopIndex(definition: Definition, phases: readonly PlannedPh
   return indexes.find((index) => index >= 0) ?? -1;
 }
 
-/** The turn of a node that is already stopped. A command that prepares the stop and has no goal would need a running server. */
+/**
+ * Trims the turn of a node that is already stopped. Drops the commands that prepare the stop and have no goal, because they would need a
+ * running server.
+ */
 export function dropPreparations(definition: Definition, phases: readonly PlannedPhase[]): PlannedPhase[] {
   const stop = phases.findIndex((phase) => takesDown(definition, phase));
   return phases.filter(

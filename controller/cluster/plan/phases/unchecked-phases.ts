@@ -1,4 +1,4 @@
-/** The phases with `firstWith` that are left out although no node has said that they are not needed. Pure. */
+/** Reports the phases with `firstWith` that a plan leaves out only because it is unknown whether any node needs them. Pure. */
 
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { isEnabledHere } from "../../../../shared/definition/feature-flags.ts";
@@ -17,8 +17,8 @@ interface Assessment {
 }
 
 /**
- * A node that fails to answer must not prevent a stop, so that is only a warning. If its answer has not arrived, the next plan may well get
- * it. A phase that switches something off is then not given up, unless the stop is in a hurry.
+ * Warns of each such phase. A node that fails to answer must not prevent a stop, so that is only a warning. But if an answer has not
+ * arrived yet, the next plan may well get it. The plan is then refused if the phase switches something off, unless the stop is in a hurry.
  */
 export function evaluateUncheckedPhases(
   snapshot: ClusterSnapshot,
@@ -59,7 +59,7 @@ export function evaluateUncheckedPhases(
   return assessment;
 }
 
-/** The node is up, and a probe of the condition has not ended. */
+/** Whether the node is up, and one of the condition's probes has not ended yet. */
 function isAwaited(snapshot: ClusterSnapshot, node: ClusterNode, name: string): boolean {
   const { definition, readObservation } = snapshot;
   const condition = definition.conditions[name];

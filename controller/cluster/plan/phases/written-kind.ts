@@ -3,7 +3,7 @@ import { isCheckAction } from "../../../../shared/definition/procedures.ts";
 import type { WrittenPhase } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
 
-/** `action`: the `do` of a phase in a definition. */
+/** Returns the kind of a phase whose `do` in the definition is `action`. */
 export function readWrittenKind(action: string): WrittenPhase["kind"] {
   if (action === ROLL_CALL_ACTION) return "roll-call";
   return isCheckAction(action) ? "check" : "action";

@@ -1,4 +1,7 @@
-/** Which steps a proxy's set-up rules out, and what its clients will notice. A plan asks this, and its run again before a switchover. Pure. */
+/**
+ * Evaluates which steps a proxy's set-up rules out, and what its clients will notice. Used for a plan, and again by its run before a
+ * switchover. Pure.
+ */
 import { type Cluster, findNode } from "../../../../shared/cluster/cluster.ts";
 import type { ProxyObstacle } from "../../../../shared/definition/schema/proxy-schema.ts";
 import { sameHost } from "../../observations/match-member.ts";
@@ -9,7 +12,7 @@ export interface Assessment {
   readonly backend: string;
   /** A sentence without its full stop. */
   readonly message: string;
-  /** Set if writes would fail from the switchover on. */
+  /** What would solve the problem. Set only if writes would fail from the switchover on. */
   readonly passesWhen?: string;
   /** The run leaves this backend alone. */
   readonly isSkipped?: boolean;
@@ -29,7 +32,7 @@ export interface SeenProxy extends Pick<ProxyTarget, "proxy"> {
 
 const LOCAL = /^([/@]|127\.|localhost$|::1$)/;
 
-/** The node that the parameters of the leader's command name; else all of `able`. */
+/** Lists the nodes that may lead next: those that the parameters of the leader's command name, or else all of `able` but the leader. */
 export function listSuccessors(
   { nodes }: Cluster,
   able: readonly string[],
@@ -75,7 +78,7 @@ export function evaluateRoutes(seen: SeenProxy, switchover: Switchover): Assessm
       return why === "" ? [] : [{ backend, step: "route", kind: "impossible", address, why, passesWhen }];
     });
     const listed = listBlockers(seen, backend, "route").filter((one) => applies(one, seen, switchover));
-    // Nothing but Muster moves such a route, so it must be proved.
+    // Only Muster moves a fixed route, so it must be proved that the proxy can move it.
     if (
       !seen.obstacles.known &&
       seen.obstacles.wasAsked &&
@@ -89,7 +92,7 @@ export function evaluateRoutes(seen: SeenProxy, switchover: Switchover): Assessm
   });
 }
 
-/** Why a balancer's backend with these servers cannot lead to the node, or "". */
+/** Says why a balancer's backend with these servers cannot send clients to the node. Returns "" if nothing is known to prevent it. */
 export function explainNoServer(servers: readonly ProxyServer[], node: string): string {
   const own = servers.filter((one) => one.node === node);
   if (servers.some(isPooled) || own.some(({ drained, excluded }) => !drained && !excluded)) return "";
@@ -124,7 +127,10 @@ function evaluateRoute(name: string, blocker: ProxyObstacle, { successors }: Swi
   return { ...check("Writes through it would fail from the switchover on"), passesWhen };
 }
 
-/** A pooler's database that leads to no node: to a balancer, to an address that follows the leader, or to the leader by another name. */
+/**
+ * Evaluates a pooler's database whose address matches no node. It may point to a balancer, to an address that follows the leader, or to the
+ * leader by another name.
+ */
 function evaluateUnmatched(
   seen: SeenProxy,
   server: ProxyServer,

@@ -19,16 +19,16 @@ export const listedServersSchema = z
       address: text.default(""),
       /** The name that the proxy has resolved to the address. */
       hostName: text.optional(),
-      /** `changing`: the last checks disagree with its state. */
+      /** `changing` means that the proxy's last health checks disagree with the server's state. */
       health: z.enum(["up", "down", "changing"]),
       drained: z.boolean().optional(),
-      /** It is drained in only some of the proxy's processes. */
+      /** The server is drained in only some of the proxy's processes. */
       partlyDrained: z.boolean().optional(),
-      /** Why it gets no connections even while it is up and not drained. */
+      /** Why the server gets no connections even while it is up and not drained. */
       excluded: text.optional(),
       connections: z.number().optional(),
       paused: z.boolean().optional(),
-      /** Why not; empty if it can. */
+      /** Why the backend cannot be paused. Empty if it can. */
       cannotPause: text.default(""),
     }),
   )
@@ -37,27 +37,27 @@ export const listedServersSchema = z
 export type ListedServer = z.infer<typeof listedServersSchema>[number];
 
 export interface ProxyServer extends ListedServer {
-  /** BACKEND/NAME. */
+  /** Has the form BACKEND/NAME. */
   readonly id: string;
-  /** Null for anything else, such as another proxy. */
+  /** The node that the server stands for. Null if it is anything else, such as another proxy. */
   readonly node: string | null;
   readonly forLeader: boolean;
 }
 
 export type ProxyState =
-  /** Only the servers of the backends that the cluster file names. */
+  /** `servers` has only the servers of the backends that the cluster file names. */
   | { readonly known: true; readonly servers: readonly ProxyServer[] }
   | { readonly known: false; readonly reason: string };
 
 export type ProxyBlockers =
   | { readonly known: true; readonly listed: readonly ProxyObstacle[] }
-  /** `wasAsked`: false if its definition has no such check. */
+  /** `wasAsked` is false if the proxy's definition has no check for blockers. */
   | { readonly known: false; readonly reason: string; readonly wasAsked: boolean };
 
 export const NO_BLOCKERS: ProxyBlockers = { known: true, listed: [] };
 
 export interface ObservedProxy extends ProxyTarget {
-  /** Null if it was not asked. */
+  /** Null if the proxy was not probed. */
   readonly state: ProxyState | null;
   readonly obstacles?: ProxyBlockers;
 }
@@ -89,7 +89,7 @@ export function readBlockers(target: ProxyTarget, read: ObservationReader): Prox
   };
 }
 
-/** `read`: the observations of the proxy's own cluster. */
+/** Lists the proxy's servers, and matches them to the nodes of `served`. `read` gives the observations of the proxy's own cluster. */
 export function readProxyState(target: ProxyTarget, served: Cluster, read: ObservationReader): ProxyState {
   const { definition, proxy } = target;
   const result = evaluateProbes(target, definition.proxy?.servers ?? "", target.probes, read);
@@ -104,7 +104,7 @@ export function readProxyState(target: ProxyTarget, served: Cluster, read: Obser
   return { known: true, servers };
 }
 
-/** Null unless exactly one node fits. */
+/** Finds the node that a proxy's server stands for. Null unless the cluster file declares it, or exactly one node fits. */
 function matchServer(
   { nodes }: Pick<Cluster, "nodes">,
   { servers }: Pick<ClusterProxy, "servers">,
@@ -118,10 +118,10 @@ function matchServer(
   return first && !second ? first.name : null;
 }
 
-/** A pooler's backend has one server. */
+/** Whether the server is a pooler's. A pooler's backend has only one server. */
 export const isPooled = ({ paused }: ProxyServer): boolean => paused !== undefined;
 
-/** It leads to one node until Muster changes it. */
+/** Whether the server is a pooler's, and points to one node until Muster changes that. */
 export const isFixedRoute = (server: ProxyServer): boolean => isPooled(server) && server.node !== null;
 
 /** The backends that a pause would block. */

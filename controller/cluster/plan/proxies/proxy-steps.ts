@@ -1,4 +1,4 @@
-/** Adds to a plan what its proxies do around each phase, and refuses it if one that it needs cannot be used. Pure. */
+/** Adds to a plan what its proxies do around each phase, and refuses the plan if a proxy that it needs cannot be used. Pure. */
 import { formatDuration } from "../../../../shared/duration-text.ts";
 import type { Verb } from "../../../../shared/verbs.ts";
 import { candidates } from "../../observations/bindings.ts";
@@ -21,7 +21,7 @@ interface ProxySteps {
   readonly proxies: readonly PlannedProxy[];
   readonly refused: readonly Refusal[];
   readonly warnings: readonly string[];
-  /** A pooler that is not known to be unusable makes its clients wait while the leader takes no writes. */
+  /** True if a pooler that is not known to be unusable will make its clients wait while the leader takes no writes. */
   readonly pausesPooler: boolean;
 }
 
@@ -31,14 +31,14 @@ interface EvaluatedProxy extends ObservedProxy {
   readonly skips: readonly string[];
 }
 
-/** A stop with a deadline has no time for proxies, and a manual run sends no command. */
+/** Whether a run operates the proxies. A stop with a deadline has no time for them, and a manual run sends no command. */
 export const usesProxies = (verb: Verb, options: PlanRequest["options"]): boolean =>
   !options.manual && (onlyStarts(verb) || (!isDeadlineStep(options) && options.withinMs === undefined));
 
-/** Such a run waits for no proxy, and its plan asks none. */
+/** Whether the verb only starts nodes. Such a run waits for no proxy, and its plan probes none. */
 export const onlyStarts = (verb: Verb): boolean => verb === "start" || verb === "return";
 
-/** `leader`: the node that the plan has bound, if any. */
+/** Plans the proxies' steps around each phase. `leader` is the node that the plan has bound, if any. */
 export function planProxySteps(
   request: PlanRequest,
   phases: readonly PlannedPhase[],
@@ -120,11 +120,11 @@ const recordProxy = ({ proxy, definition, state, skips }: EvaluatedProxy, isOpti
 
 type Duty = Omit<ProxyDuty, "steps">;
 
-/** Also if its set-up leaves no step to take: the plan must then say so. */
+/** Whether the duty concerns the proxy. That is so even if the proxy's set-up leaves no step to take, because the plan must then say so. */
 const isConcerned = ({ proxy }: ObservedProxy, { drains = false, interrupts = false }: Duty): boolean =>
   (drains && proxy.backends.length > 0) || (interrupts && proxy.leaderBackends.length > 0);
 
-/** The servers of a rolling phase's nodes without which their backend would have none. */
+/** Lists the servers of a rolling phase's nodes that are the last of their backend to take connections. */
 function listLastServers({ state }: ObservedProxy, { part, nodes }: PlannedPhase): ProxyServer[] {
   if (!state?.known || part !== "roll") return [];
   const serving = state.servers.filter(

@@ -1,4 +1,4 @@
-/** A proxy as agents are asked about it: the only node of a cluster of its own, with the proxy's definition. Pure. */
+/** Represents a proxy for its agent: as the only node of a cluster of its own, with the proxy's definition. Pure. */
 import { type Cluster, type ClusterNode, type ClusterProxy, findNode } from "../../../../shared/cluster/cluster.ts";
 import { timeMs } from "../../../../shared/definition/duration.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
@@ -9,19 +9,19 @@ export interface ProxyTarget {
   readonly definition: Definition;
   readonly cluster: Cluster;
   readonly node: ClusterNode;
-  /** Those that show its servers. */
+  /** The probes that show the proxy's servers. */
   readonly probes: readonly string[];
   readonly blockerProbes: readonly string[];
   readonly drainWithinMs: number;
   readonly pauseLimitMs: number;
 }
 
-/** No cluster's name has an underscore. */
+/** Names a proxy's own cluster. The name cannot collide, because no real cluster's name has an underscore. */
 const nameProxyCluster = (cluster: string, proxy: string): string => `${cluster}_${proxy}`;
-/** The cluster that an observation is for, whether it is of a node or of a proxy. */
+/** Maps the name of a proxy's own cluster to the cluster that the proxy serves. Returns the name of a real cluster unchanged. */
 export const getServedCluster = (name: string): string => name.split("_", 1)[0] ?? name;
 
-/** What a route writes for this node. */
+/** The address that the proxy is given in order to route clients to this node. */
 export const findRouteAddress = (served: Cluster, { servers }: ClusterProxy, node: string): string =>
   servers[node]?.[0] ?? findNode(served, node)?.host ?? node;
 
@@ -55,7 +55,7 @@ function createProxyTarget(served: Cluster, proxy: ClusterProxy, definition: Def
   };
 }
 
-/** Leaves out a proxy for which `findDefinition` has none. */
+/** Creates a target for each of the cluster's proxies, except those for which `findDefinition` finds no definition. */
 export function listProxyTargets(
   served: Cluster,
   findDefinition: (proxy: ClusterProxy) => Definition | null | undefined,

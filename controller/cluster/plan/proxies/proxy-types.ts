@@ -8,22 +8,22 @@ export interface ProxyDuty {
   readonly interrupts?: boolean;
   /** After the leader's command, proxies are pointed at the node that takes writes. */
   readonly routes?: boolean;
-  /** For display. */
+  /** The proxies' steps in words, for display. */
   readonly steps: readonly string[];
 }
 
 export interface PlannedProxy {
   readonly name: string;
-  /** Of its definition. */
+  /** The digest of the proxy's definition. */
   readonly digest: string;
-  /** The run goes on if it cannot be used. */
+  /** If true, the run goes on even if the proxy cannot be used. */
   readonly isOptional: boolean;
-  /** The servers that were drained already. Missing if it was not asked. */
+  /** The servers that were already drained when the plan was made. Missing if the proxy's state was not known. */
   readonly drained?: readonly string[];
-  /** The backends that it cannot drain or route, as the plan has said. */
+  /** The backends that the proxy cannot drain or route, as the plan has said. */
   readonly skips?: readonly string[];
-  /** The backends that it could pause. */
+  /** The backends that the proxy could pause. */
   readonly pauses?: readonly string[];
-  /** It has a backend that leads to one node until Muster changes it. */
+  /** The proxy has a backend that points to one node until Muster changes it. */
   readonly hasFixedRoute?: boolean;
 }

@@ -1,4 +1,4 @@
-/** Puts one node's turn of a roll in front of a restart. Pure. */
+/** Adds a canary to a restart: one node takes its turn of a roll before the others stop. Pure. */
 
 import { hash } from "node:crypto";
 import { findNode, nodeNamed } from "../../../../shared/cluster/cluster.ts";
@@ -11,12 +11,14 @@ import { EMPTY_CLUSTER_RECORD } from "../plan-types.ts";
 import { resolveRollout, warnOfUnseenCrashes } from "./rollout.ts";
 import { listNodesOnTrial, TRIAL_FAILED } from "./trials.ts";
 
-/** Each costs a plan. A roll that refuses these has a reason that concerns the whole cluster. */
+/**
+ * How many nodes are tried as the canary. Each costs a plan, and a roll that refuses so many has a reason that concerns the whole cluster.
+ */
 const MAX_CANDIDATES = 5;
 
 type Planner = (request: PlanRequest) => Plan;
 
-/** `restart`: the plan without a canary. */
+/** Adds a canary to the plan `restart` if one is wanted. If no node can be the canary, adds a warning or a refusal instead. */
 export function addCanary(request: PlanRequest, restart: Plan, makePlan: Planner): Plan {
   const { cluster, definition, options } = request;
   const warn = (text: string): Plan => ({ ...restart, warnings: [...restart.warnings, text] });
@@ -77,7 +79,7 @@ function findCanary(
   return { blocker };
 }
 
-/** By the cluster file alone, whatever the nodes' health. */
+/** Whether some node could be a canary, going by the cluster file alone, whatever the nodes' health. */
 export function canSpareNode(
   { cluster, definition }: Pick<PlanRequest, "cluster" | "definition">,
   makePlan: Planner,
@@ -101,7 +103,10 @@ export function canSpareNode(
 const isBound = ({ bindings }: Plan, name: string): boolean =>
   Object.values(bindings).some(({ node }) => node === name);
 
-/** A node with a pending change first. Then one like the leader, or of the most common role: an arbiter would prove little. */
+/**
+ * Lists the nodes that could be the canary, best first: one with a pending change, then one with the leader's roles, then one of the most
+ * common role. An arbiter would prove little.
+ */
 function listCandidates(request: PlanRequest, restart: Plan): string[] {
   const { cluster, definition, options, probing, clusterRecord } = request;
   const snapshot = { ...request, baseline: clusterRecord.baseline };
@@ -124,7 +129,10 @@ function listCandidates(request: PlanRequest, restart: Plan): string[] {
   return cluster.nodes.length > 1 ? ranked.map(({ node }) => node) : [];
 }
 
-/** If a person goes on after a failed canary, the start must restore what its turn has switched off. Null if the turn changes no later phase. */
+/**
+ * Plans the restart's phases again as the canary's turn may leave things: if a person goes on after a failed canary, the start must restore
+ * what that turn has switched off. Null if the turn changes no later phase.
+ */
 function planAfterCanary(request: PlanRequest, roll: Plan, node: string, makePlan: Planner): Plan["phases"] | null {
   const { definition, clusterRecord } = request;
   const owed = roll.phases.flatMap(({ action }) => definition.actions[action]?.owes ?? []);

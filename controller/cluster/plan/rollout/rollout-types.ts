@@ -1,32 +1,35 @@
 /** What plans and runs record about canaries, soaks and trials. */
 
-/** By unit probe, the PID of its main process; and the value of the definition's `instance`. Only what is known and running. */
+/**
+ * Identifies one start of a node's server: the PID of the main process by unit probe, and the value of the definition's `instance`. Has
+ * only the entries that are known and running.
+ */
 export type Instance = Readonly<Record<string, string>>;
 
 export interface PlannedRollout {
   readonly soakMs: number;
   readonly checks: readonly string[];
-  /** Each turn is a trial whose failure outlives the run. If it is missing, a failure blocks nothing. */
+  /** If set, each turn is a trial whose failure outlives the run. Otherwise a failure blocks nothing. */
   readonly isTrial?: true;
-  /** Of a restart: the node that goes first. */
+  /** In a restart, the node that goes first. */
   readonly canary?: string;
-  /** Of a patch or of tasks, by node: what it ran before. */
+  /** For a patch or a job with tasks, the release that each node ran before. */
   readonly releases?: Readonly<Record<string, Release>>;
 }
 
 /** What one run of a job passes on to its next run of the same cluster. */
 export interface RolloutMemory {
   readonly soaked: readonly string[];
-  /** Of the nodes that have had their turn. */
+  /** The server instances of the nodes that have had their turn. */
   readonly instances: Readonly<Record<string, Instance>>;
   readonly releases: Readonly<Record<string, Release>>;
-  /** The series that a node has come back with, and with which the job went on. */
+  /** The release series that a node has come back with, and with which the job went on. */
   readonly acceptedSeries: readonly string[];
 }
 
 export interface Release {
   readonly version: string;
-  /** A patch may change the version within it. */
+  /** The release series. A patch may change the version within it. */
   readonly series: string;
 }
 

@@ -1,4 +1,4 @@
-/** How a plan contains a bad change: the cluster file's `rollout`, overridden by the request. Pure. */
+/** Resolves the safeguards that limit the harm of a bad change: the cluster file's `rollout`, overridden by the request. Pure. */
 
 import type { Cluster, ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { LONGEST_SOAK_MS, NO_SITE_CHECKS } from "../../../../shared/cluster/rollout.ts";
@@ -22,7 +22,10 @@ interface RolloutSettings extends Pick<PlannedRollout, "soakMs" | "checks"> {
   readonly canary: boolean;
 }
 
-/** A command that is typed again without its flags keeps the safeguards of the open `trials`. Throws MusterError("bad-input"). */
+/**
+ * Resolves the canary, soak and site checks of a request. A command that is typed again without its flags keeps the safeguards of the open
+ * `trials`. Throws MusterError("bad-input").
+ */
 export function resolveRollout(
   { rollout }: Cluster,
   options: Partial<PlanOptions>,
@@ -49,7 +52,7 @@ function parseSoak(text: string): number {
   );
 }
 
-/** Without a canary, which is planned as a roll of its own. */
+/** Builds a plan's `rollout`, or returns undefined if it needs none. The canary is not included: it is planned as a roll of its own. */
 export function planRollout(request: PlanRequest, snapshot: ClusterSnapshot): PlannedRollout | undefined {
   const { cluster, options, verb } = request;
   const trials = listOpenTrials(request);
@@ -61,13 +64,13 @@ export function planRollout(request: PlanRequest, snapshot: ClusterSnapshot): Pl
   const isTrial = hasTurns && (soakMs > 0 || settings.canary || hasTasks(options) || Object.keys(trials).length > 0);
   const planned = { soakMs, checks, ...(isTrial && { isTrial }) };
   if (!isOfPatch && !hasTasks(options)) return isTrial || checks.length > 0 ? planned : undefined;
-  // For a node that an earlier job has left down.
+  // The last recorded release stands in for that of a node that an earlier job has left down.
   const last = new Map(Object.entries(listLastReleases(request.clusterRecord.versionChanges)));
   const found = listGuardedNodes(request).flatMap((node) => {
     const release = readRelease(snapshot, node) ?? last.get(node.name);
     return release ? [[node.name, release] as const] : [];
   });
-  // A stop that is repeated finds the server that the package has started.
+  // The releases from the job's earlier runs win, because a repeated stop may find a server that the new package has started.
   return { ...planned, releases: { ...Object.fromEntries(found), ...readStepOrigin(options)?.earlierTurns?.releases } };
 }
 
@@ -79,7 +82,7 @@ function listGuardedNodes({ cluster, options, verb }: PlanRequest): readonly Clu
 const listOwnNodes = ({ nodes }: Cluster, options: PlanOptions | null): ClusterNode[] =>
   nodes.filter(({ name }) => !options?.nodes?.length || options.nodes.includes(name));
 
-/** What the phases do not show. */
+/** The notes about a rollout that the plan's phases do not show. */
 export function describeRollout(rollout: PlannedRollout | undefined): string[] {
   const notes: string[] = [];
   if (rollout?.isTrial && rollout.soakMs === 0)
@@ -99,7 +102,7 @@ export function listInstanceUnits(definition: Definition, node: ClusterNode): st
   );
 }
 
-/** The guard of versions compares with what a node ran before. It cannot where that is unknown. */
+/** Warns of nodes whose version is unknown. The rule `version-changed` compares with what a node ran before, so it cannot check them. */
 export function warnOfUnknownVersions(request: PlanRequest, rollout: PlannedRollout | undefined): string[] {
   const { definition, options, probing } = request;
   const { releases } = rollout ?? {};

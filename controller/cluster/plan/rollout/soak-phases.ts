@@ -13,7 +13,7 @@ import type { Trials } from "./rollout-types.ts";
 export const sumSoaks = (phases: readonly PlannedPhase[]): number =>
   phases.reduce((sum, phase) => sum + (phase.kind === "soak" ? phase.soakMs : 0), 0);
 
-/** Replaces the soaks that these phases have. `soaked`: the nodes that have passed one. */
+/** Replaces the soaks in these phases with new ones. `soaked` lists the nodes that have already passed a soak. */
 export function addSoaks(
   snapshot: ClusterSnapshot,
   planned: readonly PlannedPhase[],

@@ -1,3 +1,4 @@
+/** Lists a cluster's failed and unfinished trials, and refuses plans that would change other nodes before those trials pass. Pure. */
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
 import { findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
 import { describeVerb, type Verb } from "../../../../shared/verbs.ts";
@@ -13,7 +14,10 @@ type TrialRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "clusterR
 
 export const isOpen = (trial: Trial | undefined): boolean => trial?.is === "failed" || trial?.is === "on-trial";
 
-/** The stop of a restart or of a patch is one too. A plain stop, a start and whatever the UPS or autostart does are none. */
+/**
+ * Whether a request counts as a change for trials. The stop of a restart or of a patch does. A plain stop, a start and whatever the UPS or
+ * autostart does do not.
+ */
 export const isChange = (verb: Verb, options: Partial<PlanOptions> | null): boolean =>
   !isUnattendedRequest(options) && (describeVerb(verb).isChange || (verb === "stop" && beginsOutage(options)));
 
@@ -60,7 +64,10 @@ export function refuseOpenTrials(request: TrialRequest, phases: readonly Planned
     .map(([node, trial]) => refuseTrial(cluster.name, open, node, trial));
 }
 
-/** The hosts of another cluster's outage go in the order of its start, so a node on trial cannot go first there. `outageHosts`: those that are patched. */
+/**
+ * Refuses a patch if a node on trial is on a host that is patched in another cluster's outage (`outageHosts`). Those hosts go in the order
+ * of that cluster's start, so the node cannot go first.
+ */
 export function refuseTrialsInOutage(request: TrialRequest, outageHosts: readonly string[]): Refusal[] {
   const { cluster } = request;
   const open = listOpenTrials(request);

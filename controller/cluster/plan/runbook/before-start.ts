@@ -55,7 +55,7 @@ export function beginWork(input: RunbookInput): HandWork[] {
 
 const MUST_BE_DOWN = "The cluster must be down. If a node runs, stop it first or ask for help.";
 
-/** That one can log in, and that the user of each step finds its programs. */
+/** Checks that a person can log in to the node's host, and that the user of each step finds its programs. */
 function checkPrograms(input: RunbookInput, node: ClusterNode): Check[] {
   const names = input.plan.phases.filter(({ nodes }) => nodes.includes(node.name)).map(({ action }) => action);
   const actions = [...new Set(names)].flatMap((name) => input.definition.actions[name] ?? []);
@@ -66,7 +66,9 @@ function checkPrograms(input: RunbookInput, node: ClusterNode): Check[] {
   });
 }
 
-/** A start must begin with everything down, because a node that runs too early does harm. */
+/**
+ * Checks that the node is stopped before a start. A start must begin with everything down, because a node that runs too early does harm.
+ */
 function checkDown(input: RunbookInput, node: ClusterNode): Check[] {
   const { definition, plan } = input;
   const procedure = procedureOf(definition, plan.verb);
@@ -76,7 +78,7 @@ function checkDown(input: RunbookInput, node: ClusterNode): Check[] {
   return listConditionChecks(input, node, stopped);
 }
 
-/** The steps come from the cluster file, which may be out of date. */
+/** Checks the node's roles and the cluster's members, because the steps come from the cluster file, which may be out of date. */
 function checkLayout(input: RunbookInput, node: ClusterNode): Check[] {
   const { definition, snapshot, plan } = input;
   const { members, roles, byHand } = definition.layout ?? {};
@@ -89,7 +91,7 @@ function checkLayout(input: RunbookInput, node: ClusterNode): Check[] {
   return [...own, ...check(members, `no member besides ${names.join(", ")}`)];
 }
 
-/** Rules that would refuse a plan also apply to work by hand. */
+/** Lists the rules that could refuse the plan, each with its nodes. They also apply to work by hand. */
 function listRules(input: RunbookInput, acted: ReadonlySet<string>) {
   const { definition, request, snapshot, plan } = input;
   const question = { request, snapshot, acted, boundNodes: boundNodesOf(input) };
@@ -107,7 +109,10 @@ function checkRule(input: RunbookInput, name: string, rule: RuleDefinition, node
   return listExpectedChecks(input, node, { sources: [passes ?? agree], byHand, otherwise });
 }
 
-/** The cluster file does not show what an earlier stop switched off: its operator must have noted it. */
+/**
+ * Lists the commands that restore what an earlier stop may have switched off. The cluster file does not show whether it did, so the
+ * operator of that stop must have noted it.
+ */
 function maybeOwed(input: RunbookInput, node: ClusterNode): HandLine[] {
   const { definition, plan, request, snapshot } = input;
   if (request.probing === "live") return [];

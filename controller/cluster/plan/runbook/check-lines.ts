@@ -20,7 +20,7 @@ import {
 } from "./runbook-steps.ts";
 import { filled, readOwnOptions } from "./typed-command.ts";
 
-/** For a gate: with how often to check, and what may block it. */
+/** The lines that check a gate's condition on a node, including how often to check and what may block it. */
 export function checkLines(input: RunbookInput, node: ClusterNode, name: string): HandLine[] {
   const condition = input.definition.conditions[name];
   if (!condition) return [];
@@ -40,7 +40,7 @@ export function listConditionChecks(input: RunbookInput, node: ClusterNode, name
 interface Expectation {
   /** The expressions that Muster would evaluate on this node. */
   readonly sources: readonly string[];
-  /** With those of other nodes. A probe that only they read is not asked here. */
+  /** The expressions of all nodes, including `sources`. A probe that only the other nodes' expressions read is not asked here. */
   readonly everywhere?: readonly string[];
   readonly byHand: RuleDefinition["byHand"];
   readonly otherwise: string;
@@ -74,7 +74,7 @@ export function listExpectedChecks(input: RunbookInput, node: ClusterNode, expec
 export const toLines = (checks: readonly Check[]): HandLine[] =>
   checks.flatMap(({ ask, expect }) => [...ask, ...expect]);
 
-/** Each command once, with all that it must show. */
+/** Merges checks, so that each command appears once, with all that it must show. */
 function mergeChecks(checks: readonly Check[]): Check[] {
   const typable = checks.filter(({ ask }) => ask.length > 0);
   return [...Map.groupBy(typable, ({ ask }) => JSON.stringify(ask)).values()].map((same) => ({
@@ -83,7 +83,10 @@ function mergeChecks(checks: readonly Check[]): Check[] {
   }));
 }
 
-/** For checks that may be made in any order: each once on the host that answers it, and together where hosts have the same. */
+/**
+ * Arranges checks that may be made in any order. Each appears once, on the host that answers it, and hosts with the same checks share one
+ * entry. `lead` comes before the first check.
+ */
 export function gatherChecks(
   cluster: Cluster,
   entries: readonly { readonly node: string; readonly checks: readonly Check[] }[],
@@ -120,13 +123,13 @@ function blockedLines({ snapshot }: RunbookInput, node: ClusterNode, { blocked }
     });
 }
 
-/** `cluster.leaves` reads the statement `leaves` of the probe `cluster`. */
+/** Lists the statements of an SQL probe that the expressions read: `cluster.leaves` reads the statement `leaves` of the probe `cluster`. */
 function statementsRead(probe: string, sources: readonly string[]): string[] {
   const reads = new RegExp(`\\b${variableOf(probe)}\\.([A-Za-z_]\\w*)`, "g");
   return [...new Set(sources.flatMap((source) => [...source.matchAll(reads)].map(([, statement]) => statement ?? "")))];
 }
 
-/** What must be visible there, without clauses that the node's declaration already makes true. */
+/** Lists the condition's clauses that must be checked on the node, without those that its declaration already makes true. */
 function clausesOn({ snapshot }: RunbookInput, node: ClusterNode, condition: ConditionDefinition): string[] {
   const declared = nodeScope({ ...snapshot, node, baseline: {} }, [], false);
   return condition.all
@@ -142,7 +145,7 @@ function clausesOn({ snapshot }: RunbookInput, node: ClusterNode, condition: Con
 const AGAIN = "10 s";
 
 function again({ steady }: ConditionDefinition): HandLine[] {
-  // The duration is part of what must be seen.
+  // With `forSeconds`, the duration is part of what must be seen, so no line is added.
   if (steady.forSeconds !== undefined) return [];
   if (steady.for > 0)
     return [say(`Check again after ${inOneUnit(steady.for, Math.ceil)}: the result must be the same.`)];

@@ -65,7 +65,7 @@ function oweLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): 
   return [say(asks.length > 0 ? `${intro} This shows it:` : intro), ...asks];
 }
 
-/** The earlier phase that has restored all that this one would, as a canary's turn does. */
+/** Finds the earlier phase, such as one of a canary's turn, that has already restored all that this phase would restore on the node. */
 export function findRestoringPhase(input: RunbookInput, phase: PlannedPhase, node: string): PlannedPhase | undefined {
   const { definition, plan } = input;
   if (phase.owing === undefined) return undefined;
@@ -75,7 +75,7 @@ export function findRestoringPhase(input: RunbookInput, phase: PlannedPhase, nod
   return earlier.slice(owing + 1).find(({ until, part }) => until === paidBy && part !== phase.part);
 }
 
-/** The cluster file alone does not show which nodes need it. */
+/** The lines for a hook that only some nodes need: a check, then the command. The cluster file alone does not show which nodes need it. */
 function ifNeededLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): HandLine[] {
   const action = input.definition.actions[phase.ifNeeded ?? ""];
   if (!action) return [];

@@ -7,7 +7,10 @@ import { askProbe } from "./probe-lines.ts";
 import { grouped, type HandWork, type RunbookInput, say, see } from "./runbook-steps.ts";
 import { filled } from "./typed-command.ts";
 
-/** `started`: the binding whose copies can be read now that its servers run. Null before the first phase. */
+/**
+ * Describes the comparison of copies. `started` is null before the first phase. Later it names the binding whose copies can be read now
+ * that its servers run.
+ */
 export function copiesWork(input: RunbookInput, started: string | null = null): HandWork[] {
   const { definition, plan, snapshot } = input;
   if (started === null && partsOf(definition, plan.verb)[0] !== "start") return [];

@@ -18,7 +18,10 @@ export function finishStep(input: RunbookInput, works: readonly HandWork[]): Han
   return finished;
 }
 
-/** `printed`: by node, the commands and placeholders that the step has had so far. */
+/**
+ * Puts before a line the explanations of its new placeholders. `printed` records, by node, the commands and placeholders that the step has
+ * shown so far.
+ */
 function explainLine(input: RunbookInput, nodes: readonly string[], line: HandLine, printed: Set<string>): HandLine[] {
   const places = line.on === undefined ? nodes : [line.on];
   const isPrinted = (text: string): boolean => places.every((place) => printed.has(`${place} ${text}`));
@@ -49,7 +52,7 @@ function askValue(input: RunbookInput, place: string, name: string): HandLine[] 
   return run ? typedCommand(input, node, { argv: run, user }) : [];
 }
 
-/** A sentence goes with the command after it, and what must be seen with the one before. */
+/** Splits work where its commands change hosts. A sentence goes with the command after it, and what must be seen with the one before. */
 function splitByHost({ snapshot }: RunbookInput, work: HandWork): HandWork[] {
   const parts: { readonly on: string | undefined; readonly lines: HandLine[] }[] = [];
   let waiting: HandLine[] = [];

@@ -15,7 +15,7 @@ import { isIntrusive } from "../../../../shared/state/intrusive-probe.ts";
 import { type Check, type HandLine, moveTo, type RunbookInput, run, say, see } from "./runbook-steps.ts";
 import { filled, quoted, type TypedCommand, typedCommand } from "./typed-command.ts";
 
-/** `statements`: the relevant ones of an SQL probe. Omitted: all. */
+/** The lines that show what a probe reads. `statements` selects some statements of an SQL probe; by default, all are shown. */
 export function askProbe(
   input: RunbookInput,
   node: ClusterNode,
@@ -53,7 +53,7 @@ export const isTypable = (probe: ProbeDefinition | undefined): boolean =>
   probe?.byHand !== undefined ||
   !(probe === undefined || "inspect" in probe || ("needs" in probe && Object.keys(probe.given).length > 0));
 
-/** Paths that another probe supplies are left out. */
+/** The checks by hand that replace a `needs` probe. Paths that another probe supplies are left out. */
 export function checkNeeds(input: RunbookInput, node: ClusterNode, { needs, given }: ProbeOf<"needs">): Check[] {
   const check = (argv: readonly string[], paths: readonly string[], expected: string, user?: string): Check[] => {
     const known = paths.filter((path) => !placeholders(path).some((name) => name in given));
@@ -70,7 +70,7 @@ export function checkNeeds(input: RunbookInput, node: ClusterNode, { needs, give
   ];
 }
 
-/** Repeated for each value of a column that another statement returns. */
+/** The lines for an SQL statement that is repeated for each value of a column that another statement returns. */
 function askEach(sql: SqlQuestion, { each, statement }: Repeated, ask: (text: string) => HandLine[]): HandLine[] {
   const value = `THE-${each.column.toUpperCase().replaceAll("_", "-")}`;
   const source = sql.ask[each.of];
@@ -100,7 +100,7 @@ function statement(input: RunbookInput, node: ClusterNode, probe: ProbeDefinitio
   ];
 }
 
-/** It needs no running agent. */
+/** Builds a call of `muster-agent sql`, which needs no running agent. */
 function buildAgentSql(sql: SqlQuestion, tls: TlsSettings | null): TypedCommand {
   const { protocol, address, port, user, database } = sql;
   const flags = Object.entries({
@@ -119,7 +119,10 @@ function buildPsql({ address, port, user, database = "postgres" }: SqlQuestion, 
   return { argv, env: { PGSSLMODE: "verify-full", ...files, PGHOSTADDR: serverName === undefined ? "" : address } };
 }
 
-/** The client verifies the name that it connects to. MariaDB's and MySQL's have different flags for that, and skip an unknown `loose` one. */
+/**
+ * Builds a call of `mysql`, which verifies the name that it connects to. The clients of MariaDB and MySQL have different flags for that, so
+ * both are given with the prefix `loose`, which makes a client skip a flag that it does not know.
+ */
 function buildMysql({ address, port, user }: SqlQuestion, tls: TlsSettings | null): TypedCommand {
   const files = Object.entries({ ca: tls?.authority, cert: tls?.certificate, key: tls?.key });
   const flags = files.flatMap(([name, file]) => (file === undefined ? [] : [`--ssl-${name}=${file}`]));
@@ -142,7 +145,7 @@ function buildMysql({ address, port, user }: SqlQuestion, tls: TlsSettings | nul
   };
 }
 
-/** For probes without a command of the product: a standard program that shows the same. */
+/** For a probe that runs no command of the product, returns a call of a standard program that shows the same. */
 function shellLine(
   probe: ProbeOf<Exclude<ProbeKind, "run" | "sql" | "needs" | "inspect">>,
   fill: (template: string) => string,
@@ -173,7 +176,7 @@ function pgrep(
   return [...byRoot, ...byName].join("; ");
 }
 
-/** curl asks for the password itself, and reads a token from its input. */
+/** Builds the curl command for an http probe. curl asks for the password itself, and reads a token from its input. */
 function curl({ url, keys: _, ...fields }: HttpRequest, fill: (template: string) => string): string {
   const request = { ...expandFields(fields, fill), url: fill(url) };
   const { user, passwordFile, tokenFile, certificate }: Partial<HttpRequest> = request.url.startsWith("https:")
@@ -186,7 +189,7 @@ function curl({ url, keys: _, ...fields }: HttpRequest, fill: (template: string)
   return `sudo sed 's/^/Authorization: Bearer /' ${quoted(tokenFile)} | ${program} -H @- ${words}`;
 }
 
-/** One line for all ports of the host itself. Ports of other addresses are tried one by one. */
+/** Builds the commands for a tcp probe: one for all ports of the host itself, and one for each port of another address. */
 function ports(targets: readonly string[]): string {
   const own = targets.filter((target) => /^\d+$/.test(target));
   const others = targets.filter((target) => !own.includes(target));
@@ -196,7 +199,7 @@ function ports(targets: readonly string[]): string {
 
 // How curl reaches and verifies the server of an http probe, for runbooks and capture scripts. Pure.
 
-/** `request`: with its templates filled in. The URL comes last. */
+/** Builds curl's arguments, with the URL last. The templates of the request must already be filled in. */
 export function buildCurlArguments({ url, authority, certificate, key, serverName }: HttpRequest): string[] {
   const [, host, rest] = /^https:\/\/(\[[^\]]*\]|[^/:]*)(.*)$/.exec(url) ?? [];
   if (host === undefined) return [url];

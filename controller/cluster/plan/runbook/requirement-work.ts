@@ -6,10 +6,10 @@ import type { PlannedPhase } from "../plan-types.ts";
 import { gatherChecks, listConditionChecks, toLines } from "./check-lines.ts";
 import { boundNodesOf, type Check, grouped, type HandWork, type RunbookInput, say } from "./runbook-steps.ts";
 
-/** Where a number of nodes is enough, so many more are named. */
+/** Where a certain number of nodes is enough, the runbook names this many more as alternatives. */
 const ALTERNATIVES = 3;
 
-/** Those that end the phase. */
+/** Describes how to check the requirements that end the phase. */
 export function enoughWork(input: RunbookInput, { enough = [] }: PlannedPhase): HandWork[] {
   const asked = new Set<string>();
   return listCounted(input, enough, []).flatMap((counted) =>
@@ -17,7 +17,7 @@ export function enoughWork(input: RunbookInput, { enough = [] }: PlannedPhase): 
   );
 }
 
-/** Those that must hold before its commands. One that the step itself brings about is checked there. */
+/** Describes how to check the requirements that precede the phase's commands. One that the step itself brings about is checked there. */
 export function requiredWork(input: RunbookInput, { requires = [], nodes, ifNeeded }: PlannedPhase): HandWork[] {
   const reached = input.definition.actions[ifNeeded ?? ""]?.goal;
   const all = listCounted(input, nodes.length > 0 ? requires : [], nodes).filter(
@@ -38,7 +38,7 @@ export function requiredWork(input: RunbookInput, { requires = [], nodes, ifNeed
 
 type Counted = ReturnType<typeof listCounted>[number];
 
-/** `asked`: the checks that the step has had so far, which are not printed again. */
+/** Describes how to check one requirement on its members. `asked` records the step's checks so far, which are not printed again. */
 function describeCounted(input: RunbookInput, counted: Counted, when: string, asked: Set<string>): HandWork[] {
   const { requirement, members, count } = counted;
   const work = members.map((node) => {
@@ -51,7 +51,10 @@ function describeCounted(input: RunbookInput, counted: Counted, when: string, as
   return grouped(input.snapshot.cluster, "each", work);
 }
 
-/** `acted`: the nodes that are about to get a command. `count` is empty if every member must show it. */
+/**
+ * Lists each requirement with the nodes on which to check it. `acted` are the nodes that are about to get a command. The result's `count`
+ * says in words how many members must show it, and is empty if all must.
+ */
 function listCounted(input: RunbookInput, names: readonly string[], acted: readonly string[]) {
   const { definition, request, snapshot } = input;
   const { without, overrides } = request.options;

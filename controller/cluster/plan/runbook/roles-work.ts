@@ -37,7 +37,10 @@ export function rolesWork(input: RunbookInput, phase: PlannedPhase): HandWork[] 
   return [{ where: `On ${spoken(snapshot.cluster, bound.node)}`, nodes: [bound.node], lines }];
 }
 
-/** In a start, nothing can be observed before the first candidate is up. */
+/**
+ * Whether the node may lead, and an earlier phase of this part has acted on it. In a start, nothing can be observed before such a node is
+ * up.
+ */
 function ranBefore({ definition, plan, snapshot }: RunbookInput, phase: PlannedPhase, node: string): boolean {
   const able = Object.values(definition.bindings).flatMap((binding) => candidates(snapshot.cluster, binding));
   const before = plan.phases.slice(0, plan.phases.indexOf(phase)).filter(({ part }) => part === phase.part);
@@ -48,8 +51,8 @@ function ranBefore({ definition, plan, snapshot }: RunbookInput, phase: PlannedP
 }
 
 /**
- * What the listing must still show according to rules that apply before each command, for nodes that have not had
- * theirs.
+ * What the binding's listing must still show, by the rules that are checked again before each command. Covers only the nodes that have not
+ * had their command yet.
  */
 function rechecked(input: RunbookInput, phase: PlannedPhase, node: ClusterNode, probe: string): string[] {
   const { definition, plan, request, snapshot } = input;

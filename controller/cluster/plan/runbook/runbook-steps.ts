@@ -13,7 +13,7 @@ export interface HandLine {
    */
   readonly kind: "do" | "run" | "see" | "not" | "say";
   readonly text: string;
-  /** The node on whose host the command is typed, if that is another than the one that it is about. */
+  /** The node on whose host the command is typed, if that is not the node that the line is about. */
   readonly on?: string;
   /** The placeholders whose values a person must find. */
   readonly lacks?: readonly string[];
@@ -63,8 +63,8 @@ export interface OnNode {
 }
 
 /**
- * `in turn`: all lines on one node before the next. `each`: in any order. `apartMs`: on all nodes, with this time in
- * between.
+ * How work is spread over its nodes. `in turn`: all lines on one node before the next. `each`: in any order. `apartMs`: on all nodes, with
+ * this time in between.
  */
 export type How = "in turn" | "each" | { readonly apartMs: number };
 
@@ -102,7 +102,7 @@ export function merged(works: readonly HandWork[]): HandWork[] {
   return [...byWhere.values()];
 }
 
-/** Includes the host if its name differs. */
+/** Names a node for people, with its host if the host's name differs. */
 export function spoken(cluster: Cluster, name: string): string {
   const { host } = nodeNamed(cluster, name);
   return host === name ? name : `${name} (host ${host})`;

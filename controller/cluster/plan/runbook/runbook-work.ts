@@ -16,7 +16,10 @@ import { rolesWork } from "./roles-work.ts";
 import { grouped, type HandLine, type HandWork, type OnNode, type RunbookInput, say, spoken } from "./runbook-steps.ts";
 import { typedCommand } from "./typed-command.ts";
 
-/** `request`: what the plan was made from. Its observations fill in values that a person would have to find. */
+/**
+ * Returns a function that describes a phase's work by hand. `request` is what the plan was made from; its observations fill in values that
+ * a person would otherwise have to find.
+ */
 export function runbookWork(plan: Plan, request: PlanRequest): (phase: PlannedPhase) => HandWork[] {
   const { cluster, definition, readObservation, clusterRecord } = request;
   const input = {
@@ -48,7 +51,7 @@ function handWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   return [...before, ...(inTurn(input, phase) ? serialWork(input, phase) : parallelWork(input, phase))];
 }
 
-/** Also true if something must be done node by node before a command that could itself run on all. */
+/** Whether the phase goes node by node. That is also so if something must be done node by node before a command that could run on all. */
 function inTurn({ definition }: RunbookInput, phase: PlannedPhase): boolean {
   if (phase.kind === "task" && (phase.atOnce ?? Infinity) < phase.nodes.length) return true;
   return (
@@ -110,7 +113,7 @@ function goalLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode):
 
 // What a person does while a command waits for other work to end. Pure.
 
-/** The lines run on a node that can report the blocking work and is not itself blocked. */
+/** Describes how to see and end the work that blocks the phase. The lines run on a node that can report that work and is not blocked. */
 function blockedWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   const { held, nodes } = phase;
   if (!held || nodes.length === 0) return [];
@@ -121,7 +124,7 @@ function blockedWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   const outside = able.filter(({ name }) => !nodes.includes(name));
   const reporters = outside.length > 0 ? outside.slice(0, 1) : able;
   const [reporter] = reporters;
-  // The only node that could report them is the one that waits.
+  // There is nothing to describe if the only node that could report the work is the one that waits.
   if (!reporter || (outside.length === 0 && able.length === 1)) return [];
   const names = reporters.map(({ name }) => spoken(snapshot.cluster, name)).join(", ");
   const where = outside.length > 0 ? names : `another of ${names} than the one that waits`;
@@ -156,7 +159,7 @@ function listBlockingWorkLines(
   ];
 }
 
-/** The host kills it after a limit of its own. */
+/** The lines that show the host's own time limit, after which the host ends the node's stop by force. */
 function limitLines(input: RunbookInput, { withinSeconds }: PlannedPhase, node: ClusterNode): HandLine[] {
   if (withinSeconds === undefined) return [];
   const shows = probesReadBy(input.definition, node, [withinSeconds]).flatMap((probe) => askProbe(input, node, probe));

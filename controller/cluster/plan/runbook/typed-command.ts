@@ -33,11 +33,11 @@ export interface TypedCommand extends CommandEnvironment {
   readonly login?: boolean;
   /** Run with the limits that PAM gives that user. */
   readonly limits?: boolean | undefined;
-  /** It changes something. */
+  /** True if the command changes something. */
   readonly acts?: boolean;
 }
 
-/** `known`: placeholder values other than the node's own. */
+/** Builds the runbook line for a command on a node. `known` gives placeholder values other than the node's own. */
 export function typedCommand(
   input: RunbookInput,
   node: ClusterNode,
@@ -56,11 +56,14 @@ export function typedCommand(
 export interface TypedAction {
   readonly host: string;
   readonly user: string;
-  /** For a shell on that host. It changes to the user by itself. */
+  /** The command line for a shell on that host. It changes to the user by itself. */
   readonly line: string;
 }
 
-/** The command that the node's agent would run. `cluster` has the options that the agents have found. Throws MusterError where the agent would refuse. */
+/**
+ * The command that the node's agent would run. `cluster` has the options that the agents have found. Throws MusterError where the agent
+ * would refuse.
+ */
 export function typeAction(
   cluster: Cluster,
   definition: Definition,
@@ -80,7 +83,7 @@ export function typeAction(
   return { host: node.host, user: resolveTemplate(action.user ?? "", context) || "root", line };
 }
 
-/** Null unless the phase is a task's. Its words are no templates. */
+/** The command of a task as a person types it. Null unless the phase runs a task on this node. A task's words are not templates. */
 export function typeTask(
   cluster: Cluster,
   phase: PlannedPhase | undefined,
@@ -102,7 +105,7 @@ export function filled(input: RunbookInput, node: ClusterNode, text: string): st
   return resolveTemplate(text, valuesOf(input, node, [text], {}).context);
 }
 
-/** With what its agent has found, where it was asked. */
+/** The node's options, including what its agent has found if there was a roll call. */
 export const readOwnOptions = (snapshot: ClusterSnapshot, node: ClusterNode): Cluster["options"] =>
   findNodeOptions({ ...snapshot, node }, [
     { probe: ROLL_CALL_PROBE, reading: snapshot.readObservation(node.name, ROLL_CALL_PROBE) },
@@ -129,7 +132,7 @@ function valuesOf(
   return { context, missing };
 }
 
-/** As observed on the node, otherwise as declared in the cluster file. */
+/** Finds a placeholder's value as observed on the node, or else as declared in the cluster file. Null if neither gives it. */
 function found(snapshot: ClusterSnapshot, node: ClusterNode, name: string): string | null {
   for (const source of [snapshot.definition.byHand[name]?.is ?? []].flat()) {
     const seen = readNow(snapshot, node.name, source);
@@ -147,7 +150,7 @@ export function findDeclaredValue(snapshot: ClusterSnapshot, node: ClusterNode, 
   return resolveTemplate(value.declared, own);
 }
 
-/** `nodeId` -> `THE-NODE-ID` */
+/** Turns a placeholder's name into the word that a runbook prints: `nodeId` becomes `THE-NODE-ID`. */
 export const inWords = (name: string): string => `THE-${name.replaceAll(/([a-z0-9])([A-Z])/g, "$1-$2").toUpperCase()}`;
 
 function commandLine(command: TypedCommand, context: Readonly<Record<string, string>>): string {
@@ -166,7 +169,7 @@ function commandLine(command: TypedCommand, context: Readonly<Record<string, str
       : `sudo runuser -u ${expand(user)} -- ${words}`;
   if (secrets === undefined)
     return `${user === undefined ? "sudo" : `sudo ${login ? "-iu" : "-u"} ${expand(user)}`} ${words}`;
-  // Root's shell reads the files: sudo logs the variables that pass through it.
+  // Root's shell reads the secret files, because sudo logs the variables that pass through it.
   const reads = Object.entries(secrets).map(([name, file]) => `${name}=$(tr -d "\\r" <${quoted(file)})`);
   const shell = `sudo sh -c ${quoted(`${reads.join(" ")} "$@"`)} sh`;
   if (user === undefined) return `${shell} ${words}`;

@@ -1,4 +1,4 @@
-/** Adds a request's tasks to its plan, from what the hosts say of them. Pure. */
+/** Adds a request's tasks to its plan, based on what the hosts report about those tasks. Pure. */
 
 import { hash } from "node:crypto";
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
@@ -43,7 +43,10 @@ const refuse = (rule: string, message: string, passesWhen: string): Refusal => (
   override: null,
 });
 
-/** A task that runs once may be on any host. A job and an undo know theirs. */
+/**
+ * Lists the nodes whose hosts are asked about a task; one that runs once may be on any host. A step of a job is limited to the nodes
+ * approved for the task, and an undo to those that have had it.
+ */
 export function listCandidates({ cluster, options, clusterRecord }: TaskRequest, task: RequestedTask): ClusterNode[] {
   const approved = readStepOrigin(options)?.taskJob?.approved.find(({ name }) => name === task.name);
   const job = findRequestedJob(options);
@@ -123,7 +126,7 @@ export function addTasks(
   };
 }
 
-/** The part of the record that a run needs: its own job, and the last time that each node had one of its tasks. */
+/** Selects the recorded changes that a run needs: those of its own job, and the last time that each node had one of its tasks. */
 function selectChanges(
   { options, clusterRecord: { changes = [] } }: TaskRequest,
   tasks: readonly PlannedTask[],
@@ -148,7 +151,7 @@ function resolveTask(
   }));
   const having = answers.filter(({ argv }) => argv?.length);
   const approved = readStepOrigin(request.options)?.taskJob?.approved.find((one) => one.name === name);
-  // Once it has run, no host is asked about it any more.
+  // Once a task that runs once has run, no host is asked about it any more, so only the cluster record shows its scope.
   const job = findRequestedJob(request.options);
   const hasRunOnce = request.clusterRecord.changes?.some(
     (one) => one.job === job && one.task === name && one.scope === "cluster",
@@ -199,7 +202,7 @@ function resolveTask(
 export const refuseCanary = (task: string): Refusal =>
   refuse("no-canary", `the ${task} changes all nodes at once, so no canary can try it`, "--no-canary accepts that");
 
-/** A task or a canary that cannot be honoured is never left out. */
+/** Refuses a plan that has no place for one of its tasks, or whose canary cannot try a task. Neither is ever silently left out. */
 function refuseUnplaced(
   { phases, rollout, verb }: Plan,
   tasks: readonly PlannedTask[],
@@ -221,7 +224,7 @@ function refuseUnplaced(
   });
 }
 
-/** Some settings, such as a time zone, must be the same on all nodes. */
+/** Warns if a canary will serve alone with a change for the whole cluster. Some settings, such as a time zone, must match on all nodes. */
 function warnOfCanary({ rollout }: Plan, tasks: readonly PlannedTask[]): string[] {
   return tasks
     .filter((task) => rollout?.canary && task.isOnce && findHookPoint(task) === "before")

@@ -1,4 +1,4 @@
-/** Chooses how a job is undone, from the record and the present state. An undo is an ordinary run, so every rule holds for it. Pure. */
+/** Chooses how a job is undone, from the cluster record and the present state. An undo is an ordinary run, so every rule applies. Pure. */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { partsOf } from "../phases/phases.ts";
@@ -16,7 +16,7 @@ export interface UndoRequest {
   readonly options: PlanOptions;
 }
 
-/** The requests that could undo it, best first: in turns while the cluster serves, otherwise by a restart. */
+/** Lists the requests that could undo the job, best first: in turns while the cluster serves, otherwise by a restart. */
 export function listUndoRequests(
   { cluster, definition, clusterRecord, nodes }: PresentCluster,
   job: string,
@@ -40,7 +40,7 @@ export function listUndoRequests(
   const inTurns = { verb: needsPatch ? "patch" : "roll", options } as const;
   const isHalfStarted = clusterRecord.isStoppedOnPurpose && up.length + without.length < nodes.length;
   if (isHalfStarted) return [inTurns, restart];
-  // A patch takes whole hosts, which a neighbour may not spare without an outage.
+  // A patch takes whole hosts, which another cluster on them may not spare without an outage, so a roll is offered too.
   const mayRoll = needsPatch && listHostDrains({ cluster, clusterRecord }).length === 0;
   return mayRoll ? [inTurns, { verb: "roll", options }] : [inTurns];
 }

@@ -14,7 +14,7 @@ export function readNodeDetails(snapshot: ClusterSnapshot, node: ClusterNode): N
   return selectNodeDetails({ id: node.id, port: String(node.port), ...Object.fromEntries(read) });
 }
 
-/** When the plan is made, because a stopped node may not tell. */
+/** Records each node's details for its tasks. They are read when the plan is made, because a stopped node may not report them. */
 export function recordNodeDetails(snapshot: ClusterSnapshot, { options }: PlanRequest): Pick<Plan, "nodeDetails"> {
   if (!hasTasks(options)) return {};
   const details = snapshot.cluster.nodes.map((node) => [node.name, readNodeDetails(snapshot, node)]);

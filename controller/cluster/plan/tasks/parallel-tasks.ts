@@ -9,7 +9,7 @@ import { resolveRollout } from "../rollout/rollout.ts";
 import { narrowTask, type TaskRequest } from "./requested-tasks.ts";
 import { findHookPoint } from "./task-phases.ts";
 
-/** In a turn, the other nodes serve. */
+/** Whether a task's phase may run on several hosts at once. In a turn of a roll it may not, because the other nodes serve. */
 const mayOverlap = ({ part, nodes }: TaskPhase): boolean => part !== "roll" && nodes.length > 1;
 
 export function overlapTasks(request: TaskRequest, phases: readonly PlannedPhase[]): PlannedPhase[] {
@@ -27,7 +27,10 @@ export function overlapTasks(request: TaskRequest, phases: readonly PlannedPhase
   });
 }
 
-/** A host runs one task at a time: two would wait for the same package lock, or write the same file. */
+/**
+ * Divides the phase's nodes into rounds with one node per host. Two tasks on one host would wait for the same package lock, or write the
+ * same file.
+ */
 function listRounds(
   { cluster, options }: TaskRequest,
   { nodes }: PlannedPhase,
@@ -41,7 +44,10 @@ function listRounds(
   return [...first, ...rounds];
 }
 
-/** What the flag does, or would save. A patch says the latter of its hosts. `findUsualMs`: from earlier runs. */
+/**
+ * Says what `--parallel` does, or what it would save. A patch states the saving itself, for its hosts. `findUsualMs` gives the duration of
+ * a phase in earlier runs.
+ */
 export function describeOverlap(
   request: TaskRequest,
   phases: readonly PlannedPhase[],

@@ -14,18 +14,18 @@ export type TaskRequest = Pick<PlanRequest, "cluster" | "definition" | "verb" | 
 
 const JOB_NAME = /^[\w.-]{1,200}\.\d+$/;
 
-/** The earlier job that a request works on. Undefined if it begins one. */
+/** The earlier job that a request works on. Undefined if the request begins a new job. */
 export const findRequestedJob = (options: PlanOptions): string | undefined =>
   options.undo || options.resumes || readStepOrigin(options)?.taskJob?.job;
 
-/** A resume that finishes a change. Windows and approvals hold for it as for the change itself. */
+/** Whether the request is a start that finishes a change, as a resume does. Windows and approvals apply to it as to the change itself. */
 export const isStartWithTasks = (verb: Verb, options: PlanOptions): boolean =>
   verb === "start" && !readStepOrigin(options)?.taskJob && hasTasks(options);
 
 export const isTaskNode = ({ taskNodes = [] }: PlanOptions, node: string): boolean =>
   taskNodes.length === 0 || taskNodes.includes(node);
 
-/** Throws MusterError("bad-input"). */
+/** Checks that the options for tasks fit the verb and each other. Throws MusterError("bad-input"). */
 export function validateTaskOptions(verb: Verb, options: PlanOptions): void {
   const problem = readStepOrigin(options)?.taskJob ? null : findProblem(verb, options);
   if (problem) throw new MusterError("bad-input", problem);
@@ -48,7 +48,7 @@ function findProblem(verb: Verb, options: PlanOptions): string | null {
   return isCombined ? "--undo takes no other task, no --if-needed and no reboot" : null;
 }
 
-/** In the order in which they run. An undo reverses it. */
+/** Lists the request's tasks in the order in which they run. An undo reverses that order. */
 export function listRequestedTasks({ options, clusterRecord }: TaskRequest): readonly RequestedTask[] {
   const approved = readStepOrigin(options)?.taskJob?.approved;
   if (approved) return approved;
@@ -67,7 +67,10 @@ export function listRequestedTasks({ options, clusterRecord }: TaskRequest): rea
 export const findRequestedTool = (request: TaskRequest): RequestedTask | undefined =>
   listRequestedTasks(request).find(({ moment }) => moment === "byTask");
 
-/** An undo restarts only the nodes that got a task, and has no canary. A task that ran once may have changed them all. */
+/**
+ * Adjusts the options of an undo, which restarts only the nodes that got a task, and has no canary. The nodes are not narrowed if a task
+ * ran once for the cluster, because it may have changed them all.
+ */
 export function narrowToUndo({ cluster, verb, options, clusterRecord }: TaskRequest): PlanOptions {
   if (!options.undo || readStepOrigin(options)?.taskJob) return options;
   if (verb !== "roll") return { ...options, noCanary: !options.canary };

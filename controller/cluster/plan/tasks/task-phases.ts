@@ -20,7 +20,7 @@ const WHY: Readonly<Record<HookPoint, string>> = {
 const BACK_WITHIN_MS = 15 * 60_000;
 const PLAIN = { on: "all", mode: "serial", staggerMs: 0, already: [], remembers: null } as const;
 
-/** An undo comes before the start that loads its result. */
+/** The moment at which a task runs. An undo may run earlier than its task did, because it must precede the start that loads its result. */
 export function findHookPoint({ moment: hookPoint, isUndo, isOnce, precedesTool }: PlannedTask): HookPoint {
   if (!isUndo || hookPoint === "whileDown" || hookPoint === "byTask") return hookPoint;
   return hookPoint === "after" || isOnce || precedesTool ? "before" : "whileDown";
@@ -29,15 +29,18 @@ export function findHookPoint({ moment: hookPoint, isUndo, isOnce, precedesTool 
 export const listPhaseNodes = (phases: readonly PlannedPhase[]): Set<string> =>
   new Set(phases.flatMap((phase) => (issuesCommands(phase) ? [...phase.nodes, ...phase.already] : [])));
 
-/** A gap between phases: before the one at `index`. The task takes the part and the turn of `like`. */
+/** A place for a task: the gap before the phase at `index`. The task takes the part and the turn of `like`. */
 interface Slot {
   readonly index: number;
   readonly like: Pick<PlannedPhase, "part" | "turn" | "group" | "isCanary">;
-  /** Missing: any node. */
+  /** The nodes that get the task here. If this is missing, any node may. */
   readonly nodes?: ReadonlySet<string>;
 }
 
-/** A drain or stop has only the first half of a change, and a return or start only the second. A start that resumes also catches up on stopped nodes. */
+/**
+ * Whether a task belongs in a run of this verb. A drain or stop has only the first half of a change, and a return or start only the second.
+ * A start that resumes a job also catches up on the `whileDown` task for stopped nodes.
+ */
 export function isOfVerb(task: PlannedTask, verb: Verb, isResuming = false): boolean {
   const hookPoint = findHookPoint(task);
   if (verb === "start" && hookPoint === "whileDown") return isResuming;
@@ -65,7 +68,7 @@ export function insertTasks(
         narrowTask(task, (node) => nodes?.has(node) ?? true),
         like,
       );
-      // A canary has had it in its turn.
+      // A node that an earlier slot has covered, such as a canary in its turn, does not get the task again.
       const { already = [], left = [] } = Object.groupBy(phase.nodes, (node) =>
         placed.has(node) ? "already" : "left",
       );
@@ -95,7 +98,7 @@ function findOuterSlot(phases: readonly PlannedPhase[], hookPoint: HookPoint): S
   ];
 }
 
-/** One in each turn, and one in the outage of a restart. */
+/** Finds the places for a task: one in each turn, and one in the outage of a restart. */
 function findSlots(
   definition: Definition,
   phases: readonly PlannedPhase[],
@@ -139,7 +142,7 @@ function buildTaskPhase(task: PlannedTask, { part, turn, group, isCanary }: Slot
   };
 }
 
-/** Of a restart, only the roll call and the last checks remain. */
+/** Replaces a restart's phases with a task that restarts the nodes itself. Only the roll call and the last checks remain. */
 export function replaceByTask(
   definition: Definition,
   phases: readonly PlannedPhase[],

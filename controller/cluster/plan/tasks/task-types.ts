@@ -4,12 +4,12 @@ import type { HookPoint, TaskAction } from "../../../../shared/tasks.ts";
 import type { HostTask } from "../../../../shared/wire/generated/muster/agent/v1/HostTask.ts";
 
 export interface RequestedTask extends TaskAction {
-  /** Of an undo: that of its task. */
+  /** When the task runs. An undo has the moment of the task that it undoes. */
   readonly moment: HookPoint;
 }
 
 export interface PlannedTask extends RequestedTask {
-  /** Set for an undo beside that of a vendor's tool. Muster then keeps no node stopped. */
+  /** Set for an undo that runs beside the undo of a vendor's tool (`--by-task`). Muster then keeps no node stopped. */
   readonly precedesTool?: true;
   readonly isOnce: boolean;
   /** Nodes whose hosts have the same command share an entry. */
@@ -25,16 +25,16 @@ export interface TaskCommand {
   readonly hasUndo: boolean;
   /** The digest of the task's undo. Missing if it has none, or if the digest is not known. */
   readonly undoDigest?: string;
-  /** It starts its node's server itself. */
+  /** The task starts its node's server itself. */
   readonly startsServer?: true;
-  /** It runs in a login shell of its user. */
+  /** The task runs in a login shell of its user. */
   readonly login?: true;
 }
 
 /** What a job tells each of its runs. */
 export interface TaskJob {
   readonly job: string;
-  /** As the job's plan has shown them. */
+  /** The tasks as the job's plan has shown them. */
   readonly approved: readonly PlannedTask[];
   /** No other run of this cluster follows. */
   readonly isLast: boolean;

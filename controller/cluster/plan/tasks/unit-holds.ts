@@ -1,4 +1,4 @@
-/** When a node's units are kept from starting because of a task, and what a plan says about that. Pure. */
+/** Decides which nodes' units are held during a task, so that nothing else starts them, and what a plan says about that. Pure. */
 
 import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { listHeldUnits } from "../../../../shared/definition/boot-setup.ts";
@@ -10,7 +10,7 @@ import { findTaskCommand, listTaskNodes, type TaskRequest } from "./requested-ta
 import { findHookPoint } from "./task-phases.ts";
 import type { AskHost, PlannedTask } from "./task-types.ts";
 
-/** The rule of the pause, and its override. */
+/** The rule that pauses a run if a task has started a node, and the name of its override. */
 export const TASK_STARTED_NODE = "task-started-node";
 
 /** Whether agent.yaml or a person has allowed the task to start this node's server. */

@@ -32,7 +32,7 @@ export function describeChangeChecks({ definition, options }: PlanRequest): stri
   ];
 }
 
-/** The rules that a plan for the start of a stopped node would ask: after an outage, or for one node in its turn. */
+/** Whether the rule applies to the start of a stopped node: after an outage if `isOutage`, otherwise for one node in its turn. */
 export function isStartRule({ verbs, about }: RuleDefinition, isOutage: boolean): boolean {
   if (about === "left-out") return false;
   return isOutage
@@ -41,8 +41,8 @@ export function isStartRule({ verbs, about }: RuleDefinition, isOutage: boolean)
 }
 
 /**
- * Whether a broken rule is left to the run, because a task or an undo comes first and may repair the fault. A rule that also guards the stop
- * still refuses for a node that runs. `node`: null if the rule compares all nodes.
+ * Whether a broken rule is left to the run, because a task or an undo comes first and may repair the fault. A rule that also guards the
+ * stop still refuses for a node that runs. `node` is null if the rule compares all nodes.
  */
 export function isEvaluatedAfterTask(
   request: PlanRequest,

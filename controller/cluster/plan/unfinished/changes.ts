@@ -1,4 +1,4 @@
-/** The record of changes: what tasks and patches have begun, and what became of it. An entry is written before its command is sent. Pure. */
+/** The record of changes: what tasks and patches have begun, and how each ended. An entry is written before its command is sent. Pure. */
 
 import type { IdentityPart } from "../../../../shared/definition/schema/identity-schema.ts";
 import type { HookPoint, TaskAction } from "../../../../shared/tasks.ts";
@@ -8,11 +8,11 @@ import type { RecordedNode } from "./rivalry.ts";
 
 /** One task of one job in one cluster. */
 export interface TaskChange {
-  /** The run or job that asked for it. */
+  /** The run or job that asked for the task. */
   readonly job: string;
   readonly task: string;
   readonly moment: HookPoint;
-  /** `cluster`: it runs on one node, and may change all. */
+  /** `cluster` means that the task runs on one node, and may change all nodes. */
   readonly scope: "node" | "cluster";
   /** The last run that has worked on the job, and whether that was its undo. */
   readonly run: string;
@@ -21,17 +21,17 @@ export interface TaskChange {
   readonly pending: readonly string[];
   /** The nodes that the job was told to leave out. */
   readonly without: readonly string[];
-  /** Where it runs. `outage` ends when a person starts the cluster. */
+  /** The part of the job in which the task runs. An `outage` ends when a person starts the cluster. */
   readonly during: "turns" | "drains" | "outage" | "service";
-  /** By node: its last command there. */
+  /** By node, the last command of the task or its undo there. */
   readonly attempts: Readonly<Record<string, Attempt>>;
-  /** Nodes may have had the task without a record of it: a person has closed the job, or the journal has lost later runs. */
+  /** Why nodes may have had the task without a record of it: a person has closed the job, or the journal has lost later runs. */
   readonly doubt?: "accepted" | "lost-runs";
   /** The run that began this change had no record of changes in its plan. A failure is then forgotten once its node is seen up. */
   readonly isUntracked?: true;
 }
 
-/** `open`: sent or shown, without a result. Nothing but `done` says what the command has left behind. */
+/** How a command ended. `open` means sent or shown, without a result yet. Only `done` says what the command has left behind. */
 export type ChangeResult = "open" | "unknown" | "failed" | "done";
 
 export interface Attempt {
@@ -40,24 +40,27 @@ export interface Attempt {
   readonly atMs: number;
   readonly isUndo: boolean;
   readonly result: ChangeResult;
-  /** The servers in its scope were down, or it restarts them itself. */
+  /** The servers in the task's scope were down, or the task restarts them itself. */
   readonly wasDown: boolean;
-  /** The number of the run that made the change. A higher one is on top of it. */
+  /** The number of the run that made the change. A change with a higher number was made on top of this one. */
   readonly place: number;
   readonly digest: string;
   readonly hasUndo: boolean;
-  /** Empty if unknown, like the version. */
+  /** `undoDigest` and `versionBefore` are empty if unknown. */
   readonly undoDigest: string;
   readonly versionBefore: string;
-  /** Who has accepted it although it is not done. */
+  /** Who has accepted the attempt although it is not done. */
   readonly acceptedBy?: string;
   /** The later job that has run the same task, or its undo, with success. */
   readonly repairedBy?: string;
-  /** A later job that has patched its host. */
+  /** A later job that has patched the attempt's host. */
   readonly patchedBy?: string;
-  /** Why a resume of its job repeats it although it is done. It is also the override. Found on reading, and stored only in plans. */
+  /**
+   * Why a resume of the job repeats this attempt although it is done. The value is also the name of the override. It is determined when the
+   * record is read, and stored only in plans.
+   */
   readonly outdated?: "task-changed" | "task-too-old";
-  /** While it has no result: the attempt that counts again if this command never began. */
+  /** The attempt that counts again if this command never began. Kept only while this one has no result. */
   readonly previous?: Attempt | undefined;
 }
 
@@ -69,7 +72,7 @@ export interface PatchChange {
   readonly argv: readonly string[];
   readonly atMs: number;
   readonly result: Exclude<ChangeResult, "done">;
-  /** By CLUSTER/NODE. */
+  /** The versions before the patch, by CLUSTER/NODE. */
   readonly versionsBefore: Readonly<Record<string, string>>;
   readonly previous?: PatchChange | undefined;
 }
@@ -80,22 +83,22 @@ export type Identity = Readonly<Partial<Record<IdentityPart, string>>>;
 export interface ChangedNode {
   readonly job: string;
   readonly run: string;
-  /** From before the change. */
+  /** The node's identity before the change. */
   readonly identity: Identity;
-  /** What its last check has found. */
+  /** What the node's last check has found. */
   readonly finding?: {
     readonly rule: string;
     readonly message: string;
     readonly passesWhen: string;
     readonly override: string | null;
   };
-  /** A person has closed its finding. A start still checks it, but a server that runs is taken as it is. */
+  /** A person has closed the finding. A start still checks the node, but a server that runs is taken as it is. */
   readonly isAccepted?: true;
 }
 
 export type ChangedNodes = Readonly<Record<string, ChangedNode>>;
 
-/** By old name: the new one. */
+/** Maps each old name to its new one. */
 export type Renaming = Readonly<Record<string, string>>;
 
 /** The nodes that have left a cluster's file, newest first. They may come back under other names. */
@@ -113,7 +116,7 @@ export interface RunningCommand {
   readonly action: string;
   /** Missing for a command on the whole host. */
   readonly target?: { readonly cluster: string; readonly node: string };
-  /** Of a reboot or power-off: it is over once the host has left this boot. */
+  /** Set for a reboot or power-off. The command is over once the host has left this boot. */
   readonly boot?: string;
 }
 
@@ -121,12 +124,12 @@ export interface RunningCommand {
 export interface OpenJob {
   readonly id: string;
   readonly verb: Verb;
-  /** The job whose tasks it does or undoes. */
+  /** The job whose tasks this one runs or undoes. */
   readonly job: string;
-  /** A job that is paused, or waits for a window. It leaves its clusters to others. */
+  /** True for a job that is paused, or waits for a window. It leaves its clusters to others. */
   readonly isIdle: boolean;
   readonly startedAtMs?: number;
-  /** The number of the cluster's newest run before it began. */
+  /** The number of the cluster's newest run before this run or job began. */
   readonly runsBefore?: number;
 }
 
@@ -144,20 +147,20 @@ export const listAttempts = (changes: TaskChanges = []): NodeChange[] =>
 export const findAttempt = (change: TaskChange | undefined, node: string): Attempt | undefined =>
   change && Object.hasOwn(change.attempts, node) ? change.attempts[node] : undefined;
 
-/** Orders attempts. Their times cannot, because they come from the clocks of several controllers. */
+/** The number of the attempt's run, by which attempts are sorted. Their times would not do: they come from several controllers' clocks. */
 export const readRunNumber = ({ command }: Attempt): number => numberOf(command.split("/")[0] ?? "").number ?? 0;
 
 export const isUnresolved = ({ result, acceptedBy, repairedBy }: Attempt): boolean =>
   result !== "done" && acceptedBy === undefined && repairedBy === undefined;
 
-/** The journal has lost its command, so only the number of its run is known. */
+/** Whether the journal has lost the attempt's command, so that only the number of its run is known. */
 export const isKnownOnlyToHost = ({ command }: Attempt): boolean => command.endsWith("/");
 
 /** Whether the node may have some of the change from this attempt's job. */
 export const isApplied = ({ isUndo, result, repairedBy }: Attempt): boolean =>
   !(isUndo && result === "done") && repairedBy === undefined;
 
-/** What a job has left on nodes. */
+/** Lists the attempts of a job that may have left some of its change on a node. */
 export const listApplied = (changes: TaskChanges = [], jobId = ""): NodeChange[] =>
   listAttempts(changes.filter((change) => change.job === jobId)).filter(({ attempt }) => isApplied(attempt));
 

@@ -39,7 +39,7 @@ function describeSides({ rivals, kept }: Unfinished<"two-leaders">): string {
   return `${names} ${rivals.flat().length === 1 ? "has" : "have"} taken writes apart from the side that ${listNames(kept)} continued`;
 }
 
-/** "the task backup of db.7" */
+/** Names a command for people, such as "the task backup of db.7". */
 export function nameCommand({ action, job }: Pick<RunningCommand, "action" | "job">): string {
   const task = parseTaskAction(action);
   return `the ${task ? nameTask(task) : action} of ${job}`;

@@ -1,4 +1,7 @@
-/** What the record of two leaders means for a plan: who must not start, and whose copy a start does without. Pure. */
+/**
+ * Evaluates a plan for a cluster that has had two leaders: which nodes must not start, and whose copies a start does without. The rivals
+ * are the nodes that took writes apart from the others. Pure.
+ */
 
 import { formatPreview, formatSteering } from "../../../../shared/advice/format-request.ts";
 import { listNames } from "../../../../shared/document/nearest.ts";
@@ -47,7 +50,10 @@ export function refuseRivalStart(cluster: string, one: Unfinished<"two-leaders">
   };
 }
 
-/** `started`: the nodes that the plan starts. A tool knows neither `--without` nor the cluster file, so it may start every rival. */
+/**
+ * Refuses to start a rival, or to start first a node that may have followed one. `started` are the nodes that the plan starts. A vendor's
+ * tool (`--by-task`) knows neither `--without` nor the cluster file, so it may start every rival.
+ */
 export function evaluateRivalry(
   request: PlanRequest,
   started: ReadonlySet<string>,

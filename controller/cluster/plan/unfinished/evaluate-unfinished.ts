@@ -55,7 +55,7 @@ export function evaluateUnfinished(
   return { refused, warnings: mentioned.map((one) => `${capitalize(describeUnfinished(one))}.`) };
 }
 
-/** Also where the product needs no command: a task, or the work on a drained host, follows all the same. */
+/** Lists the nodes that the plan changes, even where the product needs no command: a task, or the work on a drained host, still follows. */
 function listChangedNodes(request: PlanRequest, phases: readonly PlannedPhase[]): Set<string> {
   const { verb, options } = request;
   const named = isRollHalf(verb) ? (options.nodes ?? []) : [];
@@ -65,7 +65,7 @@ function listChangedNodes(request: PlanRequest, phases: readonly PlannedPhase[])
   return new Set([...ofTasks, ...named]);
 }
 
-/** With those that a drain, or the stop of a restart, takes down: their start follows in another run. */
+/** Lists the nodes that the plan starts, including those that a drain or the stop of a restart takes down for another run to start. */
 function listStartedNodes(
   { definition, verb, options }: PlanRequest,
   nodes: readonly PlannedNode[],
@@ -101,7 +101,7 @@ function refuseBusyHost(
   ];
 }
 
-/** Advice cannot run the checks, so it goes by their last result. A real run repeats them before the start. */
+/** Repeats the refusal from a node's last check, for advice, which cannot run checks. A real run repeats the checks before the start. */
 function refuseByLastCheck(request: PlanRequest, { node, finding }: Unfinished<"failed-check">): Refusal[] {
   return request.probing === "live" || getsTaskFirst(request, node) ? [] : [finding];
 }
@@ -130,7 +130,10 @@ function refuseHalfChanged(
   ];
 }
 
-/** A tool knows neither `--without` nor the cluster file, so it also starts the nodes that they leave out. */
+/**
+ * Refuses a vendor's tool (`--by-task`) while a task may be half done on a node that the plan leaves out. The tool knows neither
+ * `--without` nor the cluster file, so it also starts such nodes.
+ */
 function refuseToolBesideLeftOut({ cluster, clusterRecord, options }: PlanRequest, tool: RequestedTask): Refusal[] {
   return listAttempts(clusterRecord.changes ?? [])
     .filter(
@@ -146,7 +149,10 @@ function refuseToolBesideLeftOut({ cluster, clusterRecord, options }: PlanReques
     }));
 }
 
-/** Whoever returns, patches or starts a drained host has named it, and the plan warns of the patch. */
+/**
+ * Refuses to start nodes on a host whose patch may be half done. A step of a host's job and a drained host are exempt: whoever returns,
+ * patches or starts a drained host has named it, and the plan warns of the patch.
+ */
 function refuseHalfPatched(
   request: PlanRequest,
   one: Unfinished<"half-patched">,

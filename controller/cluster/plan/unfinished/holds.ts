@@ -1,29 +1,32 @@
-/** The record of holds: the units that must not start, by host. A hold belongs to a server's place, whatever the cluster file calls it. Pure. */
+/**
+ * The record of holds: the systemd units that must not start, by host. A hold belongs to a server's place on its host, whatever the
+ * cluster file calls that server. Pure.
+ */
 
 import { type Cluster, type ClusterNode, findNode } from "../../../../shared/cluster/cluster.ts";
 import { readNodeCommand } from "../../../../shared/node-command.ts";
 import { findNodeInPlace, type RecordedNode } from "./rivalry.ts";
 
 export interface Hold {
-  /** The agent files it under this id, which has the form of a node's command. */
+  /** The id under which the agent stores the hold. It has the form of the id of a node's command. */
   readonly id: string;
-  /** Empty, like the roles of the node, if no cluster file had the node when the hold was first reported. */
+  /** The node's product. This and the node's roles are empty if no cluster file had the node when the hold was first reported. */
   readonly product: string;
   readonly node: RecordedNode;
-  /** It has ended, and stays on record until its host no longer reports it. */
+  /** The hold has ended, and stays on record until its host no longer reports it. */
   readonly isEnded?: true;
 }
 
 export type HoldsByHost = Map<string, readonly Hold[]>;
 
-/** What becomes of the holds of a cluster that is removed. Empty: the person has not chosen. */
+/** What becomes of the holds of a cluster that is removed. Empty means that the person has not chosen. */
 export type HoldsChoice = "keep" | "lift" | "";
 
 export interface HoldChanges {
-  /** Those that are on record already stay as they are. */
+  /** New holds. Any that are already on record stay as they are. */
   readonly added?: readonly Hold[];
   readonly ended?: readonly Hold[];
-  /** These leave the record. */
+  /** The holds to remove from the record. */
   readonly gone?: readonly Hold[];
 }
 
@@ -38,13 +41,13 @@ export function applyHoldChanges(record: HoldsByHost, { added = [], ended = [], 
   for (const hold of gone) replace(hold, []);
 }
 
-/** The node whose unit it holds. A node of the same name on another host has another unit. */
+/** Finds the node whose unit the hold locks. A node of the same name on another host has another unit. */
 export function findHeldNode(cluster: Cluster, { node }: Hold): ClusterNode | undefined {
   const named = findNode(cluster, node.name);
   return findNodeInPlace(cluster, node) ?? (named?.host === node.host ? named : undefined);
 }
 
-/** An agent accepts a hold only under the present names of its cluster and node. */
+/** Rewrites a hold's id with the present names of its cluster and node, because an agent accepts it only under those. */
 export function renameHold(id: string, cluster: string, node: string): string {
   const [run, phase, , action, attempt] = id.split("/");
   return [readNodeCommand(id).cluster === cluster ? run : `${cluster}.0`, phase, node, action, attempt].join("/");

@@ -1,4 +1,4 @@
-/** The one check of whether a job still fits the present, for its resume and its undo alike. Pure. */
+/** Checks whether an earlier job still fits the cluster's present state. Both its resume and its undo use this one check. Pure. */
 
 import { listNames } from "../../../../shared/document/nearest.ts";
 import { inOneUnit } from "../../../../shared/duration-text.ts";
@@ -28,7 +28,7 @@ import { listLastReleases, listSeriesChanges } from "./version-changes.ts";
 export const VERSION_RULE = "version-changed";
 export const UNDO_CHANGED = "undo-changed";
 const MAY_HAVE_RUN = "task-may-have-run";
-/** No repair of the cluster lifts these: the job belongs to a state that has gone. */
+/** The rules that no repair of the cluster satisfies, because the job belongs to a state that has gone. */
 export const UNFIT_RULES: readonly string[] = [
   "newer-change",
   "upgraded-by-hand",
@@ -37,13 +37,13 @@ export const UNFIT_RULES: readonly string[] = [
   MAY_HAVE_RUN,
 ];
 
-/** The plan of a prompt resume does not mention its age. */
+/** The plan of a resume or undo mentions the job's age only if its last task ran longer ago than this. */
 const MENTIONED_AFTER_MS = 3_600_000;
 
 interface JobRequest extends PlanRequest {
   /** The nodes on which the request would act. */
   readonly acted: ReadonlySet<string>;
-  /** What the nodes that are up run now. */
+  /** By node, the release that it runs now, where that is known. */
   readonly releases: Readonly<Record<string, Release>>;
 }
 
@@ -59,7 +59,7 @@ export function evaluateJobFit(
   phases: readonly PlannedPhase[],
 ): JobFit {
   const { undo, resumes } = planned.options;
-  // The resume of a job was evaluated with its plan.
+  // If this is a step of a resumed job, the resume was already evaluated with the job's plan.
   const job = undo || (readStepOrigin(planned.options)?.taskJob ? undefined : resumes);
   if (!job) return { refused: [], warnings: [], notes: [] };
   const found = planned.cluster.nodes.map((node) => [node.name, readRelease(snapshot, node)] as const);
@@ -77,7 +77,10 @@ export function evaluateJobFit(
   };
 }
 
-/** `findDigest`: of the undo that the node would get now. Undefined or empty if there is none, or that is not known. */
+/**
+ * Refuses an undo whose command has changed since its task ran. `findDigest` returns the digest of the undo that the node would get now:
+ * undefined or empty if there is none, or if that is not known.
+ */
 export function refuseChangedUndos(
   { clusterRecord, options }: TaskRequest,
   findDigest: (undone: NodeChange) => string | undefined,
@@ -95,7 +98,7 @@ export function refuseChangedUndos(
   );
 }
 
-/** Only for advice, which asks no host. A plan quotes the host's own answer. */
+/** Refuses tasks that no host has any more. Only for advice, which asks no host; a live plan quotes the host's own answer. */
 function refuseMissingTasks(request: JobRequest): Refusal[] {
   const { cluster, clusterRecord, probing } = request;
   const isMissing = (task: RequestedTask): boolean =>
@@ -136,7 +139,7 @@ function refuseUndo(request: JobRequest, job: string): Refusal[] {
   ];
 }
 
-/** A start that runs no task is never refused here. */
+/** Refuses a resume that no longer fits the cluster. A start that runs no task is never refused here. */
 function refuseResume(request: JobRequest, job: string, own: readonly NodeChange[]): Refusal[] {
   const { definition, verb, options, clusterRecord, acted } = request;
   const { changes = [], versionChanges } = clusterRecord;
@@ -174,7 +177,10 @@ function refuseResume(request: JobRequest, job: string, own: readonly NodeChange
   ];
 }
 
-/** `nodes`: those that would get a task or an undo. An accepted job can still be undone on the nodes that are known to have it. */
+/**
+ * Refuses to run a task or an undo on `nodes` if they may have had it without a record. An accepted job can still be undone on the nodes
+ * that are known to have it.
+ */
 function refuseDoubted({ clusterRecord, options }: JobRequest, job: string, nodes: readonly string[]): Refusal[] {
   const own = clusterRecord.changes?.filter((change) => change.job === job) ?? [];
   // A job whose first task the journal has lost has no record.
@@ -191,7 +197,7 @@ function refuseDoubted({ clusterRecord, options }: JobRequest, job: string, node
   });
 }
 
-/** The task has failed, and its nodes now run another version than Muster last saw. Somebody else has finished the work. */
+/** Refuses if the task has failed and its nodes now run another version than Muster last saw: somebody else has then finished the work. */
 function refuseUpgradeByHand(
   { clusterRecord, releases }: JobRequest,
   job: string,
