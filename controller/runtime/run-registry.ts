@@ -1,6 +1,6 @@
 /**
- * The runs of the journal as the API shows them. What a run does now is known only where it is executed. One that has
- * ended is read from its log when somebody asks.
+ * Looks up the runs of the journal for the API. What a run is doing now is known only to the controller that executes it. A run that has
+ * ended is read from its log on request.
  */
 
 import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
@@ -53,7 +53,7 @@ export class RunRegistry {
     this.#dependencies = dependencies;
   }
 
-  /** The open runs and the last that have ended, newest first. `cluster`: only those of that one. */
+  /** Lists the open runs and the last that have ended, newest first. A `cluster` of null means all clusters. */
   all(cluster: string | null): readonly RunSummary[] {
     const ended = [...this.#dependencies.store.state.ended.values()];
     return [...this.allOpen().map(summarizeRun), ...ended]
@@ -65,7 +65,7 @@ export class RunRegistry {
   last = (cluster: string): RunSummary | null =>
     findRunSummary(this.#dependencies.store.state, `${cluster}.${this.#newest(cluster)}`);
 
-  /** The newest runs, at most so many, newest first. Reads from the journal those that are not remembered. */
+  /** Lists at most `max` runs, newest first. Runs that are no longer in memory are read from the journal. */
   async list(cluster: string | null, max: number, search?: RunSearch): Promise<readonly RunSummary[]> {
     const named = cluster === null ? [...this.#dependencies.store.state.newest.keys()] : [cluster];
     const clusters = search ? named.filter(search.hasCluster) : named;
@@ -82,8 +82,8 @@ export class RunRegistry {
   }
 
   /**
-   * The runs of a job in one cluster, oldest first, from the journal. Its log does not name them, so they are searched among those that
-   * began between two places in the stream.
+   * Reads the runs of a job in one cluster from the journal, oldest first. The job's log does not name them, so they are searched among the
+   * runs that began between the stream positions `first` and `last`.
    */
   async readOfJob(jobId: string, cluster: string, first: number, last: number): Promise<RunSummary[]> {
     const peek = (n: number) => this.#dependencies.journal.peek(`${cluster}.${n}`, 1);
@@ -94,7 +94,7 @@ export class RunRegistry {
       else low = middle;
     }
     const runs: RunSummary[] = [];
-    // From the first run after them, which may have been on its way when the job was aborted.
+    // Goes back from the first run after `last`, which may have been about to start when the job was aborted.
     for (let n = high; n > 0; n = this.#skipGap(cluster, n - 1)) {
       const { sequence = first, event } = (await peek(n)) ?? {};
       if (sequence < first) break;
@@ -106,7 +106,7 @@ export class RunRegistry {
     return runs;
   }
 
-  /** This number, or the last one before it if a restore or a loss has skipped it. */
+  /** Returns the run number `n`, or the last one before it if a restore or a loss has skipped `n`. */
   #skipGap(cluster: string, n: number): number {
     for (const [id, before] of this.#dependencies.store.state.follows) {
       const { series, number } = numberOf(id);
@@ -115,7 +115,7 @@ export class RunRegistry {
     return n;
   }
 
-  /** By id, or the open or last one of a cluster by its name. Throws MusterError("not-found"). */
+  /** Returns a run by its id, or a cluster's open or last run by the cluster's name. Throws MusterError("not-found"). */
   async get(name: string): Promise<RunRecord> {
     const { store, clusters, executors } = this.#dependencies;
     const id = this.clusterOf(name) === name ? `${name}.${this.#newest(name)}` : name;
@@ -136,7 +136,7 @@ export class RunRegistry {
     return number !== null && number > 0 && number <= this.#newest(series) ? series : null;
   }
 
-  /** The open runs as they are executed. `cluster`: only that of this one, which has at most one. */
+  /** Lists the open runs with what they are doing now. A cluster has at most one; null means all clusters. */
   open(cluster: string | null): readonly RunRecord[] {
     return this.allOpen()
       .filter((run) => cluster === null || run.cluster.name === cluster)
@@ -152,13 +152,13 @@ export class RunRegistry {
     return findOpenRun(this.#dependencies.store.state, cluster);
   }
 
-  /** `wh.12` if the last run of `wh` was `wh.11`. `used`: the highest number that hosts know. */
+  /** Names a cluster's next run: `wh.12` if the last run of `wh` was `wh.11`. `used` is the highest run number that hosts know. */
   nextId = (cluster: string, used = 0): ReturnType<typeof numberNext> =>
     numberNext(cluster, this.#newest(cluster), Math.max(used, this.#dependencies.store.state.restored?.skipTo ?? 0));
 
   #newest = (cluster: string): number => this.#dependencies.store.state.newest.get(cluster) ?? 0;
 
-  /** The newest run of a cluster with a lower number. */
+  /** Finds the cluster's newest run with a number below `number`. */
   async #before(cluster: string, number: number): Promise<RunSummary | null> {
     for (let n = this.#dependencies.store.state.follows.get(`${cluster}.${number}`) ?? number - 1; n > 0; n -= 1) {
       const id = `${cluster}.${n}`;
@@ -197,8 +197,9 @@ export const findOpenRun = ({ runs }: StoredState, cluster: string): Run | null 
   runs.values().find((run) => run.cluster.name === cluster) ?? null;
 
 /**
- * Runs that the hosts' ledgers know and the journal does not: NATS lost them, or the journal comes from a backup. Their numbers must not be used again, and what they switched off is still owed. Pure.
- * `journal.newest`: the number of the cluster's newest run in the journal. A host is believed only about its own nodes.
+ * Adds to a cluster record the lost runs: those that the hosts' ledgers know and the journal does not, because NATS lost them or the
+ * journal comes from a backup. Their numbers must not be used again, and what they switched off must still be restored. `journal.newest` is
+ * the number of the cluster's newest run in the journal. A host is believed only about its own nodes. Pure.
  */
 export function addLostRuns(
   clusterRecord: ClusterRecord,
@@ -259,7 +260,7 @@ const doubtChanges = (clusterRecord: ClusterRecord): ClusterRecord => ({
   hasForgottenRuns: true,
 });
 
-/** Whether a lost run may have had tasks that no host lists any more. Of its closed runs, a host tells only the newest one's tasks. */
+/** Whether a lost run may have had tasks that no host lists any more. A host reports the tasks of only its newest closed run. */
 function hasForgottenRun(
   reports: readonly ClusterRuns[],
   journal: { readonly newest: number; readonly isCutOff?: boolean },
@@ -278,7 +279,10 @@ function hasForgottenRun(
   return [...listed].filter((run) => run >= first).length <= last - first;
 }
 
-/** An agent reports only the node that ran a command. If it did so for another node, that may be any to which the action applies. */
+/**
+ * Lists the nodes that an action may have affected. An agent reports only the node that ran a command; if that node acted for another
+ * (`via`), it may have been any node to which the action applies.
+ */
 function listSubjects(
   { cluster, definition }: Pick<KnownCluster, "cluster" | "definition">,
   node: string,

@@ -13,9 +13,9 @@ export interface RunRecord {
   readonly definition: Definition;
   /** In a rehearsal, how many times faster than real time the hosts run. Default 1. */
   readonly speed?: number;
-  /** When a node that the run waits for last showed progress, by the clock of the observations. Missing if none tells. */
+  /** When a node that the run waits for last showed progress, by the clock of the observations. Missing if no node reports progress. */
   readonly movedAt?: number | undefined;
-  /** Of its cluster. They decide whether an undo is offered. */
+  /** The version changes of the run's cluster. They decide whether an undo is offered. */
   readonly versionChanges?: ClusterRecord["versionChanges"];
 }
 
@@ -29,11 +29,11 @@ export interface StartRunRequest {
   readonly reason: string;
   readonly ticket: string;
   readonly onPause: "ask" | "abort";
-  /** Chosen by the caller. Who asks again with the same key gets what the first request started. */
+  /** Chosen by the caller. A repeated request with the same key returns what the first request started. */
   readonly key?: string;
   /** The job that this run is a step of, if any. Its approval counts for the run. */
   readonly parentJob?: ParentJob;
-  /** What the caller says about the second person that a cluster may need. Checked when the run starts. */
+  /** The second person's approval as the caller states it, if the cluster needs one. It is checked when the run starts. */
   readonly approval?: GivenApproval;
 }
 

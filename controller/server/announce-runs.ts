@@ -5,7 +5,7 @@ import { isRollHalf } from "../cluster/plan/drain/roll-halves.ts";
 import { files, writeAtomically } from "../rehearsal/simulator/files.ts";
 import type { AnnouncedRun } from "../rehearsal/simulator/simulator.ts";
 
-/** `worlds`: by cluster, its simulator's directory. */
+/** `worlds` maps each cluster to the directory of its simulator. */
 export function announceRuns(orchestrator: OrchestratorApi, worlds: Readonly<Record<string, string>>): void {
   const announced = new Set<string>();
   orchestrator.onChange(() => {

@@ -5,7 +5,7 @@ import type { OrchestratorApi } from "../api/orchestrator-api.ts";
 import { nameRootJob } from "../cluster/run/model/evolve-changes.ts";
 import { mayCloseByHand } from "../cluster/run/model/run-tasks.ts";
 
-/** Such a run has no open command, so it ends as soon as its abort is journalled. */
+/** How long to wait for the run's end. It has no open command, so it ends as soon as its abort is journalled. */
 const ENDS_WITHIN_MS = 5_000;
 const POLL_MS = 50;
 
@@ -16,7 +16,10 @@ interface Closing {
   readonly reason: string;
 }
 
-/** Does nothing to any other run. If the run is still open afterwards, the acceptance is refused. */
+/**
+ * Aborts the job's run if it is paused at a failed task, and does nothing to any other run. If the run is still open afterwards, the
+ * request to close the job is refused.
+ */
 export async function endRunPausedAtTask(
   orchestrator: Pick<OrchestratorApi, "openRuns" | "request">,
   clock: Clock,

@@ -1,4 +1,7 @@
-/** Adds clusters to the inventory, and removes them. A removed cluster's history, debts and run numbers stay, and no command goes to a host. */
+/**
+ * Adds clusters to the inventory, and removes them. A removed cluster keeps its history, its run numbers and what is still to restore, and
+ * no command goes to a host.
+ */
 
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
@@ -35,10 +38,13 @@ export interface ClusterFilesDependencies {
 
 /** What the journal adds to the text of a file: its path, who applied it, the writer and a hash. */
 const ENVELOPE_BYTES = 8_192;
-/** Agents choose these names, and each becomes an alarm. */
+/** The most clusters that are reported as missing. The names come from agents, and each becomes an alarm. */
 const MAX_MISSING = 100;
 
-/** Call this before reading the stored files or these `texts`. If the thread fails, they are parsed on the event loop. */
+/**
+ * Parses large cluster files ahead in another thread. Call it before reading the stored files or these `texts`. If the thread fails, they
+ * are parsed on the event loop.
+ */
 export async function prepareClusterFiles(
   { store, thread, log }: OrchestratorParts,
   ...texts: string[]
@@ -50,7 +56,10 @@ export async function prepareClusterFiles(
   );
 }
 
-/** Call this before a file is applied or previewed. It does the long parts of that in another thread or in slices, and keeps their results. */
+/**
+ * Does the slow parts of checking a file in another thread or in slices, and caches their results. Call it before the file is applied or
+ * previewed.
+ */
 export async function prepareNewFile(parts: OrchestratorParts, file: string, text: string): Promise<void> {
   await prepareClusterFiles(parts, text);
   if (!parts.thread || parts.store.state.files.values().some((stored) => stored.text === text)) return;
@@ -63,7 +72,7 @@ export async function prepareNewFile(parts: OrchestratorParts, file: string, tex
   await yieldIfLarge(systemClock, cluster);
 }
 
-/** What `storeClusterFile` would do among clusters with these needs. Throws InputError if it would refuse the file. */
+/** Returns what `storeClusterFile` would do, given which clusters need which (`needs`). Throws InputError if it would refuse the file. */
 export function previewClusterFile(
   { store, definitions }: ClusterFilesDependencies,
   file: string,
@@ -132,7 +141,10 @@ export async function storeClusterFile(
   return { name, changed: true };
 }
 
-/** Throws not-found, run-open, in-order, cluster-needed, units-held. Resolves to what has become of its holds, in sentences. */
+/**
+ * Removes a cluster, and returns sentences that say what has become of its holds. Throws not-found, run-open, in-order, cluster-needed,
+ * units-held.
+ */
 export async function removeCluster(
   parts: OrchestratorParts,
   name: string,
@@ -154,7 +166,7 @@ export async function removeCluster(
   const hosts = probing ?? new Set(clusters.known.get(name)?.cluster.nodes.map(({ host }) => host));
   const cluster = clusters.known.get(name)?.cluster;
   const edits = cluster && { former: listRemovedNodes(cluster, store.state.clusterRecords.get(name)?.former) };
-  // Before the write, so that no run starts during it.
+  // The cluster is dropped before the write, so that no run starts during the write.
   clusters.delete(name);
   try {
     const event: InventoryEvent = { type: "cluster-removed", atMs: clock.wall(), who, reason, ...edits };
@@ -167,7 +179,10 @@ export async function removeCluster(
   return await applyHoldsChoice(parts, name, holds, { who, reason });
 }
 
-/** The clusters that agents were told to probe, and that the journal has neither as stored nor as removed, each with those hosts. */
+/**
+ * Lists the clusters that agents were told to probe but that the journal has neither as stored nor as removed, each with the hosts that
+ * probe it.
+ */
 export function listMissingClusters({
   store,
   observations,
@@ -189,7 +204,10 @@ export function listMissingClusters({
   return missing;
 }
 
-/** Tells an agent to stop probing the removed clusters that its heartbeat or `also` names. If the call fails, the next heartbeat repeats it. */
+/**
+ * Tells an agent to stop probing the removed clusters that its heartbeat or `also` names. If the call fails, it is repeated at the next
+ * heartbeat.
+ */
 export function releaseNodes(
   { store, observations, leadership, agents }: OrchestratorParts,
   host: string,

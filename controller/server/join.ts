@@ -1,6 +1,6 @@
 /**
- * `muster-controller join HOST:PORT`: makes this host a further controller of a fleet. It gets the authority's key too: every controller can
- * admit, so that the loss of one locks nobody out.
+ * `muster-controller join HOST:PORT`: makes this host a further controller of a fleet. It also gets the key of the certificate authority:
+ * every controller can admit members, so that the loss of one locks nobody out.
  */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";

@@ -1,4 +1,7 @@
-/** What a running controller does so that Muster outlives a host: keeps its copy, repairs the journal, and completes the group. */
+/**
+ * What a running controller does so that Muster survives the loss of a host: it keeps its copy of the journal, repairs the journal, and
+ * forms the NATS group anew once a removed controller is replaced.
+ */
 import { systemClock } from "../../shared/clock.ts";
 import { evaluateInstallation } from "../doctor/evaluate-facts.ts";
 import { inspectInstallation } from "../doctor/inspect-installation.ts";
@@ -49,7 +52,7 @@ export function keepRedundancy(controller: Controller, peers: Peers): void {
   void repeat(REPLICA_CHECK_MS, async () => {
     if (!peers.describe().controllers.some(({ votes }) => votes)) return;
     const now = (await bus.listCurrentReplicas?.(JOURNAL_STREAM).catch(() => [])) ?? [];
-    // A replica lags for a moment after each write.
+    // A replica lags for a moment after each write, so one that was current at the previous check still counts.
     peers.currentReplicas = [...new Set([...now, ...earlier])];
     earlier = now;
   });
@@ -65,7 +68,10 @@ export function keepRedundancy(controller: Controller, peers: Peers): void {
   });
 }
 
-/** The first leader of an empty store fills it from its files, so it must be the controller that has the most. */
+/**
+ * Waits while NATS is empty and another controller may have more of the journal. The first leader of an empty store fills it from its
+ * files, so it must be the controller that has the most.
+ */
 export async function yieldToFullerCopy({ bus, stopping, log }: Controller, peers: Peers): Promise<void> {
   const { bytes } = peers.copy;
   const mayHaveMore = (): string | undefined =>

@@ -69,7 +69,7 @@ export interface Controller extends ControllerSetup {
   readonly tellOfRemovals: (host?: string) => void;
 }
 
-/** Waits for NATS, because the journal is there. */
+/** Opens the parts of a controller. Waits for NATS, because the journal is stored there. */
 export async function openController(setup: ControllerSetup): Promise<Controller> {
   const { config, certificates, definitions, held, log, fleet, peers, notifier, stopping } = setup;
   const { signal } = stopping;
@@ -77,7 +77,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
   const group = peers?.record.group;
   const bus = await connect(natsOf(config), {
     groupId: group?.id,
-    // Its own server, so that the death of another host does not break its connection.
+    // A member of the group uses its own NATS server, so that the death of another host does not break its connection.
     listServers: group?.controllers.includes(config.name) && !config.nats.servers ? () => [ON_THIS_HOST] : undefined,
     log,
     signal,
@@ -160,7 +160,7 @@ export class ControllerStatus {
   leaderAddress: string | null = null;
   /** Where that leader's console is. */
   leaderConsole: string | null = null;
-  /** Its files have events that the leader lacks. */
+  /** Set when this controller's files have events that the leader lacks, so that it should take over. */
   wantsLease = false;
   whyUnwritable = (): string => "";
   #waitingFor: string | null = null;
@@ -180,11 +180,11 @@ export class ControllerStatus {
     if (reason) void this.#notifier.ready();
   };
 
-  /** What hinders this controller now, empty if nothing. */
+  /** Says what hinders this controller now. Empty if nothing does. */
   degraded = (): string =>
     [this.whyUnwritable(), this.#waitingFor ?? (this.#bus.connected ? "" : "NATS is away")].filter(Boolean).join("; ");
 
-  /** Milliseconds since 1970, null while NATS answers. */
+  /** Since when NATS has been unavailable, in milliseconds since 1970. Null while NATS answers. */
   natsUnavailableSince = (): number | null => {
     const { unavailableSince } = this.#bus;
     return unavailableSince === null ? null : systemClock.wall() - (systemClock.now() - unavailableSince);

@@ -1,6 +1,6 @@
 /**
- * What a controller does for its fleet before NATS is there, and what it then shares with the other controllers: hosts can join at any time,
- * callers learn what is missing, and NATS learns its users.
+ * Opens the parts of a controller that work without NATS, so that hosts can join at any time, callers learn what is missing, and NATS gets
+ * its list of users. Once NATS is there, the list of members is shared with the other controllers.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -26,13 +26,13 @@ const ANYWHERE = formatEveryAddress(7410);
 
 export interface OpenFleet {
   readonly api: Api;
-  /** Null where it is off. */
+  /** Null if the HTTP server is turned off. */
   readonly http: HttpServer | null;
   /** Undefined in a rehearsal, which has no members either. */
   readonly certificates: Certificates | undefined;
   readonly fleet: FleetIdentity | null;
   readonly peers: Peers | null;
-  /** Call this once the journal is there. */
+  /** Exchanges the list of members with the other controllers. Call it once the journal is open. */
   share(bus: Bus): Promise<void>;
 }
 
@@ -73,7 +73,7 @@ export async function openFleet(
   const hasUsers = file !== DEFAULT_NATS_USERS || existsSync(file) || dirname(file) === config.state;
   const keepUsers = () =>
     hasUsers && keepNatsUsers({ members, fleet: certificates.identity.fleet, file, pidFile, log, signal });
-  // A list that was lost is first read from the other controllers: NATS would refuse everybody who is not in it.
+  // A lost list of members is first read from the other controllers: NATS would refuse everybody who is not in it.
   const waits = fleet.listWasLost && knowsUser(file, readFileSync(certificates.config.cert));
   if (!waits) await keepUsers();
   return {

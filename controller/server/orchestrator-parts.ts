@@ -65,21 +65,19 @@ export interface OrchestratorDependencies {
   readonly speed: number;
   /** See EventStoreDependencies. */
   readonly snapshotEvery?: number;
-  /**
-   * For the lease, calls and polls: real time, even in a rehearsal. The system clock, unless a simulation replaces it.
-   */
+  /** The clock for the lease, calls and polls: real time, even in a rehearsal. The system clock, unless a simulation replaces it. */
   readonly realTime?: Clock;
-  /** Takes its place for everything but the lease: a rehearsal's time, which slows down on a busy machine. */
+  /** Replaces `realTime` for everything but the lease. It is a rehearsal's time, which slows down on a busy machine. */
   readonly paced?: Clock;
   /** The decision function of runs. The simulation replaces it to test deliberate bugs. */
   readonly decider?: RunExecutorDependencies["decider"];
-  /** The installed ones, by product. */
+  /** The installed definitions, by product. */
   readonly definitions: ReadonlyMap<string, Definition>;
-  /** Also those of earlier versions; only the installed if left out. */
+  /** The installed definitions and those kept from earlier versions. Default: only the installed ones. */
   readonly held?: AvailableDefinitions;
   /** Without it, as in virtual time, large clusters are parsed and planned on the event loop. */
   readonly thread?: JobThread;
-  /** Default: no check exists. */
+  /** Calls a site check. By default, no check exists. */
   readonly askSite?: AskSite | undefined;
   readonly ups?: UpsSetup | undefined;
   readonly log: Logger;
@@ -87,10 +85,10 @@ export interface OrchestratorDependencies {
   readonly degraded: () => string;
   readonly whyUnwritable?: () => string;
   readonly busIsLocal: () => boolean;
-  /** Milliseconds since 1970, null while NATS answers. */
+  /** Since when NATS has been unavailable, in milliseconds since 1970. Null while NATS answers. */
   readonly natsUnavailableSince: () => number | null;
   readonly redundancy?: (() => Redundancy) | undefined;
-  /** The names in controller.yaml. Left out in a rehearsal, which plays any. */
+  /** The names of the site checks in controller.yaml. Left out in a rehearsal, which accepts any name. */
   readonly siteChecks?: readonly string[] | undefined;
   readonly leader: () => string | null;
   readonly signal: AbortSignal;
@@ -149,7 +147,7 @@ export function connectParts(given: OrchestratorDependencies) {
       findRebootBlocker({ ...context, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
     onEvent: (run, event) => {
       if (event) store.applyWritten(run.id, event, run);
-      // A person may type the command at once.
+      // The holds are reviewed now, because a person may type the shown command at once.
       if (event?.type === "command-shown") void holds.review();
       announce();
     },
@@ -214,8 +212,8 @@ export function connectParts(given: OrchestratorDependencies) {
   });
   executors.on("ended", (run) => {
     clusters.review(run.cluster.name);
-    // Only the roll call: hosts that were just taken down should run no programs of the product, and the next heartbeat
-    // is seconds away.
+    // Asks only for the roll call: hosts that were just taken down should run no programs of the product, and the next heartbeat is seconds
+    // away.
     assignNodes(shared, run.cluster.name, { probes: [ROLL_CALL_PROBE] });
     changes.closeRun(run);
     void holds.review(run);

@@ -1,8 +1,5 @@
-/**
- * Plans, starts and executes runs and jobs, and keeps the clusters that they belong to. At most one run per cluster.
- * The only place that decides when to act.
- * It must never act before the event that announces the act is in the journal.
- */
+/** Plans, starts and executes runs and jobs, and keeps their clusters. A cluster has at most one open run. This is the only place that
+ * decides when to act, and it must never act before the event that announces the act is in the journal. */
 
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -51,10 +48,10 @@ import {
 } from "./inventory.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
 
-/** Interval for recording changed bindings. Plans do not depend on it, because they probe for themselves. */
+/** The interval of the main loop, which records changed bindings. Plans do not depend on it, because they probe for themselves. */
 const MAIN_LOOP_MS = 2_000;
 
-/** Always the same, so that whoever compares sees no change. */
+/** One shared object for all clusters without results, so that a comparison by identity sees no change. */
 const NO_RESULTS: RunResults = {};
 
 export class Orchestrator implements OrchestratorApi {
@@ -67,7 +64,7 @@ export class Orchestrator implements OrchestratorApi {
   readonly autostart: OrchestratorParts["autostart"];
   readonly #dependencies: OrchestratorDependencies;
   readonly #parts: OrchestratorParts;
-  /** By host: the definitions that it has said it has. */
+  /** By host: the digests of the definitions that it last reported, as JSON. */
   readonly #definitionsByHost = new Map<string, string>();
 
   constructor(dependencies: OrchestratorDependencies) {
@@ -106,7 +103,7 @@ export class Orchestrator implements OrchestratorApi {
     const newer = this.whyNotLead();
     if (newer !== null) throw new MusterError("newer-journal", newer);
     if (restore) await finishRestore(this.#parts.store, restore, lease.epoch, this.#dependencies.clock.wall());
-    // Otherwise the tokens in a run's log would go down.
+    // The lease's epoch must be above that of every open run, or the tokens in a run's log would go down.
     const written = Math.max(0, ...runs.allOpen().map(({ epoch }) => epoch));
     if (written >= lease.epoch) await lease.giveWay(written);
     leadership.begin(lease);
@@ -143,7 +140,7 @@ export class Orchestrator implements OrchestratorApi {
     }
   }
 
-  /** Resolves when no run is executed any more. The signal of the dependencies stops them. */
+  /** Resolves when no run is executed any more. Aborting `signal` of the dependencies stops the executors. */
   idle = (): Promise<void> => this.#parts.executors.idle();
 
   /** Call this when an observation of this cluster arrived. */
@@ -330,10 +327,9 @@ type HostDeadContext = Pick<
 >;
 type Callers = Pick<Agents, "describe">;
 
-/**
- * `muster host dead`: records in every open run with a node there that a host is dead for good, unless its agent still answers. A command that was left running there ends with an unknown result.
- * Returns the runs that continue without the host. Throws not-found, host-heard, wrong-run-state.
- */
+/** `muster host dead`: records in every open run with a node on the host that it is dead for good, unless its agent still answers. A
+ * command that was left running there ends with an unknown result. Returns the runs that continue without the host. Throws not-found,
+ * host-heard, wrong-run-state. */
 export async function declareHostDead(
   orchestrator: HostDeadContext,
   agents: Callers,
@@ -356,10 +352,10 @@ export async function declareHostDead(
   return informed;
 }
 
-/** Screens call a host silent after three pulses. To be declared dead it must have missed three heartbeats: it may only have been busy. */
+/** A host is shown as silent after three pulses, but may only be busy. To be declared dead it must have missed three heartbeats. */
 const deadAfterMs = ({ heartbeat }: ReceivedHeartbeat) => heartbeat.beatMs * MISSED_HEARTBEATS;
 
-/** Neither heartbeats nor a call may show a living agent: only the agent knows what became of its commands. */
+/** Throws host-heard if a heartbeat or a call shows a living agent: only the agent knows what became of its commands. */
 async function mustBeSilent(orchestrator: HostDeadContext, agents: Callers, host: string): Promise<void> {
   const presence = agentPresence(orchestrator.observations, host, orchestrator.now());
   if (presence.is !== "never-seen" && !presence.lastSeen.retained && presence.ageMs <= deadAfterMs(presence.lastSeen))
@@ -372,25 +368,23 @@ async function mustBeSilent(orchestrator: HostDeadContext, agents: Callers, host
   throw new MusterError("host-heard", `the agent on ${host} answers`);
 }
 
-/**
- * Run numbers skipped for each epoch since the backup. A restore skips at least 100 epochs beyond what agents of any version report, so
- * restoring the same backup again skips at least 1,000 numbers further.
- */
+/** Run numbers skipped for each epoch since the backup. A restore skips at least 100 epochs beyond what agents of any version report, so
+ * restoring the same backup again skips at least 1,000 numbers further. */
 const RUNS_PER_EPOCH = 10;
-/** A controller that restarted for days has used many epochs and no run numbers. */
+/** The most run numbers that a restore skips. A controller that kept restarting for days has used many epochs and no run numbers. */
 const MAX_SKIPPED = 100_000;
 
-/** The verdict of what was open. */
+/** The verdict of the runs and jobs that were open in the backup. */
 const CUT_OFF = "The controller was restored from a backup, so what happened after the last event is unknown.";
 
-/** `epoch`: of the new leader. */
+/** After a restore, aborts the open runs and jobs, disarms the UPS and skips run numbers. `epoch` is that of the new leader. */
 export async function finishRestore(store: EventStore, restore: Restore, epoch: number, atMs: number): Promise<void> {
   const { runs, jobs, newest, restored } = store.state;
   if (restored?.id === restore.id) return;
   const ended = { atMs, how: "aborted", verdict: CUT_OFF };
   for (const id of [...jobs.open.keys()]) await store.write(id, { type: "order-ended", ...ended });
   for (const id of [...runs.keys()]) await store.write(id, { type: "run-ended", ...ended });
-  // An admin may have disarmed it after the backup, and an outage of that time is long over.
+  // An admin may have disarmed the UPS after the backup, and an outage of that time is long over.
   if (isArmed(store.state.ups)) {
     const by = { atMs, who: restore.who, reason: "restored from a backup" };
     await store.write(UPS_LOG, { type: "ups-disarmed", ...by, byRestore: true } satisfies UpsEvent);

@@ -96,7 +96,7 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
   return asked ? 0 : EXIT_LOST_LEASE;
 }
 
-/** A standby answers too. */
+/** Replays the journal and begins to answer calls, which a standby does too. */
 async function answerCalls(
   { held, orchestrator, status }: Controller,
   api: Api,
@@ -127,7 +127,10 @@ async function listenToAgents(controller: Controller): Promise<void> {
   await listening;
 }
 
-/** Waits for the agents to report their epochs. Null if another controller leads with a journal that goes beyond the backup. */
+/**
+ * Waits for the agents to report their epochs, and returns the restore that is to be finished. Returns null if another controller leads
+ * with a journal that goes beyond the backup.
+ */
 async function prepareRestore(controller: Controller, restore: Restore): Promise<Restore | null> {
   const { config, bus, fleet, presence, journal, notifier, log } = controller;
   const members = [...(fleet?.members.all.values() ?? [])].filter(({ removed }) => !removed);
@@ -184,7 +187,10 @@ async function standBy(
   return lease;
 }
 
-/** Resolves at once, or never until this controller ends: it goes on answering questions, and leaves the lease to those that know more. */
+/**
+ * Resolves at once, unless a newer version has written events that this one does not understand. Then it blocks until this controller ends,
+ * which goes on answering questions but leaves the lease to others.
+ */
 async function mayStandBy({ log, orchestrator, status, stopping }: Controller): Promise<void> {
   const newer = orchestrator.whyNotLead();
   if (newer === null) return;

@@ -9,7 +9,7 @@ import { ALL_JOURNAL } from "../../shared/subjects.ts";
 import { parseSubject } from "../journal/journal-entry.ts";
 import type { Orchestrator } from "./orchestrator.ts";
 
-/** Events come in bursts, and arrive here a moment before the stream has them. */
+/** The delay before reading. Events come in bursts, and arrive here a moment before the stream has them. */
 const GATHER_MS = 250;
 /** Reads once more after this time, in case the stream was slow to store an event. */
 const ONCE_MORE_MS = 2_000;

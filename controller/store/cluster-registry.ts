@@ -1,6 +1,6 @@
 /**
- * The known clusters: each stored file, read with one of the definitions that this controller has. It is that of the cluster's open run, or
- * the newest that all its hosts have: so a fleet that is upgraded host by host can still be stopped.
+ * The known clusters: each stored file, read with one of the definitions that this controller has. That is the definition of the cluster's
+ * open run, or else the newest that all its hosts have, so a fleet that is upgraded host by host can still be stopped.
  */
 
 import { type Cluster, listNodesOn } from "../../shared/cluster/cluster.ts";
@@ -21,7 +21,7 @@ export interface KnownCluster {
   readonly version: number;
   /** Set if a file under /etc/muster/clusters differs from the store. */
   readonly warning: string;
-  /** The hosts because of which `definition` is not the installed one. */
+  /** The hosts that lack the installed definition, if `definition` is an earlier one because of them. */
   readonly behind: readonly string[];
 }
 
@@ -32,17 +32,17 @@ export interface StoredFile {
 }
 
 export interface ClusterRegistryDependencies {
-  /** The installed ones, by product. */
+  /** The installed definitions, by product. */
   readonly definitions: Definitions;
   readonly held: AvailableDefinitions;
   readonly log: Logger;
   /** Digest of the definition that the cluster's open run was planned with; null without one. */
   readonly inUse: (cluster: string) => string | null;
-  /** The cluster's hosts that lack a definition. */
+  /** Lists the cluster's hosts that lack the definition with this digest. */
   readonly without: (cluster: Cluster, digest: string) => readonly string[];
 }
 
-/** Something for which no plan can be made. `cluster` is empty for an invalid definition that no cluster uses. */
+/** A cluster or definition for which no plan can be made. `cluster` is empty for an invalid definition that no cluster uses. */
 export interface Unusable {
   readonly cluster: string;
   readonly needs: readonly string[];
@@ -60,7 +60,7 @@ export class ClusterRegistry {
   readonly #hosts = new Map<string, ReadonlyMap<string, string>>();
   /** By host: the clusters with a node there. */
   readonly #clustersOn = new Map<string, Set<string>>();
-  /** The installed digest, if none of these nodes' hosts lacked it at the last review. */
+  /** By a cluster's nodes: the digest of the installed definition, if none of their hosts lacked it at the last review. */
   readonly #digestOnAllHosts = new WeakMap<Cluster["nodes"], string>();
   readonly #dependencies: ClusterRegistryDependencies;
 
@@ -123,7 +123,7 @@ export class ClusterRegistry {
     this.#hosts.delete(name);
   }
 
-  /** If a file is not valid here, logs an error and keeps the previous version of the cluster. */
+  /** Makes a stored file a known cluster. If the file is not valid here, logs an error and keeps the previous version of the cluster. */
   add(cluster: string, stored: StoredFile): void {
     const known = this.known.get(cluster);
     if (known && known.version === stored.version && known.text === stored.text) return;
@@ -152,8 +152,8 @@ export class ClusterRegistry {
   }
 
   /**
-   * Call this when a host, this controller or a run may need another definition. Returns whether the cluster has another one now.
-   * `host`: the only one whose definitions have changed.
+   * Chooses the cluster's definition again, and returns whether it has changed. Call it when a host, this controller or a run may need
+   * another definition. Pass `host` if only that host's definitions have changed.
    */
   review(name: string, host?: string): boolean {
     const known = this.known.get(name);
@@ -178,7 +178,7 @@ export class ClusterRegistry {
     if (known) this.known.set(cluster, { ...known, warning });
   }
 
-  /** Call this before the known cluster is replaced. */
+  /** Updates the index of clusters by host. Call it before the known cluster is replaced. */
   #indexHosts(name: string, nodes: Cluster["nodes"]): void {
     for (const { host } of this.known.get(name)?.cluster.nodes ?? []) {
       const names = this.#clustersOn.get(host);
@@ -188,7 +188,10 @@ export class ClusterRegistry {
     for (const { host } of nodes) this.#clustersOn.set(host, new Set(this.#clustersOn.get(host)).add(name));
   }
 
-  /** Reads the file with the chosen definition; if the file does not fit that, with the newest that it fits. Throws InputError about the installed one. */
+  /**
+   * Reads the file with the chosen definition or, if it does not fit that, with the newest that it fits. If it fits none, throws the
+   * InputError of the installed definition.
+   */
   #read(name: string, { file, text }: Pick<StoredFile, "file" | "text">): Read {
     const { definitions, held } = this.#dependencies;
     let newest: Read | null = null;
@@ -216,7 +219,7 @@ export class ClusterRegistry {
     throw first;
   }
 
-  /** Whether no host lacked the installed definition, and this one does not either. Asking all hosts for each would be quadratic. */
+  /** Whether no host lacked the installed definition, and `host` still has it. Checking all hosts for each host would be quadratic. */
   #staysInstalled({ cluster, definition }: KnownCluster, host: string): boolean {
     const own = { ...cluster, nodes: listNodesOn(cluster, host) };
     return (
@@ -242,7 +245,7 @@ export class ClusterRegistry {
   }
 }
 
-/** Without the clusters that cannot be read, unless no other is left. */
+/** Drops from `names` the clusters that cannot be read, unless none would be left. */
 export function listReadable(
   clusters: Pick<ClusterRegistry, "known" | "listUnusable">,
   names: readonly string[],

@@ -19,7 +19,7 @@ import { isJobId } from "./jobs/job-events.ts";
 import { newerType } from "./known-events.ts";
 import { applyEvent, emptyState, headOf, type StoredState } from "./projection.ts";
 
-/** A takeover reads at most about so many events beside a snapshot: some tenths of a second. */
+/** The number of events between snapshots. A takeover reads about this many at most, which takes some tenths of a second. */
 const SNAPSHOT_EVERY = 5_000;
 
 export interface EventStoreDependencies {
@@ -44,7 +44,7 @@ export class EventStore {
   #keeping: Promise<void> = Promise.resolve();
   /** The number of events since the newest snapshot. */
   #uncovered = 0;
-  /** The events behind a gap, at the last replay. */
+  /** The events that followed a gap in their log at the last replay. */
   #waiting: WholeJournal["waiting"] = [];
 
   constructor(dependencies: EventStoreDependencies) {
@@ -66,7 +66,7 @@ export class EventStore {
     this.#state = state;
     this.#uncovered = read.events.length;
     this.#waiting = read.waiting;
-    // It has just been read, and nobody has to wait for it.
+    // The snapshot is stored in the background, from the journal that has just been read.
     if (this.#needsSnapshot)
       this.#keeping = this.#keep(read, state).catch((err: unknown) =>
         this.#dependencies.log.warn({ err }, "cannot store a snapshot; trying again after more events"),
@@ -123,7 +123,10 @@ export class EventStore {
     return written;
   }
 
-  /** For an answer that needs no write. Rejects like `write` if the previous leader has added to this log after the takeover. */
+  /**
+   * Checks that the log has no unknown event, before an answer that needs no write. Rejects like `write` if the previous leader has added
+   * to this log after the takeover.
+   */
   confirmHead(log: string): Promise<void> {
     const confirmed = this.#writing.then(async () => {
       const n = this.#head(log) + 1;
@@ -134,8 +137,8 @@ export class EventStore {
   }
 
   /**
-   * Fills the gap of a run that this leader has continued, so that its next event comes after those behind the gap. Otherwise a later
-   * write, such as a person's abort, would find its number taken, and cost the lease.
+   * Fills the gap in the log of a run that this leader has continued, so that its next event comes after those behind the gap. Otherwise a
+   * later write, such as a person's abort, would find its number taken, and cost the lease.
    */
   async skipOrphans(run: string, signal: AbortSignal): Promise<void> {
     for (const n of this.#waiting.flatMap((one) => (one.log === run ? one.n : [])).sort((a, b) => a - b)) {
@@ -145,7 +148,7 @@ export class EventStore {
     }
   }
 
-  /** Folds an event that is in the journal. `evolved`: the run after it, from the executor that has written it. */
+  /** Folds an event that is in the journal. `evolved` is the run after the event, from the executor that has written it. */
   applyWritten(log: string, event: object, evolved?: Run): void {
     this.#uncovered += 1;
     const { heads, jobs } = this.#state;
@@ -157,8 +160,8 @@ export class EventStore {
   }
 
   /**
-   * Puts the hash of a log's last event into the system log, which an intruder in the journal cannot change as well:
-   * `muster audit verify --seals` compares them. Of a run only its end.
+   * Puts the hash of a log's last event into the system log, which an intruder in the journal cannot change as well: `muster audit verify
+   * --seals` compares them. A run's log is sealed only at its end.
    */
   #seal(log: string): void {
     const newest = this.#dependencies.journal.newest(log);
@@ -184,8 +187,8 @@ export class EventStore {
 }
 
 /**
- * The folded state as JSON, for snapshots, and back. Without the open runs, which are folded from their logs. Pure. Whoever changes what
- * it contains raises `SNAPSHOT_VERSION`, so that a state of an earlier version is never taken for one of this.
+ * Encodes the folded state as JSON for a snapshot, without the open runs, which are folded from their logs. Pure. Raise `SNAPSHOT_VERSION`
+ * when you change what it contains, so that a state of an earlier version is never taken for one of this.
  */
 export function encodeState(
   state: StoredState,
@@ -200,10 +203,10 @@ export function encodeState(
   };
 }
 
-/** `open`: the events of each open run. */
+/** Rebuilds the folded state from a snapshot. `open` has the events of each open run. */
 export function decodeState({ heads, newest, state }: Snapshot, open: readonly (readonly unknown[])[]): StoredState {
   const rest = decode(state) as Omit<StoredState, "heads" | "newest" | "runs" | "newer">;
-  // Of what the snapshot contains itself, the version that wrote it has understood everything.
+  // Only open runs can have unknown events: the version that wrote the snapshot has understood all that it contains.
   const newer = open
     .flat()
     .map(newerType)
@@ -218,7 +221,7 @@ export function decodeState({ heads, newest, state }: Snapshot, open: readonly (
   };
 }
 
-/** JSON has neither maps nor sets: each becomes an object with one of these keys. An object that has such a key itself is marked as well. */
+/** JSON has neither maps nor sets: each becomes an object with one of these keys. An object that has such a key itself is wrapped too. */
 const MAP = "$map";
 const SET = "$set";
 const OBJECT = "$object";

@@ -11,7 +11,7 @@ type Records = HostChanges & {
   readonly runs: ReadonlyMap<string, Run>;
 };
 
-/** Each is missing if the edit changes nothing about it. */
+/** What an edit of a cluster file does to its nodes. A field is missing if the edit changes nothing about it. */
 export interface NodeEdits {
   readonly renamed?: Renaming;
   readonly former?: FormerNodes;
@@ -28,7 +28,7 @@ export function learnFromEdit(records: Records, cluster: string, { renamed, form
   finishRenames(records, cluster);
 }
 
-/** An open run goes on writing the names with which it began, so renames wait for its end. */
+/** Applies a cluster's pending renames, unless it has an open run: a run goes on writing the names with which it began. */
 export function finishRenames({ clusterRecords, runs, commands }: Records, cluster: string): void {
   const known = clusterRecords.get(cluster);
   if (!known?.renames || runs.values().some((run) => run.cluster.name === cluster)) return;

@@ -114,12 +114,15 @@ const KNOWN: Readonly<
   "autostart-tried": true,
 };
 
-/** Its type, if a newer version wrote it. An event that changes nothing for older versions says so: `ignorable`. */
+/**
+ * Returns the event's type if only a newer version understands it, or else null. An event that changes nothing for older versions is marked
+ * `ignorable`, and gives null too.
+ */
 export function newerType(event: unknown): string | null {
   const { type, ignorable } = event as { readonly type?: unknown; readonly ignorable?: unknown };
   if (typeof type !== "string" || Object.hasOwn(KNOWN, type)) return null;
   return ignorable === true ? null : type;
 }
 
-/** Whether folding it changes anything here. */
+/** Whether this version knows the event's type. Folding any other event changes nothing here. */
 export const isKnown = (event: unknown): boolean => Object.hasOwn(KNOWN, String((event as { type?: unknown }).type));

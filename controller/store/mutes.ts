@@ -36,13 +36,16 @@ export function applyMuteEvent(known: readonly Mute[], event: MuteEvent): readon
   return [...others, ...event.problems.map((problem) => ({ ...problem, who, why, atMs, untilMs: event.untilMs }))];
 }
 
-/** `problems`: all of its cluster. Several of them may be the same problem, as on two hosts. */
+/**
+ * Whether the muted problem has gained a subject. `problems` has all problems of the cluster; several of them may be the same problem, as
+ * on two hosts.
+ */
 export function hasGrown(mute: Mute, problems: readonly ProblemExtent[]): boolean {
   const known = new Set(mute.subjects);
   return problems.some((one) => isSameProblem(one, mute) && one.subjects.some((subject) => !known.has(subject)));
 }
 
-/** The mute that silences a problem now. `problems`: all of its cluster. */
+/** Finds the mute that silences a problem now. `problems` has all problems of the cluster. */
 export const findMute = (
   mutes: readonly Mute[],
   problem: ProblemExtent,

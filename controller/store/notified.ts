@@ -1,6 +1,6 @@
 /**
- * What the receivers of notifications were told about a cluster, folded from CLUSTER.notified. So the next leader sends what the one before it
- * had not sent, and nothing twice that was acknowledged. Pure.
+ * What the receivers of notifications were told about a cluster, folded from CLUSTER.notified. With it, the next leader sends what the one
+ * before had not sent, and repeats nothing that was acknowledged. Pure.
  */
 import type { NoticeEvent } from "../../shared/config/notifications.ts";
 
@@ -11,10 +11,10 @@ export interface NotifiedEvent {
   readonly atMs: number;
   /** The receiver's name in the configuration. */
   readonly receiver: string;
-  /** The notice: `bi-prod.4/ended`. */
+  /** The id of the notice, such as `bi-prod.4/ended`. */
   readonly notice: string;
   readonly event: NoticeEvent;
-  /** It was told that this is over. */
+  /** The receiver was told that the subject of the notice is over. */
   readonly over: boolean;
 }
 
@@ -25,7 +25,7 @@ export interface Notified {
   readonly atMs: number;
 }
 
-/** What still needs a person after a week is told again. */
+/** A notice is remembered for a week. What still needs a person after that is sent again. */
 const REMEMBERED_MS = 7 * 24 * 3_600_000;
 
 export function applyNotified(known: readonly Notified[], event: NotifiedEvent): readonly Notified[] {

@@ -1,7 +1,6 @@
 /**
- * The state folded from the whole journal in stream order: clusters, runs, jobs, cluster records. Of a run that has ended only
- * a summary stays, and only the newest of a cluster, so that the state does not grow with the journal. Events that
- * cannot be read are reported, never dropped silently.
+ * The state folded from the whole journal in stream order: clusters, runs, jobs, cluster records. Only the newest ended runs of a cluster
+ * stay, as summaries, so that the state does not grow with the journal. Events that cannot be read are reported, never dropped silently.
  */
 
 import type { Logger } from "../../shared/log.ts";
@@ -72,11 +71,9 @@ export type InventoryEvent = { readonly atMs: number; readonly who: string } & N
     | { readonly type: "cluster-removed"; readonly reason: string }
   );
 
-/**
- * So many ended runs of a cluster are remembered. More than a list shows by default, and than estimates count.
- */
+/** This many ended runs of a cluster are remembered, which is more than a list shows by default and more than estimates use. */
 export const RUNS_REMEMBERED = 50;
-/** Each node's drain and return is a kind of its own. */
+/** How many examples of a drain or a return `keepExamples` keeps. They are few, because each node's are a kind of their own. */
 const EXAMPLES_OF_HALVES = 3;
 
 export interface StoredState extends HostChanges {
@@ -84,21 +81,21 @@ export interface StoredState extends HostChanges {
   readonly runs: Map<string, Run>;
   /** The newest ended runs of each cluster. */
   readonly ended: Map<string, RunSummary>;
-  /** By cluster, newest first: the runs in `ended` that are older than that. See `keepExamples`. */
+  /** By cluster, newest first: the ids of older runs that stay in `ended` as examples. See `keepExamples`. */
   readonly examples: Map<string, readonly string[]>;
   /** By cluster: the number of its newest run. */
   readonly newest: Map<string, number>;
-  /** By cluster: all that have ever ended. */
+  /** By cluster: the counts of all runs that have ever ended. */
   readonly results: Map<string, RunResults>;
   readonly clusterRecords: Map<string, ClusterRecord>;
-  /** By host. Read it with `listDrainedHosts`. */
+  /** The drains, by host. Read them with `listDrainedHosts`. */
   readonly drained: Map<string, DrainRecord>;
   readonly holds: HoldsByHost;
   /** By cluster: what should run. */
   readonly desiredStates: DesiredStates;
   /** By cluster: who was notified of what. */
   readonly notified: Map<string, readonly Notified[]>;
-  /** By cluster, or `_fleet`. Some may have expired. */
+  /** The mutes by cluster, or under `_fleet`. Some may have expired. */
   readonly mutes: Map<string, readonly Mute[]>;
   /** By cluster: its newest file, who applied it, and the number of versions. */
   readonly files: Map<
@@ -107,7 +104,7 @@ export interface StoredState extends HostChanges {
   >;
   /** By removed cluster: the version of its last file. */
   readonly removed: Map<string, number>;
-  /** By run that follows skipped numbers: the number of the run before. */
+  /** For each run that follows skipped numbers, by its id: the number of the run before it. */
   readonly follows: Map<string, number>;
   /** The newest restore from a backup. */
   restored: Extract<FleetEvent, { type: "restored" }> | null;
@@ -117,7 +114,7 @@ export interface StoredState extends HostChanges {
   readonly approvals: Map<string, Approval>;
   /** The number of events in each log. Those of runs and jobs that ended long ago are forgotten: see `headOf`. */
   readonly heads: Map<string, number>;
-  /** An event that only a newer version of Muster understands, for people; null if all were understood. */
+  /** Describes, for people, an event that only a newer version of Muster understands. Null if all events were understood. */
   newer: string | null;
 }
 
@@ -169,8 +166,8 @@ export function findRunSummary({ runs, ended }: StoredState, id: string): RunSum
 }
 
 /**
- * `edit`: for a series of events, shared by their calls. Nobody may read the state before the last one is applied then. `evolved`: the run
- * after the event, if it is known.
+ * Applies event `n` of a log to the state. The calls for a series of events may share one `edit`; then nobody may read the state before the
+ * last event is applied. `evolved` is the run after the event, if it is known.
  */
 export function applyEvent(
   state: StoredState,
@@ -231,7 +228,7 @@ function applyToJob(state: StoredState, log: string, event: JobEvent): void {
     for (const id of forgetOldJobs(state.jobs, state.ups.outage, listJobsInUse(state))) state.heads.delete(id);
 }
 
-/** The steps of a job carry its approval too. By then it has ended. */
+/** Ends the approval with which a run or job was created. A job's runs carry its approval too, but by then it has ended. */
 function approved(
   state: StoredState,
   run: string,
@@ -254,7 +251,7 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
   }
   if (run.parentJob && run.status !== before?.status) applyRunChange(state.jobs, summarizeRun(run));
   const name = run.cluster.name;
-  // After a loss, the end of a run may be stored behind the next run, whose debts it must not replace.
+  // After NATS has lost events, the end of a run may be stored behind the next run, whose debts it must not replace.
   const known = state.clusterRecords.get(name) ?? EMPTY_CLUSTER_RECORD;
   const clusterRecord = learnFromRun(known, run, event);
   const isNewest = numberOf(log).number === state.newest.get(name);
@@ -274,7 +271,7 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
   state.results.set(name, countResult(state.results.get(name) ?? {}, summary));
 }
 
-/** A run has begun: forgets the one that leaves the newest ones of its cluster. */
+/** Notes that a run has begun, and forgets the run that thereby drops out of its cluster's newest ones. */
 function remember(state: StoredState, log: string): void {
   const { series, number } = numberOf(log);
   if (number === null) return;
@@ -286,7 +283,10 @@ function remember(state: StoredState, log: string): void {
   else state.ended.delete(old);
 }
 
-/** One patch makes more runs than are remembered, and estimates and the UPS must still find the last stops: some of each kind stay. */
+/**
+ * Keeps some old runs of each kind as examples. One patch makes more runs than are remembered, and estimates and the UPS must still find
+ * the last stops.
+ */
 function keepExamples({ ended, examples }: StoredState, cluster: string, added: string): void {
   const nameKind = (id: string) => {
     const { shape, status, pauses, stop } = ended.get(id) ?? {};
@@ -358,7 +358,10 @@ function applyToBoots({ desiredStates, clusterRecords, newest }: StoredState, cl
   if (learnt !== known) clusterRecords.set(cluster, learnt);
 }
 
-/** The journal misses a part of this cluster's history: its leaders may have changed, its nodes been stopped, and its approvals answered. */
+/**
+ * Stops trusting what is recorded of a cluster, because the journal misses a part of its history: its leaders may have changed, its nodes
+ * been stopped, and its approvals answered.
+ */
 function doubtCluster({ clusterRecords, approvals, desiredStates }: StoredState, cluster: string, atMs: number): void {
   forgetRunning(desiredStates, cluster);
   const known = clusterRecords.get(cluster);

@@ -3,7 +3,7 @@ import type { RunSummary } from "../cluster/run/earlier/summarize-run.ts";
 
 export type RunResult = "done" | "failed" | "aborted";
 
-/** By procedure. */
+/** The counts of results, by procedure. */
 export type RunResults = Readonly<Record<string, Readonly<Partial<Record<RunResult, number>>>>>;
 
 export function countResult(results: RunResults, { verb, status }: RunSummary): RunResults {

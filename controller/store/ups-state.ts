@@ -4,19 +4,19 @@ import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.t
 import type { PowerBlocker } from "../cluster/plan/hosts-down/host-power.ts";
 
 export const UPS_LOG = "_fleet.ups";
-/** `who` of the jobs that the UPS causes. */
+/** The value of `who` in the jobs that the UPS causes. */
 export const UPS_ACTOR = "the UPS";
 
 /** A cluster that was not known to be stopped when the stop was decided. */
 export interface StoppedCluster {
   readonly cluster: string;
-  /** The number of its newest run then. */
+  /** The number of the cluster's newest run at that time. */
   readonly afterRun: number;
   /** Nodes that were down on purpose, and stay down. */
   readonly without: readonly string[];
   /** Nodes that still ran on a drained host, as in an unfinished drain. One of them may have the newest data. */
   readonly draining: readonly string[];
-  /** `stopping`: by a person, so it stays down. `unknown`: it is started only if the stop finds it running. */
+  /** `stopping`: a person was stopping the cluster, so it stays down. `unknown`: it is started only if the stop finds it running. */
   readonly was: "running" | "stopping" | "unknown";
 }
 
@@ -30,7 +30,7 @@ export type UpsEventBody =
       readonly source: PowerSource;
       readonly runtimeMs: number | null;
     }
-  /** In place of a stop, while not armed. */
+  /** Written in place of a stop while the UPS is not armed. */
   | { readonly type: "ups-would-stop"; readonly ignorable: true; readonly verdict: string }
   /** Names each cluster before a job stops it. `afterJob`: the number of the newest job then. */
   | {
@@ -39,7 +39,7 @@ export type UpsEventBody =
       readonly clusters: readonly StoppedCluster[];
       readonly afterJob: number;
     }
-  /** `running`, `unknown`: the clusters that were not seen stopped. */
+  /** The stop has ended. `running` and `unknown` list the clusters that were not seen stopped. */
   | {
       readonly type: "ups-stop-ended";
       readonly verdict: string;
@@ -60,13 +60,13 @@ export type UpsEventBody =
 export type UpsEvent = { readonly atMs: number } & UpsEventBody;
 type EventOf<Type> = Extract<UpsEvent, { type: Type }>;
 
-/** From the decision to stop until everything was started again. */
+/** A power outage, from the decision to stop until everything was started again. */
 export interface Outage {
   readonly phase: "stopping" | "stopped" | "starting";
   readonly sinceMs: number;
   readonly reason: string;
   readonly clusters: readonly StoppedCluster[];
-  /** Later jobs belong to this phase. */
+  /** Jobs with a higher number belong to this phase. */
   readonly afterJob: number;
   /** Power has failed again or the shutdown was forced since the last decision, so the stop must be checked again. */
   readonly isOutdated: boolean;
@@ -125,7 +125,7 @@ export function evolveUps(state: UpsState, event: UpsEvent): UpsState {
   }
 }
 
-/** Whether NUT may go on with a forced shutdown. Reads only this log, so that standbys agree with the leader. */
+/** Whether NUT (Network UPS Tools) may go on with a forced shutdown. Reads only the UPS log, so that standbys agree with the leader. */
 export function releasesPower(state: UpsState): boolean {
   const { outage, power } = state;
   if (!outage) return !isArmed(state);
@@ -146,7 +146,7 @@ export interface UpsReading {
 
 export const isPowerCut = (source: string | undefined): boolean => source === "battery" || source === "forced";
 
-/** For a controller without `ups` in its configuration. */
+/** Describes the UPS for a controller without `ups` in its configuration. */
 export function describeMissingUps(state: UpsState): Ups {
   const { arming, outage, last } = state;
   const sentence = "This controller has no `ups` in controller.yaml.";

@@ -1,6 +1,6 @@
 /**
- * What other clusters allow on a host that goes down. A run that reboots by its definition's own action drains none of them, so it is
- * refused where a patch would drain.
+ * Checks whether the other clusters on a host allow its reboot. A run that reboots through its definition's own action drains none of them,
+ * so it is refused where a patch would drain.
  */
 
 import { formatVerb } from "../../../shared/advice/format-request.ts";
@@ -41,7 +41,10 @@ export async function addRebootChecks(
   });
 }
 
-/** Right before the command, from new observations: hours may have passed since the plan. Null if the host may be rebooted. */
+/**
+ * Says why the host must not be rebooted, or returns null if it may be. Call it right before the command: it probes again, because hours
+ * may have passed since the plan.
+ */
 export async function findRebootBlocker(
   dependencies: RebootCheckDependencies,
   { cluster, plan }: Run,
@@ -99,7 +102,7 @@ const listRunning = (nodes: readonly PlannedNode[], cluster: string): string[] =
     isNow === "stopped" ? [] : `${node} of ${cluster} is ${isNow}, and the reboot of ${host} would take it down`,
   );
 
-/** Where the nodes of a cluster are is unknown while its file cannot be read. */
+/** Refuses the plan for each cluster whose file cannot be read, because the hosts of its nodes are unknown. */
 export function refuseUnreadClusters(clusters: ClusterRegistry, overrides: readonly string[]): readonly Refusal[] {
   const unread = clusters.listUnusable().filter(({ cluster }) => cluster !== "" && !clusters.known.has(cluster));
   const refusals = unread.map(({ cluster, message, command }) => ({

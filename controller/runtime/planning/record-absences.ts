@@ -1,4 +1,7 @@
-/** Records which silent nodes the product itself lists as down. The cluster has then reacted to their absence, so a start need not wait for them. */
+/**
+ * Records which silent nodes the product itself lists as down. The cluster has then reacted to their absence, so a start need not wait for
+ * them.
+ */
 
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { compareLayout } from "../../cluster/observations/layout/compare-layout.ts";

@@ -1,4 +1,4 @@
-/** Writes to the journal which nodes have taken writes apart from each other, and what becomes of them. */
+/** Writes to the journal which groups of nodes (rivals) have taken writes independently of each other, and what becomes of them. */
 
 import { isDeepStrictEqual } from "node:util";
 import { latestObservations } from "../../cluster/observations/observation-store.ts";
@@ -10,7 +10,7 @@ import { clusterRecordLog } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
 import { timeRivals } from "./time-rivals.ts";
 
-/** By cluster: what is seen and not yet on record, and since when. A new controller, or a new file, begins to count again. */
+/** By cluster: the rivals that are seen but not yet recorded, and since when. A new controller or cluster file restarts the timer. */
 const pending = new WeakMap<KnownCluster, { readonly sides: Sides<RecordedNode>; readonly sinceMs: number }>();
 
 export async function recordRivalry(
@@ -33,7 +33,7 @@ export async function recordRivalry(
   const earlier = pending.get(known);
   const sinceMs = earlier && isDeepStrictEqual(earlier.sides, sides) ? earlier.sinceMs : clock.now();
   pending.set(known, { sides, sinceMs });
-  // The alarm does not count again when a side gains or loses a node.
+  // The alarm's timer does not restart when a side gains or loses a node.
   const isNewAlarm = isLive && rivalry?.kept.length !== 0;
   if (!hasLasted(clock.now() - (isNewAlarm ? (rivalsSinceMs ?? sinceMs) : sinceMs))) return;
   const type = isLive ? "rivals-seen" : "rivals-changed";

@@ -1,4 +1,7 @@
-/** Writes to the journal what must still be known once a cluster is down: two leaders, members that its file lacks, versions that have changed, and nodes that served or rejoined by themselves. */
+/**
+ * Writes to the journal what must still be known once a cluster is down: two leaders, members that its file lacks, versions that have
+ * changed, and nodes that served or rejoined by themselves.
+ */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { compareLayout, listUndeclared } from "../../cluster/observations/layout/compare-layout.ts";
@@ -73,7 +76,7 @@ async function recordUndeclared(
   });
 }
 
-/** A start may leave out a node that was detached, but no longer once the cluster counts on it again. */
+/** Records that a detached node has rejoined. A start may leave out a detached node, but not once the cluster counts on it again. */
 async function recordRejoined({ store, clock }: BindingRecorderDependencies, snapshot: ClusterSnapshot): Promise<void> {
   const { cluster, definition } = snapshot;
   const clusterRecord = store.state.clusterRecords.get(cluster.name) ?? EMPTY_CLUSTER_RECORD;
@@ -111,7 +114,10 @@ async function recordReleases({ store, clock }: BindingRecorderDependencies, sna
   });
 }
 
-/** Otherwise a start weeks later would be compared with a record that somebody may have had reason to leave behind. */
+/**
+ * Records that changed nodes are up again with their recorded identity. Otherwise a start weeks later would be compared with a record that
+ * somebody may have had reason to leave behind.
+ */
 async function recordChangedNodesUp(
   { store, readClusterRecord, clock }: BindingRecorderDependencies,
   snapshot: ClusterSnapshot,

@@ -16,7 +16,7 @@ import { type LivePlannerDependencies, liveNodes, livePlan } from "./live-planne
 
 interface DependencyCheckDependencies extends LivePlannerDependencies {
   readonly known: ReadonlyMap<string, KnownCluster>;
-  /** Their state is unknown. */
+  /** The clusters for which no plan can be made. Their state is unknown. */
   readonly unusable: readonly Unusable[];
   readonly readClusterRecord: (name: string) => ClusterRecord;
   readonly openRun: (name: string) => string | null;
@@ -31,8 +31,8 @@ interface PlanParameters {
 }
 
 /**
- * Probes the related clusters of a plan: those that the cluster needs and its dependents. Always probes again, because heartbeats may be half a minute old.
- * Plans a cluster and adds refusals for the state of its related clusters.
+ * Plans a cluster, and adds refusals for the state of its related clusters: those that it needs, and those that need it. Always probes them
+ * again, because heartbeats may be half a minute old.
  */
 export async function planWithDependencyCheck(
   dependencies: DependencyCheckDependencies,
@@ -57,7 +57,10 @@ export async function planWithDependencyCheck(
   );
 }
 
-/** A cluster may be unwell only until the one under it has returned. Its step is planned again then, with all refusals. */
+/**
+ * Turns the refusals about a cluster's health into warnings: it may be unwell only until a cluster that it needs has returned. Its step is
+ * planned again then, with all refusals.
+ */
 function deferHealth(plan: Plan, { requirements }: KnownCluster["definition"]): Plan {
   const later = plan.refused.filter(({ rule }) => rule === "cluster-down" || Object.hasOwn(requirements, rule));
   return {

@@ -1,13 +1,16 @@
-/** Since when two groups take writes. The alarm and the record count from the same moment, so no alarm goes unrecorded. */
+/**
+ * Tracks since when two groups of a cluster's nodes have both taken writes. The alarm and the cluster record count from the same moment, so
+ * no alarm goes unrecorded.
+ */
 
 import { listRivalWriters } from "../../cluster/plan/checks/two-leaders.ts";
 import type { ClusterSnapshot } from "../../cluster/plan/node-states.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 
-/** A new controller, or a new file, begins to count again. */
+/** By cluster: when two writing groups were first seen. A new controller or cluster file restarts the timer. */
 const firstSeen = new WeakMap<KnownCluster, number>();
 
-/** Notes what the newest observations show. Undefined unless two groups take writes. */
+/** Updates the timer from the newest observations, and returns since when two groups have taken writes. Undefined if they do not. */
 export function timeRivals(known: KnownCluster, snapshot: ClusterSnapshot, nowMs: number): number | undefined {
   if (listRivalWriters(snapshot).length === 0) firstSeen.delete(known);
   else if (!firstSeen.has(known)) firstSeen.set(known, nowMs);

@@ -1,4 +1,4 @@
-/** Says what Muster itself would survive, from the controllers' reports. Pure. */
+/** Evaluates from the controllers' reports which failures Muster itself would survive. Pure. */
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ControllerReport } from "../../../shared/wire/generated/muster/controller/v1/ControllerReport.ts";
 import type { ControllerState } from "../../../shared/wire/generated/muster/controller/v1/ControllerState.ts";
@@ -22,15 +22,18 @@ export interface RedundancyFacts {
   readonly peers: readonly Peer[];
   /** The controllers whose hosts form a NATS group of three. Empty without one. */
   readonly voters: readonly string[];
-  /** The NATS servers whose replica of the journal is current. Empty if NATS has not told. */
+  /** The NATS servers whose replica of the journal is current. Empty if NATS has not reported them. */
   readonly currentReplicas: readonly string[];
-  /** Just after a start, what is not known yet raises no alarm. */
+  /** True just after this controller's start, when what is not known yet raises no alarm. */
   readonly isSettling: boolean;
-  /** How full the store of NATS is, once that is near its limit. */
+  /** Describes how full the store of NATS is. Null unless it is near its limit. */
   readonly storeUse: string | null;
 }
 
-/** Empty unless the servers are named after their controllers, as in a group that Muster has formed. */
+/**
+ * Lists the voters without a current replica of the journal. Empty unless the NATS servers are named after their controllers, as in a group
+ * that Muster has formed.
+ */
 function listLagging({ voters, currentReplicas }: RedundancyFacts): string[] {
   const current = currentReplicas.map((server) => server.replace(/-[0-9a-f]{8}$/, ""));
   const isNamed = current.length > 0 && current.every((name) => voters.includes(name));
@@ -81,7 +84,10 @@ function findProblem(peer: Peer, votes: boolean): string {
   return state === "starting" ? "waits for NATS" : copyProblem;
 }
 
-/** Refuses to take hosts down if fewer than two of Muster's three would be left. `down`: hosts that may go at any moment. */
+/**
+ * Refuses to take hosts down if fewer than two of Muster's three controller hosts would be left. `down` lists other hosts that may go down
+ * at any moment.
+ */
 export function refuseMajorityLoss(
   redundancy: Redundancy | null | undefined,
   hosts: readonly string[],

@@ -1,4 +1,7 @@
-/** Keeps the whole journal in this controller's files, and verifies them. A leader writes its files itself, and is only verified. */
+/**
+ * Keeps a copy of the whole journal in this controller's files, and verifies it against NATS. A leader writes its files itself, so they are
+ * only verified here.
+ */
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Bus } from "../../../shared/bus/bus.ts";
@@ -11,39 +14,39 @@ import { JOURNAL_FILE, type JournalFiles, openFiles } from "../../journal/journa
 import { type CopyPorts, compareCopy, copyLogs, extendLog } from "../../journal/repair/compare-copy.ts";
 
 const TURN_MS = 250;
-/** A published event arrives here before the stream has it, so its log is read for this long. */
+/** A published event arrives here before the stream has stored it, so its log is read again and again for this long. */
 const STORED_WITHIN_MS = 2_000;
 const VERIFY_MS = { healthy: 10 * 60_000, unsure: 3_000, damaged: 30_000 };
-/** A long journal is compared less often: at most this share of the time. */
+/** The largest share of the time that is spent on comparing, so that a long journal is compared less often. */
 const VERIFY_SHARE = 0.005;
-/** With more changed logs, as in a restore, reading the whole stream is faster. */
+/** The most logs that are followed one by one. With more changed logs, as in a restore, reading the whole stream is faster. */
 const MAX_FOLLOWED = 100;
 
 export interface CopyHandlers {
-  /** The files have events that the stream lacks, or a leader's files differ from it. Only a new leader can repair that. */
+  /** Called when the files have events that the stream lacks, or a leader's files differ from it. Only a new leader can repair that. */
   readonly onRepairNeeded: () => void;
-  /** What this controller has read earlier was incomplete. */
+  /** Called when gaps in the journal have been filled, which means that what this controller read earlier was incomplete. */
   readonly onGapsClosed: () => void;
 }
 
 export class JournalCopy {
-  /** Empty while the files are verified. */
+  /** Why the copy is not verified. Empty while it is. */
   problem = "its copy of the journal is not verified yet";
   gaps: readonly string[] = [];
-  /** When this process started. */
+  /** The size of the journal's files when this process started. */
   readonly bytes: number;
   readonly #folder: string;
-  /** Its presence makes the next leader here compare everything. */
+  /** The path of a marker file. If it exists, this controller compares the whole journal when it next becomes the leader. */
   readonly #repairNote: string;
   readonly #log: Logger;
-  /** By log: when an event of it was published. */
+  /** By log: when its latest event was published. */
   readonly #changed = new Map<string, number>();
   #role: "standby" | "taking-over" | "leader" = "standby";
   #interrupted = new AbortController();
   #writing: Promise<unknown> = Promise.resolve();
   #ports: Pick<CopyPorts, "bus" | "files" | "folder"> | null = null;
   #dueMs = 0;
-  /** What differed at the last comparison. A write that was under way does not show twice. */
+  /** What differed at the last comparison. Only a difference that is seen twice counts, since a write under way shows only once. */
   #differences = "";
   #hasTriedRepair = false;
 
@@ -57,7 +60,7 @@ export class JournalCopy {
       .reduce((sum, name) => sum + statSync(join(this.#folder, name)).size, 0);
   }
 
-  /** Runs until the signal aborts. */
+  /** Keeps the copy current and verified until the signal aborts. */
   async keep(bus: Bus, handlers: CopyHandlers, signal: AbortSignal): Promise<void> {
     const files = this.#trackWrites(await openFiles(this.#folder));
     this.#ports = { bus, files, folder: this.#folder };
@@ -83,12 +86,12 @@ export class JournalCopy {
     }
   }
 
-  /** Call it when events may have been published unheard. */
+  /** Makes a verification due now. Call it when this controller may have missed published events. */
   verifySoon = (): void => {
     this.#dueMs = 0;
   };
 
-  /** Hands the files to the journal of a new leader. What it restores is verified before it acts. */
+  /** Hands the files to the journal when this controller becomes the leader. Events that `begin` restores are verified before it acts. */
   async handOver<T extends { readonly recreated: number }>(begin: (comparesAll: boolean) => Promise<T>): Promise<T> {
     this.#role = "taking-over";
     this.#interrupted.abort();
@@ -107,7 +110,7 @@ export class JournalCopy {
     return recovered;
   }
 
-  /** A takeover waits for a write, but not for a read from NATS. */
+  /** Wraps the files so that the current write is known: a takeover waits for a write, but not for a read from NATS. */
   #trackWrites(files: JournalFiles): JournalFiles {
     const track = (writing: Promise<void>): Promise<void> => {
       this.#writing = writing;

@@ -15,20 +15,23 @@ import { type Group, NATS_PORTS } from "./site-record.ts";
 
 export type LocalNats = "serving" | "unused" | "stopped" | "external";
 
-/** A server outside the group must not listen: an agent that reached it would report to nobody. */
+/**
+ * The settings that keep the server from running. A server outside the group must not listen: an agent that reached it would report to
+ * nobody.
+ */
 const UNUSED = "# unused\n";
 const PORTS_OPEN_MS = 10_000;
 const CONNECT_WITHIN_MS = 3_000;
 
 export const locateGroupSettings = (state: string): string => join(state, "nats-group.conf");
 
-/** Names match with or without their domain. */
+/** Whether two names mean the same host. They match with or without their domain. */
 export const isSameHost = (one: string, other: string): boolean =>
   `${other}.`.startsWith(`${one}.`) || one.startsWith(`${other}.`);
 
 export const readServerHost = (server: string): string => server.replace(/^.*[/@]/, "").replace(/:\d+$/, "");
 
-/** Writes the settings, and ends a server that runs with others, so that systemd starts it again. */
+/** Writes the settings. Kills a NATS server that runs with different settings, so that systemd starts it again with these. */
 export function configureLocalNats(config: ControllerConfig, group: Group | null): LocalNats {
   const { name, state, nats, natsUsers } = config;
   const file = locateGroupSettings(state);
@@ -47,7 +50,10 @@ function chooseSettings({ name, state, tls, nats }: ControllerConfig, group: Gro
   return group || (hasJoined(state) && !nats.servers) ? UNUSED : "";
 }
 
-/** Without the check of known URLs, any member of the fleet could join as a server, past all permissions. Pure. */
+/**
+ * Returns the NATS settings for a member of the group. Without `verify_cert_and_check_known_urls`, any member of the fleet could join as a
+ * server, past all permissions. Pure.
+ */
 export function formatGroupSettings(name: string, { id, controllers }: Group, { ca, cert, key }: TlsConfig): string {
   const head = `# group ${id}\n# Written by muster-controller: changes are overwritten.\nserver_name: "${name}-${id}"\n`;
   if (controllers.length === 1) return `${head}cluster {}\n`;
@@ -68,7 +74,7 @@ export function formatGroupSettings(name: string, { id, controllers }: Group, { 
 `;
 }
 
-/** Stands in for NATS for some seconds, so that the others can try the firewall. A port in use needs no stand-in. */
+/** Listens on the NATS ports for some seconds, so that the other controllers can test the firewall. A port in use is left alone. */
 export async function openPorts(nats: LocalNats): Promise<void> {
   for (const port of nats === "unused" ? Object.values(NATS_PORTS) : [NATS_PORTS.routes]) {
     const server = createServer((socket) => socket.destroy());

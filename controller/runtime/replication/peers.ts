@@ -1,4 +1,7 @@
-/** Exchanges reports with the other controllers over gRPC, which works while NATS is unavailable. A new NATS group spreads this way too. */
+/**
+ * Exchanges reports with the other controllers over gRPC, which works while NATS is unavailable. The reports also tell them of a new NATS
+ * group.
+ */
 import { systemClock, trySleep } from "../../../shared/clock.ts";
 import type { ControllerConfig } from "../../../shared/config/controller.ts";
 import { isLoopback } from "../../../shared/config/endpoint.ts";
@@ -37,7 +40,7 @@ import {
 
 const EXCHANGE_MS = 1_000;
 const ANSWER_WITHIN_MS = 5_000;
-/** An older report says nothing about the present. */
+/** A report counts as current for this long. */
 const CURRENT_MS = 5_000;
 const SETTLING_MS = 20_000;
 const GAPS_REPORTED = 3;
@@ -58,7 +61,7 @@ export class Peers {
   record: SiteRecord;
   storeUse: string | null = null;
   currentReplicas: readonly string[] = [];
-  /** Replaced as the controller gets further. */
+  /** Returns this controller's state for its report. The function is replaced once the controller has started. */
   readState: () => Pick<ControllerReport, "state" | "waitsFor"> = () => ({ state: "starting", waitsFor: "" });
   readonly #options: PeersOptions;
   readonly #startedMs = systemClock.now();
@@ -78,7 +81,7 @@ export class Peers {
     learnNatsServers(config.state, this.record.group?.controllers.map(formatNatsServer) ?? []);
   }
 
-  /** Runs until the controller ends. `address`: its own. */
+  /** Exchanges reports until the controller ends. `address` is this controller's own. */
   async keepExchanging(address: string): Promise<void> {
     const { signal } = this.#options.stopping;
     const calling = new Set<string>();
@@ -97,7 +100,7 @@ export class Peers {
     }
   }
 
-  /** Null if it does not answer; `list` then has the reason. */
+  /** Exchanges reports with one controller. Returns null if it does not answer; `list` then has the reason. */
   async ask(name: string, asked: Partial<ExchangeRequest> = {}): Promise<ExchangeResponse | null> {
     const request = { report: this.report(), openPorts: false, checkPorts: false, ...asked };
     if (name === this.config.name) return await this.answer(request);
@@ -135,7 +138,7 @@ export class Peers {
     return { name: this.config.name, nats: this.#nats, ...this.readState(), ...this.record, ...copy };
   }
 
-  /** Every controller of the fleet, this one too, by name. */
+  /** Lists every controller of the fleet, including this one, sorted by name. */
   list(): Peer[] {
     return [this.config.name, ...this.#listOthers()].sort().map((name): Peer => {
       if (name === this.config.name) return { name, report: this.report() };
@@ -158,7 +161,7 @@ export class Peers {
       currentReplicas: this.currentReplicas,
     });
 
-  /** For users: the leader first. */
+  /** Lists the controllers' addresses for users, the leader's first. */
   listAddresses(): string[] {
     const rank = ({ report }: Peer): number => (report ? Number(report.state !== "leading") : 2);
     return this.list()
@@ -166,7 +169,7 @@ export class Peers {
       .flatMap(({ name }) => this.record.addresses[name] ?? []);
   }
 
-  /** For agents. Empty with a single server, which they know from their join. */
+  /** Lists the NATS servers for agents, and which have failed. Empty with a single server, which agents know from their join. */
   describeNatsGroup(): { natsServers: string[]; failedNatsServers: string[] } {
     const { group } = this.record;
     const configured = this.config.nats.servers?.filter((server) => !isLoopback(readServerHost(server))) ?? [];
@@ -197,7 +200,10 @@ export class Peers {
     if (group && isNewer(group, this.record.group)) this.#adopt(group);
   }
 
-  /** The old server here has ended before anybody hears of the group from this controller. */
+  /**
+   * Joins a new NATS group, and restarts this controller. The old NATS server here has ended before anybody hears of the group from this
+   * controller.
+   */
   #adopt(group: Group): void {
     writeSiteRecord(this.config.state, { ...this.record, group });
     this.#nats = configureLocalNats(this.config, group);
@@ -210,7 +216,7 @@ export class Peers {
     for (const name of this.#listOthers()) void this.ask(name);
   }
 
-  /** A group that was made by hand shows in the configuration. */
+  /** Lists the controllers of a NATS group of three, or none. A group that was made by hand is recognised from the configuration. */
   #listVoters(): readonly string[] {
     const { servers = [], replicas } = this.config.nats;
     const byHand = [this.config.name, ...this.#listOthers()].filter(

@@ -13,7 +13,7 @@ import { GROUP_SIZE, HOST_NAME } from "./site-record.ts";
 /** A controller that has just joined needs this long to report, and to verify its copy. */
 const STARTING_MS = 30_000;
 
-/** `moving`: the runs that are under way. */
+/** Forms the group if the request is confirmed, and otherwise only checks. `moving` has the ids of the runs that are under way. */
 export async function replicate(
   peers: Peers,
   { confirmed, who }: ReplicateRequest,
@@ -46,7 +46,7 @@ export async function replicate(
   if (!confirmed) return respond("ready");
   const next = { generation: (group?.generation ?? 0) + 1, id: randomBytes(4).toString("hex"), controllers: names };
   peers.log.info({ who, group: next }, "forms a NATS group");
-  // The host of the present store goes first, so that no second journal can begin while that one takes writes.
+  // The host of the present store is told first, so that no second journal can begin while that store takes writes.
   const first = peers.list().find(({ report }) => report?.nats === "serving")?.name ?? peers.config.name;
   await peers.ask(first, { report: { ...peers.report(), group: next } });
   return respond("forming", ["the controllers and their NATS servers restart"]);

@@ -8,7 +8,7 @@ import { replaceFileSync } from "../../../shared/replace-file.ts";
 
 export const NATS_PORTS = { clients: 4222, routes: 6222 } as const;
 export const GROUP_SIZE = 3;
-/** NATS admits a route by the controller's name in its certificate, so that must lead to its host. */
+/** A controller's name must be its host's name, because NATS admits a route by the name in the controller's certificate. */
 export const HOST_NAME = /^[a-z0-9][a-z0-9.-]{0,199}$/i;
 
 const groupSchema = z.object({
@@ -43,6 +43,6 @@ export function writeSiteRecord(state: string, record: SiteRecord): void {
 
 export const formatNatsServer = (controller: string): string => `nats://${controller}:${NATS_PORTS.clients}`;
 
-/** The same answer on every controller, also if two formed a group at once. */
+/** Whether `one` replaces `other`. Every controller gets the same answer, even if two of them formed a group at once. */
 export const isNewer = (one: Group, other: Group | null): boolean =>
   !other || (one.generation === other.generation ? one.id > other.id : one.generation > other.generation);

@@ -1,4 +1,4 @@
-/** Asks one of the site's checks: an HTTP URL, or a Prometheus query. No answer is not a pass. */
+/** Calls a site check from controller.yaml: an HTTP URL, or a Prometheus query. A check that does not answer fails. */
 
 import { z } from "zod";
 import type { SiteChecksConfig } from "../../../shared/config/site-checks.ts";
@@ -12,7 +12,7 @@ import { callOutside, readSecret } from "../agents/call-outside.ts";
 const ANSWER_BYTES = 1024 * 1024;
 const MAX_CHARACTERS = 300;
 
-/** Never rejects. */
+/** Calls the named check for a cluster. Never rejects. */
 export type AskSite = (check: string, cluster: string) => Promise<SiteAnswer>;
 
 export const connectSiteChecks =
@@ -24,7 +24,7 @@ export const connectSiteChecks =
     return { failure: failure === null ? null : shortenText(sanitize(failure), MAX_CHARACTERS), waitsMs: check.waits };
   };
 
-/** A rehearsal calls nothing outside itself. */
+/** Passes every check without calling it, because a rehearsal calls nothing outside itself. */
 export const passInRehearsal: AskSite = async () => ({ failure: null, waitsMs: 0, isRehearsed: true });
 
 async function findFailure(

@@ -6,7 +6,7 @@ import type { Run } from "../../cluster/run/model/run.ts";
 import type { AskSite } from "./ask-site.ts";
 import { connectSiteChecks } from "./ask-site.ts";
 
-/** In real time, between two calls of one check. */
+/** The least real time between two calls of one check. */
 const AGAIN_MS = 3_000;
 
 interface SiteCheckDependencies {

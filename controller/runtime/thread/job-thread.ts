@@ -1,4 +1,4 @@
-/** Parses and plans large clusters in another thread. Each job has its own, whose memory is returned when the job ends. */
+/** Parses and plans large clusters in worker threads. Each parse or plan gets its own thread, whose memory is returned when it ends. */
 
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -20,11 +20,11 @@ import type { ThreadMessage } from "./main.ts";
 const SOURCE = new URL("./main.ts", import.meta.url);
 /** An installation has only the bundled program. */
 const PROGRAM = existsSync(SOURCE) ? SOURCE : new URL("./main.js", import.meta.url);
-/** Each thread has a copy of its cluster's readings. With two, one slow plan blocks no other cluster. */
+/** How many threads run at once. Each has a copy of its cluster's readings. With two, one slow plan blocks no other cluster. */
 const THREADS = 2;
-/** Less than a client waits for a plan. */
+/** The time limit of a thread, which is less than a client waits for a plan. */
 const JOB_WITHIN_MS = 20 * 60_000;
-/** Equal values within one message are copied once. */
+/** The readings of this many nodes share a message, because equal values within one message are copied only once. */
 const NODES_PER_MESSAGE = 32;
 
 export class JobThread {
@@ -41,7 +41,7 @@ export class JobThread {
     return this.#run("reading a cluster file", [{ do: "parse", text, isNew }]);
   }
 
-  /** The request's reader is called over many turns, so what it reads must not change. */
+  /** Plans in a thread. `request.readObservation` is called over many turns of the event loop, so what it reads must not change. */
   plan(request: PlanRequest): Promise<Plan> {
     return this.#run<Plan>(`planning ${request.cluster.name}`, listPlanMessages(request)).catch((err: unknown) => {
       if (err instanceof MusterError) throw err;
@@ -50,7 +50,7 @@ export class JobThread {
     });
   }
 
-  /** Throws a MusterError if the event loop would do no better. */
+  /** Sends the messages to a new thread, and returns its answer. Throws a MusterError if a retry on the event loop would not help. */
   #run<Result>(job: string, messages: Iterable<ThreadMessage>): Promise<Result> {
     return this.#turns.take(async () => {
       const worker = new Worker(PROGRAM, { workerData: BUILD });

@@ -1,4 +1,4 @@
-/** Entry point of the controller's second thread: does one pure job with the data that it is sent, and answers with the result. */
+/** Entry point of the controller's worker threads: parses a cluster file or makes a plan from the data that it is sent, and answers. */
 
 import { parentPort, workerData } from "node:worker_threads";
 import { parseClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
@@ -8,13 +8,13 @@ import { emptyObservations, freshObservations, observationKey } from "../../clus
 import { plan } from "../../cluster/plan/create-plan.ts";
 import type { Plan, PlanRequest } from "../../cluster/plan/plan-types.ts";
 
-/** The readings of a plan come before it, by `observationKey`. */
+/** A message to the thread. The readings for a plan are sent first, in `keep` messages, keyed by `observationKey`. */
 export type ThreadMessage =
   | { readonly do: "keep"; readonly readings: readonly (readonly [string, Reading])[] }
   | { readonly do: "plan"; readonly request: Omit<PlanRequest, "readObservation"> }
   | { readonly do: "parse"; readonly text: string; readonly isNew: boolean };
 
-// An update replaces the files of a controller that still runs.
+// An upgrade may have replaced this file while the controller still runs its earlier build.
 if (workerData !== BUILD) throw new Error(`the installed version is ${BUILD} by now`);
 
 const readings = new Map<string, Reading>();

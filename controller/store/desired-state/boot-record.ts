@@ -1,3 +1,4 @@
+/** Applies the events of CLUSTER.boots: which nodes were seen running in which boot of their host, and autostart's tries. */
 import type { ClusterRecord, Plan, Refusal } from "../../cluster/plan/plan-types.ts";
 import { isCausedBy } from "../../cluster/run/model/pause-reasons.ts";
 import { updateRanWithout } from "../../cluster/run/model/ran-without.ts";
@@ -15,7 +16,7 @@ import {
 
 export const bootsLog = (cluster: string): string => `${cluster}.boots`;
 
-/** `newestRun`: the number of the cluster's newest run. */
+/** Applies an event to the cluster's desired state. `newestRun` is the number of the cluster's newest run. */
 export function applyBootEvent(records: DesiredStates, cluster: string, event: BootEvent, newestRun: number): void {
   if (event.type === "nodes-forgotten") forgetRunning(records, cluster);
   records.set(cluster, evolveRecord(records.get(cluster) ?? NO_DESIRED_STATE, event, newestRun));
@@ -64,7 +65,7 @@ function evolveRecord(record: DesiredState, event: BootEvent, newestRun: number)
   }
 }
 
-/** What an observation says about the nodes that the cluster runs without. One from before the newest run proves no absence. */
+/** Updates the nodes that the cluster is known to run without. An observation from before the newest run proves no absence. */
 export function learnFromBoots(clusterRecord: ClusterRecord, event: BootEvent, newestRun: number): ClusterRecord {
   switch (event.type) {
     case "nodes-seen": {
@@ -86,7 +87,7 @@ export const countTry = (before: Tries | undefined, boot: string, atMs: number):
     ? { ...before, count: before.count + 1, isStart: false, atMs }
     : { boot, count: 1, starts: 0, isStart: false, boots: before?.boots ?? 0, atMs };
 
-/** A try becomes a start of a node with its first command, or when the run fails on that node or as a whole. */
+/** Counts autostart's try as a start of a node at the node's first command, or when the run fails on that node or as a whole. */
 export function countStarts(record: DesiredState, event: RunEvent): DesiredState {
   if (event.type !== "command-issued" && (event.type !== "paused" || isCausedBy(event, "person", "controller")))
     return record;
@@ -100,7 +101,10 @@ export function countStarts(record: DesiredState, event: RunEvent): DesiredState
   });
 }
 
-/** Why the job of the last try must not go on; null if it may. `findBoot`: of a host, if its agent has been heard. */
+/**
+ * Says why the job of autostart's last try must not go on, or returns null if it may. `findBoot` returns a host's boot id, if its agent has
+ * been heard.
+ */
 export function findChangeSinceTry(
   { nodes, tried }: BootRecord,
   findBoot: (host: string) => string | undefined,
@@ -113,7 +117,10 @@ export function findChangeSinceTry(
   return null;
 }
 
-/** Between the try and the plan of its run, a person may stop a node, or add a stopped one to the cluster file. */
+/**
+ * Refuses a plan with stopped nodes that autostart has not chosen. Between the try and the plan of its run, a person may stop a node, or
+ * add a stopped one to the cluster file.
+ */
 export function refuseStoppedSinceTry({ tried }: BootRecord, { verb, nodes, without }: Plan): Refusal[] {
   if (!tried) return [];
   const wasIncluded = (node: string): boolean => Object.hasOwn(tried.boots, node);

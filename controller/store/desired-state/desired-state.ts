@@ -11,14 +11,14 @@ import { UPS_ACTOR } from "../ups-state.ts";
 export const START_OWED = "";
 
 export interface NodeIntent {
-  /** `unknown`: it has stopped without a request, or a person has left it out. Its desired state is up again once it is seen up. */
+  /** `unknown` means that the node has stopped without a request, or a person has left it out. It becomes `up` once it is seen up. */
   readonly desired: "up" | "down" | "unknown";
-  /** Empty if it was only observed. */
+  /** Who set the desired state. Empty if it was only observed. */
   readonly who: string;
   readonly sinceMs: number;
   /** The run or job that has taken the node down, or may at any moment; or the UPS. */
   readonly stoppedBy?: string;
-  /** Only with autostart: the boot in which it last ran, or was to be started. Without it, no reboot starts the node. */
+  /** Only with autostart: the host's boot in which the node last ran, or was to be started. Without it, no reboot starts the node. */
   readonly ranIn?: DesiredNode;
 }
 
@@ -89,11 +89,12 @@ interface HostBoot {
   readonly boot: string;
 }
 
+/** Autostart's tries to bring back one node. */
 export interface Tries {
   /** The boot of the last try, and the number of tries in it. */
   readonly boot: string;
   readonly count: number;
-  /** How many of them were starts of this node, and whether the last one was. The others ended before its turn. */
+  /** How many of those tries were starts of this node, and whether the last one was. The others ended before the node's turn. */
   readonly starts: number;
   readonly isStart: boolean;
   /** The number of boots in a row with such a start. */
@@ -109,36 +110,39 @@ export interface DesiredNode extends HostBoot {
 
 /** What autostart reads of the record of what should run. */
 export interface BootRecord {
-  /** Those that it may start. */
+  /** The nodes that autostart may start. */
   readonly nodes: Readonly<Record<string, DesiredNode>>;
   readonly tried: Try | null;
-  /** It began after the loss of this run. */
+  /** The record was begun anew after the journal lost the runs up to this number. */
   readonly lostRun?: number;
 }
 
 export type BootEventBody =
   /**
-   * `up`: nodes that were seen up. `down`: those that stay down from now on. `stable`: those whose tries no longer count.
-   * `afterRun`: the number of the newest run then.
+   * The nodes in `up` were seen up, those in `down` stay down from now on, and the tries of those in `stable` no longer count. `afterRun`
+   * is the number of the newest run at that time.
    */
   | {
       readonly type: "nodes-seen";
       readonly up: Readonly<Record<string, HostBoot>>;
       readonly down: readonly string[];
-      /** The cluster may still count on `down`: a required role had no running node, or one of them has only left the cluster file. */
+      /**
+       * The cluster may still count on the nodes in `down`: a required role had no running node, or one of those nodes has only left the
+       * cluster file.
+       */
       readonly isUnsettled?: true;
       readonly stable: readonly string[];
       readonly afterRun: number;
     }
   /** Without autostart: nodes that Muster had stopped were seen up. `afterRun`: the number of the newest run then. */
   | { readonly type: "nodes-serving"; readonly nodes: readonly string[]; readonly afterRun: number }
-  /** A job follows. `boots`: by node that it includes. `due`: those of them that it must bring back. */
+  /** Autostart is about to start a job. `boots` has the boot of each node that the job includes; `due` has those it must bring back. */
   | {
       readonly type: "autostart-tried";
       readonly boots: Readonly<Record<string, HostBoot>>;
       readonly due: readonly string[];
     }
-  /** After a reboot, a paused job releases these nodes, which are owed a start. `hosts`: by node. */
+  /** After a reboot, a paused job releases these nodes, which are owed a start. `hosts` maps each node to its host. */
   | { readonly type: "nodes-released"; readonly job: string; readonly hosts: Readonly<Record<string, string>> }
   /** Autostart was turned off, or the journal has lost the runs up to `lostRun`. */
   | { readonly type: "nodes-forgotten"; readonly lostRun?: number };

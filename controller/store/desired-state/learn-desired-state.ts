@@ -31,12 +31,12 @@ import {
 } from "./desired-state.ts";
 
 export interface RunChange {
-  /** After the event. */
+  /** The run after the event. */
   readonly run: Run;
   readonly event: RunEvent;
-  /** Before the event. */
+  /** The run's status before the event. */
   readonly status: RunStatus | undefined;
-  /** The verb of its job, if it has one. */
+  /** The verb of the run's job, if it has one. */
   readonly jobVerb: Verb | undefined;
 }
 
@@ -44,7 +44,7 @@ export function learnDesiredStateFromRun(records: DesiredStates, change: RunChan
   const { run, event } = change;
   const { name } = run.cluster;
   const record = records.get(name) ?? NO_DESIRED_STATE;
-  // A person who aborts a start, or what Muster does by itself, takes the cluster over.
+  // A person who aborts a start, or a run that Muster began by itself, takes the cluster over.
   if (event.type === "abort-asked" && !isMuster(event.who) && (run.plan.verb === "start" || isStanding(run.approval)))
     forgetRunning(records, name);
   else if (event.type === "skipped") records.set(name, leaveOut(record, event));
@@ -70,7 +70,8 @@ function followUnattendedRun(record: DesiredState, { run, event }: RunChange): D
   const isStop = run.plan.verb === "stop";
   if (event.type === "run-created" && !isStop)
     return changeNodes(record, listStoppedBy(record, UPS_ACTOR), releaseNode);
-  // The nodes that an aborted patch has left down get the desired state up again once the UPS has started them, also if nobody sees them up afterwards.
+  // The nodes that an aborted patch has left down get the desired state up again once the UPS has started them, even if nobody sees them up
+  // afterwards.
   if (event.type === "run-ended" && event.how === "done" && !isStop) {
     const started = [...run.issued.keys()].filter((node) => readIntent(record, node).desired === "down");
     return changeNodes(record, started, () => ({ desired: "up", who: run.who, sinceMs: run.lastAtMs }));
@@ -112,7 +113,10 @@ function followPersonsRun(record: DesiredState, change: RunChange): DesiredState
   }
 }
 
-/** A node counts as stopped by a job from the step that takes it down to the step that brings it back. */
+/**
+ * Returns the id of the run or job to record in `stoppedBy`. A node counts as stopped by a job from the step that takes it down to the step
+ * that brings it back.
+ */
 function nameStoppingWork({ run, jobVerb }: RunChange): string {
   const spansRuns = halfOf(run) !== null || (jobVerb !== undefined && bringsBack(jobVerb) && run.plan.verb !== "roll");
   return spansRuns ? (run.parentJob?.id ?? run.id) : run.id;
@@ -127,7 +131,7 @@ function beginRun(record: DesiredState, change: RunChange): DesiredState {
     return changeNodes({ ...record, tried: null }, listNodes(run), () => stopped);
   }
   if (halfOf(run) === "drain") return changeNodes(record, options?.nodes ?? [], (intent) => ({ ...intent, stoppedBy }));
-  // A reboot before the plan is known to the run, which deals with it.
+  // A node that is not up loses its `ranIn`: the run knows of a reboot before the plan, and deals with it.
   const notUp = new Set(plan.nodes.flatMap(({ node, isNow }) => (isNow === "up" ? [] : node)));
   const want = ({ ranIn }: NodeIntent, node: string): NodeIntent => ({
     desired: "up",
@@ -170,7 +174,7 @@ function noteCommand(record: DesiredState, run: Run, { node, remedy, boot }: Iss
   });
 }
 
-/** With the boot in which the run last saw the node. Its host may have rebooted since. */
+/** Records in `ranIn` the boot in which the run last saw the node. The node's host may have rebooted since. */
 function noteBoot({ cluster, boots }: Run, intent: NodeIntent, node: string): NodeIntent {
   const [host, boot] = [findNode(cluster, node)?.host, boots?.get(node)];
   return cluster.autostart && intent.desired === "up" && host && boot ? { ...intent, ranIn: { host, boot } } : intent;
@@ -202,7 +206,10 @@ function finishRun(record: DesiredState, change: RunChange): DesiredState {
   return changeNodes(record, stoppedByWork, (intent, node) => noteBoot(run, releaseNode(intent), node));
 }
 
-/** `keepsDesiredState` is false for older versions and for a restore, which gave up every node that the run had touched. */
+/**
+ * Updates the record for a run that has failed or was aborted. Without `keepsDesiredState`, as after a restore or in events of older
+ * versions, every node that the run has touched is given up: its desired state becomes unknown, unless it is down.
+ */
 function abandonRun(record: DesiredState, change: RunChange, keepsDesiredState: boolean): DesiredState {
   const { run, status } = change;
   const stoppedByWork = listStoppedBy(record, nameStoppingWork(change));
@@ -228,7 +235,7 @@ function abandonRun(record: DesiredState, change: RunChange, keepsDesiredState: 
   );
 }
 
-/** `job`: its state after the event. */
+/** Applies an event of a job to the desired states of its clusters. `job` is the job after the event. */
 export function learnDesiredStateFromJob(
   records: DesiredStates,
   job: Job,
@@ -240,20 +247,20 @@ export function learnDesiredStateFromJob(
   if (!isReboot && event.type !== "order-ended") return;
   for (const cluster of clusters) {
     const record = records.get(cluster) ?? NO_DESIRED_STATE;
-    // The job expects the reboot that it has asked for. It has left down the nodes that still count as stopped by it at its end.
+    // The job expects the reboot that it has asked for. Nodes that still count as stopped by the job at its end are meant to stay down.
     const change = (intent: NodeIntent): NodeIntent => {
       if (!isReboot) return { desired: "down", who, sinceMs: event.atMs };
       return intent.ranIn?.host === event.host ? forgetBoot(intent) : intent;
     };
     records.set(cluster, changeNodes(record, listStoppedBy(record, id), change));
   }
-  // A person who aborts an unattended start, or the stop before it, takes its clusters. The UPS aborts one only for a stop.
+  // A person who aborts an unattended start, or the stop before it, takes over its clusters. The UPS aborts one only for a stop.
   const isUnattendedStart = isUnattendedRequest(options) && (leavesUp(verb) || options.set?.[LEADERLESS]);
   if (event.type === "order-ended" && event.how === "aborted" && isUnattendedStart && outage?.phase !== "stopping")
     for (const cluster of clusters) forgetRunning(records, cluster);
 }
 
-/** What the UPS would not start stays down. `before`: its state before the event. */
+/** Applies an event of the UPS: clusters that the UPS would not start stay down. `before` is the UPS state before the event. */
 export function learnDesiredStateFromUps(records: DesiredStates, event: UpsEvent, before: UpsState): void {
   if (event.type === "ups-disarmed")
     for (const { cluster } of before.outage?.clusters ?? []) forgetRunning(records, cluster);

@@ -1,6 +1,6 @@
 /**
- * The drained hosts, folded from the runs that drain and return them. A host is drained from the first event of a drain, so admission and
- * record are one write. Only a return that has seen its nodes ends that. Pure.
+ * The drained hosts, folded from the runs that drain and return them. A host counts as drained from the first event of a drain, so one
+ * write both admits and records the drain. Only a return that has seen the host's nodes ends that. Pure.
  */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
@@ -13,7 +13,7 @@ import { skippedIn } from "../../cluster/run/model/skipped-nodes.ts";
 import type { DesiredState } from "../desired-state/desired-state.ts";
 import { isWatched } from "../desired-state/desired-state.ts";
 
-/** `run`: its state after the event. */
+/** Updates the drained hosts for an event of a run. `run` is the run after the event. */
 export function learnDrains(
   drained: Map<string, DrainRecord>,
   run: Run,
@@ -60,12 +60,15 @@ function recordEnd(known: DrainRecord, run: Run): DrainRecord {
   if (!own) return known;
   const change = (to: Partial<typeof own>) => ({ ...known, clusters: { ...others, [name]: { ...own, ...to } } });
   if (!halfOf(run)) return change({ stopped: run.plan.verb === "stop" });
-  // After a loss, the end of a run may be stored behind the next run.
+  // After NATS has lost events, the end of a run may be stored behind the next run.
   if (own.run !== run.id || skippedIn(run).length > 0) return known;
   return run.plan.verb === "drain" ? change({ down: true }) : { ...known, clusters: others };
 }
 
-/** A drain counts while a cluster that it took down still declares the host. Then it counts for every cluster there, also a newer one. */
+/**
+ * Lists the drained hosts. A drain counts while a cluster that it took down still declares the host. Then it counts for every cluster
+ * there, even one that was added later.
+ */
 export function listDrainedHosts(
   state: {
     readonly drained: ReadonlyMap<string, DrainRecord>;

@@ -18,15 +18,15 @@ import { isRun, type Job, listRuns, pickSteps } from "./job.ts";
 import type { IssuedCommand, JobEvent } from "./job-events.ts";
 
 export interface HostChanges {
-  /** By host. */
+  /** The unfinished patches, by host. */
   readonly patches: Map<string, PatchChange>;
-  /** By id. */
+  /** The commands that may still run, by id. */
   readonly commands: Map<string, RunningCommand>;
 }
 
 type Records = HostChanges & { readonly clusterRecords: Map<string, ClusterRecord> };
 
-/** `job`: its state after the event. */
+/** Updates the patches, commands and tasks for an event of a job. `job` is the job after the event. */
 export function learnChangesFromJob(records: Records, job: Job, event: JobEvent): void {
   if (event.type === "host-command-issued") beginCommand(records, job, event);
   else if (event.type === "host-command-ended") endCommand(records, event.id, evaluateEnding(event.ended));
@@ -37,7 +37,10 @@ export function learnChangesFromJob(records: Records, job: Job, event: JobEvent)
     updateTasks(records, job, (changes) => finishJob(changes, job));
 }
 
-/** Drops the nodes that a person has skipped. Still owed: a task for the whole cluster, and nodes that the cluster file lacked at the plan. */
+/**
+ * Drops the nodes that a person has skipped from a finished job's pending tasks. A task for the whole cluster stays pending, and so do
+ * nodes that the cluster file lacked at the plan.
+ */
 function finishJob(changes: TaskChanges, job: Job): TaskChanges {
   const jobId = nameRootJob({ ...job, parentJob: null });
   return dropPending(changes, (change, node) => {
@@ -79,7 +82,7 @@ function beginCommand(records: Records, job: Job, issued: IssuedCommand): void {
   );
 }
 
-/** As the runs that took the host's nodes down have found them. */
+/** Lists the versions of the host's nodes by CLUSTER/NODE, as found by the runs that took those nodes down. */
 function listVersions({ steps }: Job, { step: index }: IssuedCommand): Record<string, string> {
   const runs = steps.filter(isRun).filter(({ batch }) => batch === steps[index]?.batch);
   const versions = runs.flatMap(({ cluster, nodes, work }) =>
@@ -117,7 +120,7 @@ export function learnChangesFromRecord(records: HostChanges, event: ClusterRecor
   for (const host of event.hosts) records.patches.delete(host);
 }
 
-/** `run`: its state after the event. `status`: its status before the event. */
+/** Updates the patches and commands for an event of a run. `run` is the run after the event, and `status` its status before. */
 export function learnChangesFromRun(
   { commands, patches }: HostChanges,
   run: Run,
@@ -136,7 +139,7 @@ export function learnChangesFromRun(
   }
 }
 
-/** A person who brings these nodes back has been told of their hosts' unfinished patches. */
+/** Lists the nodes that a run brings back. The person who asked for it has been told of their hosts' unfinished patches. */
 function listBroughtBack(run: Run): Iterable<string> {
   const { verb, phases, nodes } = run.plan;
   if (halfOf(run) === "return") return run.options?.nodes ?? [];

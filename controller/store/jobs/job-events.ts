@@ -15,14 +15,14 @@ import type { PlannedTask } from "../../cluster/plan/tasks/task-types.ts";
 import type { PauseRule } from "../../cluster/run/model/pause-reasons.ts";
 import type { Ended } from "../../cluster/run/model/run-events.ts";
 
-/** Those that a job can carry out over several clusters. */
+/** The verbs that a job can carry out over several clusters. */
 export const CLUSTER_VERBS = ["stop", "start", "restart", "roll"] as const satisfies readonly Procedure[];
 export type ClusterVerb = (typeof CLUSTER_VERBS)[number];
 
 type RunVerb = ClusterVerb | "drain" | "return";
 export type StepVerb = RunVerb | HostAction | "power-on";
 
-/** A job has reasons of its own. A refusal that blocks a step is named here only if code asks for it. */
+/** Why a job pauses: a run's rule, or one of the job's own. A refusal that blocks a step is listed here only if code tests for it. */
 export type JobPauseRule =
   | PauseRule
   | "cannot-finish"
@@ -37,23 +37,23 @@ export type JobPauseRule =
   | "still-starting"
   | "window";
 
-/** A step of a plan. Plan ids hash its keys in their order. `readSteps` gives it its kind. */
+/** A step of a plan. The id of a plan hashes the step's keys in their order. `readSteps` gives the step its kind. */
 export type PlannedStep = PlannedRun | PlannedCommand | PlannedSwitch;
 
 export interface PlannedPlace {
   /** Indexes of earlier steps that must be done before this one starts. */
   readonly after: readonly number[];
-  /** Shared by the steps that lead from whole clusters to whole clusters: those of one host, or of one outage. */
+  /** The name of the step's batch: the steps of one host or one outage, before and after which the clusters are whole. */
   readonly batch?: string;
-  /** The first step of its batch. */
+  /** Set on the first step of a batch. */
   readonly opens?: boolean;
-  /** No other batch may be under way beside the one that it opens. */
+  /** No other batch may be under way beside the batch that this step opens. */
   readonly alone?: boolean;
   /** On the first step of a batch that waits for a window: how long earlier runs suggest that the batch takes. */
   readonly usualMs?: number;
-  /** How long it usually takes, if that was known when it was planned. Only for the time left; no plan id hashes it. */
+  /** How long the step usually takes, if that was known at the plan. Used only to estimate the time left; no plan id hashes it. */
   readonly expectedMs?: number;
-  /** Indexes of questions to hosts: the step is not needed once all of them are answered with no. */
+  /** Indexes of steps that ask hosts a question (`asks`). This step is not needed once all of them are answered with no. */
   readonly neededIf?: readonly number[];
 }
 
@@ -61,15 +61,15 @@ export interface PlannedPlace {
 export interface PlannedRun extends PlannedPlace {
   readonly cluster: string;
   readonly verb: RunVerb;
-  /** The hosts that it is for, separated by commas. */
+  /** The hosts that the run is for, separated by commas. */
   readonly host?: string;
-  /** The run acts only on these. */
+  /** The run acts only on these nodes. */
   readonly nodes?: readonly string[];
-  /** The run is refused if a host has another command for one of them by then. */
+  /** The planned tasks. The run is refused if, by then, a host has another command for one of them. */
   readonly tasks?: readonly PlannedTask[];
   /** Rules that the run goes against, besides those of the job. */
   readonly overrides?: readonly string[];
-  /** Of a roll that reboots shared hosts: all clusters on those. */
+  /** For a roll that reboots shared hosts: all clusters on those hosts. */
   readonly clusters?: readonly string[];
 }
 
@@ -77,41 +77,41 @@ interface PlannedOnHost extends PlannedPlace {
   /** See NO_CLUSTER. */
   readonly cluster: "";
   readonly host: string;
-  /** For display: the host decides what runs. */
+  /** The command line, for display only: the host decides what runs. */
   readonly argv?: readonly string[];
-  /** Of a reboot or a power-off: the clusters whose units are held first. */
+  /** For a reboot or a power-off: the clusters whose units are held first. */
   readonly holds?: readonly string[];
 }
 
 /** A command of a patch, which the host's agent runs. */
 export interface PlannedCommand extends PlannedOnHost {
   readonly verb: Exclude<HostAction, "power-off">;
-  /** A question to a host before anything of it is touched. Its questions form a batch of their own. */
+  /** Set if the step asks a host a question before anything there is touched. A host's questions form a batch of their own. */
   readonly asks?: boolean;
-  /** Shared by the commands of a batch's hosts that may run side by side. */
+  /** Within a batch, commands with the same wave number may run side by side on their hosts. */
   readonly wave?: number;
-  /** In an outage with a canary: until a command with its verb has succeeded, it runs alone. */
+  /** Set in an outage with a canary: this command runs alone until one with the same verb has succeeded. */
   readonly triesOneFirst?: true;
-  /** Of a reboot: the least time since the one before. */
+  /** For a reboot: the least time since the previous reboot. */
   readonly staggerMs?: number;
-  /** Of a reboot: what the nodes of earlier hosts must have reached, if they start at boot. */
+  /** For a reboot: the conditions that the nodes of earlier hosts must have reached, if they start at boot. */
   readonly gates?: readonly BootGate[];
-  /** Only stored plans have this, on a reboot that keeps no order: the units of its host must be held, or else be seen disabled. */
+  /** Only stored plans have this, on a reboot that ignores the start order: the host's units must be held, or be seen disabled. */
   readonly needsDisabledUnits?: true;
 }
 
 /** A host is switched off or on. */
 export interface PlannedSwitch extends PlannedOnHost {
   readonly verb: "power-off" | "power-on";
-  /** All with a node on its host. */
+  /** All clusters with a node on the host. */
   readonly clusters: readonly string[];
-  /** The host's boot id when it was planned. No later boot is powered off. */
+  /** The host's boot id when the step was planned. A host that has booted since is not powered off. */
   readonly boot?: string;
-  /** Of a power-off: why the host gets no command. */
+  /** For a power-off: why the host is left on and gets no command. */
   readonly leftOn?: string;
-  /** Of a power-off: a controller or NATS runs there. */
+  /** For a power-off: the host goes last, because a controller or NATS runs there. */
   readonly last?: boolean;
-  /** For a power-on, these are the earlier hosts that have the newest copy of one of its clusters. */
+  /** For a power-on: the earlier hosts that have the newest copy of one of this host's clusters. */
   readonly leaderHosts?: readonly string[];
 }
 
@@ -120,21 +120,21 @@ export const isPlannedCommand = (step: PlannedStep): step is PlannedCommand =>
   !isPowerStep(step) && isHostAction(step.verb);
 export const isPlannedRun = (step: PlannedStep): step is PlannedRun => !isPowerStep(step) && !isHostAction(step.verb);
 
-/** `until`: a condition of the cluster's definition. */
+/** A condition that a cluster's nodes on `hosts` must reach before a reboot. `until` names it in the cluster's definition. */
 export interface BootGate {
   readonly cluster: string;
   readonly until: string;
   readonly hosts: readonly string[];
 }
 
-/** How journals and messages write a step that is no run. */
+/** The empty cluster name that journals and messages give to a step that is not a run. */
 export const NO_CLUSTER = { cluster: "" } as const;
 
-/** What a job with a deadline records of it. */
+/** What a job records of its deadline. */
 export interface Deadline {
   /** Wall time. */
   readonly atMs: number;
-  /** Of a stop, as planned: no run takes a shortcut that is not here. */
+  /** For a stop: the planned timing of each cluster. No run takes a shortcut that is not listed here. */
   readonly clusters: Readonly<Record<string, ClusterTiming>>;
   /** Clusters that were asked for and have no step, because their file or definition cannot be read. */
   readonly unread: readonly string[];
@@ -145,7 +145,7 @@ export type JobEvent = { readonly atMs: number } & JobEventBody;
 export type JobEventBody =
   | {
       readonly type: "order-created";
-      /** If it waits for windows, or leaves nodes out: by cluster, a digest of what its steps were derived from. */
+      /** Set if the job waits for windows or leaves nodes out: by cluster, a digest of what its steps were derived from. */
       readonly digests?: Readonly<Record<string, string>>;
       readonly runsBefore?: RunsBefore;
       readonly job: string;
@@ -153,7 +153,7 @@ export type JobEventBody =
       /** Only if numbers were skipped: the number of the job before, 0 if there is none. */
       readonly follows?: number;
       readonly verb: Verb;
-      /** Of a job of hosts: every cluster on them. */
+      /** For a job that acts on hosts: every cluster on those hosts. */
       readonly clusters?: readonly string[];
       readonly steps: readonly PlannedStep[];
       readonly options: PlanOptions;
@@ -163,7 +163,7 @@ export type JobEventBody =
       readonly onPause: "ask" | "abort";
       /** Chosen by the caller: the same request again starts nothing. */
       readonly key?: string;
-      /** Set if one of the clusters needs a second person: it counts for all steps. */
+      /** Set if one of the clusters needs a second person. The approval counts for all steps. */
       readonly approval?: GivenApproval;
     }
   /** No further run starts; open runs continue. `step`: the step that caused the pause, if any. */
@@ -175,16 +175,16 @@ export type JobEventBody =
       /** Who asked for the pause, and the reason given. */
       readonly who?: string;
       readonly said?: string;
-      /** If a cluster has changed: what a resume accepts. */
+      /** Set if a cluster has changed: the new digests, which a resume accepts. */
       readonly digests?: Readonly<Record<string, string>>;
     }
-  /** A step that is due does not begin, and needs nobody. An empty `reason` ends that. */
+  /** A step that is due has to wait, but needs no person. An empty `reason` ends the wait. */
   | { readonly type: "order-waiting"; readonly step: number; readonly reason: string }
   /** With a deadline: the job no longer tries this step. A run or command that is open stays so. */
   | { readonly type: "order-gave-up"; readonly step: number; readonly reason: string }
   /** With a deadline: the stops that follow no longer wait for this one. */
   | { readonly type: "order-overtook"; readonly step: number; readonly reason: string }
-  /** `anew`: failed runs that no longer count, so that their steps are repeated. */
+  /** The job continues. `anew` lists failed runs that no longer count, so that their steps are repeated. */
   | {
       readonly type: "order-resumed";
       readonly who: string;
@@ -200,13 +200,13 @@ export type JobEventBody =
       /** Further steps of the same host. */
       readonly also?: readonly number[];
     }
-  /** Nodes run again that must be stopped for `step`. `anew`: the runs that stopped them, which no longer count. */
+  /** Nodes that must be stopped for `step` are running again. `anew` lists the runs that stopped them, which no longer count. */
   | {
       readonly type: "order-repeated";
       readonly step: number;
       readonly anew: readonly string[];
       readonly reason: string;
-      /** Silent nodes whose command was not seen to work. They stay out even if they answer again, or it would run twice. */
+      /** Silent nodes whose command was not seen to work. They stay out even if they answer again, or the command would run twice. */
       readonly without?: readonly string[];
     }
   | ({ readonly type: "host-command-issued" } & IssuedCommand)
@@ -219,7 +219,7 @@ export type JobEventBody =
       readonly how: "done" | "failed";
       readonly verdict: string;
       readonly power?: Power;
-      /** It was seen to have had no effect, so the step begins again. */
+      /** The command was seen to have had no effect, so the step begins again. */
       readonly again?: true;
     }
   /** A power step ends without a command. */
@@ -237,11 +237,11 @@ export type JobEventBody =
       readonly verdict: string;
       /** Why hosts must not lose power. Missing if there is no such reason. */
       readonly powerObstacles?: readonly PowerBlocker[];
-      /** With a deadline: what the verdict calls stopped or up, and off. */
+      /** With a deadline: the clusters that the verdict calls stopped or up, and the hosts that it calls off. */
       readonly account?: { readonly reached: readonly string[]; readonly hostsOff: readonly string[] };
     };
 
-/** Of a pause after a step has failed. */
+/** The rule of the pause that follows a failed step. */
 export const FAILED_STEP_RULE = "predecessor-failed";
 
 export type Power = "on" | "off" | "unconfirmed";
@@ -252,10 +252,10 @@ export interface IssuedCommand {
   readonly host: string;
   /** The agent runs a HostAction. The controller carries out the others. */
   readonly action: HostAction | "power-on" | "hard-off" | "await-agent";
-  /** Sent only after the job has ended, because the journal goes down with this host. */
+  /** The command is sent only after the job has ended, because the journal goes down with this host. */
   readonly last?: true;
   readonly hasDevice?: boolean;
-  /** Of await-agent: why nothing is switched. */
+  /** For await-agent: why the host's power is not switched. */
   readonly note?: string;
   readonly attempt: number;
   /** The host's boot id before the command. */
@@ -264,11 +264,11 @@ export interface IssuedCommand {
   readonly withinMs: number;
 }
 
-/** "stop bi-prod", "drain pg on db-1", "reboot db-1". */
+/** Names a step for people: "stop bi-prod", "drain pg on db-1", "reboot db-1". */
 export const nameStep = (step?: { readonly verb: string; readonly cluster?: string; readonly host?: string }): string =>
   `${step?.verb} ${[step?.cluster, step?.host].filter(Boolean).join(" on ")}`;
 
-/** For a step as it is stored or sent. */
+/** Whether a step, as it is stored or sent, switches a host's power. */
 export const isPowerStep = ({ verb }: { readonly verb: string }): boolean =>
   verb === "power-off" || verb === "power-on";
 
@@ -281,14 +281,14 @@ export type RunsBefore = Readonly<Record<string, number>>;
 
 export type Shortcut = NonNullable<Definition["shortcuts"]>[string] & { readonly name: string };
 
-/** Durations are null without a comparable run. */
+/** How long a cluster's stop takes. The durations are null without a comparable run. */
 export interface ClusterTiming {
   readonly shortcuts: readonly Shortcut[];
-  /** Without shortcuts, and with all of them. */
+  /** The duration of the stop without shortcuts, and with all of them. */
   readonly fullMs: number | null;
   readonly shortestMs: number | null;
-  /** What follows its stop: the clusters that it needs, with their shortcuts, and the power-off. */
+  /** The duration of what follows the stop: the stops of the clusters that it needs, with their shortcuts, and the power-off. */
   readonly afterMs: number | null;
-  /** The longest chain of stops through this cluster, without shortcuts. */
+  /** The duration of the longest chain of stops through this cluster, without shortcuts. */
   readonly chainMs: number | null;
 }

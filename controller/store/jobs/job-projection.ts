@@ -13,17 +13,17 @@ import type { JobEvent } from "./job-events.ts";
 import { isByUps } from "./occupancy.ts";
 import { learnFromJob, type PastJobs, readJobNumber } from "./past-jobs.ts";
 
-/** So many jobs are listed, of the fleet or of a cluster, and so many ended ones are kept whole. */
+/** This many jobs are listed, for the fleet or for a cluster, and this many ended jobs are kept whole. */
 export const JOBS_REMEMBERED = 50;
-/** Fewer are kept if they have more steps than this together: a patch has five for each host. */
+/** Fewer ended jobs are kept if together they have more steps than this. A patch has five for each host. */
 const STEPS_REMEMBERED = 10_000;
-/** A request is recognised by its key for so many jobs with a key: a drain and a return of every host of the largest job. */
+/** This many keys of requests are remembered: enough for a drain and a return of every host of the largest job. */
 export const KEYS_REMEMBERED = 2 * LIMITS.hostsPerJob;
 
 export interface JobIndex extends PastJobs {
-  /** In the order of their creation. */
+  /** The open jobs, in the order of their creation. */
   readonly open: Map<string, Job>;
-  /** In the order of their ends. */
+  /** The ended jobs that are still kept, in the order of their ends. */
   readonly ended: Map<string, Job>;
   /** The highest number of a job that is no longer kept. */
   forgotten: number;
@@ -32,7 +32,7 @@ export interface JobIndex extends PastJobs {
   readonly newestOf: Map<string, readonly number[]>;
   /** By the key of its request: the id of a job. */
   readonly keys: Map<string, string>;
-  /** By job: runs that are stored before it. NATS may lose events, which are then written again by their time. */
+  /** By job: its runs that are stored before the job itself. NATS may lose events, which are then written again by their time. */
   readonly earlyRuns: Map<string, readonly RunSummary[]>;
 }
 
@@ -51,7 +51,7 @@ export const emptyJobs = (): JobIndex => ({
 
 export const findJob = ({ open, ended }: JobIndex, id: string): Job | undefined => open.get(id) ?? ended.get(id);
 
-/** Returns whether the job has ended with this event. */
+/** Applies an event to its job, and returns whether the job has ended with it. */
 export function applyJobEvent(jobs: JobIndex, id: string, event: JobEvent): boolean {
   const before = findJob(jobs, id) ?? null;
   const job = (jobs.earlyRuns.get(id) ?? []).reduce(recordRun, evolveJob(before, event));
@@ -63,7 +63,7 @@ export function applyJobEvent(jobs: JobIndex, id: string, event: JobEvent): bool
   return true;
 }
 
-/** Call it whenever the status of a run has changed. */
+/** Updates a run's summary in its job. Call it whenever the status of a run has changed. */
 export function applyRunChange(jobs: JobIndex, run: RunSummary): void {
   const { id = "" } = run.parentJob ?? {};
   const job = findJob(jobs, id);
@@ -71,7 +71,7 @@ export function applyRunChange(jobs: JobIndex, run: RunSummary): void {
   else if (readJobNumber(id) > jobs.forgotten) jobs.earlyRuns.set(id, [...(jobs.earlyRuns.get(id) ?? []), run]);
 }
 
-/** The result of a host's command that outlived its job. A resume must know whether it has succeeded. */
+/** Records the result of a host's command that outlived its job. A resume must know whether the command has succeeded. */
 export function resolveJobCommand(
   jobs: JobIndex,
   { id, ended, atMs }: Extract<ClusterRecordEvent, { type: "command-settled" }>,
@@ -101,8 +101,8 @@ function indexJob(jobs: JobIndex, { id, key, clusters }: Job): void {
 }
 
 /**
- * Returns the ids of the jobs that are forgotten now. The newest job stays, because the next one names the hash of its last event; and so
- * does the one that has just ended. `outage`: the UPS decides by the jobs that it has made for it.
+ * Forgets old ended jobs, and returns their ids. The newest job stays, because the next one names the hash of its last event. So do the job
+ * that has just ended, those `inUse`, and those that the UPS has made for the present `outage`, because it decides by them.
  */
 export function forgetOldJobs(jobs: JobIndex, outage: Outage | null, inUse: ReadonlySet<Job>): string[] {
   const forgotten: string[] = [];

@@ -34,7 +34,7 @@ export function addTaskJob(
   const withTasks = extendStepOrigin(options, { taskJob });
   if (!options.nodes?.length)
     return { ...withTasks, without: [...options.without, ...leftOut.map(({ node }) => node)] };
-  // One that still runs is returned, which takes no command.
+  // A left-out node that still runs stays in the list: it is returned, which takes no command.
   return {
     ...withTasks,
     // A node that has been stopped or restarted since the plan needs no restart, and still lacks the task.
@@ -43,7 +43,10 @@ export function addTaskJob(
   };
 }
 
-/** The record of a task has followed its servers through renames since the plan, and the next run writes that record anew. */
+/**
+ * Returns the names that a planned node may have now. The record of a task has followed its servers through renames since the plan, and the
+ * next run writes that record anew.
+ */
 function listPresentNames(steps: readonly RunStep[], declared: Cluster, node: string): string[] {
   if (findNode(declared, node)) return [node];
   const { host = "", nodes = [] } = steps.find((step) => step.nodes?.includes(node)) ?? {};

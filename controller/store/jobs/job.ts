@@ -43,7 +43,7 @@ interface Ending {
 export interface HostCommand extends IssuedCommand {
   readonly status: { readonly is: "running" } | Ending;
   readonly startedAtMs: number;
-  /** Null unless it has exited. */
+  /** The exit code. Null unless the command has exited. */
   readonly exit: number | null;
 }
 
@@ -54,63 +54,63 @@ interface PowerCheck extends Pick<HostCommand, "id" | "attempt" | "startedAtMs">
 
 export interface KnownPower {
   readonly power: Power;
-  /** All its nodes were seen stopped before it was told to shut down. */
+  /** All of the host's nodes were seen stopped before it was told to shut down. */
   readonly stopped: boolean;
   readonly detail: string;
 }
 
-/** `open`, `done` and `broken` follow from the step's work. */
+/** `ahead` means not begun, and `broken` failed or aborted. `open`, `done` and `broken` follow from the step's run or command. */
 export type StepState = "ahead" | "open" | "done" | "broken" | "unneeded" | "given-up" | "skipped";
 
 interface AnyStep extends PlannedPlace, Pick<PlannedCommand, "asks"> {
   readonly index: number;
   readonly state: StepState;
-  /** Why it was skipped, and why it was given up. */
+  /** Why the step was skipped, and why it was given up. */
   readonly skipped?: string;
   readonly givenUp?: string;
-  /** Why it waits although it is due. */
+  /** Why the step waits although it is due. */
   readonly waiting: { readonly reason: string; readonly sinceMs: number } | null;
-  /** The runs that follow no longer wait for it. */
+  /** The runs that follow no longer wait for this step. */
   readonly isOvertaken?: true;
-  /** How often its work was repeated since the last resume. */
+  /** How often the step's work was repeated since the last resume. */
   readonly repeats: number;
 }
 
 export interface RunStep extends AnyStep, PlannedRun {
   readonly kind: "run";
-  /** Oldest first, each as it was when it last began, paused, resumed or ended. */
+  /** The step's runs, oldest first, each as it was when it last began, paused, resumed or ended. */
   readonly runs: readonly RunSummary[];
-  /** The newest of them that still counts. */
+  /** The newest run that still counts. */
   readonly work: RunSummary | null;
-  /** Nodes that its later runs leave out. */
+  /** Nodes that the step's later runs leave out. */
   readonly without?: readonly string[];
 }
 
 export interface CommandStep extends AnyStep, Omit<PlannedCommand, "cluster"> {
   readonly kind: "command";
-  /** The newest, even if it no longer counts. */
+  /** The step's newest command, even if it no longer counts. */
   readonly work: HostCommand | null;
 }
 
 export interface PowerStep extends AnyStep, Omit<PlannedSwitch, "cluster"> {
   readonly kind: "power";
-  /** The newest, even if it no longer counts. */
+  /** The step's newest command or check, even if it no longer counts. */
   readonly work: HostCommand | PowerCheck | null;
   readonly known?: KnownPower;
-  /** When a person decided to cut the power, until that is issued. */
+  /** When a person decided to cut the power. It becomes null once that command is issued. */
   readonly hardOffAtMs?: number | null;
 }
 
 export type JobStep = RunStep | CommandStep | PowerStep;
 
-/** Steps that are finished once one has begun. A job rests only between batches. */
+/** Steps that are all carried out once one of them has begun. A job waits for a window only between batches. */
 export interface Batch {
   readonly name: string;
   /** The indexes of its steps in the job. */
   readonly steps: readonly number[];
-  /** Those in which it has a run. */
+  /** The clusters in which the batch has a run. */
   readonly clusters: readonly string[];
-  /** Those that it takes as a whole. */
+  /** The hosts that the batch takes as a whole. */
   readonly hosts: readonly string[];
 }
 
@@ -118,14 +118,14 @@ type Created = Extract<JobEvent, { steps: unknown }>;
 
 export interface Job extends Omit<Created, "type" | "atMs" | "job" | "follows" | "steps">, Pick<Backing, "adoptedBy"> {
   readonly id: string;
-  /** All that it concerns. */
+  /** All clusters that the job concerns. */
   readonly clusters: readonly string[];
   readonly steps: readonly JobStep[];
   readonly batches: readonly Batch[];
   readonly status: JobStatus;
   /** Ids of work that no longer counts, so that its step is repeated. */
   readonly forgotten: ReadonlySet<string>;
-  /** The digests of its creation, once a pause has replaced them. A cluster may change back. */
+  /** The digests from the job's creation, kept once a pause has replaced `digests`, because a cluster may change back. */
   readonly firstDigests?: Readonly<Record<string, string>>;
   /** The pause that was last resumed. */
   readonly resumedFrom?: { readonly rule: string; readonly step: number | null };
@@ -138,14 +138,14 @@ export interface Job extends Omit<Created, "type" | "atMs" | "job" | "follows" |
 
 export const GOES_LAST = "unconfirmed: it is told to shut down after this job has ended, because Muster depends on it";
 
-/** Throws TypeError if the log does not begin with `order-created`. */
+/** Returns the job after an event. Throws TypeError if the log does not begin with `order-created`. */
 export function evolveJob(job: Job | null, event: JobEvent): Job {
   if ("steps" in event) return createJob(event);
   if (!job) throw new TypeError("the order's log does not begin with order-created");
   return { ...applyEvent(job, event), lastAtMs: event.atMs };
 }
 
-/** Call it whenever the status of one of its runs has changed. */
+/** Stores a run's summary in its step. Call it whenever the status of one of the job's runs has changed. */
 export const recordRun = (job: Job, run: RunSummary): Job =>
   changeSteps(job, [run.parentJob?.step ?? -1], (step) => {
     if (step.kind !== "run") return step;
@@ -182,7 +182,10 @@ export const readSteps = (planned: readonly PlannedStep[]): JobStep[] =>
 
 const omitCluster = <Step extends PlannedStep>({ cluster: _, ...step }: Step): Omit<Step, "cluster"> => step;
 
-/** Steps that name no batch form one with all that they wait for: clusters that need each other go down and up together. */
+/**
+ * Groups steps into batches. A step that names no batch forms one with all steps that it waits for: clusters that need each other go down
+ * and up together.
+ */
 export function listBatches(steps: readonly JobStep[]): Batch[] {
   let names: string[] = [];
   for (const step of steps) {
@@ -272,7 +275,7 @@ function applyEvent(job: Job, event: Exclude<JobEvent, Created>): Job {
         const work: HostCommand = { ...command, exit, status: { is: "ended", how, verdict, atMs } };
         return { ...(step.kind === "power" && power ? learnPower(step, power, verdict) : step), work };
       });
-      // It never started and never will, so the step begins again.
+      // A void command never started and never will, so the step begins again.
       return ended.outcome === "void" || event.again ? forgetWork(changed, [id]) : changed;
     }
     case "order-ended": {
@@ -293,7 +296,10 @@ function forgetWork(job: Job, ids: readonly string[]): Job {
   return changeSteps({ ...job, forgotten }, affected, (step) => step);
 }
 
-/** The only place that sets the state of a step. That of the next step may depend on it, and of all that a question decides. */
+/**
+ * Changes steps, and is the only place that sets their state. It also updates the steps whose state may depend on a changed one: the next
+ * step, and all that a question decides.
+ */
 function changeSteps(job: Job, indexes: readonly number[], change: (step: JobStep) => JobStep): Job {
   const steps = [...job.steps];
   for (const index of indexes) {
@@ -314,7 +320,7 @@ function deriveState(step: JobStep, steps: readonly JobStep[], forgotten: Readon
   if (before?.verb === "reboot-needed" && !before.asks && saysNo(before)) return "unneeded";
   if (step.neededIf?.every((i) => steps[i]?.state === "skipped" || saysNo(steps[i]))) return "unneeded";
   const status = step.work && !forgotten.has(step.work.id) ? step.work.status : null;
-  // A person may have resumed its run since.
+  // A person may have resumed the run of a step that was given up.
   const hasRecovered = status?.is === "ended" ? status.how === "done" : status?.is === "running" && step.kind === "run";
   if (step.givenUp !== undefined && !hasRecovered) return "given-up";
   if (!status) return "ahead";
@@ -331,18 +337,18 @@ export const pickSteps = ({ steps }: Pick<Job, "steps">, indexes: readonly numbe
 export const listRuns = ({ steps }: Job): RunSummary[] => steps.filter(isRun).flatMap(({ runs }) => runs);
 export const findCommand = ({ work }: JobStep): HostCommand | null => (work && "action" in work ? work : null);
 
-/** Whether its state is that of its work. */
+/** Whether the step's state follows from its run or command. */
 export const hasWork = ({ state }: JobStep): boolean => state === "open" || state === "done" || state === "broken";
-/** Whether it was neither skipped nor given up. */
+/** Whether the step was neither skipped nor given up. */
 export const isWanted = ({ skipped, givenUp }: JobStep): boolean => skipped === undefined && givenUp === undefined;
 
-/** Those that the job waits for, oldest first. */
+/** Lists the running commands that the job waits for, oldest first. */
 export const listOpenCommands = ({ steps }: Job): HostCommand[] =>
   steps
     .flatMap((step) => (step.work?.status.is === "running" && isWanted(step) && findCommand(step)) || [])
     .sort((a, b) => a.startedAtMs - b.startedAtMs);
 
-/** Of the step's next command. Derived, so that no command can run twice. */
+/** Returns the id and attempt number of the step's next command. They are derived, so that no command can run twice. */
 export function nameAttempt(
   { id }: Job,
   { index, work }: CommandStep | PowerStep,

@@ -4,7 +4,10 @@ import type { Job } from "./job.ts";
 /** The digest of a running node whose boot is not known. */
 export const RUNNING = "running";
 
-/** A node counts as running for a while after its host has lost power, so another boot also shows that it was down. */
+/**
+ * Whether a node has started between two digests. A digest is the boot id of a running node's host, and undefined for a node that is down.
+ * A node counts as running for a while after its host has lost power, so another boot also shows that it was down.
+ */
 export const hasStartedSince = (before: string | undefined, now: string | undefined): boolean =>
   now !== undefined && now !== before && before !== RUNNING;
 

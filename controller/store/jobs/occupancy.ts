@@ -1,4 +1,4 @@
-/** Which run or job has a cluster, the errors for somebody else who wants it, and which of them can be waited out. Pure. */
+/** Finds which run or job occupies a cluster, the errors for others who want the cluster, and which errors can be waited out. Pure. */
 
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
@@ -32,28 +32,29 @@ export type Claimant = "a job" | "a return" | "a removal" | { readonly job: stri
 export const waitsForWindows = ({ verb, options }: { readonly verb: Verb } & Pick<Job, "options">): boolean =>
   options.inWindow === true && isDisruptive(verb);
 
-/** A drain or stop that found nothing running, and is to be repeated, has taken nothing down. No window need have been open for it. */
+/** Whether a drain or stop found nothing running and is to be repeated. It has taken nothing down, so it needed no open window. */
 const wasWithoutEffect = ({ forgotten }: Job, { id, verb, foundStopped }: RunSummary): boolean =>
   foundStopped === true && (verb === "drain" || verb === "stop") && forgotten.has(id);
 
-/** Also if its runs are being repeated. */
+/** Whether a batch has begun, even if its runs are being repeated. */
 export const hasBegun = (job: Job, { steps }: Batch): boolean =>
   pickSteps(job, steps).some((step) =>
     step.kind === "run" ? step.runs.some((run) => !wasWithoutEffect(job, run)) : step.work !== null,
   );
 
-/** Whether a batch has begun and is not finished; with `cluster`, one that may concern it. */
+/** Whether a batch has begun and is not finished. With `cluster`, only the batches that may concern that cluster count. */
 export function isUnderWay(job: Job, cluster = ""): boolean {
-  // A patch has no run of a stopped cluster.
+  // A patch has no run for a stopped cluster, so all batches count for it.
   const own = job.batches.filter(({ clusters }) => clusters.includes(cluster));
   return (own.length > 0 ? own : job.batches).some(
     (batch) => hasBegun(job, batch) && !pickSteps(job, batch.steps).every(isResolved),
   );
 }
 
+/** Whether the job is between batches and may wait for a window. It leaves its clusters to others meanwhile. */
 export const isResting = (job: Job, cluster?: string): boolean => waitsForWindows(job) && !isUnderWay(job, cluster);
 
-/** The open job with an unfinished step of this cluster; one that rests only if there is no other. */
+/** Finds the open job with an unfinished step for this cluster. A job that rests is returned only if there is no other. */
 export function findOccupant(openJobs: readonly Job[], cluster: string): Occupant | null {
   let resting: Occupant | null = null;
   // A job with a deadline is admitted beside older ones, and waits for those that run.
@@ -74,7 +75,10 @@ export function findOccupant(openJobs: readonly Job[], cluster: string): Occupan
   return queued ?? resting;
 }
 
-/** Null if the cluster is free. A paused job leaves its clusters to others, so that a person can fix what paused it. */
+/**
+ * Returns the error for a claimant who cannot have the cluster now, or null if it is free. A paused job leaves its clusters to others, so
+ * that a person can fix what paused it.
+ */
 export function findRefusal(
   { openJobs, findOpenRun }: OpenWork,
   cluster: string,
@@ -99,7 +103,10 @@ export function findRefusal(
   return new MusterError("in-order", `${text}; ${next}`);
 }
 
-/** Finds why a new job, or one that has rested, cannot have the cluster. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */
+/**
+ * Finds why a new job, or one that has rested, cannot have the cluster. Two patches never share a host, even while one rests: the end of
+ * the later one would close both in the host's ledger.
+ */
 export function findJobRefusal(work: OpenWork, cluster: string, verb: Verb, own = ""): MusterError | null {
   const refusal = findRefusal(work, cluster, takesHosts(verb) && leavesUp(verb) ? "a return" : "a job");
   if (refusal || !changesHosts(verb)) return refusal;
@@ -110,7 +117,10 @@ export function findJobRefusal(work: OpenWork, cluster: string, verb: Verb, own 
   return id ? new MusterError("in-order", `${id} patches ${cluster}; follow it: muster watch ${id}`) : null;
 }
 
-/** A job that is paused, or waits for a window, would later give the other nodes the task that was undone. `jobId`: the root job to undo. */
+/**
+ * Refuses to undo the root job `jobId` while it is still open. A job that is paused, or waits for a window, would later give the other
+ * nodes the task that was undone.
+ */
 export function findUndoRefusal({ openJobs }: OpenWork, jobId: string | undefined): MusterError | null {
   const { id } = openJobs.find((one) => !one.options.undo && nameRootJob({ ...one, parentJob: null }) === jobId) ?? {};
   if (!id) return null;
@@ -118,7 +128,7 @@ export function findUndoRefusal({ openJobs }: OpenWork, jobId: string | undefine
   return new MusterError("in-order", `${id} is still open, and would go on with its tasks; end and undo it: ${undo}`);
 }
 
-/** Times are in UTC, as everywhere. */
+/** Returns the error for a cluster that has this open run. Times are in UTC, as everywhere. */
 export function refuseByRun({ id, cluster, plan, who, startedAtMs, status }: Run): MusterError {
   const doing = DOING[plan.verb] ?? `running "${plan.verb}" on this cluster`;
   const next =
@@ -139,12 +149,13 @@ const DOING: Readonly<Record<string, string>> = {
 const formatTime = (wallMs: number) => new Date(wallMs).toISOString().slice(11, 16);
 
 /**
- * Each attempt of a waiting drain or return probes every node of the host's clusters. Waiting occupies nothing and is not journalled, so that a
- * caller who has left never drains a host, and a waiting drain never blocks the return that it waits for.
+ * The interval between the attempts of a waiting drain or return. Each attempt probes every node of the host's clusters. Waiting occupies
+ * nothing and is not journalled, so that a caller who has left never drains a host, and a waiting drain never blocks the return that it
+ * waits for.
  */
 export const TURN_EVERY_MS = 5_000;
 
-/** Only another request or another file changes these. A job waits for a window by itself, with `inWindow`. */
+/** The refusals that waiting cannot end, only another request or file. A job waits for a window by itself, with `inWindow`. */
 const LASTING: readonly string[] = [
   "window",
   "cluster-unread",
@@ -161,13 +172,13 @@ export const mayPassLater = (refused: readonly { readonly rule?: string }[]): bo
 export const isOthersTurn = (error: unknown): boolean =>
   error instanceof MusterError && ["run-open", "in-order", "plan-changed"].includes(error.code);
 
-/** An agent closes all earlier jobs along with this one, so none of them may still have a command for its host. */
+/** Whether a host's agent may close this job. It closes all earlier jobs too, so none of them may still have a command for the host. */
 export function mayCloseJob(openJobs: Iterable<Job>, id: string, host: string): boolean {
   const isForHost = (step: JobStep): boolean => step.kind !== "run" && step.host === host;
   return ![...openJobs].some((open) => readJobNumber(open.id) <= readJobNumber(id) && open.steps.some(isForHost));
 }
 
-/** Not by `who`: a user may have any name. */
+/** Whether the UPS has started the job. `who` cannot tell, because a user may have any name. */
 export const isByUps = (job: Job | undefined): boolean => job?.approval?.is === "armed";
 
 export const listOpenUpsJobs = (jobs: readonly Job[]): Job[] =>

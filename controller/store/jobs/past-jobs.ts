@@ -20,10 +20,10 @@ import {
 /** A longer time between two steps was a pause, not planning. */
 const LONGEST_GAP_MS = 60_000;
 
-/** Of one verb and set of clusters. Drains of ever other groups of hosts would otherwise add samples without end. */
+/** The most samples for one verb and set of clusters. Drains of ever new groups of hosts would otherwise add samples without end. */
 const MAX_SAMPLES = RUNS_COUNTED * LIMITS.hostsPerJob;
 
-/** A batch, or a step on a host, that was finished without a person. `job`: the number of its job. */
+/** The duration of a batch, or of a step on a host, that was finished without a person. `job` is the number of its job. */
 interface BatchSample {
   readonly job: number;
   readonly batch: string;
@@ -31,7 +31,7 @@ interface BatchSample {
 }
 
 interface HostTrace {
-  /** The newest command that may have changed its power. */
+  /** The newest command that may have changed the host's power. */
   readonly switched: HostCommand | null;
 }
 
@@ -43,16 +43,16 @@ export interface PowerSwitch extends Pick<PowerStep, "verb" | "boot"> {
 }
 
 export interface PastJobs {
-  /** By verb and clusters, newest first. */
+  /** The measured durations by verb and clusters, newest first. */
   readonly samples: Map<string, readonly BatchSample[]>;
   readonly hosts: Map<string, HostTrace>;
-  /** By host: that of the newest job. */
+  /** By host: the power switch of the newest job that had one. */
   readonly switches: Map<string, PowerSwitch>;
 }
 
 export const readJobNumber = (id: string): number => numberOf(id).number ?? 0;
 
-/** Call it once, when the job has ended. */
+/** Records a job's durations and power switches. Call it once, when the job has ended. */
 export function learnFromJob({ samples, hosts, switches }: PastJobs, job: Job): void {
   noteSwitches(switches, job);
   for (const [group, added] of [...measureBatches(job), ...sampleSteps(job)]) {
@@ -67,7 +67,7 @@ export function learnFromJob({ samples, hosts, switches }: PastJobs, job: Job): 
     if (step.kind !== "run" && step.work && !step.asks) hosts.set(step.host, traceStep(hosts.get(step.host), step));
 }
 
-/** By host: how all jobs, open ones too, have last switched it. */
+/** Returns each host's last power switch by any job, including the open ones. */
 export function listSwitches(past: PastJobs, openJobs: readonly Job[]): ReadonlyMap<string, PowerSwitch> {
   const switches = new Map(past.switches);
   for (const job of openJobs) noteSwitches(switches, job);
@@ -85,7 +85,7 @@ function noteSwitches(switches: Map<string, PowerSwitch>, job: Job): void {
   }
 }
 
-/** A host counts as off while the job that switches it on is still waiting for its boot. */
+/** Whether a power step counts as a switch. A host counts as off while the job that switches it on is still waiting for its boot. */
 function hasTakenEffect({ status }: Job, { verb, work, last }: PowerStep): boolean {
   if (verb === "power-on") return work !== null && status.is !== "running";
   // The host that runs Muster itself is told to shut down after the job has ended.
@@ -110,7 +110,10 @@ function traceStep(before: HostTrace | undefined, step: JobStep): HostTrace {
   return { switched };
 }
 
-/** The longer of the batch's own median and that of this job so far, whose patch may be larger than last month's. */
+/**
+ * Estimates the duration of a batch, or returns null without samples. It takes the longer of the batch's own median and that of this job so
+ * far, whose patch may be larger than last month's.
+ */
 export function estimateBatch(
   { id, verb }: Pick<Job, "id" | "verb">,
   batch: Batch,
@@ -145,7 +148,7 @@ const measureBatches = memoizeLast((job: Job): ReadonlyMap<string, readonly Batc
   return groups;
 });
 
-/** Null unless all are done without a pause. */
+/** Measures how long the steps took together. Returns null unless all were done without a pause. */
 function measureSteps(steps: readonly JobStep[]): number | null {
   const spans = steps.flatMap(({ work }) => {
     if (work?.status.is !== "ended" || work.status.how !== "done") return [];
@@ -165,13 +168,13 @@ function measureSteps(steps: readonly JobStep[]): number | null {
 
 interface StepTime {
   readonly step: JobStep;
-  /** With `preparedMs`. */
+  /** The step's duration, including `preparedMs`. */
   readonly ms: number;
-  /** Since the last step has ended: planning, and waiting for the nodes of hosts that have just booted. */
+  /** The time from the previous step's end to this one's start: planning, and waiting for the nodes of hosts that have just booted. */
   readonly preparedMs: number;
 }
 
-/** Of the steps that are done without a pause. */
+/** Measures each step that was done without a pause. */
 export const measureStepTimes = memoizeLast((job: Job): readonly StepTime[] => {
   const ends = job.steps.flatMap(({ work }) => (work?.status.is === "ended" ? work.status.atMs : []));
   const newestFirst = [job.startedAtMs, ...ends].sort((a, b) => b - a);
@@ -192,7 +195,7 @@ export const measureStepTimes = memoizeLast((job: Job): readonly StepTime[] => {
   });
 });
 
-/** Of a run only its preparation: the runs have a history of their own. */
+/** Returns the durations of a job's steps by group. For a run only the preparation counts: runs have a history of their own. */
 function sampleSteps(job: Job): Map<string, BatchSample[]> {
   const groups = nameStepGroups(job.batches);
   const samples = measureStepTimes(job).map(({ step, ms, preparedMs }) => ({
@@ -203,7 +206,10 @@ function sampleSteps(job: Job): Map<string, BatchSample[]> {
   return new Map([...byGroup].map(([group, own]) => [group, own.map(({ sample }) => sample)]));
 }
 
-/** The median of a step's command, or of the preparation of its run: on its own host, or else on those of the same clusters. */
+/**
+ * Returns a function that gives the median duration of a step's command, or of the preparation of its run. It uses the samples of the
+ * step's own host, or else those of all hosts of the same clusters.
+ */
 export function readStepHistory({ samples }: PastJobs, batches: readonly Batch[]): (step: JobStep) => number | null {
   const groups = nameStepGroups(batches);
   const findMedian = (some: readonly BatchSample[]) => median(some.slice(0, RUNS_COUNTED).map(({ ms }) => ms));

@@ -5,14 +5,14 @@ import { findCommand } from "./job.ts";
 
 export interface Pending {
   readonly answer: "yes" | "no" | "unknown";
-  /** Wall time of the command that has shown it, and its job. */
+  /** The wall time of the command that gave the answer, and the id of its job. */
   readonly atMs: number;
   readonly order: string;
 }
 
 export type PendingWork = Partial<Record<"updates" | "reboot", Pending>>;
 
-/** By host. One that no command has touched is left out. */
+/** Returns the pending work by host. A host that no command has touched is left out. */
 export function findPendingWork(jobs: readonly Job[]): ReadonlyMap<string, PendingWork> {
   const commands = jobs
     .flatMap(({ id, steps }) => steps.flatMap((step) => findCommand(step) ?? []).map((command) => ({ id, command })))
@@ -26,7 +26,7 @@ export function findPendingWork(jobs: readonly Job[]): ReadonlyMap<string, Pendi
   return byHost;
 }
 
-/** A command that is open or has failed outdates the earlier answer without giving a new one. */
+/** Returns what a command shows. One that is open or has failed outdates the earlier answer without giving a new one. */
 function readAnswers({ action, status, exit }: HostCommand): Partial<Record<keyof PendingWork, Pending["answer"]>> {
   const isDone = status.is === "ended" && status.how === "done";
   const answered = !isDone ? "unknown" : exit === 0 ? "yes" : "no";

@@ -18,7 +18,7 @@ const isDone = ({ status }: Pick<Job | RunSummary, "status">): boolean =>
 const hasBlockers = ({ status }: Pick<Job | RunSummary, "status">): boolean =>
   status.is === "ended" && status.powerObstacles !== undefined;
 
-/** A step of a job does not judge its hosts: the job does. */
+/** Evaluates a run's result. A run that is a step of a job never calls its hosts safe to power off: the job decides that. */
 export function evaluateRunResult(
   run: Pick<RunSummary, "verb" | "status" | "unverified"> & Partial<Pick<RunSummary, "parentJob">>,
 ): Result {
@@ -49,7 +49,7 @@ export function addPowerVerdict(job: Job, end: JobEnd, powerObstacles: readonly 
   return saysSafe ? { ...end, verdict: `${end.verdict}. ${SAFE_TO_POWER_OFF}` } : end;
 }
 
-/** `clusters`: for the nodes of steps that got no run. */
+/** Evaluates a job's result. `clusters` supplies the nodes of steps that got no run. */
 export function evaluateJobResult(job: Job, clusters: readonly { readonly cluster: Cluster }[]): Result {
   if (job.status.is !== "ended") return { unverified: [], safeToPowerOff: false };
   const steps = job.steps.filter(isRun).filter(({ state }) => state !== "unneeded");

@@ -29,21 +29,23 @@ export const switchesPower = ({ powerOff, powerOn }: PlanOptions): boolean => po
 
 export type RequestedWork = Pick<JobScope, "verb" | "options">;
 
-/** The part of a kind of job that every reader of the table needs. The whole is in controller/jobs/engine/kind.ts. */
+/** The part of a kind of job that every reader of the table of kinds needs. The whole is in controller/jobs/engine/kind.ts. */
 export interface ScopedKind {
-  /** Whether a request, or the job that was made from it, is of this kind. No two kinds take the same. */
+  /** Whether a request, or the job that was made from it, is of this kind. No two kinds take the same request. */
   readonly takes: (request: RequestedWork) => boolean;
-  /** Adds the hosts and clusters that a request affects without naming them. Resolving twice changes nothing. Throws bad-input, not-found. */
+  /**
+   * Adds the hosts and clusters that a request affects without naming them. Resolving twice changes nothing. Throws bad-input, not-found.
+   */
   readonly resolveScope?: <T extends JobScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]) => T;
   /** The job's options as they apply to a run of one of its clusters. */
   readonly selectRunOptions: (request: RequestedWork, cluster: Cluster, nodes?: readonly string[]) => PlanOptions;
 }
 
-/** Undefined for a request that only a single run can carry out. */
+/** Finds the kind of job that takes a request. Undefined for a request that only a single run can carry out. */
 export const findKind = <Kind extends ScopedKind>(kinds: readonly Kind[], request: RequestedWork): Kind | undefined =>
   kinds.find((kind) => kind.takes(request));
 
-/** Throws bad-input. */
+/** Returns the kind of job that takes a request. Throws bad-input if there is none. */
 export function getKind<Kind extends ScopedKind>(kinds: readonly Kind[], request: RequestedWork): Kind {
   const kind = findKind(kinds, request);
   if (kind) return kind;
@@ -63,7 +65,7 @@ export function resolveScope<T extends JobScope>(
   return findKind(kinds, request)?.resolveScope?.(request, fleet) ?? request;
 }
 
-/** Throws bad-input. */
+/** Throws bad-input if the request's options do not fit a job with its verb. */
 export function mustFitJob(request: JobScope, fleet: readonly { readonly cluster: Cluster }[]): void {
   const { verb, options } = request;
   mustFitVerb(verb, options);
@@ -88,7 +90,7 @@ export function mustFitJob(request: JobScope, fleet: readonly { readonly cluster
   validateDeadline(verb, options);
 }
 
-/** Throws bad-input. */
+/** Throws bad-input if the deadline is too long, or does not fit the verb or the other options. */
 function validateDeadline(verb: Verb, options: PlanOptions): void {
   const { withinMs, inWindow } = options;
   if (withinMs === undefined || isUnattendedRequest(options)) return;
@@ -105,7 +107,9 @@ const ONLY_A_JOB: Partial<Record<JobNeed, string>> = {
   window: `a single run never waits for a window; ${USE_A_JOB}`,
 };
 
-/** A host's verb passes, because a definition may have a procedure of that name. Throws bad-input. */
+/**
+ * Throws bad-input if the options do not fit a single run. A verb for hosts passes, because a definition may have a procedure of that name.
+ */
 export function mustFitRun(verb: Verb, options: PlanOptions): void {
   const need = findJobNeed({ ...options, verb, hasDeadline: hasDeadline(options) });
   if (options.manual && options.step)
@@ -117,7 +121,7 @@ export function mustFitRun(verb: Verb, options: PlanOptions): void {
   mustFitVerb(verb, options);
 }
 
-/** A stop that ignored `hosts` would take the whole cluster. Throws bad-input. */
+/** Throws bad-input for options that the verb would ignore: a stop that ignored `hosts` would take the whole cluster. */
 function mustFitVerb(verb: Verb, options: PlanOptions): void {
   const { hosts, reboot, outage, parallel } = options;
   validateTaskOptions(verb, options);
@@ -134,7 +138,10 @@ function mustFitVerb(verb: Verb, options: PlanOptions): void {
     throw new MusterError("bad-input", `--parallel is for patch and restart, not for ${verb}`);
 }
 
-/** The job switches power and holds the units; its runs only warn of what the next boot would not bring back. */
+/**
+ * Removes the power options for a run of a job. The job switches power and holds the units; its runs only warn of what the next boot would
+ * not bring back.
+ */
 export function omitPower(
   { powerOff, powerOn: _on, keepOn: _kept, wholeSite: _all, ...options }: PlanOptions,
   cluster?: Cluster,
@@ -145,7 +152,7 @@ export function omitPower(
   return extendStepOrigin({ ...options, ...(isOfJob && { set }) }, { warnsOfBoot: true });
 }
 
-/** These clusters, and all that share a host with them other than those `spared`. */
+/** Lists the named clusters, and all clusters that share a host with them. The hosts in `spared` do not count. */
 export function listNeighbours(
   names: readonly string[],
   spared: readonly string[],

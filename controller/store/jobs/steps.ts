@@ -19,19 +19,22 @@ export interface Blocker {
   readonly why: string;
 }
 
-/** What a person names to skip it. */
+/** Returns the cluster or host that a person names to skip the step. */
 export const nameSubject = (step: JobStep): string => (step.kind === "run" ? step.cluster : step.host);
 
-/** The id of its run, or what it does on its host. */
+/** Returns the id of the step's run, or else says what the step does. */
 export const nameWork = (step: JobStep): string => (step.kind === "run" && step.work ? step.work.id : nameStep(step));
 
 export const listInState = ({ steps }: Job, state: StepState): JobStep[] =>
   steps.filter((step) => step.state === state);
 
-/** Whether later steps need not wait for it. */
+/** Whether later steps need not wait for this step. */
 export const isResolved = ({ state }: JobStep): boolean => state !== "ahead" && state !== "open" && state !== "broken";
 
-/** A step of a batch is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
+/**
+ * Lists the steps that may begin now. A step of a batch counts as passed only once all steps before it are, so a skipped host or a repeated
+ * drain lets nothing overtake.
+ */
 export function listDue({ steps }: Job): JobStep[] {
   const passed = new Set<number>();
   return steps.filter((step) => {
@@ -42,7 +45,7 @@ export function listDue({ steps }: Job): JobStep[] {
   });
 }
 
-/** "Waiting for bi-prod.31 to be done before anything of wh-prod is touched", without the full stop. */
+/** Says what a step waits for, without a full stop: "Waiting for bi-prod.31 to be done before anything of wh-prod is touched". */
 export function describeWait(job: Job, step: JobStep): string {
   if (step.waiting) return step.waiting.reason;
   const before = pickSteps(job, step.after);
@@ -54,7 +57,7 @@ export function describeWait(job: Job, step: JobStep): string {
   return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${nameSubject(step)} is touched`;
 }
 
-/** A step that has not begun is not named while an earlier one of its batch runs, or has failed. */
+/** Lists the steps to name as awaited. A step that has not begun is not named while an earlier one of its batch runs, or has failed. */
 function listAwaited(job: Job, { batch }: JobStep, before: readonly JobStep[]): readonly JobStep[] {
   const unfinished = before.filter(({ state }) => state !== "done");
   const isFurtherAhead = unfinished.length > 0 && unfinished.every(({ state }) => state === "ahead");
@@ -75,7 +78,10 @@ const nameAwaited = (step: JobStep): string =>
 export const findTimeLimit = ({ resumedAtMs }: Job, { startedAtMs, withinMs }: HostCommand): number =>
   Math.max(startedAtMs, resumedAtMs) + withinMs;
 
-/** Clocks are often set just after a power cut, and that must not end the wait for a host that boots. */
+/**
+ * Whether to go on waiting for a host to boot, by how long it has been watched. Clocks are often set just after a power cut, and that must
+ * not end the wait.
+ */
 export const mayStillBoot = ({ action, withinMs }: HostCommand, watchedMs: number): boolean =>
   (action === "power-on" || action === "await-agent") && watchedMs < withinMs;
 
@@ -112,11 +118,11 @@ export const endPowerCommand = (
   verdict: string,
 ) => ({ type: "host-command-ended", step, id, ended, tail: [], how, power, verdict }) as const;
 
-/** For a command that waited for the end of its job, and so was never sent. */
+/** Returns the event that ends a command which waited for the end of its job, and so was never sent. */
 export const withdrawCommand = (command: HostCommand): JobEventBody =>
   endPowerCommand(command, { outcome: "void" }, "failed", "on", "not sent: its checks are too old");
 
-/** The verdict is followed by what is known of the hosts' power: ". Hosts off: a, b; on: c". */
+/** Returns the event that ends a job. The verdict is followed by what is known of the hosts' power: ". Hosts off: a, b; on: c". */
 export function endJob(job: Job, how: "done" | "failed" | "aborted", verdict: string): JobEnd {
   const byPower = Map.groupBy(job.steps.filter(isPower), ({ known }) => known?.power ?? "untouched");
   const parts = [...byPower].map(([power, some]) => `${power}: ${listed(some.map(({ host }) => host))}`);
@@ -132,7 +138,7 @@ export function endJob(job: Job, how: "done" | "failed" | "aborted", verdict: st
   return { type: "order-ended", how, verdict: sentences.join(". "), ...(job.deadline && { account }) };
 }
 
-/** The newest run of each cluster knows those of the earlier ones. */
+/** Collects the sentences about tasks from each cluster's newest run, which also knows the tasks of the earlier runs. */
 function collectTasks(job: Job): string[] {
   const runs = listRuns(job)
     .filter(({ tasks }) => tasks)
@@ -142,7 +148,7 @@ function collectTasks(job: Job): string[] {
   );
 }
 
-/** What its runs have reported of resource limits. Clusters may have nodes of the same name. */
+/** Collects what the job's runs have reported of resource limits. Nodes are named with their cluster, because names may repeat. */
 const collectLimits = ({ steps }: Job): LimitsFinding[] =>
   steps.filter(isRun).flatMap(({ work, cluster }) => {
     const findings = work?.status.is === "ended" ? (work.status.limits ?? []) : [];
@@ -155,7 +161,7 @@ export const listReached = ({ steps }: Job): string[] =>
     .filter(isRun)
     .flatMap(({ cluster, state, work }) => (state === "done" && !work?.stop?.unverified.length ? cluster : []));
 
-/** The power of an untouched host may have failed since the plan. */
+/** Lists what is known of each host's power. An untouched host is unconfirmed, because its power may have failed since the plan. */
 export const listHostPower = ({ steps }: Job): (KnownPower & { readonly host: string })[] =>
   steps.filter(isPower).map(({ host, boot, known }) => ({
     host,
@@ -165,7 +171,10 @@ export const listHostPower = ({ steps }: Job): (KnownPower & { readonly host: st
     ...known,
   }));
 
-/** Only a host with a device that was told to shut down, with its nodes seen stopped, and only once the job has paused. */
+/**
+ * Whether a person may cut a host's power. The host must have a power device and have been told to shut down, with its nodes seen stopped,
+ * and the job must have paused.
+ */
 export function mayCutPower({ status, steps }: Job, step: PowerStep): boolean {
   const command = findCommand(step);
   if (!command?.hasDevice || command.last || step.state === "skipped" || !step.known?.stopped) return false;

@@ -14,10 +14,10 @@ const MAX_ATTEMPTS_KEPT = 20;
 export interface JobRecords extends Pick<HostChanges, "patches"> {
   readonly clusterRecords: ReadonlyMap<string, ClusterRecord>;
   readonly drained: ReadonlyMap<string, DrainRecord>;
-  /** By cluster. */
+  /** The stored cluster files, by cluster. */
   readonly files: ReadonlyMap<string, unknown>;
   readonly jobs: {
-    /** In the order of their ends. */
+    /** The ended jobs, in the order of their ends. */
     readonly ended: ReadonlyMap<string, Job>;
     readonly newestOf: ReadonlyMap<string, readonly number[]>;
   };
@@ -26,7 +26,7 @@ export interface JobRecords extends Pick<HostChanges, "patches"> {
 /** Returns the id of the run or job that this job resumes or undoes, or else its own id. */
 const findRootJobId = (job: Job): string => nameRootJob({ ...job, parentJob: null });
 
-/** The result grows with the fleet, and not with its history. */
+/** Lists the ended jobs that must stay in memory. The result grows with the fleet, and not with its history. */
 export function listJobsInUse(records: JobRecords): Set<Job> {
   const { ended, newestOf } = records.jobs;
   const listClusters = ({ clusters }: Job): string[] => clusters.filter((name) => records.files.has(name));
@@ -48,7 +48,7 @@ export function listJobsInUse(records: JobRecords): Set<Job> {
   return new Set([...kept, ...newest]);
 }
 
-/** It can be resumed, or the next start has to switch hosts on. */
+/** Whether more work follows the job: it can be resumed, or the next start has to switch hosts on. */
 const needsSequel = ({ status, steps }: Job): boolean =>
   (status.is === "ended" && status.how !== "done") || steps.some(({ verb }) => verb === "power-off");
 
@@ -60,7 +60,7 @@ function hasUnfinishedTask(clusterRecord: ClusterRecord | undefined, job: Job): 
   return applied.some(({ attempt }) => isPending || isUnresolved(attempt));
 }
 
-/** A patch has left the host drained, or half patched. */
+/** Whether the job is a patch that has left a host drained, or half patched. */
 const leavesHostUnfinished = ({ patches, drained }: JobRecords, { id, verb, options }: Job): boolean =>
   changesHosts(verb) &&
   (options.hosts ?? []).some((host) => patches.get(host)?.job === id || drained.get(host)?.by === id);
