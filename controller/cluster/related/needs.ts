@@ -1,4 +1,7 @@
-/** What the `needs:` of cluster files mean: their graph, its cycles, and the refusals of a plan whose related clusters are in the wrong state. Pure. */
+/**
+ * What the `needs:` of cluster files mean: their graph, its cycles, and the refusals of a plan whose related clusters are in the wrong
+ * state. Pure.
+ */
 
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { inspectClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
@@ -11,17 +14,17 @@ import { clusterState } from "../plan/node-states.ts";
 import type { Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
 import { findHostDrain, type RecordedCluster } from "../plan/unfinished/unfinished.ts";
 
-/** By cluster: the clusters it reads from, known or not. */
+/** For each cluster, the clusters that it reads from, whether Muster knows them or not. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
 
 export const needsOf = (clusters: readonly { readonly name: string; readonly needs: readonly string[] }[]): Needs =>
   new Map(clusters.map(({ name, needs }) => [name, needs]));
 
-/** The clusters that read from it directly. */
+/** The clusters that read directly from the named one. */
 export const dependentsOf = (needs: Needs, name: string): string[] =>
   [...needs].flatMap(([reader, needed]) => (needed.includes(name) ? [reader] : []));
 
-/** All clusters it reads from, directly or indirectly. Includes itself only in a cycle. */
+/** All clusters that the named one reads from, directly or indirectly. It is among them only if it is part of a cycle. */
 export function allNeedsOf(needs: Needs, name: string): ReadonlySet<string> {
   const found = new Set<string>();
   const ahead = [...(needs.get(name) ?? [])];
@@ -42,7 +45,10 @@ function cycleThrough(needs: Needs, names: Iterable<string>): string[] | null {
   return null;
 }
 
-/** The path from the needs of `home` back to it, null if there is none. A chain of needs may be longer than the call stack. */
+/**
+ * Finds a path from the needs of `home` back to `home`, or null. It avoids recursion, because a chain of needs may be longer than the call
+ * stack.
+ */
 function findWayBack(needs: Needs, home: string): string[] | null {
   const enter = (name: string) => ({ name, untried: (needs.get(name) ?? []).values() });
   const path = [enter(home)];
@@ -59,7 +65,7 @@ function findWayBack(needs: Needs, home: string): string[] | null {
   return null;
 }
 
-/** `bi-prod needs wh-prod, wh-prod needs bi-prod`. */
+/** Describes a cycle, as in `bi-prod needs wh-prod, wh-prod needs bi-prod`. */
 const cycleText = (cycle: readonly string[]): string =>
   cycle
     .slice(0, -1)
@@ -74,7 +80,10 @@ export const unknownNeeds = (needs: Needs, names: Iterable<string>): string[] =>
       .map((needed) => `${name} needs ${needed}, and no such cluster is known: it is neither checked nor waited for`),
   );
 
-/** `needs`: of all clusters. An earlier entry of this cluster is ignored. */
+/**
+ * Reports the dependency cycle that a cluster file would create, if any. `needs` covers all clusters, and its earlier entry for this
+ * cluster is ignored.
+ */
 export function needsProblems(
   file: string,
   text: string,
@@ -90,13 +99,13 @@ export function needsProblems(
 
 export interface RelatedCluster {
   readonly cluster: string;
-  /** From observations made for this plan. */
+  /** The cluster's state, from observations made for this plan. */
   readonly state: "up" | "stopped" | "partial" | "unknown";
-  /** Its open run. The state may change at any time then, so it does not count. */
+  /** The cluster's open run. While there is one, `state` may change at any time and does not count. */
   readonly run: string | null;
-  /** It is partly up, and that is enough to start a cluster that needs it. */
+  /** The cluster is only partly up, but that is enough to start a cluster that needs it. */
   readonly serves?: boolean;
-  /** A job that is about to start the rest of it, and that goes first. */
+  /** A job that is about to start the rest of the cluster, and that goes first. */
   readonly startingJob?: string | undefined;
 }
 
@@ -105,8 +114,8 @@ interface DefinedCluster extends RecordedCluster {
 }
 
 /**
- * A manager that is up vouches for the cluster. Without one, apart from drained hosts, most nodes of each role are up and the rest is
- * stopped, and no stop has begun.
+ * Whether a cluster that is not fully up still serves. It does if a manager is up. Otherwise no stop may have begun and, apart from drained
+ * hosts, most nodes of each role must be up and the rest stopped.
  */
 function servesWithoutSome(nodes: readonly PlannedNode[], known: DefinedCluster): boolean {
   const managers = listManagers(known).map(({ name }) => name);
@@ -120,7 +129,7 @@ function servesWithoutSome(nodes: readonly PlannedNode[], known: DefinedCluster)
   });
 }
 
-/** `run`: its open run. */
+/** Describes a cluster for the plans of the clusters that are related to it. `run` is its open run. */
 export function relateCluster(
   known: DefinedCluster,
   nodes: readonly PlannedNode[],
@@ -163,7 +172,9 @@ export function withNeedsRefusals(
   };
 }
 
-/** Unknown counts as running for a dependent, and as not up for a cluster that is needed. */
+/**
+ * Lists the refusals that related clusters cause. An unknown state counts as running for a dependent, and as not up for a needed cluster.
+ */
 export function needsRefusals(verb: Verb, cluster: string, { dependents, needs }: RelatedClusters): Refusal[] {
   const isEnough = (one: RelatedCluster): boolean => restsIn(one, "up") || servesEnough(verb, one);
   return [
@@ -208,7 +219,7 @@ function stands({ state, run, startingJob }: RelatedCluster): string {
   }
 }
 
-/** By level: clusters without dependents among them first, then as they were named. Throws needs-cycle. */
+/** Sorts clusters so that each comes before those that it needs. Clusters of the same level stay as they were named. Throws needs-cycle. */
 export function sortDependentsFirst(named: readonly string[], needs: Needs): string[] {
   const cycle = cycleThrough(needs, named);
   if (cycle) throw new MusterError("needs-cycle", `dependency cycle: ${cycleText(cycle)}`);

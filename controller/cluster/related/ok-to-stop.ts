@@ -14,18 +14,18 @@ import { listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { allNeedsOf, type Needs } from "./needs.ts";
 
 export interface ObservedCluster extends Omit<StopRequest, "verb"> {
-  /** What a run or job is doing with it. Null if it is free. */
+  /** What a run or job is doing with the cluster. Null if the cluster is free. */
   readonly busy: string | null;
 }
 
 export interface StopQuestion {
   readonly hosts: readonly string[];
   readonly drained: ReadonlySet<string>;
-  /** Those with a node on one of the hosts. */
+  /** The clusters with a node on one of the hosts. */
   readonly clusters: readonly ObservedCluster[];
-  /** Of the whole fleet. */
+  /** The dependencies between all clusters of the fleet. */
   readonly needs: Needs;
-  /** Why Muster itself cannot spare them. */
+  /** Why Muster itself cannot spare the hosts. */
   readonly ofMuster?: readonly Refusal[];
   /** Clusters that may be on the hosts, and whose file or definition is invalid. */
   readonly unusable?: readonly { readonly cluster: string; readonly message: string }[];
@@ -37,7 +37,7 @@ interface StopReason extends Pick<Refusal, "rule" | "message" | "passesWhen"> {
 
 export interface StopVerdict {
   readonly ok: boolean;
-  /** The question was whether they may lose power as they are. */
+  /** Set if the question was whether the hosts may lose power as they are. */
   readonly powerOff?: boolean;
   readonly reasons: readonly StopReason[];
   readonly notes: readonly string[];
@@ -79,7 +79,7 @@ export function decideOkToStop({
     const found = findStopRefusals({ ...observed, verb: "ok-to-stop" }, going, drained);
     const isSaid = ({ rule }: Refusal): boolean =>
       [...found.refused, ...reasons.filter((one) => one.cluster === cluster)].some((one) => one.rule === rule);
-    // Where the hosts cannot be spared anyway, the drain would mostly repeat that in other words.
+    // If the hosts cannot be spared anyway, the refusals of a drain would mostly repeat that in other words.
     const ofDrain = listDrainRefusals(observed, going).filter(
       (one) => !isSaid(one) && (found.refused.length === 0 || one.rule === TWO_LEADERS),
     );
@@ -97,7 +97,9 @@ export function decideOkToStop({
   return { ok: reasons.length === 0, reasons, notes, clusters: clusters.map(({ cluster }) => cluster.name) };
 }
 
-/** The clusters with a node on these hosts. Throws InputError for a host that has neither a node nor an agent: a typo must never be a yes. */
+/**
+ * The clusters with a node on these hosts. Throws InputError for a host that has neither a node nor an agent: a typo must never be a yes.
+ */
 export function findClustersOn<T extends { readonly cluster: Cluster }>(
   fleet: readonly T[],
   hosts: readonly string[],

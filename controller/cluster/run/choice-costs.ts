@@ -37,7 +37,7 @@ interface Cost {
   readonly codes: readonly string[];
 }
 
-/** Null if the run could not be finished without that node. */
+/** Lists what it costs to skip the node. Null if the run could not be finished without it. */
 export function listSkipCosts(paused: Run, input: DecisionInput, node: string): Cost[] | null {
   const { definition } = input;
   // With the token 0, every recent observation counts.
@@ -74,7 +74,7 @@ function describeSkip(run: Run, node: string, othersFollow: boolean): string {
   return `${left}. It may keep running${othersFollow ? " while the run continues with the other nodes" : ""}`;
 }
 
-/** What the definition states about the skip, and what the interlock has against the moves that are left. */
+/** Lists the risks of a skip: those that the definition states, and the losses of data that the interlock sees in the remaining moves. */
 function listRisksAhead(run: Run, input: DecisionInput, node: string): Cost[] {
   const stated = run.phases.flatMap((phase) => findSkipRisks(run, input.definition, phase, node));
   const ofOrder = listVerdictsBy(run, input, node).flatMap(({ risk }) => (risk.losesData ? risk : []));
@@ -84,7 +84,7 @@ function listRisksAhead(run: Run, input: DecisionInput, node: string): Cost[] {
 const listVerdictsBy = (run: Run, input: DecisionInput, node: string): Verdict[] =>
   walkRun(run, input).verdicts.filter(({ by }) => by === node);
 
-/** Of continuing despite the rule, requirement or check that paused the run. */
+/** Lists the costs of continuing despite the rule, requirement or check that paused the run. */
 export function listAcceptCosts(run: Run, input: DecisionInput, pause: Paused): Cost[] {
   const { definition } = input;
   const { rule, node, refusal } = pause;
@@ -117,7 +117,7 @@ export function listAcceptCosts(run: Run, input: DecisionInput, pause: Paused): 
   return [deriveCost(definition, pause)];
 }
 
-/** For a rule without a risk in the definition. */
+/** Derives the cost of overriding a rule for which the definition states no risk. */
 function deriveCost(definition: Definition, { rule, reason, node }: Paused): Cost {
   const [requirement, check] = [definition.requirements[rule], listDefinedChecks(definition)[rule]];
   if (check?.interrupts) return { says: "the stop interrupts that work", codes: ["work-interrupted"] };
@@ -130,7 +130,7 @@ function deriveCost(definition: Definition, { rule, reason, node }: Paused): Cos
   return { says: `${lacks}, so taking a node down can be an outage`, codes: ["outage"] };
 }
 
-/** Of the work that goes on on these nodes, whatever is chosen. */
+/** Lists the costs of the work that continues on these nodes, whichever choice is made. */
 export function listOngoingCosts(run: Run, { risks = {} }: Definition, nodes: readonly string[]): Cost[] {
   const plan = currentPhase(run)?.phase.plan;
   if (!plan || nodes.length === 0) return [];
@@ -144,7 +144,7 @@ const toCost = ([name, { says, codes }]: [string, RiskDefinition], node: string)
   codes: [name, ...codes],
 });
 
-/** The text and the codes of a choice. A sentence that begins with a node's name keeps its spelling. */
+/** Joins costs into the text and the risk codes of a choice. A node's name at the start of a sentence is not capitalized. */
 export function joinCosts({ cluster }: Run, costs: readonly Cost[]): { follows: string; risks: string[] } {
   const beginsWithNode = (text: string): boolean => cluster.nodes.some(({ name }) => text.startsWith(`${name} `));
   const sentences = costs.map(({ says }, i) =>

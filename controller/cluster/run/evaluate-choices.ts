@@ -1,4 +1,7 @@
-/** Evaluates the choices of a paused run for the chooser: by a walk of what is left of the run, and by the risks that they add. Pure. */
+/**
+ * Evaluates the choices of a paused run for plan/chooser.ts, by simulating the rest of the run and by the risks that each choice adds.
+ * Pure.
+ */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { formatTaskAction } from "../../../shared/tasks.ts";
@@ -18,9 +21,9 @@ import { explainAbort } from "./preconditions/neighbours-precondition.ts";
 import { findUnexpectedNodes, listNeededLeftOut, type UnexpectedNodes } from "./unexpected-nodes.ts";
 
 interface DeadEnd {
-  /** The text of the abort. */
+  /** The description of the choice to abort. */
   readonly does: string;
-  /** Otherwise it is only known that the usual choice fails. */
+  /** Whether another run can go on after the abort. If not, it is only known that the usual choice fails. */
   readonly canContinue: boolean;
 }
 
@@ -29,7 +32,10 @@ export interface EvaluatedChoices {
   readonly isAssured: (chosen: Choice) => boolean;
 }
 
-/** A blocker is the text of the abort, which is then the suggestion. It is empty where the abort needs no explanation. */
+/**
+ * Turns the choices into candidates. A candidate's blocker is the description of the abort, which is suggested if no candidate passes. It
+ * is empty where the abort needs no explanation.
+ */
 export function evaluateChoices(
   run: Run,
   input: DecisionInput,
@@ -59,7 +65,7 @@ export function evaluateChoices(
   return { candidates: choices.map((suggestion) => ({ suggestion, findBlocker: () => check(suggestion) })), isAssured };
 }
 
-/** Null if the usual first choice can work. */
+/** Finds out why the run should be aborted. Null if the usual first choice can work. */
 function findDeadEnd(
   run: Run,
   input: DecisionInput,
@@ -78,7 +84,7 @@ function findDeadEnd(
   return hasNotHelped ? { does: "end the run, because checking again has not helped", canContinue: false } : null;
 }
 
-/** Null unless it is seen that only another run can go on from here. */
+/** Describes the abort, and how to go on after it. Null unless it is seen that only another run can go on from here. */
 function explainContinuation(
   run: Run,
   input: DecisionInput,

@@ -1,4 +1,4 @@
-/** Compares the record of tasks with the present: which finished tasks no longer count for their job, and which have gained an undo. Pure. */
+/** Finds the finished tasks in the cluster record that no longer count for their job, and those that have gained an undo. Pure. */
 
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import { formatTaskAction, type TaskAction } from "../../../../shared/tasks.ts";
@@ -6,24 +6,30 @@ import type { ClusterRecord } from "../plan-types.ts";
 import { type Attempt, findAttempt, isUnresolved, type NodeChange, readRunNumber, type TaskChange } from "./changes.ts";
 import { dropPending, mapAttempts } from "./update-changes.ts";
 
-/** A task that prepares a change, such as a backup, vouches for the data of this long. */
+/** How long a finished task that prepares a change, such as a backup, stays valid. */
 const PREPARES_FOR_MS = 12 * 3_600_000;
-/** In place of the digest of an undo that did not exist when its task ran. */
+/** Stands in for the digest of an undo that did not exist when its task ran. */
 const NO_UNDO_THEN = "none";
 
-/** Undefined if the host's agent does not tell. Empty if its agent.yaml lacks that task or undo. */
+/**
+ * The digest of a task's command on a host. Undefined if the agent does not report digests, and empty if its agent.yaml lacks that task or
+ * undo.
+ */
 export function findTaskDigest({ taskDigests }: ClusterRecord, host: string, task: TaskAction): string | undefined {
   const digests = taskDigests?.get(host);
   return digests && (digests[formatTaskAction(task)] ?? "");
 }
 
-/** Marks the attempts that a resume must repeat, in the last job and in the unfinished ones. A node with another command is owed the task. */
+/**
+ * Marks the attempts that a resume must repeat, in the last job and in the unfinished ones. If the task's command has changed on a node,
+ * the task becomes pending there again.
+ */
 export function reviseChanges(clusterRecord: ClusterRecord, wallMs: number): ClusterRecord {
   const { changes = [], openJobs = [] } = clusterRecord;
   const unfinished = new Set(changes.flatMap((change) => (isUnfinished(change) ? change.job : [])));
   const revised = changes.flatMap((change) => {
     if (!unfinished.has(change.job) && change.job !== changes.at(-1)?.job) return change;
-    // Nothing becomes outdated while its job is at work.
+    // An attempt does not become outdated while its job is running.
     const open = openJobs.filter(({ job }) => job === change.job);
     const atMs = Math.min(wallMs, ...open.map(({ startedAtMs = 0 }) => startedAtMs));
     const marked = mapAttempts([change], (found) => {
@@ -70,7 +76,7 @@ function addLateUndo(clusterRecord: ClusterRecord, { change, attempt }: NodeChan
   return { ...attempt, hasUndo: true, undoDigest: NO_UNDO_THEN };
 }
 
-/** By the override of that name, a person lets the earlier run of a task count. */
+/** Lets outdated attempts count again if a person has given the override for their reason, `task-changed` or `task-too-old`. */
 export function waiveOutdated(clusterRecord: ClusterRecord, overrides: readonly string[]): ClusterRecord {
   const isWaived = (attempt: Attempt | undefined): boolean => overrides.includes(attempt?.outdated ?? "");
   if (!clusterRecord.changes?.some(({ attempts }) => Object.values(attempts).some(isWaived))) return clusterRecord;

@@ -1,14 +1,17 @@
-/** What is remembered about a node belongs to its server. This moves it along when a cluster file gives that server another name. Pure. */
+/** Moves what the cluster record says about a node to its new name when a cluster file renames that server. Pure. */
 
 import { type Cluster, type ClusterNode, findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
 import type { ClusterRecord } from "../plan-types.ts";
 import type { FormerNodes, Renaming } from "./changes.ts";
 import { isInPlace, type RecordedNode, recordNode } from "./rivalry.ts";
 
-/** As many as the largest cluster file has. */
+/** How many former nodes are remembered: as many as the largest cluster file has. */
 const MAX_FORMER = 5_000;
 
-/** `earlier`: missing for a new or a removed cluster. The place of a node counts before its name. */
+/**
+ * Matches the known nodes with those of the `next` cluster file, and returns the renames and the nodes that have left. A node's place
+ * (host, port and role) counts before its name. `earlier` is the previous file, and is undefined for a new or a removed cluster.
+ */
 export function matchNodes(
   earlier: Cluster | undefined,
   former: FormerNodes | undefined,
@@ -62,7 +65,7 @@ function renameNodes(clusterRecord: ClusterRecord, renaming: Renaming): ClusterR
     node: name(entry.node),
   });
   const renameKeys = <Value>(byNode: Readonly<Record<string, Value>>): Record<string, Value> => {
-    // A renamed node replaces what is left of an unknown one with its new name.
+    // The entry of a renamed node replaces any leftover entry that already has its new name.
     const { kept = [], moved = [] } = Object.groupBy(Object.entries(byNode), ([node]) =>
       name(node) === node ? "kept" : "moved",
     );

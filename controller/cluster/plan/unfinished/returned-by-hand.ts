@@ -1,4 +1,7 @@
-/** Whether a changed node that runs without Muster's start has come back as itself, so that its mark may end. Pure. */
+/**
+ * Checks whether a node that a task or patch has changed, and that runs although Muster did not start it, is still the same server. The
+ * cluster record may then stop listing it as changed. Pure.
+ */
 
 import type { RuleDefinition } from "../../../../shared/definition/schema.ts";
 import { ruleNodes } from "../checks/evaluate-rule.ts";
@@ -8,7 +11,7 @@ import type { ClusterSnapshot } from "../node-states.ts";
 import type { ClusterRecord } from "../plan-types.ts";
 import type { ChangedNode } from "./changes.ts";
 
-/** The server must show the identity that is on record, and pass the check that it has failed. What is unknown does not pass. */
+/** Whether the server shows its recorded identity, and passes the check that it failed before. An unknown result does not pass. */
 export function isBackAsItself(
   seen: ClusterSnapshot,
   clusterRecord: ClusterRecord,

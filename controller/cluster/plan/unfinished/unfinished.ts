@@ -1,4 +1,4 @@
-/** The one answer to "what is unfinished here?". Plans, autostart, the UPS, jobs, the status and power verdicts all ask it. Pure. */
+/** Lists what is unfinished in a cluster. Plans, autostart, the UPS, jobs, the status and power verdicts all get that answer here. Pure. */
 
 import { type Cluster, findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
@@ -21,7 +21,7 @@ import {
 import { nameSides, type Rivalry, type Sides } from "./rivalry.ts";
 
 interface Details {
-  /** A run or job that has the cluster. */
+  /** A run or job that is working on the cluster. */
   "open-work": { readonly work: OpenJob };
   command: { readonly command: RunningCommand };
   /** A task was not seen to succeed while servers were down. */
@@ -31,22 +31,22 @@ interface Details {
   "failed-check": { readonly node: string; readonly finding: NonNullable<ChangedNode["finding"]> };
   /** A task has reached only some nodes of a cluster that was stopped for it. */
   "mixed-outage": { readonly change: TaskChange };
-  /** A task is not on all nodes, or has failed on one that kept running. */
+  /** A task has not run on all nodes, or has failed on one that kept running. */
   incomplete: { readonly change: TaskChange };
   drain: { readonly drain: DrainedHost };
   trial: { readonly node: string; readonly trial: Trial };
   debt: { readonly debt: Debt };
-  /** Nodes have taken writes apart from each other. It concerns the rivals. */
+  /** Groups of nodes have taken writes independently of each other. The entry's `nodes` are the rivals. */
   "two-leaders": Sides<string> & Pick<Rivalry, "atMs">;
 }
 export type UnfinishedKind = keyof Details;
 
-/** `nodes`: those that it concerns. `job`: the run or root job that has begun it. */
+/** One piece of unfinished work. `nodes` are the nodes that it concerns, and `job` is the run or root job that began it. */
 export type Unfinished<Kind extends UnfinishedKind = UnfinishedKind> = {
   [One in Kind]: { readonly kind: One; readonly job: string; readonly nodes: readonly string[] } & Details[One];
 }[Kind];
 
-/** What a person's acceptance has closed. */
+/** Unfinished work that a person has closed by accepting it. */
 export interface ClosedChange {
   readonly job: string;
   readonly kind: string;
@@ -55,12 +55,12 @@ export interface ClosedChange {
 }
 
 interface Effects {
-  /** Neither autostart nor the UPS starts its nodes. */
+  /** Neither autostart nor the UPS starts the nodes that the work concerns. */
   readonly blocksStart: boolean;
-  /** A person's plan that would start or restart its nodes is refused. */
+  /** A person's plan that would start or restart those nodes is refused. */
   readonly blocksChange: boolean;
   readonly forbidsPowerOff: boolean;
-  /** Whether it raises an alarm once no run or job works on it. */
+  /** The work raises an alarm once no run or job attends to it. */
   readonly raisesAlarm: boolean;
 }
 
@@ -123,11 +123,11 @@ export const isUnfinishedChange = (
 ): one is Unfinished<"half-changed" | "half-patched" | "incomplete"> =>
   one.kind === "half-changed" || one.kind === "half-patched" || one.kind === "incomplete";
 
-/** Whether a person can close it as it is. */
+/** Whether a person can close this unfinished work by accepting it as it is. */
 export const isAcceptable = (one: Unfinished): boolean =>
   isUnfinishedChange(one) || one.kind === "failed-check" || one.kind === "two-leaders";
 
-/** Whether an open run or job is still doing or undoing this work. */
+/** Whether an open run or job is still doing or undoing the work of `job`. */
 export const isAttended = (known: RecordedCluster, job: string): boolean =>
   listUnfinished(known, { kind: "open-work" }).some((one) => one.job === job || one.work.id === job);
 
@@ -140,7 +140,8 @@ export const omitOpenWork = (clusterRecord: ClusterRecord, id: string): ClusterR
 const nameNodesOn = (cluster: Cluster, host: string): string[] => listNodesOn(cluster, host).map(({ name }) => name);
 
 const indexUnfinished = memoizeLast((clusterRecord: ClusterRecord, cluster: Cluster) => {
-  // What concerns only nodes that have left the cluster file blocks nothing. A debt is still owed, and a rival still has its writes.
+  // Work that concerns only nodes that have left the cluster file blocks nothing. Debts and rivals stay listed: a debt must still be
+  // restored, and a rival still has its writes.
   const all = collectUnfinished(clusterRecord, cluster)
     .map((one) => ({ ...one, nodes: one.nodes.filter((node) => findNode(cluster, node)) }))
     .filter(({ kind, nodes }) => nodes.length > 0 || kind === "debt" || kind === "two-leaders");
@@ -182,7 +183,7 @@ function collectUnfinished(clusterRecord: ClusterRecord, cluster: Cluster): Unfi
   ];
 }
 
-/** No job has begun it, so a person closes it by the name of its kind. */
+/** The entry for two leaders. No job has caused it, so the name of its kind serves as the job id by which a person closes it. */
 function evaluateRivals(rivalry: Rivalry, cluster: Cluster): Unfinished {
   const sides = nameSides(cluster, rivalry);
   return { kind: "two-leaders", job: "two-leaders", nodes: sides.rivals.flat(), atMs: rivalry.atMs, ...sides };

@@ -1,4 +1,4 @@
-/** How the record of a cluster's tasks changes. Only a seen success, an undo or a named person closes an entry. Pure. */
+/** Updates the record of a cluster's tasks. Only an observed success, an undo or a named person closes an entry. Pure. */
 
 import type { TaskAction } from "../../../../shared/tasks.ts";
 import { numberOf } from "../../../journal/chain.ts";
@@ -14,7 +14,7 @@ import {
   type TaskChanges,
 } from "./changes.ts";
 
-/** Finished changes that can still be undone, beside those that are the last of their task on some node. */
+/** How many of the newest changes are kept so that they can be undone. The last change of each task on each node is kept as well. */
 const FINISHED_KEPT = 20;
 
 export function mapAttempts(changes: TaskChanges, update: (found: NodeChange) => Attempt | undefined): TaskChanges {
@@ -30,7 +30,7 @@ export function mapAttempts(changes: TaskChanges, update: (found: NodeChange) =>
   });
 }
 
-/** Adds the entry, or renews that of the same job and task, which keeps its attempts. */
+/** Adds the entry. If one exists for the same job and task, replaces it but keeps its attempts. */
 export function openChange(changes: TaskChanges, entry: Omit<TaskChange, "attempts">): TaskChanges {
   const known = changes.find(({ job, task }) => job === entry.job && task === entry.task);
   if (!known) return [...dropOldChanges(changes), { ...entry, attempts: {} }];
@@ -86,7 +86,7 @@ export function endAttempt(changes: TaskChanges, command: string, result: Change
   return result === "done" ? noteSuccess(updated, found) : updated;
 }
 
-/** A success also finishes what earlier jobs have left of the same task there. */
+/** Records a successful attempt, which also finishes what earlier jobs have left of the same task on that node or cluster. */
 function noteSuccess(changes: TaskChanges, success: NodeChange): TaskChanges {
   const { job, task, scope } = success.change;
   const covers = (change: TaskChange, node: string): boolean =>
@@ -123,14 +123,17 @@ export function acceptAttempts(
   });
 }
 
-/** A person takes the job's tasks as they are. */
+/** Records that a person accepts the job's tasks as they are. */
 export const acceptJob = (changes: TaskChanges, job: string, who: string): TaskChanges =>
   dropPending(
     acceptAttempts(changes, who, ({ change }) => change.job === job),
     (change) => change.job === job,
   ).map((change) => (change.job === job ? { ...change, doubt: "accepted" } : change));
 
-/** The journal has lost runs of which the hosts remember no details. They may have continued or undone any unfinished job. */
+/**
+ * Marks all unfinished jobs as doubtful, for when the journal has lost runs of which the hosts remember no details. Those runs may have
+ * continued or undone any of these jobs.
+ */
 export function doubtUnfinishedJobs(changes: TaskChanges): TaskChanges {
   const unfinished = changes.filter(
     ({ pending, attempts }) => pending.length > 0 || Object.values(attempts).some(isUnresolved),
@@ -149,7 +152,10 @@ export interface LostTask extends TaskAction {
   readonly atMs: number;
 }
 
-/** Unless the journal has the run's plan, nobody knows when the task ran, so it counts as having run on a stopped node. */
+/**
+ * Adds a lost task to the record. Without the run's plan in the journal, nobody knows at which point the task ran, so it counts as having
+ * run on a stopped node.
+ */
 export function addLostTask(changes: TaskChanges, { run, name, isUndo, node, host, atMs }: LostTask): TaskChanges {
   const known = changes.find((change) => change.run === run && change.task === name);
   if (findAttempt(known, node)?.command.startsWith(`${run}/`)) return changes;

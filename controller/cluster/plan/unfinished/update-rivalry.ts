@@ -1,6 +1,6 @@
 /**
- * How the record of two leaders follows the observations. Muster does not choose a side: the one that goes on alone is kept, whichever
- * Muster has proposed. Pure.
+ * Updates the record of two leaders from the observations. Muster does not choose a side: the one that goes on alone is kept, even if
+ * Muster has proposed another. Pure.
  */
 
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
@@ -11,21 +11,27 @@ import { select } from "../phases/select.ts";
 import { probesReadBy } from "../required-probes.ts";
 import { findRecordedNode, type RecordedNode, recordNode, type Sides } from "./rivalry.ts";
 
-/** Hosts that lose their power together do not fail in the same second, and the last of them has not been chosen by anybody. */
+/**
+ * How long a side must take writes alone before it is kept. Hosts that lose power together do not fail in the same second, and nobody has
+ * chosen the last of them.
+ */
 const ALONE_FOR_MS = 10_000;
 
 type RecordedSides = Sides<RecordedNode>;
 
 export interface SeenRival {
-  /** What the record should say. Without rivals, it ends. */
+  /** What the record should now say. If there are no rivals, the record ends. */
   readonly sides: RecordedSides;
   /** Whether two groups take writes now. Only such an observation begins a record. */
   readonly isLive: boolean;
-  /** Whether it counts, if the same has been seen for so long. */
+  /** Whether these sides may be recorded after they have been seen unchanged for `forMs`. */
   readonly hasLasted: (forMs: number) => boolean;
 }
 
-/** Null if the observations say nothing about the record. `isStopping`: a run is stopping the cluster, so its order decides who writes last. */
+/**
+ * Derives the sides from the observations. Null if they say nothing about the record. `isStopping` means that a run is stopping the
+ * cluster, so the stop order decides who writes last.
+ */
 export function sightRivals(
   snapshot: ClusterSnapshot,
   known: RecordedSides | undefined,

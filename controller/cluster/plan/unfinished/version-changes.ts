@@ -2,7 +2,10 @@
 
 import type { Release } from "../rollout/rollout-types.ts";
 
-/** It is written with the job's first command for the node, and dropped if the node is then seen in the same version. */
+/**
+ * A job's change of one node's version. It is written with the job's first command for the node, and dropped if the node is then seen in
+ * the same version.
+ */
 export interface VersionChange {
   readonly job: string;
   readonly node: string;
@@ -13,10 +16,13 @@ export interface VersionChange {
 
 type Releases = Readonly<Record<string, Release>>;
 
-/** For each node. A node that is further ahead of the others than this raises no alarm. */
+/** How many version changes are kept for each node. A node that is more changes ahead of the others raises no alarm. */
 const CHANGES_KEPT = 4;
 
-/** `before`: what the nodes ran when the job's plan was made. A job that goes on, or is undone, keeps its first reading. */
+/**
+ * Opens a version change for each node in `before`, which says what the nodes ran when the job was planned. A job that is resumed or undone
+ * keeps its first reading.
+ */
 export function openVersionChanges(known: readonly VersionChange[], job: string, before: Releases): VersionChange[] {
   const isOwn = (change: VersionChange): boolean => change.job === job && Object.hasOwn(before, change.node);
   const first = new Map(known.filter(isOwn).map(({ node, was }) => [node, was]));
@@ -27,7 +33,7 @@ export function openVersionChanges(known: readonly VersionChange[], job: string,
   return [...others, ...Object.entries(before).map(([node, was]) => ({ job, node, was: first.get(node) ?? was }))];
 }
 
-/** `seen`: what the nodes run now. */
+/** Completes the open version changes with `seen`, the releases that the nodes run now, and drops those whose version is unchanged. */
 export function closeVersionChanges(known: readonly VersionChange[], seen: Releases): VersionChange[] {
   const changed = known.flatMap((change) => {
     const now = Object.hasOwn(seen, change.node) ? seen[change.node] : undefined;
@@ -37,11 +43,14 @@ export function closeVersionChanges(known: readonly VersionChange[], seen: Relea
   return [...Map.groupBy(changed, ({ node }) => node).values()].flatMap((same) => same.slice(-CHANGES_KEPT));
 }
 
-/** By node: the last release of which the record knows. */
+/** The last release that the record knows for each node. */
 export const listLastReleases = (known: readonly VersionChange[] = []): Releases =>
   Object.fromEntries(known.map(({ node, was, now }) => [node, now ?? was]));
 
-/** The nodes that the job has taken into another release series, and that are not back. `present`: what the nodes run, if known. */
+/**
+ * Lists the nodes that the job has moved to another release series, and that have not moved back. `present` says what the nodes run now,
+ * where that is known.
+ */
 export function listSeriesChanges(
   known: readonly VersionChange[] = [],
   job = "",
@@ -53,7 +62,7 @@ export function listSeriesChanges(
   });
 }
 
-/** The jobs that have moved one node away from a version that another still runs. `versions`: by node, those that are known. */
+/** Lists the jobs that have moved one node away from a version that another node still runs. `versions` has the known versions by node. */
 export function listMixingJobs(known: readonly VersionChange[] = [], versions: ReadonlyMap<string, string>): string[] {
   const running = new Set(versions.values());
   const mixing = known.filter(

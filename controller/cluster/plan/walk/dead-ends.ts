@@ -1,4 +1,7 @@
-/** Whether a phase can end while some nodes are down: what its nodes are up only with, and what its requirements count. Pure. */
+/**
+ * Finds dead ends: phases that cannot end while some nodes are down, because their own nodes or their requirements depend on those nodes.
+ * Pure.
+ */
 
 import type { Cluster } from "../../../../shared/cluster/cluster.ts";
 import { listManagers } from "../../../../shared/definition/coordinator.ts";
@@ -15,7 +18,7 @@ import type { PlannedPhase } from "../plan-types.ts";
 
 export const CANNOT_FINISH = "cannot-finish";
 
-/** The cluster at one step of a walk. */
+/** The state of the cluster at one step of a walk, which is the simulation of a plan in walk-plan.ts. */
 export interface Scene {
   readonly cluster: Cluster;
   readonly order: ClusterOrder;
@@ -32,7 +35,10 @@ export interface DeadEnd {
   readonly says: string;
 }
 
-/** A node is up only with its manager, with each required role that starts before it, and with the majority that its start waits for. */
+/**
+ * Finds a dead end in which a node cannot come up. A node needs its manager, each required role that starts before it, and the majority
+ * that its start waits for.
+ */
 export function findUnmetNeed(scene: Scene, phase: PlannedPhase): DeadEnd | undefined {
   const { cluster, order, down } = scene;
   const { definition } = order;
@@ -64,7 +70,10 @@ function findMissingRole({ order, down }: Scene, phase: PlannedPhase, node: stri
   return { phase, missing, says: `${node} cannot come up without ${listNames(missing)}, which must start first` };
 }
 
-/** Where a start launches nodes together and waits for a majority of them, none comes up in a turn of its own without that majority. */
+/**
+ * Finds a dead end for lack of a majority. If a product's start launches nodes together and waits for a majority of them, no node comes up
+ * in its own turn without that majority.
+ */
 function findMissingMajority({ cluster, order, down }: Scene, phase: PlannedPhase, node: string): DeadEnd | undefined {
   const { procedures, requirements, actions } = order.definition;
   const launches = procedures.start && "phases" in procedures.start ? procedures.start.phases : [];
@@ -82,7 +91,10 @@ function findMissingMajority({ cluster, order, down }: Scene, phase: PlannedPhas
   return undefined;
 }
 
-/** Where a start begins with the leader, a node in a turn of its own can only join others. */
+/**
+ * Finds a dead end in which all other nodes are down. If a product's start begins with the leader, a node in its own turn can only join
+ * running nodes.
+ */
 function findMissingCluster(scene: Scene, phase: PlannedPhase, node: string): DeadEnd | undefined {
   const { cluster, order, down, isSettled } = scene;
   const others = cluster.nodes.flatMap(({ name }) => (name === node ? [] : name));
@@ -107,7 +119,7 @@ export function findUnmetRequirement(scene: Scene, phase: PlannedPhase, names: r
   return undefined;
 }
 
-/** Those of the nodes that are down without which the requirement cannot hold in this phase. */
+/** Lists the nodes that are down and without which the requirement cannot be met in this phase. */
 function listMissingNodes(scene: Scene, requirement: RequirementDefinition, phase: PlannedPhase): string[] {
   const { cluster, order, drained, waived } = scene;
   // In a turn, a node that is left out reports nothing, even if it runs.
@@ -124,7 +136,7 @@ function listMissingNodes(scene: Scene, requirement: RequirementDefinition, phas
     select(cluster, selector, {}).flatMap(({ name }) => (down.includes(name) ? name : []));
   const silent = selectDown(requirement.of);
   if (requirement.needsRunning) return selectDown(requirement.needsRunning);
-  // Only a turn keeps a minimum. A stop of the whole cluster goes below it.
+  // Only a turn must keep a minimum of nodes running. A stop of the whole cluster goes below that minimum.
   const isOfAllOthers = requirement.self === "out" && requirement.enough === "all" && !requirement.allBut;
   if (phase.turn === undefined || (requirement.self !== "down" && !isOfAllOthers)) return [];
   const { definition } = order;
@@ -140,7 +152,7 @@ function listMissingNodes(scene: Scene, requirement: RequirementDefinition, phas
   return phase.nodes.some(isTooFew) ? silent : [];
 }
 
-/** Whether the phase starts the servers of its nodes. Others only restore something on a node. */
+/** Whether the phase starts the servers of its nodes, as opposed to only restoring something on them. */
 export function bringsUp(definition: Definition, { action, until, owing }: PlannedPhase): boolean {
   if (owing !== undefined || until === null || definition.actions[action]?.via) return false;
   return (

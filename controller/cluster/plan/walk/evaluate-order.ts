@@ -1,4 +1,4 @@
-/** What the walk of a new plan means for it: its refusals and warnings about the order, and about steps that cannot pass. Pure. */
+/** Turns the walk (simulation) of a new plan into refusals and warnings about the order, and about steps that cannot pass. Pure. */
 
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
 import { findNode } from "../../../../shared/cluster/cluster.ts";
@@ -25,7 +25,7 @@ import { CANNOT_FINISH, type DeadEnd } from "./dead-ends.ts";
 import { walkPlan } from "./walk-plan.ts";
 import { describeStart, listEvaluatedRules, type PlanToWalk } from "./walk-start.ts";
 
-/** Its override names the node that would be started. */
+/** The rule that refuses to start a node before one that must run first. Its override names the node that would be started. */
 export const OUT_OF_ORDER = "out-of-order";
 
 export interface OrderFindings {
@@ -33,17 +33,17 @@ export interface OrderFindings {
   readonly warnings: readonly string[];
   /** The members that the run may go ahead of without asking again. */
   readonly goesAheadOf: readonly string[];
-  /** The left-out nodes that run on during its stop. */
+  /** The left-out nodes that keep running during the plan's stop. */
   readonly spared: readonly string[];
 }
 
-/** Whether one of these rules stands for the same risk, by the definition's own word. */
+/** Whether the definition says that accepting one of these rules also accepts this risk. */
 export const coversRisk = ({ risks = {} }: Definition, rules: readonly string[], { name }: Risk): boolean =>
   Object.values(risks).some(
     ({ accepting, codes }) => codes.includes(name) && accepting.some((one) => rules.includes(one)),
   );
 
-/** `undeclared`: the members of `plan.order` that the cluster file lacks. */
+/** Evaluates a plan against the order of its product. `undeclared` lists the members of `plan.order` that the cluster file lacks. */
 export function evaluateOrder(plan: PlanToWalk, undeclared: readonly ListedMember[]): OrderFindings {
   const { request, phases, order } = plan;
   const start = describeStart(plan);
@@ -89,7 +89,10 @@ export function evaluateOrder(plan: PlanToWalk, undeclared: readonly ListedMembe
   };
 }
 
-/** A node that is not seen counts if it was asked in vain, or cannot be asked. If it gets a command, it has a refusal of its own. */
+/**
+ * Whether a verdict of the interlock counts for the plan. One about an unseen node counts if that node was probed in vain, or cannot be
+ * probed. An unseen node that gets a command has a refusal of its own.
+ */
 function isKnowable(
   { options, cluster, probing }: PlanRequest,
   acted: ReadonlySet<string>,
@@ -104,13 +107,13 @@ function nameCircumstance(request: PlanRequest, states: MemberStates, { move, by
   if (move === "stop" && isHurried(options)) return "deadline";
   if (readStepOrigin(options)?.taskJob?.skipped?.includes(by) && options.without.includes(by)) return "skipped";
   const isDrained = findHostDrain(request, findNode(cluster, by)?.host ?? "") !== undefined;
-  // Whoever returns a host has left the other hosts out. Only a risk to the data blocks that.
+  // A return of one host implicitly leaves the other hosts out. Only a risk to the data blocks that.
   const isLeftOut = options.without.includes(by) || (verb === "return" && !risk.losesData);
   if (!isLeftOut && !isDrained && !states.hasLeft(by)) return "unplanned";
   return isHurried(options) ? "unattended" : "left-out";
 }
 
-/** What it costs to stop the whole cluster around the running nodes that are left out, also where the interlock lets a single move pass. */
+/** Lists the risks of stopping the whole cluster while left-out nodes keep running, even where the interlock lets each single move pass. */
 function listCostsOfAbsence({ request, phases, order }: PlanToWalk, states: MemberStates): Cost[] {
   const stopped = listPhaseNodes(phases.filter(({ part, kind }) => part === "stop" && kind === "action"));
   const movers = order.tiers.stop.flatMap(({ members }) => members.find(({ name }) => stopped.has(name)) ?? []);
@@ -126,7 +129,10 @@ function listCostsOfAbsence({ request, phases, order }: PlanToWalk, states: Memb
   );
 }
 
-/** What the definition states about a start without a node that is not up, where that is no matter of who goes first. */
+/**
+ * Lists the risks that the definition states for a start without a left-out node that is not up, apart from those about which node goes
+ * first.
+ */
 function listCostsOfStart({ request, phases, order }: PlanToWalk, states: MemberStates): Cost[] {
   const started = listPhaseNodes(phases.filter(({ part, kind }) => part === "start" && kind === "action"));
   const nodes = order.members.filter(({ name }) => started.has(name));

@@ -17,7 +17,10 @@ interface Described {
   readonly definition: Definition;
 }
 
-/** `undeclared`: the members that the product has listed, or an earlier file had, and that the cluster file lacks. */
+/**
+ * Arranges the members of a cluster in their stop and start order. `undeclared` lists the members that the cluster file lacks, but that the
+ * product has listed or an earlier file had.
+ */
 export function arrangeCluster(
   { cluster, definition }: Described,
   boundNodes: BoundNodes = {},
@@ -27,7 +30,10 @@ export function arrangeCluster(
   return arrangeMembers(definition, [...cluster.nodes, ...others], boundNodes);
 }
 
-/** A node that is neither up nor stopped may still have passed its gate, as a leaf that has recovered while its master is down. */
+/**
+ * Reads a member's state for the interlock. A node that is neither up nor stopped may still have passed its gate, such as a leaf that has
+ * recovered while its master is down.
+ */
 export function readMemberState(
   snapshot: ClusterSnapshot,
   order: ClusterOrder,
@@ -45,15 +51,15 @@ export function readMemberState(
   return isSeen ? "running" : "unknown";
 }
 
-/** A drain, or its turn in a roll, has told the cluster not to count on the node. */
+/** Whether a drain, or the node's turn in a roll, has told the cluster not to count on the node. */
 export function wasReleased(known: RecordedCluster, order: ClusterOrder, name: string): boolean {
   const node = findNode(known.cluster, name);
   const release = node && findRelease(order, node);
   if (!node || !release) return false;
   const drain = findHostDrain(known, node.host);
-  // Its return may have attached it again, although the debt is paid only at the end.
+  // The host's return may have attached the node again, although the debt is paid only at the end of that return.
   if (drain?.verb === "return") return false;
-  // A debt may only be assumed, where the journal could lack a command, or its command may have failed. Then it proves nothing.
+  // A debt proves nothing if it is only assumed because the journal could lack a command, or if its command may have failed.
   const isProven = ({ was, run, unconfirmed }: Debt): boolean =>
     was !== "" && !unconfirmed && run === (drain?.clusters[known.cluster.name]?.run ?? run);
   const owed = order.definition.actions[release]?.owes?.what;

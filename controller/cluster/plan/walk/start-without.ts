@@ -1,4 +1,4 @@
-/** What the interlock has against a start of all nodes but some, for whoever must know that before there is a plan. Pure. */
+/** Lists the interlock's objections to a start that leaves some nodes out, for callers that need them before there is a plan. Pure. */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { evaluateMove, type MemberState, type Verdict } from "../../interlock/interlock.ts";

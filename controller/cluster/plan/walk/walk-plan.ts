@@ -1,4 +1,7 @@
-/** Plays the phases of a plan on the states of the members. It asks the interlock before each move, and finds the first step that cannot pass. Pure. */
+/**
+ * The walk of a plan: simulates its phases on the states of the members, asks the interlock before each stop or start of a node, and finds
+ * the first step that cannot pass. Pure.
+ */
 
 import type { Cluster } from "../../../../shared/cluster/cluster.ts";
 import { goalOf } from "../../../../shared/definition/goals.ts";
@@ -13,20 +16,20 @@ export interface WalkStart {
   readonly states: MemberStates;
   /** Nodes that will not help a gate to open, although they are not seen down. */
   readonly presumedDown: ReadonlySet<string>;
-  /** Nodes that a minimum counts as down even while they run. */
+  /** Drained nodes. A requirement for a minimum of nodes counts them as down even while they run. */
   readonly drained: readonly string[];
   /** Nodes that are left out or skipped. */
   readonly waived: readonly string[];
   /** The nodes of a drain or a return. None of them waits for another. */
   readonly together?: ReadonlySet<string>;
-  /** The nodes that come back with this one, whatever their turns. */
+  /** Lists the nodes that come back together with this one because they share its host, whenever their own turns are. */
   readonly listHostmates?: (node: string) => readonly string[];
   /** Whether the requirement is evaluated elsewhere, or a person has waived it. */
   readonly isSettled: (requirement: string, phase: PlannedPhase) => boolean;
 }
 
 export interface Walk {
-  /** For each risk and each member that is behind, the first move that it stands against. */
+  /** The interlock's objections: only the first one for each kind of move, risk and member that is in the way. */
   readonly verdicts: readonly Verdict[];
   readonly deadEnd: DeadEnd | undefined;
 }

@@ -1,4 +1,7 @@
-/** Where the walk of a new plan begins: what is seen of each member, and what is presumed of those that are not seen. Pure. */
+/**
+ * Builds the state from which the walk (simulation) of a new plan begins: what is seen of each member, and what is presumed of the unseen
+ * ones. Pure.
+ */
 
 import { type ClusterNode, findNode, listNodesOn } from "../../../../shared/cluster/cluster.ts";
 import { isRunning, type MemberState, runsWithout } from "../../interlock/interlock.ts";
@@ -20,7 +23,7 @@ export interface PlanToWalk {
   readonly order: ClusterOrder;
   readonly nodes: readonly PlannedNode[];
   readonly phases: readonly PlannedPhase[];
-  /** By its rules and requirements, before any override. */
+  /** The plan's refusals from rules and requirements, before any override is applied. */
   readonly refused: readonly Refusal[];
 }
 
@@ -32,7 +35,7 @@ export function describeStart(plan: PlanToWalk): WalkStart {
   const observed = new Map(nodes.map((one) => [one.node, readMemberState(snapshot, order, one)]));
   for (const one of request.reported ?? [])
     if (observed.get(one.node) === "unknown") observed.set(one.node, readMemberState(snapshot, order, one));
-  // A roll from the file alone is that of a cluster that runs.
+  // A roll that is planned from the cluster file alone, without probes, assumes that the cluster runs.
   if (request.probing === "none" && request.verb === "roll")
     for (const { name } of cluster.nodes) if (!options.without.includes(name)) observed.set(name, "up");
   const readState: StateReader = (name) => observed.get(name) ?? "unknown";
@@ -52,7 +55,10 @@ export function describeStart(plan: PlanToWalk): WalkStart {
   };
 }
 
-/** The roll of a patch has a turn for each node, but stands for the returns of whole hosts. */
+/**
+ * Lists the nodes that come back together with this one. The roll of a patch has a turn for each node, but stands for the returns of whole
+ * hosts.
+ */
 function listHostmates({ cluster, verb, options }: PlanRequest, acted: ReadonlySet<string>, name: string): string[] {
   const host = verb === "roll" && options.job === PATCH_JOB ? findNode(cluster, name)?.host : undefined;
   return host ? listNodesOn(cluster, host).flatMap((node) => (acted.has(node.name) ? node.name : [])) : [];
@@ -73,7 +79,7 @@ function hasLeft({ request, order }: PlanToWalk, readState: StateReader, name: s
   return (state === "down" && runsWithout(order, { readState }, name)) || hasLeftCluster(request, order, name);
 }
 
-/** Among the nodes that get no command: those that are stopping, and those that are not seen and give no reason to count on them. */
+/** Lists the nodes without a command that count as down: those that are stopping, and unseen ones that there is no reason to count on. */
 function listPresumedDown(
   { request, snapshot, nodes, phases }: PlanToWalk,
   readState: StateReader,
@@ -96,7 +102,7 @@ function listPresumedDown(
 function isResolved(plan: PlanToWalk, readState: StateReader, requirement: string, phase: PlannedPhase): boolean {
   const { options } = plan.request;
   if (phase.part === "stop") {
-    // A node that is up answers the gate of a stop by itself. A deadline has its shortcuts.
+    // A node that is up answers the gate of a stop by itself, and a stop with a deadline has shortcuts.
     const isAnswered = plan.nodes.some(({ node, isNow }) => isNow === "up" && phase.nodes.includes(node));
     if (isHurried(options) || isAnswered || phase.nodes.every((node) => readState(node) === "down")) return true;
   }

@@ -12,8 +12,8 @@ import { probesOn } from "../required-probes.ts";
 const NOT_PREDICTED: Reading = { seen: false, why: "not-looked", reason: "it is only known after the stop" };
 
 /**
- * The unit, ports and processes by which the definition sees a node stopped are shown as gone. Any other probe that a stop may change
- * has no result. The rest, such as files and volumes, stay as they are.
+ * Returns a reader of the observations as they will be after the stop. The unit, ports and processes by which the definition sees a node
+ * stopped are shown as gone. Any other probe that a stop may change has no result. The rest, such as files and volumes, stay as they are.
  */
 export function predictAfterStop(snapshot: ClusterSnapshot, stopping: ReadonlySet<string>): ObservationReader {
   const { definition, readObservation } = snapshot;
@@ -27,7 +27,7 @@ export function predictAfterStop(snapshot: ClusterSnapshot, stopping: ReadonlySe
   };
 }
 
-/** Null if the kind of probe does not say what a stopped node shows. */
+/** Predicts a probe's value for a stopped node. Null if that does not follow from the kind of probe. */
 function predictValue(probe: ProbeDefinition, now: object): object | null {
   if (probeCommand(probe)?.format === "systemctl-show") return { ...now, active: "inactive", sub: "dead", mainPid: 0 };
   if ("processes" in probe) return { ...now, processes: [] };
@@ -38,7 +38,7 @@ function predictValue(probe: ProbeDefinition, now: object): object | null {
 
 interface ProbeClasses {
   readonly ofStopGoal: ReadonlySet<string>;
-  /** Those that tell up from stopped, ask the server, or read the position of its data. */
+  /** The probes whose result a stop may change: those that tell up from stopped, ask the server, or read the position of its data. */
   readonly changing: ReadonlySet<string>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Evaluates a plan that stops nodes by the refusals of the start or return that must bring them back, on the state that the stop will leave.
- * What cannot be known before the stop refuses nothing. Pure.
+ * Checks the "way back" of a plan that stops nodes: whether the start or return that must bring them back would be refused in the state
+ * that the stop will leave. What cannot be known before the stop causes no refusal. Pure.
  */
 
 import { freeNames } from "../../../../shared/definition/conditions/expression.ts";
@@ -28,7 +28,10 @@ export interface PlannedStop {
   readonly bindings: Readonly<Record<string, PlannedBinding>>;
 }
 
-/** A stop with a deadline goes on, and one in the middle of an outage has been evaluated before it. */
+/**
+ * Whether the way back is checked. A stop with a deadline goes on regardless, and one in the middle of an outage was checked before that
+ * outage.
+ */
 const checksWayBack = (options: Partial<PlanOptions>): boolean => !isHurried(options) && !skipsStartChecks(options);
 
 const WAY_BACK: Readonly<Partial<Record<Verb, readonly Verb[]>>> = {
@@ -42,7 +45,10 @@ const WAY_BACK: Readonly<Partial<Record<Verb, readonly Verb[]>>> = {
 export const listWayBackVerbs = (verb: Verb, options: Partial<PlanOptions>): readonly Verb[] =>
   (checksWayBack(options) && WAY_BACK[verb]) || [];
 
-/** `own`: the plan's other refusals, which are not repeated. A stop that no start follows is only warned. */
+/**
+ * Returns the refusals that the later start or return would meet, except those in `own`, which the plan already has. A stop that no start
+ * follows gets them only as warnings.
+ */
 export function evaluateWayBack(
   stop: PlannedStop,
   own: readonly Refusal[],
@@ -103,7 +109,10 @@ function refuseStart(stop: PlannedStop, stopping: ReadonlySet<string>): Refusal[
   ];
 }
 
-/** The position of a running node changes with its stop. The copies of stopped nodes can be compared with the leader's now, as a start would. */
+/**
+ * Compares the copies of stopped nodes with the leader's, as a start would. Those of running nodes cannot be compared yet, because a stop
+ * changes their position.
+ */
 function refuseStoppedCopies(
   { request, snapshot, nodes, bindings }: PlannedStop,
   without: readonly string[],
@@ -115,7 +124,10 @@ function refuseStoppedCopies(
   return [...resolveBindings(start, snapshot, ["start"]).refused];
 }
 
-/** A roll takes each node alone, and earlier turns change the others. So only rules about the node itself can be evaluated ahead. */
+/**
+ * Lists the refusals of the return after a drain or a roll. In a roll, earlier turns change the other nodes, so only rules about the node
+ * itself can be evaluated ahead.
+ */
 function refuseReturn(stop: PlannedStop, stopping: ReadonlySet<string>): Refusal[] {
   const { request, snapshot, nodes, phases, boundNodes } = stop;
   const { definition, verb, options } = request;

@@ -14,10 +14,13 @@ import { shortList } from "../model/truncate-evidence.ts";
 import { isResumingAll, pausesClients } from "../proxies/follow-leader.ts";
 import { ProxyTurn } from "../proxies/proxy-turn.ts";
 
-/** The reason counts all nodes of a larger phase. */
+/** For how many nodes of a phase the pause shows the commands. Its reason still counts all nodes. */
 const MAX_SHOWN = 5;
 
-/** `own`: what an automatic run would do, before its proxies are prepared for it. */
+/**
+ * Replaces a decision that issues a phase's first command with a pause. `own` is what an automatic run would do, before its proxies are
+ * prepared.
+ */
 export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Decision {
   const issued = own.effects.flatMap((effect) =>
     effect.do === "append" && effect.event.type === "command-issued" ? effect.event : [],
@@ -33,7 +36,7 @@ export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Dec
   // Clients wait for these commands, so nobody is asked.
   if (!canWait && !isResumingAll(turn)) return own;
   if (canWait && pausesClients(turn)) {
-    // By then the timer on the pooler's host has ended the pause.
+    // After this time, the timer on the pooler's host has ended the pooler's pause.
     const limitMs = Math.max(...proxies.map(({ pauseLimitMs }) => pauseLimitMs));
     if (input.now - own.timers.sinceMs < limitMs)
       return { sentence: "Waiting until the poolers serve their clients again.", timers: own.timers, effects: [] };
@@ -69,7 +72,7 @@ export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Dec
   return { sentence: `Pausing: ${reason}.`, timers: own.timers, effects: [{ do: "append", event }] };
 }
 
-/** With the arguments that the plan has read. */
+/** The command lines of a later phase, with the arguments that the plan has read. */
 function typePlannedCommands(
   run: Run,
   input: DecisionInput,
@@ -85,7 +88,9 @@ function typePlannedCommands(
   });
 }
 
-/** Empty where the agent would refuse the command. The run reports that refusal after the go-ahead. */
+/**
+ * The command line of an action on a node. Empty if the agent would refuse the command: the run reports that refusal after the go-ahead.
+ */
 function typeCommand(
   run: Run,
   { definition }: DecisionInput,

@@ -23,14 +23,17 @@ import { findRestart } from "./find-restart.ts";
 import { findOutOfTurn } from "./out-of-turn.ts";
 import { listWatchedProbes } from "./watched-probes.ts";
 
-/** The effect of a command may show on other nodes before it does on its own. All these times are real ones, also in a rehearsal. */
+/**
+ * How long an objection must last before a shown command is withdrawn: the command's effect may show on other nodes before it does on its
+ * own. This and the next two times are real time, also in a rehearsal.
+ */
 const OBJECTION_MS = 1_500;
-/** Checks are repeated while a command is shown. One that has no result after this time withdraws the command. */
+/** Checks are repeated while a command is shown. If a check has no result after this time, the command is withdrawn. */
 const UNCHECKED_MS = 15_000;
-/** How long a pause waits for a node that has left its state, as after the shown command, to show where it is going. */
+/** How long a pause is put off while a node that has left its state, perhaps through the shown command, has not reached another. */
 const IN_TRANSIT_MS = 60_000;
 
-/** `own`: what an automatic run would do. */
+/** Decides for a manual run. `own` is what an automatic run would do. */
 export function decideManual(run: Run, input: DecisionInput, own: Decision): Decision {
   if (run.status.is !== "running") return own;
   const pending = listPending(run);
@@ -58,7 +61,7 @@ export function decideManual(run: Run, input: DecisionInput, own: Decision): Dec
 
 const append = (event: UnstampedEvent): Effect => ({ do: "append", event });
 
-/** Waiting for a person counts against no deadline. */
+/** Restarts the timers, because waiting for a person counts against no deadline. */
 const restartWaits = (timers: Timers, now: number): Timers => ({
   ...timers,
   sinceMs: now,
@@ -67,14 +70,14 @@ const restartWaits = (timers: Timers, now: number): Timers => ({
   objection: undefined,
 });
 
-/** Null unless the node has reached the command's goal, or is on its way there. */
+/** The event that records a shown command as performed. Null unless the node has reached the command's goal, or is on its way there. */
 function findEffect(run: Run, input: DecisionInput, command: IssuedCommand): UnstampedEvent | null {
   const { id, node, phase, action, remedy } = command;
   const { each, underway, owes } = input.definition.actions[action] ?? {};
   const seen = (evidence: string): UnstampedEvent => ({ type: "command-performed", id, who: null, evidence });
   if (remedy) return null;
   if (each) {
-    // Only what is switched off or on for each value changes its own list. A database stays listed after its snapshot.
+    // A value leaves its list only if the action switches it off or on. A database, for example, stays listed after its snapshot.
     const debt = owes?.what ?? run.phases[phase]?.plan.owing;
     const isSwitch = Object.values(input.definition.actions).some((one) => one.each && debt && one.owes?.what === debt);
     const evidence = isSwitch && describeUnlisted(run, input, command);
@@ -86,7 +89,7 @@ function findEffect(run: Run, input: DecisionInput, command: IssuedCommand): Uns
   return verdict ? seen(truncateEvidence(verdict.evidence)) : null;
 }
 
-/** Null unless the command is for one value of a list, and that value has left it. */
+/** For a command about one value of a list, says that the value is no longer listed. Null in any other case. */
 function describeUnlisted(run: Run, input: DecisionInput, command: IssuedCommand): string | null {
   const { node, action, parameters = {}, remedy } = command;
   const each = input.definition.actions[action]?.each;
@@ -129,7 +132,7 @@ function showCommands(run: Run, input: DecisionInput, own: Decision, pending: re
 const describeWait = (commands: readonly IssuedCommand[]): string =>
   `Waiting for you to run ${commands[0]?.action} on ${shortList(commands.map(({ id }) => getActingNode(id)))}.`;
 
-/** `doubted`: commands that the run would not send now. */
+/** Withdraws the `doubted` commands, which were shown but which the run would not send now, once the doubt has lasted long enough. */
 function withdrawCommands(
   run: Run,
   input: DecisionInput,

@@ -7,7 +7,10 @@ import { currentPhase, isOver } from "../model/run.ts";
 import { mayRestartAtOnce } from "../model/run-turns.ts";
 import { listRestarts, readInstance } from "../nodes/read-instance.ts";
 
-/** Null if no stop is awaited. Otherwise the event that completes it if every process is new, or else the probes that would show that. */
+/**
+ * Looks for a restart of a node whose stop is awaited. Returns the probes that would show one and, if every process is new, the event that
+ * completes the stop. Null if no such stop is awaited.
+ */
 export function findRestart(
   run: Run,
   input: DecisionInput,

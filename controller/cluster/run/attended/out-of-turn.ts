@@ -20,11 +20,11 @@ export const OUT_OF_TURN = "out-of-turn";
 
 type Expected = "running" | "stopped";
 
-/** Stopped, and then stopping. */
+/** The definition's conditions for a stopped node and for a stopping node, in that sequence. */
 export const listDownConditions = (definition: Definition): string[] =>
   [goalOf(definition, "stop"), definition.standing?.goingDown].flatMap((condition) => condition ?? []);
 
-/** The pause for the first such node, or null. */
+/** The pause for the first node that has changed its state out of turn, or null. */
 export function findOutOfTurn(run: Run, input: DecisionInput): Decision | null {
   for (const [node, expected] of listExpectedStates(run, input.definition)) {
     const happened = describeChange(run, input, node, expected);
@@ -46,7 +46,10 @@ function describeChange(run: Run, input: DecisionInput, node: string, expected: 
   return hasDroppedWork(run, input, node) ? "has stopped serving" : null;
 }
 
-/** A node that shuts down lists no work, such as databases to snapshot. The run would take that work as done, and reach the node's turn. */
+/**
+ * Whether a node has stopped serving and no longer lists its planned work, such as databases to snapshot. This happens when it shuts down,
+ * and the run would otherwise take that work as done and go on to the node's turn.
+ */
 function hasDroppedWork(run: Run, input: DecisionInput, node: string): boolean {
   const plan = currentPhase(run)?.phase.plan;
   const each = plan && input.definition.actions[plan.action]?.each;
@@ -57,7 +60,7 @@ function hasDroppedWork(run: Run, input: DecisionInput, node: string): boolean {
   return isEmpty && isSeenFalse(evaluateNode(run, input, node, goalOf(input.definition, "start")));
 }
 
-/** Without the nodes whose turn it is, and those of which the run knows no state. */
+/** The state in which the run expects each node now. Omits the nodes whose turn it is, and those whose state the run does not know. */
 export function listExpectedStates(run: Run, definition: Definition): ReadonlyMap<string, Expected> {
   const states = new Map<string, Expected>();
   for (const { node, isNow } of run.plan.nodes) {
@@ -97,7 +100,10 @@ function applyPhase(
   }
 }
 
-/** Any command of a start or roll may start a stopped node, other than a hook and the payment of a debt. */
+/**
+ * Whether the phase may take a node out of the state `from`. Any command of a start or roll may start a stopped node, except a hook and the
+ * payment of a debt.
+ */
 const changesState = (definition: Definition, plan: PlannedPhase, from: Expected | undefined): boolean =>
   from === "running"
     ? takesDown(definition, plan)

@@ -1,4 +1,7 @@
-/** What a person tells a manual run with `resume --override`: that they ran a command, or that a node is fine although its gate is shut. Pure. */
+/**
+ * What a person tells a manual run with `resume --override`: that they ran a command, or that a node is fine although its gate is shut.
+ * Pure.
+ */
 
 import { routeProbes } from "../../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
@@ -14,7 +17,10 @@ import type { IssuedCommand } from "../model/run-events.ts";
 import { truncateEvidence } from "../model/truncate-evidence.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
 
-/** Each word names one command or one gate, so that a request that is sent twice cannot answer for the next one. */
+/**
+ * The override word that confirms a command. Each word names one command or one gate, so that a request that is sent twice cannot answer
+ * for the next one.
+ */
 const nameCommand = ({ id }: IssuedCommand): string => `ran:${id.slice(id.indexOf("/") + 1)}`;
 
 export const isConfirmation = (word: string): boolean => word.startsWith("ran:");
@@ -26,13 +32,13 @@ export interface ShutGate {
   readonly node: string;
   readonly condition: string;
   readonly evidence: string;
-  /** `unread`: the answer is unknown. `advancing`: the node reports progress towards it. */
+  /** `unread`: it is unknown whether the condition is met. `advancing`: the node reports progress towards it. `shut`: it is not met. */
   readonly standing: "unread" | "advancing" | "shut";
-  /** What the condition reads, by the node that answers. */
+  /** The probes that the condition reads, grouped by the node that answers them. */
   readonly probes: readonly { readonly node: string; readonly probes: readonly string[] }[];
 }
 
-/** The gates that a manual run waits for. A node that is seen to still need its command has none. */
+/** The gates that a manual run waits for. A node that is seen to still need its command has no such gate. */
 function listShutGates(run: Run, input: DecisionInput): ShutGate[] {
   const current = currentPhase(run);
   if (!run.options?.manual || !current || (run.status.is !== "running" && run.status.is !== "paused")) return [];
@@ -56,14 +62,14 @@ function listShutGates(run: Run, input: DecisionInput): ShutGate[] {
   );
 }
 
-/** Throws MusterError("wrong-run-state"). */
+/** Finds the shut gate that a person's words name. Throws MusterError("wrong-run-state") if there is none. */
 export function findShutGate(run: Run, input: DecisionInput, words: readonly string[]): ShutGate {
   const gate = listShutGates(run, input).find(({ word }) => word === words.join());
   if (!gate) throw refuse(run, words, "gate that is shut");
   return gate;
 }
 
-/** Throws MusterError("wrong-run-state"). */
+/** The event by which a person confirms a pending command. Throws MusterError("wrong-run-state") if the words name none. */
 export function confirmCommand(run: Run, who: string, words: readonly string[]): UnstampedEvent {
   const { command } = listPending(run).find((one) => nameCommand(one.command) === words.join()) ?? {};
   if (!command) throw refuse(run, words, "command that it waits for");
@@ -79,11 +85,11 @@ const refuse = ({ id }: Run, words: readonly string[], what: string): MusterErro
 const acceptWord = ({ id }: Run, word: string): Pick<Choice, "command" | "asks" | "accept"> =>
   askFor({ do: "resume", target: id, overrides: [word] });
 
-/** Whether no probe shows that the command has run. */
+/** Whether a person must confirm the command, because no probe shows that it has run. */
 export const needsConfirmation = ({ phases }: Run, { phase, node, remedy }: IssuedCommand): boolean =>
   remedy !== undefined || phases[phase]?.plan.until === null || phases[phase]?.values[node] !== undefined;
 
-/** Whether an automatic run would continue after its failure. */
+/** Whether an automatic run would continue if this command failed. */
 export const mayFail = ({ phases }: Run, { actions }: Definition, { phase, action }: IssuedCommand): boolean =>
   phases[phase]?.plan.until === null && actions[action]?.optional === true;
 
@@ -95,7 +101,7 @@ export const offerConfirmation = (run: Run, command: IssuedCommand): Choice => (
     : "recorded with your name; Muster still waits until it sees the result",
 });
 
-/** More would hide the other choices. The next ones are offered as these are resolved. */
+/** How many gates a person is offered to overrule. More would hide the other choices. The next ones are offered as these are resolved. */
 const MAX_OFFERED = 5;
 
 export const offerOverruling = (run: Run, input: DecisionInput, isOffered: (gate: ShutGate) => boolean): Choice[] =>

@@ -10,7 +10,10 @@ import { evaluateNode } from "../nodes/evaluate-node.ts";
 import { listPreconditionRequests } from "../preconditions/preconditions.ts";
 import { listDownConditions, listExpectedStates } from "./out-of-turn.ts";
 
-/** Of what a shown command's safety depends on. Such probes may load the database, and a person may take hours. */
+/**
+ * The age at which the probes for a shown command's preconditions are repeated. Such probes may load the database, and a person may take
+ * hours.
+ */
 const PRECONDITION_AGE_MS = 3_000;
 
 export function listWatchedProbes(run: Run, input: DecisionInput, pending: readonly ShownCommand[]): Effect[] {

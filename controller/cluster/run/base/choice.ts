@@ -4,19 +4,19 @@ import { formatSteering, type SteeringRequest } from "../../../../shared/advice/
 export interface Choice {
   readonly does: string;
   readonly command: string;
-  /** The consequences of this option. */
+  /** The consequences of this choice. */
   readonly follows: string;
   /** The codes of the harm that `follows` names. */
   readonly risks?: string[];
-  /** Only the first choice, if it works once the cause of the pause is removed, and adds no risk. */
+  /** Set only on the first choice, and only if that works once the cause of the pause is removed, and adds no risk. */
   readonly recommended?: boolean;
   /** What the command asks of the controller; absent if it does something else, such as a capture. */
   readonly asks?: SteeringRequest["do"];
-  /** For resume. */
+  /** The overrides that a resume accepts. */
   readonly accept?: string[];
-  /** For retry and skip. */
+  /** The node of a retry or a skip. */
   readonly node?: string;
-  /** For host-dead. */
+  /** The host that `host-dead` declares dead. */
   readonly host?: string;
 }
 

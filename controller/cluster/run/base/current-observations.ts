@@ -5,7 +5,9 @@ import type { Run } from "../model/run.ts";
 import { maxObservationAge } from "./deadlines.ts";
 import type { DecisionInput } from "./decision.ts";
 
-/** `watermark` 0 accepts any live observation that is recent enough. */
+/**
+ * Returns a reader of the observations whose token is at least `watermark`. With 0, it accepts any live observation that is recent enough.
+ */
 export function currentObservations(run: Run, input: DecisionInput, watermark = run.watermark): ObservationReader {
   const maxAgeMs = maxObservationAge(input.speed);
   return freshObservations(input.observations, run.cluster.name, {

@@ -4,7 +4,7 @@
  */
 import { GATE_MAX_AGE_MS } from "../../observations/observation-store.ts";
 
-/** In real milliseconds. Two cores with a dozen daemons answer well within this time. */
+/** The shortest scaled deadline, in real milliseconds. Two cores with a dozen daemons answer well within this time. */
 export const DEADLINE_FLOOR_MS = 15_000;
 const MIN_LOOK_AGE_MS = 5_000;
 
@@ -23,8 +23,10 @@ export function maxObservationAge(speed: number): number {
   return speed === 1 ? GATE_MAX_AGE_MS : Math.max(GATE_MAX_AGE_MS, MIN_LOOK_AGE_MS * speed);
 }
 
-/** Long enough for three slow probes. After it, somebody must check why a host is silent. */
+/**
+ * How long a run waits when it checks its nodes again: enough for three slow probes. After that, somebody must check why a host is silent.
+ */
 export const REVERIFY_WITHIN_MS = 60_000;
 
-/** Long enough for a listing that times out once and is requested again. */
+/** How long a run waits to learn the roles of its nodes: enough for a listing that times out once and is requested again. */
 export const ROLES_WITHIN_MS = 60_000;

@@ -17,15 +17,17 @@ export interface DecisionInput {
   readonly now: number;
   /** How many times faster than real time `now` runs. 1 outside rehearsals. */
   readonly speed: number;
-  /** Since when conditions hold and waits last. Not in the journal: starts from zero after a crash. */
+  /**
+   * Since when conditions have been met and waits have lasted. The timers are not in the journal, so they start from zero after a crash.
+   */
   readonly timers: Timers;
-  /** What the journal remembers of the cluster now. It may have learnt of two leaders since the plan. */
+  /** The present cluster record. It may have learnt of two leaders since the plan was made. */
   readonly clusterRecord?: ClusterRecord | undefined;
-  /** Those that the plan uses. */
+  /** The proxies that the plan uses. */
   readonly proxies?: readonly ProxyTarget[];
   /** The last answer of each of the site's checks. */
   readonly siteAnswers?: ReadonlyMap<string, TimedSiteAnswer>;
-  /** What speaks against a power-off of the run's hosts, and the run's watermark when that was asked. */
+  /** The blockers of a power-off of the run's hosts, and the run's watermark when they were requested. */
   readonly hostPower?: { readonly watermark: number; readonly blockers: readonly PowerBlocker[] } | undefined;
   /** Compares the other clusters that the run may hurt with their baselines. `watermark`: null if the newest observations are enough. */
   readonly inspectNeighbours?: ((run: Run, watermark: number | null) => NeighbourReport) | undefined;
@@ -39,7 +41,7 @@ export interface NeighbourReport {
 }
 
 export interface SiteAnswer {
-  /** Null if the check has passed. */
+  /** Why the check has failed. Null if it has passed. */
   readonly failure: string | null;
   readonly waitsMs: number;
   readonly isMissing?: true;
@@ -47,7 +49,7 @@ export interface SiteAnswer {
 }
 
 export interface TimedSiteAnswer extends SiteAnswer {
-  /** The run's watermark when it was asked, and the monotonic time at which it arrived. */
+  /** The run's watermark when the check was asked. `atMs` is the monotonic time at which the answer arrived. */
   readonly watermark: number;
   readonly atMs: number;
 }
@@ -65,9 +67,9 @@ export type Effect =
       readonly node: string;
       readonly probes: readonly string[];
       readonly watermark: number;
-      /** They must run once more at this monotonic time, even if nothing changes. */
+      /** The probes must run once more at this monotonic time, even if nothing changes. */
       readonly confirmAtMs?: number;
-      /** Only these of them can end the wait, so the others need not be repeated quickly. Default: all. */
+      /** The probes that can end the wait. The others need not be repeated quickly. The default is all of them. */
       readonly awaited?: readonly string[];
     }
   | {
@@ -100,7 +102,7 @@ export interface Decision {
 }
 
 export interface StepDecision {
-  /** A function where it takes work: of many steps, few are told. */
+  /** A function if the sentence is costly to build, because only a few of many steps are shown. */
   readonly sentence: string | (() => string);
   readonly effects: readonly Effect[];
   readonly timers: Timers;

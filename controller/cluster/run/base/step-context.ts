@@ -10,6 +10,8 @@ export interface Context {
   readonly phase: RunPhase;
   readonly index: number;
   readonly node: string;
-  /** Copies the maps of the timers. Shared by the steps of one decision, of which only the last timers are kept. */
+  /**
+   * Copies a map of the timers before it is changed. The steps of one decision share it, since only the timers of the last step are kept.
+   */
   readonly edit: EditMap;
 }

@@ -7,7 +7,7 @@ import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
 import { copyAlways, type EditMap } from "../model/edit-maps.ts";
 import type { PauseRule } from "../model/pause-reasons.ts";
 
-/** Between the observations of `steady.looks`, unless the definition says otherwise: time for a process to die or come back. */
+/** The time between the observations of `steady.looks`, unless the definition says otherwise. It lets a process die or come back. */
 const LOOKS_APART_MS = 1_000;
 
 export interface Timers {
@@ -22,11 +22,11 @@ export interface Timers {
   readonly movements: ReadonlyMap<string, Movement>;
   /** By node: the pause that follows once its last error is read. */
   readonly errorsAwaited: ReadonlyMap<string, AwaitedPause>;
-  /** When the phase issued its last command, in monotonic milliseconds. For the stagger. */
+  /** When the phase issued its last command, in monotonic milliseconds. The delay between staggered commands counts from here. */
   readonly issuedMs: number | null;
   /** How long each precondition has blocked the next command. */
   readonly waits?: Waits | undefined;
-  /** By requirement and node: since when it has not held while a step waits. */
+  /** By requirement and node: since when the requirement has not been met while a step waits. */
   readonly missing: ReadonlyMap<string, number>;
   /** By check and node: since when the check blocks the next command. */
   readonly checks: ReadonlyMap<string, number>;
@@ -39,25 +39,25 @@ export interface Timers {
     readonly atMs: number;
     readonly troubledSinceMs: ReadonlyMap<string, number>;
   };
-  /** Since when two nodes have been seen to take writes apart from each other. */
+  /** Since when two nodes have been seen to take writes independently of each other. */
   readonly rivalsSinceMs?: number | undefined;
-  /** By key: since when something about a proxy is waited for. */
+  /** Since when each wait for a proxy has lasted, by the key of that wait. */
   readonly proxies?: ReadonlyMap<string, number>;
 }
 
 /** How far the checks before a stop have come in a large cluster. */
 interface CheckedNodes {
-  /** The run's watermark at that time. */
+  /** The run's watermark when the nodes passed their checks. */
   readonly watermark: number;
   readonly count: number;
-  /** Running work on a later node has delayed the stop since they passed. */
+  /** Running work on a later node has delayed the stop since these nodes passed. */
   readonly isOutdated: boolean;
 }
 
 export interface AwaitedPause {
   readonly rule: PauseRule;
   readonly reason: string;
-  /** CEL yielding text. */
+  /** A CEL expression that yields the text of the advice. */
   readonly advice?: string | undefined;
   /** Monotonic milliseconds. */
   readonly sinceMs: number;
@@ -72,10 +72,10 @@ interface StepWait {
 export interface Movement {
   /** One entry per progress sign, unchanged while there is no progress. Null if it was never known. */
   readonly still: readonly (string | null)[];
-  /** Monotonic milliseconds since the last progress. */
+  /** The monotonic time of the last progress, in milliseconds. */
   readonly sinceMs: number;
   readonly flap: string | null;
-  /** How often it restarted. */
+  /** How often the node has restarted. */
   readonly flaps: number;
 }
 
@@ -107,7 +107,9 @@ export function watching(timers: Timers, key: string, now: number): Timers {
   return timers.key === key ? timers : { ...freshTimers, key, sinceMs: now, issuedMs: timers.issuedMs };
 }
 
-/** The waits of these steps. Each restarts when its own step waits for something else, whatever the others do. */
+/**
+ * Sets what the step of each node waits for. A step's timer restarts only when that step waits for something else, whatever the others do.
+ */
 export function waitingEach(timers: Timers, waits: ReadonlyMap<string, string>, now: number): Timers {
   const steps = new Map<string, StepWait>();
   for (const [node, wait] of waits) {
@@ -117,7 +119,10 @@ export function waitingEach(timers: Timers, waits: ReadonlyMap<string, string>, 
   return { ...timers, steps };
 }
 
-/** Adds one result, and returns whether the goal has held long enough and in enough different observations. `confirmAtMs`: when to probe for that. */
+/**
+ * Adds one evaluation of a node's goal. `open` says whether the goal has been met long enough and in enough different observations, and
+ * `confirmAtMs` says when to probe again to confirm that.
+ */
 export function steadily(
   timers: Timers,
   node: string,
@@ -151,7 +156,7 @@ export function steadily(
   };
 }
 
-/** An observation of a node counts as another one only if each of its probes ran again. */
+/** Whether every probe has run again. Only then do a node's readings count as another observation. */
 function allRepeated(before: string, now: string): boolean {
   const old = new Set(before.split(" "));
   return now.split(" ").every((look) => !old.has(look));

@@ -14,7 +14,7 @@ export function countWaitedMs({ timers: { waits }, now }: Clocked, name: Precond
   return waits.running === name ? waitedMs + now - waits.atMs : waitedMs;
 }
 
-/** The timers while this precondition waits for these things. Its clocks for anything else begin again. */
+/** The timers while this precondition waits for the things in `keys`. Its clocks for any other key are reset. */
 export const keepWaiting = (input: Clocked, name: PreconditionName, keys: readonly string[] = [""]): Timers =>
   updateWaits(input, name, keys, name);
 
@@ -46,6 +46,8 @@ export function stopWaits(input: Clocked): Timers {
   return updateWaits(input, waits.running, [...(waits.waitedMs[waits.running]?.keys() ?? [])], null);
 }
 
-/** The waits of the precondition `turn` follow one another, and each keeps its clock until all have passed. */
+/**
+ * The timers while the precondition `turn` waits for `key`. Its waits follow one another, and each keeps its clock until all have passed.
+ */
 export const delayTurn = (input: Clocked, key: string): Timers =>
   keepWaiting(input, "turn", [key, ...(input.timers.waits?.waitedMs.turn?.keys() ?? [])]);

@@ -1,4 +1,7 @@
-/** Keeps an error in the decisions of one run from ending the controller: every successor would meet it too, and no cluster could be stopped. */
+/**
+ * Keeps an error in the decisions of one run from ending the controller. Every controller that took over would meet the same error, and no
+ * cluster could be stopped.
+ */
 
 import { describeError } from "../../../../shared/text.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
@@ -6,7 +9,7 @@ import { pause } from "../base/pause-run.ts";
 import type { Run } from "../model/run.ts";
 import type { decide } from "./decide-run.ts";
 
-/** `report`: called once for each new error. */
+/** Wraps `decider` so that it returns a decision, such as a pause, instead of throwing. `report` is called once for each new error. */
 export function containErrors(decider: typeof decide, report: (error: unknown) => void): typeof decide {
   let reported = "";
   return (run, input) => {

@@ -23,7 +23,10 @@ import { startPhase } from "./phase/phase-start.ts";
 import { pauseIfRebooted } from "./phase/rebooted-hosts.ts";
 import { findLostDebt } from "./step/issue-command.ts";
 
-/** An agent that restarts is back well within this time. After it, a person should check the host. */
+/**
+ * How long a run waits to learn the result of a command. An agent that restarts is back well within this time. After it, a person should
+ * check the host.
+ */
 const RESOLVE_WITHIN_MS = 60_000;
 
 export function decide(run: Run, input: DecisionInput): Decision {
@@ -33,7 +36,7 @@ export function decide(run: Run, input: DecisionInput): Decision {
 
 function decideNext(run: Run, input: DecisionInput): Decision {
   if (run.status.is === "ended") return rest(input, run.status.verdict);
-  // Paused by a controller that died right after, or by a takeover.
+  // With `--on-pause abort`, a run can still be paused by a takeover, or by a controller that died before it wrote the abort.
   if (run.status.is === "paused" && run.onPause === "abort" && !isCausedBy(run.status, "person"))
     return abortInstead(run.status.reason, { sentence: "", timers: input.timers, effects: [] });
   const awaited = run.status.is === "aborting" && run.status.leavesCommands ? [] : [...run.open.values()];

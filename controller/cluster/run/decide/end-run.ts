@@ -1,4 +1,4 @@
-/** Ends a run with its verdict, once all that the verdict tells has been read. Pure. */
+/** Ends a run with its verdict, once everything that the verdict reports has been read. Pure. */
 
 import { resolveBinding } from "../../observations/bindings.ts";
 import { currentObservations } from "../base/current-observations.ts";
@@ -16,7 +16,7 @@ import { compareLimits } from "./limits-outcome.ts";
 import { readOutcome } from "./restart-outcome.ts";
 import { readSummaryNotes } from "./summary-notes.ts";
 
-/** A job evaluates its hosts itself, after its last step. */
+/** Whether the run checks at its end if its hosts may be powered off. A job does that itself, after its last step. */
 const checksPower = ({ phases, parentJob }: Run): boolean => !parentJob && phases.at(-1)?.plan.part === "stop";
 
 export function finishRun(run: Run, input: DecisionInput): Decision {
@@ -86,7 +86,7 @@ export function endRun(
   };
 }
 
-/** Only if the newest listings agree. */
+/** Says which node has each bound role now, such as the leader, but only if the newest listings agree. */
 function describeLeaders(run: Run, input: DecisionInput): string[] {
   return Object.keys(run.bound).flatMap((binding) => {
     const seen = resolveBinding(run.cluster, input.definition, binding, currentObservations(run, input, 0));

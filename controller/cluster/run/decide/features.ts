@@ -1,4 +1,4 @@
-/** Where features take part in the decision of a run. `decide` goes through each list in its order. Pure. */
+/** Lists the points at which features take part in the decision of a run. `decide` goes through each list from first to last. Pure. */
 
 import { awaitGoAhead } from "../attended/await-go-ahead.ts";
 import { decideManual } from "../attended/decide-manual.ts";
@@ -17,10 +17,10 @@ import { replanStart } from "../turns/start-again.ts";
 import { guardWriters, isGuarded } from "./guard-writers.ts";
 import { reverify } from "./reverify.ts";
 
-/** Its decision replaces the ordinary one. Null lets the run go on. */
+/** A feature that may replace the ordinary decision with its own. It returns null to let the run go on. */
 export type Intervention = (run: Run, input: DecisionInput) => Decision | null;
 
-/** Asked in every decision of a run that is neither paused nor ending. */
+/** The interventions that are asked in every decision of a run that is neither paused nor ending. */
 export const INTERRUPTIONS: readonly Intervention[] = [
   pauseForDeadHost,
   dropCanary,
@@ -42,7 +42,7 @@ interface Wrapper {
 
 const isManual = (run: Run): boolean => Boolean(run.options?.manual);
 
-/** The innermost first. */
+/** The wrappers around the ordinary decision, the innermost first. */
 export const WRAPPERS: readonly Wrapper[] = [
   { appliesTo: isGuarded, wrap: guardWriters },
   { appliesTo: isManual, wrap: decideManual },

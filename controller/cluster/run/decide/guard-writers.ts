@@ -1,4 +1,4 @@
-/** Keeps a run from going on while two nodes take writes apart from each other. Pure. */
+/** Keeps a run from going on while two nodes take writes independently of each other. Pure. */
 
 import { latestObservations } from "../../observations/observation-store.ts";
 import {
@@ -17,7 +17,10 @@ import { shortList } from "../model/truncate-evidence.ts";
 export const isGuarded = (run: Run): boolean =>
   run.status.is === "running" && !mayIgnoreRivals(run.plan.verb, run.options) && !isOverridden(run, TWO_LEADERS, null);
 
-/** During a hand-over's normal moment the run only delays its next command and its verdict. After that it pauses. */
+/**
+ * While two nodes take writes, delays the run's next command and its verdict. Pauses the run once that has lasted longer than a normal
+ * hand-over of the lead.
+ */
 export function guardWriters(run: Run, input: DecisionInput, decided: Decision): Decision {
   const { cluster, plan, bound, watermark } = run;
   const { definition, observations, now } = input;

@@ -1,4 +1,4 @@
-/** Compares the limits of the servers that a run has brought back with those that its plan recorded. Pure. */
+/** Compares the resource limits of the servers that a run has brought back with those that its plan recorded. Pure. */
 import type { ProcessLimits } from "../../../../shared/state/process-limits.ts";
 import { findLoweredLimits, readNodeLimits } from "../../plan/server-limits.ts";
 import { currentObservations } from "../base/current-observations.ts";
@@ -7,7 +7,10 @@ import { describeLowered, type LimitsFinding } from "../model/limits-report.ts";
 import { listReturnedNodes } from "../model/returned-nodes.ts";
 import type { Run } from "../model/run.ts";
 
-/** An aborted run waits for no probe, so it names only the lower limits that have been seen already. */
+/**
+ * Lists the limits that are lower than before, or unknown. An aborted run waits for no probe, so it lists only the lower limits that have
+ * been seen already.
+ */
 export function compareLimits(run: Run, input: DecisionInput, how: "done" | "aborted"): LimitsFinding[] {
   const recorded = new Map(Object.entries(run.plan.limits ?? {}));
   const readObservation = currentObservations(run, input, how === "done" ? run.watermark : 0);

@@ -13,11 +13,11 @@ export interface OngoingWork {
   readonly node: string;
   /** A complete sentence for display: "rolehostd is quiescing; in 4 min systemd kills it". */
   readonly says: string;
-  /** Milliseconds until the host itself ends it. Null if it does not, or if that is unknown. */
+  /** Milliseconds until the host itself ends the work. Null if it never does, or if that is unknown. */
   readonly leftMs: number | null;
 }
 
-/** `wallMs`: the current time on the clock of the journal. */
+/** Lists the work that continues on the run's nodes. `wallMs` is the current time on the clock of the journal. */
 export function ongoingWork(run: Run, input: DecisionInput, wallMs: number): OngoingWork[] {
   const left = new Set([...run.plan.without, ...skippedIn(run)]);
   return run.cluster.nodes.flatMap(({ name: node }): OngoingWork[] => {
@@ -34,7 +34,7 @@ interface Moving {
   readonly says: string;
 }
 
-/** Null if nothing is observed to move. */
+/** What the node is in the middle of, such as stopping or starting. Null if nothing of that kind is observed. */
 function movingNow(run: Run, input: DecisionInput, node: string): Moving | null {
   const { standing, conditions, actions } = input.definition;
   const action = isUnfinished(run, node) ? actions[run.issued.get(node)?.action ?? ""] : undefined;
@@ -63,13 +63,16 @@ function progressing(run: Run, input: DecisionInput, node: string): Moving | nul
   return verdict.holds === "no" && movement.progress !== null ? { condition, says: movement.progress } : null;
 }
 
-/** The node got a command and has not reached its goal. */
+/** Whether the node has had its command and has not reached its goal. */
 function isUnfinished(run: Run, node: string): boolean {
   const step = currentPhase(run)?.phase.steps.get(node);
   return step?.is === "open" || step?.is === "ended";
 }
 
-/** The limit counts from this run's own command. For a command that somebody else gave, it is unknown. */
+/**
+ * Says when the host's own time limit ends the work. The limit counts from this run's command, so the time left is unknown if somebody else
+ * gave the command.
+ */
 function cutOff(
   run: Run,
   input: DecisionInput,

@@ -21,10 +21,13 @@ import { isStopped } from "../nodes/evaluate-node.ts";
 import { checkAfterTool } from "../preconditions/checks-precondition.ts";
 import { evaluateTool, findToolNode, readServers } from "../tasks/follow-tool.ts";
 
-/** The work is done, so a host that does not answer only becomes unknown. */
+/** How long the run waits for its last probes. The work is done, so a host that does not answer is only reported as unknown. */
 const OUTCOME_WITHIN_MS = 15_000;
 
-/** The sentences, or the decision to wait for observations made after the last phase, also for those that `compareLimits` reads. */
+/**
+ * Returns the sentences for the summary, or a decision to wait for observations made after the last phase. These include the ones that
+ * `compareLimits` reads.
+ */
 export function readOutcome(run: Run, input: DecisionInput): string[] | Decision {
   const { cluster, plan } = run;
   const { definition } = input;
@@ -71,7 +74,7 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
     ...describeGroups("STILL NEEDS A RESTART", listNeeds("yes")),
     ...describeGroups("Unknown whether a restart is pending", listNeeds("unknown")),
   ];
-  // Without a check of the settings, that could not be promised.
+  // Only a definition that checks the settings can promise that no restart is pending.
   const ofSettings = definition.running?.settings === undefined ? [] : ["No restart is pending"];
   return [
     ...describeGroups("Version changed", changes),

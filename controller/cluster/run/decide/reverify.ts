@@ -17,7 +17,7 @@ import { mayFollowNewLeader, mustLast } from "../preconditions/achieved-precondi
 import { findToolNode } from "../tasks/follow-tool.ts";
 import { hostHasStarted } from "./step/issue-command.ts";
 
-/** After a longer gap a person decides, because somebody may have finished the work by hand. */
+/** After a longer gap since the run's last event, a person decides, because somebody may have finished the work by hand. */
 export const REVERIFY_GAP_MS = 15 * 60_000;
 
 export function reverify(run: Run, input: DecisionInput): Decision {
@@ -92,7 +92,7 @@ function listGoals(run: Run, { definition }: DecisionInput, node: string, ahead:
   return [...(goal ? [goal] : []), ...(achieved?.also ? [{ condition: achieved.also, phase: achieved.phase }] : [])];
 }
 
-/** For a node that does not show its goal. Null if it never has. */
+/** Pauses the run for a node that no longer shows its goal. Null if the node never reached that goal, or the goal need not last. */
 function pauseIfUndone(
   run: Run,
   input: DecisionInput,

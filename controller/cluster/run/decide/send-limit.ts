@@ -1,10 +1,13 @@
-/** For how long a command that is decided may still be sent. After that the run decides again. Pure. */
+/** Computes for how long a decided command may still be sent. After that the run decides again. Pure. */
 
 import { maxObservationAge } from "../base/deadlines.ts";
 import type { DecisionInput } from "../base/decision.ts";
 import type { Run } from "../model/run.ts";
 
-/** A command on the leader must arrive before a timer ends the poolers' pause, of which a third may have passed at the decision. */
+/**
+ * The limit in the clock's milliseconds. A command on the leader must arrive before a timer ends the poolers' pause, of which a third may
+ * have passed at the decision.
+ */
 export function findSendLimit(run: Run, { proxies = [], speed }: DecisionInput, phase: number): number {
   const pauses = run.proxies?.commands.filter((one) => one.action === "pause" && one.phase === phase) ?? [];
   const paused = proxies.filter(({ proxy }) => pauses.some((one) => one.proxy === proxy.name));

@@ -7,10 +7,13 @@ import { watching } from "../base/timers.ts";
 import type { Run } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 
-/** The work is done, so a note whose host does not answer is only reported as not checked. */
+/**
+ * How long the run waits for the probes of its notes. The work is done, so a note whose host does not answer is only reported as not
+ * checked.
+ */
 const NOTES_WITHIN_MS = 15_000;
 
-/** The sentences, or the decision to wait for observations made after the last phase. */
+/** Returns the sentences of the notes, or a decision to wait for observations made after the last phase. */
 export function readSummaryNotes(run: Run, input: DecisionInput): string[] | Decision {
   const { cluster, plan } = run;
   if (plan.phases.at(-1)?.part === "stop") return [];

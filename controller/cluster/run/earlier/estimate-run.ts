@@ -1,4 +1,4 @@
-/** How long a plan takes, and how long an open run still does: the sum of its phases, each by its own history. Pure. */
+/** Estimates how long a plan takes, and how long an open run still needs, as the sum of its phases, each timed by its own history. Pure. */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
@@ -13,9 +13,9 @@ import type { RunSummary } from "./summarize-run.ts";
 import { median, RUNS_COUNTED } from "./typical-duration.ts";
 
 export interface Timing {
-  /** With anything unmeasured, this is a minimum. */
+  /** The duration. It is only a minimum if `unmeasured` is not empty. */
   readonly ms: number;
-  /** What has no history, for display. Only its prescribed waits are counted. */
+  /** The names of the parts that have no history, for display. Only their prescribed waits are counted in `ms`. */
   readonly unmeasured: readonly string[];
 }
 
@@ -24,14 +24,14 @@ export interface TimedPhase extends Timing {
 }
 
 export interface Estimate extends Timing {
-  /** Of each cluster that is stopped and started again: from the stop of its first node until its nodes are up. */
+  /** The outage of each cluster that is stopped and started again: from the stop of its first node until its nodes are up. */
   readonly outages: readonly { readonly cluster: string; readonly ms: number }[];
 }
 
-/** Null if no earlier run has done that work. */
+/** Returns the usual duration of a piece of work in milliseconds, or null if no earlier run has done it. */
 export type FindTime = (work: Work) => number | null;
 
-/** The median of the node itself, or else of the others that did such work. */
+/** Builds a lookup of usual durations: the median of the node's own earlier times, or else of the other nodes that did such work. */
 export function readHistory(earlier: readonly RunSummary[]): FindTime {
   const newestFirst = earlier.toSorted((a, b) => b.startedAtMs - a.startedAtMs).flatMap(({ works = [] }) => works);
   const byWork = Map.groupBy(newestFirst, ([work]) => work);
@@ -56,7 +56,10 @@ export function timePhases(plan: Plan, findTime: FindTime, phases = plan.phases)
   });
 }
 
-/** A step that only some nodes need, such as clearing a failed unit, has no history if none has needed it so far. */
+/**
+ * The time to assume for a phase without history, or null. A step that only some nodes need, such as clearing a failed unit, counts as 0,
+ * since no node may have needed it so far.
+ */
 function assumeTime(phase: PlannedPhase): number | null {
   if (phase.owing !== undefined || (isAuxiliary(phase) && phase.until !== null)) return 0;
   return phase.kind === "soak" ? phase.soakMs : null;
@@ -72,7 +75,7 @@ export const sumTimings = (parts: readonly Timing[]): Timing => ({
   unmeasured: [...new Set(parts.flatMap(({ unmeasured }) => unmeasured))],
 });
 
-/** How long after the first of these phases the outage begins, and ends. Null if that is not among them. */
+/** When the outage begins and ends, counted from the first of these phases. Each time is null if that moment is not within them. */
 export function findOutage(
   definition: Definition,
   timed: readonly TimedPhase[],
@@ -90,7 +93,7 @@ export function findOutage(
   };
 }
 
-/** Null if a person sets the pace. */
+/** Estimates the duration and the outage of a plan. Null if a person sets the pace. */
 export function estimateRun(plan: Plan, definition: Definition, earlier: readonly RunSummary[]): Estimate | null {
   if (plan.mode) return null;
   const timed = timePhases(plan, readHistory(earlier));
@@ -112,22 +115,28 @@ export function listUsualTimes(run: Run, earlier: readonly RunSummary[]): readon
   return kept.times;
 }
 
-/** Every status asks, and the answer changes only with a new plan for the run's turns, which adds phases. */
+/** Caches the usual times. Every status asks for them, and they change only when the run's turns are planned again, which adds phases. */
 const findKept = memoizeLast(
   (_plan: Plan, _phases: number, _newest: RunSummary | undefined): { times?: readonly (number | null)[] } => ({}),
 );
 
-/** Half of all phases take a little longer than the median. Beyond this, earlier runs do not tell when one ends. */
+/**
+ * How far a phase may overrun its usual time, since half of all phases take a little longer than the median. Beyond this, earlier runs do
+ * not tell when it ends.
+ */
 const TOLERATED_OVERRUN_MS = 10_000;
 const TOLERATED_SHARE = 0.2;
 
-/** Null once it is overdue. */
+/** How much of the usual time is left. Null once the overrun is more than is tolerated. */
 export function subtractSpent(usualMs: number, spentMs: number): number | null {
   const toleratedMs = Math.max(TOLERATED_OVERRUN_MS, TOLERATED_SHARE * usualMs);
   return spentMs > usualMs + toleratedMs ? null : Math.max(0, usualMs - spentMs);
 }
 
-/** Null if the run has ended, is overdue, or has a phase ahead that was never measured. `usual`: from `listUsualTimes`. */
+/**
+ * Estimates the time that a run still needs. Null if it has ended, is overdue, or has a phase ahead that was never measured. `usual` comes
+ * from `listUsualTimes`.
+ */
 export function estimateTimeLeft(run: Run, usual: readonly (number | null)[], wallMs: number): number | null {
   const current = currentPhase(run);
   if (run.status.is === "ended" || run.status.is === "aborting" || !current) return null;

@@ -1,5 +1,6 @@
 /**
- * The summary of a run, all that a controller remembers once it has ended: enough for lists, jobs and estimates. Everything else is in the run's log. Pure.
+ * The summary of a run, all that a controller remembers once it has ended: enough for lists, jobs and estimates. Everything else is in the
+ * run's log. Pure.
  */
 
 import type { Verb } from "../../../../shared/verbs.ts";
@@ -29,31 +30,33 @@ export interface RunSummary {
   readonly ticket: string;
   /** The job that this run is a step of. */
   readonly parentJob: ParentJob | null;
-  /** Of the request that started it, if its caller chose one. */
+  /** The key of the request that started the run, if its caller chose one. */
   readonly key?: string;
-  /** Set for a step of a job if its plan saw every node stopped, or not at all. */
+  /** Set for a step of a job if its plan found every node either stopped or in an unknown state. */
   readonly foundStopped?: true;
   /** Set for a step of a job that the UPS has made. */
   readonly byUps?: boolean;
   /** Set for a step of a job that the UPS or autostart has made. */
   readonly isUnattended?: true;
-  /** A restore has ended it, so the journal may lack its last commands. */
+  /** A restore of the journal has ended the run, so the journal may lack its last commands. */
   readonly isCutOff?: true;
-  /** A person ran its commands. */
+  /** A person ran the run's commands by hand. */
   readonly isManual?: true;
   readonly status: RunStatus;
-  /** While it is aborting: the hosts of the commands that it awaits. */
+  /** While the run is aborting: the hosts of the commands that it awaits. */
   readonly awaitedHosts?: readonly string[];
   /** How often the run has paused. */
   readonly pauses: number;
   readonly startedAtMs: number;
   readonly lastAtMs: number;
-  /** Observations with a lower token are from before its last result. */
+  /** Observations with a token below this one are from before the run's last result. */
   readonly watermark: number;
-  /** The phase that it has reached, and the number of the last one. Counted as people do: the roll call is phase 0. */
+  /**
+   * The phase that the run has reached; `phases` is the number of the last one. Both are counted as people do: the roll call is phase 0.
+   */
   readonly phase: number;
   readonly phases: number;
-  /** Equal for plans whose durations can be compared. */
+  /** A text that is equal for plans whose durations can be compared. */
   readonly shape: string;
   /** What the run's phases took. Set only if it has ended done, and no person has delayed it. */
   readonly works?: readonly WorkTimes[];
@@ -65,24 +68,24 @@ export interface RunSummary {
   /** For later runs of the parent job: the baselines that this run has recorded, and the clusters whose losses a person has answered. */
   readonly neighbourBaselines?: readonly NeighbourBaseline[];
   readonly answeredClusters?: readonly string[];
-  /** Once it has ended, if there are any: the nodes that it did not see in their target state. */
+  /** The nodes that the run did not see in their target state. Set only if it has ended and there are any. */
   readonly unverified?: readonly string[];
   /** The run or job that began the work which this run resumes or undoes. */
   readonly job?: string;
   readonly isUndo?: true;
-  /** Of a person's run that has ended unfinished. */
+  /** What was left to do. Set for a person's run that has ended unfinished. */
   readonly left?: WorkLeft;
-  /** Of a stop or restart that ended done. */
+  /** Set for a stop or restart that ended done. */
   readonly stop?: StopSummary;
 }
 
 export interface StopSummary {
-  /** The flag options that it ran with, and the rules that it went against. */
+  /** The flag options that the stop ran with. `overridden` lists the rules that it went against. */
   readonly flags: Readonly<Record<string, boolean>>;
   readonly overridden: readonly string[];
   /** Nodes that were not seen stopped. */
   readonly unverified: readonly string[];
-  /** If it stopped every node without a pause: by how much each phase lengthened it, without tasks and canary. */
+  /** How much time each phase added to the stop, without tasks and canary. Set only if it stopped every node without a pause. */
   readonly whole?: { readonly nodes: number; readonly phases: readonly (readonly [name: string, ms: number])[] };
 }
 
@@ -133,7 +136,7 @@ export interface RunSearch {
 
 type Begun = Pick<RunSummary, "id" | "startedAtMs">;
 
-/** Among the runs of one cluster, and among jobs, the numbers decide: the clock may have been set back. */
+/** Sorts the newest first. Among the runs of one cluster, and among jobs, the numbers decide, because the clock may have been set back. */
 export function compareNewestFirst(a: Begun, b: Begun): number {
   const [ofA, ofB] = [numberOf(a.id), numberOf(b.id)];
   const byNumber = (ofB.number ?? 0) - (ofA.number ?? 0);
@@ -167,6 +170,6 @@ function summarizeStop(run: Run): StopSummary {
   };
 }
 
-/** The same phases with the same number of commands. */
+/** A text that is equal for plans that have the same phases with the same number of commands. */
 export const shapeOf = ({ verb, phases, mode }: Plan): string =>
   `${mode ? `${mode} ` : ""}${verb}: ${phases.map((phase) => `${phase.part}/${phase.name}/${phase.nodes.length}`).join(", ")}`;

@@ -10,20 +10,20 @@ export interface TypicalDuration {
   readonly lowMs: number;
   readonly highMs: number;
   readonly medianMs: number;
-  /** The newest of them. */
+  /** The duration of the newest comparable run. */
   readonly lastMs: number;
-  /** Wall time at which the newest began. */
+  /** The wall time at which that run began. */
   readonly lastAtMs: number;
   readonly runs: number;
 }
 
-/** Older runs had other hosts and other data. */
+/** How many of the newest runs are counted. Older runs had other hosts and other data. */
 export const RUNS_COUNTED = 10;
 
-/** Null without comparable runs. Runs with pauses are ignored, because they measure people. */
+/** The typical duration of a plan, or null without comparable runs. Runs with pauses are ignored, because they measure people. */
 export function typicalDuration(plan: Plan, earlier: readonly RunSummary[]): TypicalDuration | null {
   const same = comparable(plan, earlier);
-  // The first run with a soak takes as long as those without, and its soaks.
+  // The first run with soaks is estimated as the time of the runs without them, plus its soaks.
   const addedMs = same.length > 0 ? 0 : sumSoaks(plan.phases);
   const alike =
     addedMs > 0 ? comparable({ ...plan, phases: plan.phases.filter(({ kind }) => kind !== "soak") }, earlier) : same;
@@ -40,7 +40,7 @@ export function typicalDuration(plan: Plan, earlier: readonly RunSummary[]): Typ
   };
 }
 
-/** Newest first. */
+/** The earlier runs that are comparable with the plan, newest first. */
 function comparable(plan: Plan, earlier: readonly RunSummary[]): RunSummary[] {
   if (plan.mode) return [];
   const shape = shapeOf(plan);

@@ -8,14 +8,14 @@ import { hasIssued, listRunTurns } from "../model/run-turns.ts";
 import { findFirstBinding } from "../preconditions/copies-recheck.ts";
 
 export interface WorkLeft {
-  /** Without overrides, whose reason may be gone. */
+  /** The run's options without its overrides, whose reason may be gone. */
   readonly options: PlanOptions;
   /** The nodes whose turn is unfinished. Empty unless the procedure goes node by node. */
   readonly turns: readonly string[];
   readonly hasFinishedTurn: boolean;
-  /** By node, if its unfinished turn has come that far. */
+  /** For each node with an unfinished turn, how far that turn has come. A node without a verified command is omitted. */
   readonly progress: Readonly<Record<string, TurnProgress>>;
-  /** Of a restart: every node was seen stopped. */
+  /** Whether a restart has seen every node stopped. */
   readonly hasStopped: boolean;
   readonly hasPassedCanary: boolean;
   /** The tasks that run once for the cluster. */
@@ -36,7 +36,8 @@ interface TurnProgress {
 export function describeWorkLeft(run: Run): WorkLeft {
   const { plan, phases } = run;
   const given = run.options ?? { overrides: [], without: plan.without, leader: null };
-  // A start that paused because another copy leads or is ahead: a new plan would begin with the recorded one again.
+  // If a start paused because another copy leads or is ahead, that node is kept as the leader. A new plan would otherwise begin with the
+  // recorded one again.
   const newLeader = currentPhase(run)?.phase.plan.part === "start" ? run.seenInstead?.node : undefined;
   const members = listRunTurns(run).flatMap(({ nodes, phases: own }) => nodes.map((node) => ({ node, own })));
   const unfinished = members.filter(({ node, own }) => !own.every((phase) => isDoneFor(phase, node)));
@@ -59,7 +60,7 @@ export function describeWorkLeft(run: Run): WorkLeft {
   };
 }
 
-/** Others have joined the node that a person has named, and one of them may have taken over. */
+/** Whether the leader that a person has named may be out of date: other nodes have joined it, and one of them may have taken over. */
 function isLeaderOutdated(run: Run): boolean {
   const starts = run.phases.filter(({ plan }) => plan.part === "start");
   const own = starts.findIndex((phase) => findFirstBinding(phase) !== null);

@@ -8,8 +8,8 @@ import { currentPhase, type Run } from "../model/run.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
 
 /**
- * True if every probe has answered, or its host is down, and the run still cannot continue; and during a wait that the
- * definition prescribes. Waiting for a first answer, and confirming a good one, is Muster's own time.
+ * Whether the run is waiting for the database. That is so if every probe has answered, or its host is down, and the run still cannot
+ * continue; and during a wait that the definition prescribes. Waiting for a first answer, and confirming a good one, is Muster's own time.
  */
 export function waitsForDatabase(run: Run, input: DecisionInput, { effects, timers }: Decision): boolean {
   const plan = currentPhase(run)?.phase.plan;

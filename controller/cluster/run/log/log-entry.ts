@@ -47,20 +47,22 @@ export interface LogEntry {
   readonly says: string;
   /** The person or controller that caused it. */
   readonly who?: string;
-  /** Of a request: the second person, where it needed one. */
+  /** The second person who approved a request, if it needed one. */
   readonly approvedBy?: string;
-  /** As the person wrote it. */
+  /** The reason, as the person wrote it. */
   readonly reason?: string;
   readonly node?: string;
   readonly phase?: string;
-  /** Set for a pause. */
+  /** The rule that paused the run. Set only for a pause. */
   readonly rule?: string;
   /** What a person accepted or chose. */
   readonly accepted?: readonly string[];
   readonly command?: LoggedCommand;
   /** What blocked a node, such as queries. */
   readonly held?: readonly BlockingWork[];
-  /** Of a run: the number of its event in the journal, from 1, and of the last event that it tells of. */
+  /**
+   * In a run's log, the number of the entry's event in the journal, from 1. `last` is the number of the last event that the entry covers.
+   */
   readonly n?: number;
   readonly last?: number;
 }
@@ -68,16 +70,16 @@ export interface LogEntry {
 export interface LoggedCommand {
   readonly id: string;
   readonly action: string;
-  /** Empty if the definition has changed since: the exact command line is then unknown. */
+  /** The command line. Empty if the definition has changed since, which makes the exact line unknown. */
   readonly argv: readonly string[];
   readonly user: string;
-  /** exited, signalled, refused, void, interrupted, unknown; empty while it is open. */
+  /** One of exited, signalled, refused, void, interrupted and unknown. Empty while the command is open. */
   readonly outcome: string;
-  /** Null unless it exited by itself. */
+  /** The exit code. Null unless the command exited by itself. */
   readonly exit: number | null;
-  /** From writing the command to the journal to its result. Null while it is open. */
+  /** The time from writing the command to the journal until its result. Null while the command is open. */
   readonly tookMs: number | null;
-  /** Its last output, if it did not exit with 0. */
+  /** The last lines of output, for a task and for a command that did not exit with 0. */
   readonly output: readonly string[];
 }
 
@@ -93,7 +95,7 @@ export function approvedEntry(approval: GivenApproval | undefined): { approvedBy
   };
 }
 
-/** ` "kernel update", CHG-7`. Empty if there is neither. */
+/** Formats a reason and a ticket as a suffix, such as `: "kernel update", CHG-7`. Empty if there is neither. */
 export const because = (reason: string, ticket = ""): string => {
   const parts = [reason === "" ? "" : `"${reason}"`, ticket].filter((part) => part !== "");
   return parts.length === 0 ? "" : `: ${parts.join(", ")}`;

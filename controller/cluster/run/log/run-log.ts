@@ -17,7 +17,10 @@ import { approvedEntry, because, type EntryType, type LogEntry } from "./log-ent
 
 type EventOf<T extends RunEvent["type"]> = Extract<RunEvent, { type: T }>;
 
-/** `invoked`: gives the literal command line, if known. `after`: only what tells of an event with a higher number. */
+/**
+ * Builds the entries of a run's log. `invoked` gives a command's literal line, if known. Only entries that cover an event numbered above
+ * `after` are returned.
+ */
 export function runLog(
   events: readonly RunEvent[],
   invoked: (command: EventOf<"command-issued">) => Invoked | null,
@@ -138,7 +141,7 @@ function describeManual(event: ManualEvent, past: Past): EntryContent {
   return at(past, place, "performed", `the effect of ${action} was seen${event.evidence && `: ${event.evidence}`}`);
 }
 
-/** The decisions of people, and the pauses that asked for them. */
+/** The entries for the decisions of people, for the pauses that asked for them, and for the end of the run. */
 function decided(
   event: EventOf<
     "paused" | "resumed" | "retry-asked" | "skipped" | "host-dead" | "abort-asked" | "run-ended" | "command-ended"
@@ -232,7 +235,7 @@ function at(
   return { type, phase, says, ...(event.node === undefined ? {} : { node: event.node }) };
 }
 
-/** Includes the part, because a restart has two phases with the same name. */
+/** A phase's name for display. It includes the part (stop or start) where needed, because a restart has two phases with the same name. */
 export function phaseName({ phases }: Plan, index: number): string {
   const own = phases[index];
   if (!own) return String(index);
@@ -265,6 +268,6 @@ const blockingWork = (events: readonly RunEvent[]) =>
     events.flatMap((event) => (event.type === "held-listed" ? event.held.map((one) => [one.id, one] as const) : [])),
   );
 
-/** What a host could not be asked is part of the evidence too. */
+/** The remarks of a step that its evidence does not contain yet. What a host could not be asked is part of the evidence too. */
 const remarksOf = ({ remarks = [], evidence }: Extract<RunEvent, { type: "step-seen" }>) =>
   remarks.filter((remark) => !evidence.includes(remark));

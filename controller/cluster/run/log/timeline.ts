@@ -8,15 +8,15 @@ import { readWholePlan } from "../model/run-turns.ts";
 import { phaseName } from "./run-log.ts";
 
 export interface Timeline {
-  /** Every moment exactly once, in order. */
+  /** The spans of the whole run, which cover every moment exactly once, in sequence. */
   readonly spans: readonly Span[];
-  /** By node, in the order of their first commands. A node has no span while it waits for other nodes. */
+  /** The spans of each node, with the nodes sorted by their first commands. A node has no span while it waits for other nodes. */
   readonly rows: ReadonlyMap<string, readonly Span[]>;
   /** The names that `Span.phase` refers to. */
   readonly phases: readonly string[];
 }
 
-/** `nowMs`: wall time, up to which an open run is shown. */
+/** Builds the timeline of a run from its events. `nowMs` is the wall time up to which an open run is shown. */
 export function buildTimeline(events: readonly RunEvent[], nowMs: number): Timeline {
   const [first, ...rest] = events.filter((event) => !("ignorable" in event));
   if (first?.type !== "run-created") return { spans: [], rows: new Map(), phases: [] };
@@ -31,7 +31,10 @@ export function buildTimeline(events: readonly RunEvent[], nowMs: number): Timel
   return builder.finish();
 }
 
-/** A command that never started was only being delivered. Of one whose end was not seen, the duration is unknown. */
+/**
+ * The kind of time that a command counts as. One that never started was only being delivered, and one whose end was not seen has an unknown
+ * duration.
+ */
 export const KIND_BY_OUTCOME: Readonly<Record<Ended["outcome"], TimeKind>> = {
   exited: "command",
   signalled: "command",
@@ -45,7 +48,7 @@ interface OpenPhase {
   readonly isSerial: boolean;
   readonly unfinished: Set<string>;
   commands: number;
-  /** The time since its last command or serial step. Later events tell which nodes it was spent on. */
+  /** The time since the phase's last command or serial step. Later events tell which nodes it was spent on. */
   waits: Span[];
 }
 
@@ -65,7 +68,7 @@ class TimelineBuilder {
   readonly #openByKind = new Map<TimeKind, number>();
   #atMs = 0;
   #phase = 0;
-  /** The number of phases so far, with the retired ones. */
+  /** The number of phases planned so far, including those that a new plan of the turns has replaced. */
   #planned: number;
   #isPaused = false;
 
@@ -82,7 +85,10 @@ class TimelineBuilder {
     }
   }
 
-  /** A clock that went backwards adds nothing. `isTakeover`: nobody knows when in this time the controller died. */
+  /**
+   * Adds the time between two events. A clock that went backwards adds nothing. With `isTakeover`, nobody knows when in this time the
+   * controller died.
+   */
   passTime(elapsedMs: number, databaseMs: number | undefined, isTakeover: boolean): void {
     if (elapsedMs <= 0) return;
     const fromMs = this.#atMs;
@@ -159,7 +165,7 @@ class TimelineBuilder {
     return { spans: this.#spans, rows: this.#rows, phases };
   }
 
-  /** `hidesCommands`: the run's own bar shows this kind even while a command is open. */
+  /** Adds a span of this kind. With `hidesCommands`, the run's own bar shows this kind even while a command is open. */
   #spend(kind: TimeKind, ms: number, hidesCommands: boolean): void {
     if (ms === 0) return;
     const span = { kind, fromMs: this.#atMs, toMs: this.#atMs + ms, phase: this.#phase };
@@ -168,7 +174,8 @@ class TimelineBuilder {
     appendSpan(this.#spans, { ...span, kind: hidesCommands ? kind : (busy ?? kind) });
     const phase = this.#phases.get(this.#phase);
     if (!phase || phase.commands > 0) return;
-    // A node that was not ready afterwards lost nothing by the checks of other nodes.
+    // If a node was still not ready after Muster's checks of other nodes, those checks cost it no time, so they count as waiting for the
+    // database.
     const checks = kind === "database" && phase.waits.at(-1)?.kind === "muster" ? phase.waits.pop() : undefined;
     appendSpan(phase.waits, { ...span, fromMs: checks?.fromMs ?? span.fromMs });
   }

@@ -11,12 +11,15 @@ import { listed } from "../../model/truncate-evidence.ts";
 import { readMembers } from "../../nodes/run-members.ts";
 import { walkRun } from "../../nodes/walk-run.ts";
 
-/** A left-out node that is silent may still run. The gate has then usually opened by this time. */
+/**
+ * How long the run waits for the gate before it looks for a dead end. A silent left-out node may still run, and then the gate has usually
+ * opened by this time.
+ */
 const DOUBT_MS = 45_000;
 
 export function pauseAtDeadEnd(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const isDue = input.now - input.timers.sinceMs > scaledDeadline(DOUBT_MS, input.speed);
-  // Whoever has overridden that refusal means to start the missing nodes by hand.
+  // A person who has overridden `cannot-finish` means to start the missing nodes by hand.
   if (!isDue || run.open.size > 0 || isLarge(run.cluster) || isOverridden(run, CANNOT_FINISH, null)) return null;
   const { readState } = readMembers(run, input, phase);
   const silent = run.plan.without.filter((node) => readState(node) === "unknown");

@@ -1,4 +1,7 @@
-/** Requests at once what the decisions before a command would request one after the other. They still evaluate the results themselves. Pure. */
+/**
+ * Requests in one round the probes that the checks before a command would request one after the other. The checks still evaluate the
+ * results themselves. Pure.
+ */
 import { isLarge } from "../../../../../shared/cluster/cluster.ts";
 import { isIntrusive } from "../../../../../shared/state/intrusive-probe.ts";
 import { hasEnded } from "../../../observations/observation-reader.ts";
@@ -12,7 +15,7 @@ import { checkBeforeStop } from "../../preconditions/checks-precondition.ts";
 import { checkCopies, findFirstBinding } from "../../preconditions/copies-recheck.ts";
 import { listPreconditionRequests } from "../../preconditions/preconditions.ts";
 
-/** What the checks before the next command will read and have no observation of yet: one round of probes serves them all. */
+/** Lists the probes that the checks before the next command will read, and that have no observation yet. */
 export function listEarlyProbes(run: Run, input: DecisionInput, phase: RunPhase, nodes: readonly string[]): Effect[] {
   const { plan, steps } = phase;
   const next = nodes.find((node) => steps.get(node)?.is === "ahead");
@@ -33,8 +36,8 @@ export function listEarlyProbes(run: Run, input: DecisionInput, phase: RunPhase,
 }
 
 /**
- * No client can write until the first node has started. So while its phase checks who leads, the copies and the node are read too.
- * An intrusive probe still waits for that check.
+ * Adds probes of the copies and of the first node to start while that node's phase still checks who leads, because no client can write
+ * until it has started. An intrusive probe still waits for that check.
  */
 export function addFirstStartProbes(run: Run, input: DecisionInput, phase: RunPhase, waiting: Decision): Decision {
   const { nodes, until } = phase.plan;

@@ -10,12 +10,12 @@ import { listFirstAnswered } from "../../tasks/stop-again.ts";
 import { decideTaskStep } from "../../tasks/task-step.ts";
 import { decideCheckStep, decideCommandStep } from "../step/node-step.ts";
 
-/** `plan`: that of the phase, with the fields of its kind. */
+/** The functions that decide one kind of phase. Their `plan` is the planned phase, with the fields of its kind. */
 interface PhaseDecider<Planned> {
   decideStep(context: Context, plan: Planned): StepDecision;
   /** Decides for all unfinished steps together, in place of `decideStep`. */
   decidePhase?(run: Run, input: DecisionInput, phase: RunPhase, index: number, plan: Planned): Decision;
-  /** The nodes whose steps must be decided before this decision may be taken. */
+  /** Lists the nodes whose steps must be decided before the decision `decided` may take effect. */
   listFirst?(run: Run, phase: RunPhase, decided: Decision, plan: Planned): readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** Ends a phase. If it stopped the bound node, the event records every copy that can be read. Pure. */
+/** Ends a phase. If it stopped the bound node, such as the leader, the event records the position of every copy that can be read. Pure. */
 
 import { scaledDeadline } from "../../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../../base/decision.ts";
@@ -8,7 +8,10 @@ import { shortList } from "../../model/truncate-evidence.ts";
 import { listAwaited, readCopies, requestCopies } from "../../preconditions/copies-recheck.ts";
 import { recordInstances } from "../../rollout/done-nodes.ts";
 
-/** A stop may be racing a battery: it goes on without the record after one probe's usual deadline. */
+/**
+ * How long a stop waits for the positions of the copies: one probe's usual deadline. It then goes on without them, because it may be
+ * running on a battery.
+ */
 const RECORD_WITHIN_MS = 10_000;
 
 export function endPhase(run: Run, input: DecisionInput, phase: RunPhase, index: number): Decision {

@@ -22,7 +22,10 @@ import { endPhase } from "./phase-end.ts";
 import { phaseQuorum, waitForQuorum } from "./phase-quorum.ts";
 import { startPhase } from "./phase-start.ts";
 
-/** Twice the expected time of such a statement. After it, a person should check the host. */
+/**
+ * How long a finished phase waits for a command that ends blocking work: twice the expected time of such a statement. After that, a person
+ * should check the host.
+ */
 const LEFT_WITHIN_MS = 2 * 60_000;
 /** The other nodes are probed during a step only if it lasts this long. The next command has requirements of its own. */
 const MEANWHILE_AFTER_MS = 1_000;
@@ -75,7 +78,10 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
   return { ...decided, sentence, effects: [...decided.effects, ...enough.probeRequests] };
 }
 
-/** When a node has reached its goal, a command about what blocked it may still run, or its result may still be missing. */
+/**
+ * Waits for the commands that are still open after every node has reached its goal. A command against blocking work may still run, or its
+ * result may be missing.
+ */
 function waitForLeft(input: DecisionInput, index: number, left: readonly OpenCommand[]): Decision {
   const timers = watching(input.timers, `left/${index}`, input.now);
   const ids = listed(left.map(({ id }) => id));
@@ -87,7 +93,9 @@ function waitForLeft(input: DecisionInput, index: number, left: readonly OpenCom
 const isCommand = (effect: Effect) => effect.do === "append" && effect.event.type === "command-issued";
 const isPause = (effect: Effect) => effect.do === "append" && effect.event.type === "paused";
 
-/** Each active step decides for itself. The first pause wins and stops new commands of a parallel phase. */
+/**
+ * Combines the decisions that the active steps each make for themselves. The first pause wins and stops new commands of a parallel phase.
+ */
 function together(run: Run, input: DecisionInput, phase: RunPhase, index: number, nodes: readonly string[]): Decision {
   let timers: Timers = input.timers;
   const decided: StepDecision[] = [];
@@ -151,11 +159,11 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
   return { sentence: told, timers: issued.length > 0 ? { ...timers, issuedMs: input.now } : timers, effects };
 }
 
-/** Its command runs, or has ended and its goal is waited for. */
+/** Whether the step's command runs, or has ended and the step waits for its goal. */
 const isWaiting = (step: Step | undefined) => step?.is === "open" || step?.is === "ended";
 const isAppend = (effect: Effect) => effect.do === "append";
 
-/** More nodes than this are summarized: each has a line of its own next to the sentence. */
+/** How many nodes the sentence describes in full. The others are summarized, because each has a line of its own next to the sentence. */
 const MAX_TOLD = 2;
 
 function inOne({ plan }: RunPhase, nodes: readonly string[], shown: readonly StepDecision[]): string {
@@ -171,7 +179,10 @@ function inOne({ plan }: RunPhase, nodes: readonly string[], shown: readonly Ste
 const othersOf = (decided: readonly StepDecision[]) =>
   decided.filter((step) => !step.issues).flatMap((step) => step.effects);
 
-/** Without a stagger, all at once. With one, the next command waits until it has passed since the last. */
+/**
+ * Selects the steps that may issue their commands now: all if `staggerMs` is 0, and otherwise one, once that time has passed since the last
+ * command.
+ */
 function staggered(
   issuing: readonly StepDecision[],
   staggerMs: number,

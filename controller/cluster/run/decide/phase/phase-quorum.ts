@@ -18,20 +18,20 @@ import { observedRequirement } from "../../preconditions/requirements-preconditi
 import { decideOnBlockingWork, listBlockingWork } from "../step/blocking-work.ts";
 import { conditionAnnotations } from "../step/condition-annotations.ts";
 
-/** Of the evidence for one requirement. */
+/** The maximum length of the evidence that is shown for one requirement. */
 const MAX_CHARACTERS = 240;
 /** After so many attempts, a node whose agent keeps refusing no longer blocks the others. */
 const MAX_REFUSED_ATTEMPTS = 3;
 
 export interface PhaseQuorum {
-  /** Ends the phase. Null while something is missing. */
+  /** The decision that ends the phase. Null while something is missing. */
   readonly ends: Decision | null;
   /** What is missing, for display. */
   readonly missing: string;
   readonly probeRequests: readonly Effect[];
 }
 
-/** Null if the phase has no such requirements, or if commands still have to start or end. */
+/** Evaluates the requirements that end the phase early (`enough`). Null if it has none, or if commands still have to start or end. */
 export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, index: number): PhaseQuorum | null {
   const names = phase.plan.enough ?? [];
   const acts = issuesCommands(phase.plan);
@@ -65,7 +65,10 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
   };
 }
 
-/** A node whose command was refused will not follow by itself, and cannot be retried once the phase has ended. */
+/**
+ * Whether the phase must stay open for a node whose command was refused. Such a node will not follow by itself, and cannot be retried once
+ * the phase has ended.
+ */
 function awaitsRetry(run: Run, input: DecisionInput, { plan, steps }: RunPhase): boolean {
   return [...steps].some(([node, step]) => {
     if (step.is !== "ended" || step.ended.outcome !== "refused" || step.attempt >= MAX_REFUSED_ATTEMPTS) return false;
@@ -76,7 +79,10 @@ function awaitsRetry(run: Run, input: DecisionInput, { plan, steps }: RunPhase):
 const isWaived = (run: Run, { plan }: RunPhase, name: string): boolean =>
   plan.waivable?.includes(name) === true && isOverridden(run, name, null);
 
-/** A check without a condition per node: waits for the requirements, and ends what blocks them if a person chose so. */
+/**
+ * Decides a check phase that has no condition per node: waits for the requirements, and ends the work that blocks them if a person chose
+ * so.
+ */
 export function waitForQuorum(
   run: Run,
   input: DecisionInput,
@@ -98,7 +104,10 @@ export function waitForQuorum(
   return { sentence, timers, effects: [...seen.probeRequests, ...(about.is === "waiting" ? about.probeRequests : [])] };
 }
 
-/** Journals the blocking work with the pause. Any live observation may name it, since nothing is done about it here. */
+/**
+ * Pauses the run if work blocks the phase, and journals that work with the pause. Any live observation may name the work, since nothing is
+ * done about it here.
+ */
 function pauseIfBlocked(run: Run, input: DecisionInput, phase: RunPhase, index: number, node: string): Decision | null {
   const live = { ...run, watermark: 0 };
   const listed = listBlockingWork(live, input, phase, node);
@@ -110,7 +119,10 @@ function pauseIfBlocked(run: Run, input: DecisionInput, phase: RunPhase, index: 
   return { ...paused, effects: [{ do: "append", event }, ...paused.effects] };
 }
 
-/** `met`: the phase's requirements, each with the nodes that show its condition. */
+/**
+ * The `step-seen` events for the nodes that are verified when a phase ends early. `met` lists the phase's requirements, each with the nodes
+ * that show its condition.
+ */
 function verified(
   run: Run,
   input: DecisionInput,

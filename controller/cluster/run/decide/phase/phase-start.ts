@@ -50,8 +50,8 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
   if (seen.is === "seen") return startSeen(run, at, phase, index, { binding, ...now(seen) });
   if (expected && isLedFromOutside(run.plan.verb, run.options, seen))
     return begun(run, at, phase, index, { binding, ...expected, seen: false });
-  // In a start nothing is bound yet: the remembered node stands unless an observation contradicts it. In a stop that was planned without a
-  // listing none is waited for.
+  // In a start nothing is bound yet, so the remembered node is used unless an observation contradicts it. A stop that was planned without a
+  // listing of the roles does not wait for one.
   const stands =
     phase.plan.part === "start"
       ? seen.is === "unknown" || seen.is === "absent"
@@ -84,7 +84,7 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
 
 function startSeen(run: Run, input: DecisionInput, phase: RunPhase, index: number, seen: SeenInstead): Decision {
   const expected = run.bound[seen.binding];
-  // Such a plan promises no particular node: the rest join whichever leads the same data.
+  // A plan that compares the copies after their start promises no particular node: the rest join whichever node leads the same data.
   const follows = phase.plan.part === "start" && isReadAfterStart(input, seen.binding);
   if (expected && differs(follows ? { ...expected, node: seen.node } : expected, seen)) {
     const reason = `the ${seen.binding} has changed: planned ${describeBound(expected)}, now ${describeBound(seen)}`;
@@ -94,7 +94,7 @@ function startSeen(run: Run, input: DecisionInput, phase: RunPhase, index: numbe
   return describeBlocked ?? begun(run, input, phase, index, { ...seen, seen: true });
 }
 
-/** No listing names the bound node: the planned one stands, unless the copies speak against it. */
+/** Begins a phase although no listing names the bound node. The planned node is used, unless the copies contradict it. */
 function startUnseen(run: Run, input: DecisionInput, index: number, expected: SeenInstead): Decision {
   const phase = run.phases[index];
   if (!phase) throw new TypeError(`run ${run.id} has no phase ${index}`);
@@ -152,20 +152,23 @@ function begun(
   return { sentence, timers: input.timers, effects: events.map((event) => ({ do: "append", event })) };
 }
 
-/** The plan puts a node first that is still starting or stopping. The nodes that need no command keep their places. */
+/**
+ * Sorts the nodes that get a command as the plan does, which puts first a node that is still starting or stopping. The nodes that need no
+ * command keep their places.
+ */
 function keepPlannedOrder(nodes: readonly string[], planned: readonly string[]): string[] {
   const [included, acted] = [new Set(nodes), new Set(planned)];
   const queue = planned.values().filter((node) => included.has(node));
   return nodes.map((node) => (acted.has(node) ? (queue.next().value ?? node) : node));
 }
 
-/** Already recorded by a controller that died right after. */
+/** Whether this binding is already recorded, as by a controller that died right after writing it. */
 function isRemembered(run: Run, bound: BoundNow & { readonly binding: string }): boolean {
   const known = run.remembered[bound.binding];
   return known?.node === bound.node && known.identity === bound.identity && known.detail === bound.detail;
 }
 
-/** Nothing to resolve if there is only one candidate, or if every candidate already meets the goal. */
+/** Whether the binding need not be resolved, because there is only one candidate, or every candidate already meets the goal. */
 function hasNothingToResolve(run: Run, input: DecisionInput, binding: string, phase: RunPhase): boolean {
   const definition = input.definition.bindings[binding];
   if (!definition) return true;
@@ -175,7 +178,7 @@ function hasNothingToResolve(run: Run, input: DecisionInput, binding: string, ph
   return able.every((node) => evaluateNode(run, input, node.name, phase.plan.until, 0).verdict.holds === "yes");
 }
 
-/** All nodes that can report it: those not known to be stopped. */
+/** Builds the probe requests for all candidates that can report the binding, which are those not known to be stopped. */
 function probeCandidates(run: Run, input: DecisionInput, binding: string, readObservation: ObservationReader) {
   const definition = input.definition.bindings[binding];
   const able = definition ? candidates(run.cluster, definition) : [];
@@ -210,17 +213,23 @@ function lastCandidate(run: Run, input: DecisionInput, binding: string, phase: R
   return left.length === 1 && left[0] ? left[0].name : null;
 }
 
-/** What only a person said is not stored in the cluster record. What was accepted at a pause had been observed. */
+/**
+ * Whether the bound node was observed, which includes one that was accepted at a pause. A node that only a person has named is not stored
+ * in the cluster record.
+ */
 const wasSeen = (run: Run, bound: { readonly binding: string; readonly node: string }) => {
   const planned = run.plan.bindings[bound.binding];
   return planned?.standing === "seen" || planned?.node !== bound.node;
 };
 
-/** No listing showed who is bound when the plan was made: a person named the node, the copies did, or none is needed. */
+/** Whether the plan was made without a listing that showed the bound node: a person named it, the copies did, or none is needed. */
 const isUnlisted = (run: Run, binding: string) =>
   ["given", "furthest", "provisional", "not-needed"].includes(run.plan.bindings[binding]?.standing ?? "");
 
-/** The nodes stopped by themselves after the plan. Another one may have taken over meanwhile without a record. */
+/**
+ * Whether the candidates stopped by themselves after the plan, before the run could confirm the bound node. Another one may have taken over
+ * meanwhile without a record.
+ */
 const isUnconfirmed = (run: Run, binding: string) =>
   run.plan.bindings[binding]?.standing === "seen" &&
   run.remembered[binding] === undefined &&

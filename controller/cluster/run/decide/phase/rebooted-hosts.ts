@@ -14,10 +14,13 @@ import type { Run, RunPhase } from "../../model/run.ts";
 import { truncateEvidence } from "../../model/truncate-evidence.ts";
 import { evaluateNode, type NodeEvaluation, underway } from "../../nodes/evaluate-node.ts";
 
-/** An enabled unit may start later than the agent. */
+/** How long a node gets to start by itself after a reboot, because an enabled unit may start later than the agent. */
 const BOOT_SETTLES_MS = 20_000;
 
-/** `decided`: what the phase does otherwise. A command that a reboot interrupts is reported by its agent instead. */
+/**
+ * Pauses the run if a reboot has undone a node's step, and otherwise lets the phase's own decision, `decided`, go on. A command that a
+ * reboot interrupts is reported by its agent instead.
+ */
 export function pauseIfRebooted(
   run: Run,
   input: DecisionInput,
@@ -49,7 +52,7 @@ export function pauseIfRebooted(
 const isFirstAttempt = (effect: Effect): boolean =>
   effect.do === "append" && effect.event.type === "command-issued" && effect.event.attempt === 1;
 
-/** No further node starts until it shows whether a reboot has undone an earlier start. Null if there was none. */
+/** Delays the start of further nodes until it is clear whether a reboot has undone an earlier start. Null if there was no recent reboot. */
 function awaitBoot(run: Run, input: DecisionInput, steps: RunPhase["steps"]): Decision | null {
   const booting = steps
     .keys()
@@ -74,7 +77,7 @@ function readBoot(run: Run, { observations, now, speed }: DecisionInput, node: s
   return now - present.sinceMs >= scaledDeadline(BOOT_SETTLES_MS, speed) ? "new" : "settling";
 }
 
-/** Whether the probes have ended. Those of a stopped node often yield nothing. */
+/** Whether the probes of an evaluation have ended, even without a value. Those of a stopped node often yield none. */
 function isAnswered(run: Run, input: DecisionInput, { verdict, probeRequest }: NodeEvaluation): boolean {
   if (verdict.holds !== "unknown" || probeRequest.do !== "probe") return true;
   return probeRequest.probes.every((probe) => hasEnded(currentObservations(run, input)(probeRequest.node, probe)));

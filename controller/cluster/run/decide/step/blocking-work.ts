@@ -17,7 +17,7 @@ import { type ExpressionReading, evaluateNode, readExpression } from "../../node
 export type ListedBlockingWork =
   | { readonly is: "known"; readonly by: string; readonly holders: readonly BlockingWork[] }
   | { readonly is: "waiting"; readonly probeRequests: readonly Effect[] }
-  /** No node is left that could report it. */
+  /** No node is left that could report the blocking work. */
   | { readonly is: "unknown"; readonly reason: string };
 
 /** A sentence names this many items of blocking work. The run's log has all of them. */
@@ -64,7 +64,7 @@ export type BlockedDecision =
     }
   | { readonly is: "acts"; readonly isHeld: true; readonly says: string; readonly event: UnstampedEvent };
 
-/** Called while the step waits. `says` is for display. */
+/** Decides what to do about the work that blocks a waiting step. `says` is for display. */
 export function decideOnBlockingWork(
   run: Run,
   input: DecisionInput,
@@ -108,7 +108,7 @@ function describeBlockingWork(
   return more > 0 ? [...named, `${more} more, which muster log ${run.id} lists at a pause`] : named;
 }
 
-/** The blocking work of a check is that of all its nodes. */
+/** Lists the remedies that were tried against one item of blocking work. In a check phase, those of all nodes count. */
 const listTried = (phase: RunPhase, node: string, id: string): Remedy[] =>
   phase.remedies.filter((remedy) => remedy.of === id && (isCheck(phase) || remedy.node === node));
 

@@ -11,9 +11,9 @@ import { evaluateNode, type NodeEvaluation, readExpression } from "../../nodes/e
 import { observedRequirement } from "../../preconditions/requirements-precondition.ts";
 import { checkProgress } from "./progress-deadline.ts";
 
-/** Most nodes are up by then, and their logs are never read. */
+/** How long after a command the logs are first read for a failure. Most nodes are up by then, so their logs are never read. */
 const LOGS_AFTER_MS = 1_000;
-/** Most commands have ended by then. */
+/** How long a step waits before it counts restarts. Most commands have ended by then. */
 const RESTARTS_AFTER_MS = 2_000;
 
 interface Signs {
@@ -27,7 +27,7 @@ const NO_SIGNS: Signs = { says: null, probeRequests: [] };
 const request = ({ run, node }: Context, probes: readonly string[]): Effect[] =>
   probes.length > 0 ? [{ do: "probe", node, probes, watermark: run.watermark }] : [];
 
-/** For a node whose command has ended. */
+/** Looks for signs that a node whose command has ended has failed for good. */
 export function checkFailure(context: Context, evaluation: NodeEvaluation, waitedMs: number): Signs {
   if (evaluation.verdict.holds === "yes" || !wasStarted(context)) return NO_SIGNS;
   const { says, probes } = findFailure(context.run, context.view, context.node, evaluation.condition, waitedMs);
@@ -38,7 +38,7 @@ export function checkFailure(context: Context, evaluation: NodeEvaluation, waite
   };
 }
 
-/** For a node that starts by itself, or whose command still runs. */
+/** Watches for too many restarts of a node that starts by itself, or whose command still runs. */
 export function countRestarts(
   context: Context,
   waitedMs: number,
@@ -54,12 +54,15 @@ export function countRestarts(
 }
 
 interface Failed {
-  /** Null unless a clause of `failed` holds. */
+  /** How the node has failed. Null unless a clause of the condition's `failed` is true. */
   readonly says: string | null;
   readonly probes: readonly string[];
 }
 
-/** Call this only after a command that should bring the node up: before it, the same signs may be those of an earlier attempt. */
+/**
+ * Evaluates the `failed` clauses of a condition. Call this only after a command that should bring the node up: before it, the same signs
+ * may be those of an earlier attempt.
+ */
 function findFailure(
   run: Run,
   input: DecisionInput,
@@ -102,7 +105,10 @@ export function isNeeded({ run, view: input, phase, node }: Context): boolean {
   return enough.length === 0 || enough.some(isOutOfReach);
 }
 
-/** A pause would keep the hook that follows this phase from the other nodes, unless they have had it or have failed too. */
+/**
+ * Whether a pause would keep the hook that follows this phase from other nodes. Nodes that have had the hook, or have failed too, do not
+ * count.
+ */
 function blocksFollowUp({ run, view: input, phase, index }: Context, { condition }: NodeEvaluation): boolean {
   const next = run.phases[index + 1];
   if (!next?.plan.follows || phase.plan.mode === "serial") return false;

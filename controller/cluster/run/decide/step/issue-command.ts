@@ -14,9 +14,9 @@ import { listBlockingWork } from "./blocking-work.ts";
 
 export type Issue =
   | { readonly is: "issues"; readonly says: string; readonly events: readonly UnstampedEvent[] }
-  /** Needs an observation first. */
+  /** The command needs an observation first. */
   | { readonly is: "waits"; readonly says: string; readonly probeRequests: readonly Effect[] }
-  /** There are no values to run it for. `events`: debts that the journal lacks. */
+  /** There are no values to run the action for. `events` records the debts that the journal lacks. */
   | { readonly is: "nothing"; readonly says: string; readonly events: readonly UnstampedEvent[] };
 
 export interface Attempt {
@@ -71,7 +71,10 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   };
 }
 
-/** A node that runs again may rejoin its cluster by itself, although it was detached. One that a stop finds running may have done so. */
+/**
+ * Lists the node's debts that this command may restore as a side effect. A detached node that runs again may rejoin its cluster by itself,
+ * and one that a stop finds running may have done so.
+ */
 function findRestorable(
   { debts }: Run,
   { definition }: DecisionInput,
@@ -161,7 +164,7 @@ function readAll(
   return { is: "waits", says: `recording the state of ${node} before ${action}: ${reasons[0]}`, probeRequests };
 }
 
-/** Records what the action switches off before it runs. Once, however often it is retried. */
+/** Records as a debt what the action will switch off, before it runs. The debt is recorded once, however often the action is retried. */
 function owing(run: Run, input: DecisionInput, node: string, action: string, value?: string): UnstampedEvent[] {
   const owes = unrecorded(run, input, node, action, value);
   if (!owes) return [];
@@ -170,8 +173,8 @@ function owing(run: Run, input: DecisionInput, node: string, action: string, val
 }
 
 /**
- * Planned as on, observed as off, and no command in the journal: the journal may have lost its end, and the debt with
- * it.
+ * Records a debt for something that the plan saw on and that is now off, without a command in the journal. The journal may have lost its
+ * end, and the debt with it.
  */
 export function owedAlready(run: Run, input: DecisionInput, phase: RunPhase, node: string): UnstampedEvent[] {
   const owes = unrecorded(run, input, node, phase.plan.action);
@@ -227,7 +230,10 @@ function wasStarted(run: Run, input: DecisionInput, { plan: { action } }: RunPha
   return hostHasStarted(run, input, findActingNode({ ...input, cluster: run.cluster }, node, action).name, action);
 }
 
-/** By its agent's heartbeat, which lists what the ledger contains of open runs. */
+/**
+ * Whether the node's host has started the action in this run, according to its agent's heartbeat, which lists the ledger's entries for open
+ * runs.
+ */
 export function hostHasStarted(run: Run, { observations }: DecisionInput, node: string, action: string): boolean {
   const runs = observations.agents.get(findNode(run.cluster, node)?.host ?? "")?.heartbeat.runs ?? [];
   return runs.some(({ cluster, started }) =>
@@ -235,7 +241,10 @@ export function hostHasStarted(run: Run, { observations }: DecisionInput, node: 
   );
 }
 
-/** The run had ended before the journal lost its end, and the agent has deleted its records. */
+/**
+ * Whether the host's agent knows the run as ended and has deleted its records. That happens if the run had ended before the journal lost
+ * its end.
+ */
 export function hostHasClosed({ id }: Run, { observations }: DecisionInput, host: string): boolean {
   const runs = observations.agents.get(host)?.heartbeat.runs ?? [];
   return runs.some(
@@ -243,7 +252,10 @@ export function hostHasClosed({ id }: Run, { observations }: DecisionInput, host
   );
 }
 
-/** A host does not report for whom it acted. It may be the node whose turn it is, or the first one. */
+/**
+ * Whether another node's command may have been for this node. A host does not report for which node it acted: it may be the one whose turn
+ * it is, or the first one.
+ */
 function mayHaveActedFor(run: Run, input: DecisionInput, phase: RunPhase, node: string): boolean {
   const first = run.phases.find(({ plan }) => plan.action === phase.plan.action);
   const { holds } = evaluateNode(run, input, node, phase.plan.until, 0).verdict;

@@ -34,7 +34,7 @@ import { checkFailure, countRestarts, isNeeded } from "./failed-node.ts";
 import { issueCommand, owedAlready } from "./issue-command.ts";
 import { checkProgress } from "./progress-deadline.ts";
 
-/** Asked about a node that lacks its goal, before its command. Null lets the step go on. */
+/** A check that runs before the command of a node that has not reached its goal. It returns null to let the step go on. */
 export type StepGuard = (context: Context) => StepDecision | null;
 
 export const decideCheckStep = (context: Context): StepDecision => decideStep(context, () => verify(context, null));
@@ -64,7 +64,7 @@ function decideStep(context: Context, begin: (step: Step & { is: "ahead" }) => S
 function ahead(context: Context, step: Step & { is: "ahead" }, guard: StepGuard): StepDecision {
   const { run, view: input, phase, index, node } = context;
   const { until } = phase.plan;
-  // No condition shows the command's effect, or it has already run for its first value. The node must still be seen.
+  // No condition shows the command's effect, or the command has already run for its first value. The node must still be observed first.
   if (until === null || (step.item ?? 0) > 0) {
     const stopped = goalOfPart(input.definition, "stop");
     const seen = stopped === null ? null : evaluateNode(run, input, node, stopped);
@@ -158,7 +158,7 @@ function waitForCommand(context: Context, step: Step & { is: "open" }): StepDeci
   return continuePause(context) ?? whileRestarting(context, (at) => waitForNode(at, says));
 }
 
-/** The goal's own advice would not fit: it assumes that the command has ended. */
+/** The advice for a command that is still under way. The goal's own advice would not fit, because it assumes that the command has ended. */
 function findUnderwayAdvice({ view: { definition }, phase }: Context): string | undefined {
   return definition.conditions[definition.actions[phase.plan.action]?.underway ?? ""]?.lastError;
 }
@@ -202,7 +202,10 @@ function describeMiss(context: Context, failure: Failure | null, evidence: strin
   return `${failure ? `${failure.says}, and ` : ""}${goalOf(context, "is not")}: ${evidence}`;
 }
 
-/** `failure`: the command failed. Then new observations must show the goal, or a person decides. */
+/**
+ * Checks with new observations whether the node has reached its goal. `failure` is set if the command failed: unless the goal is seen
+ * anyway, a person then decides.
+ */
 function verify(context: Context, failure: Failure | null): StepDecision {
   const { run, view: input, phase, index, node } = context;
   if (phase.plan.until === null && phase.plan.kind !== "roll-call") return exitTells(context, failure);
@@ -263,7 +266,9 @@ function verify(context: Context, failure: Failure | null): StepDecision {
   ]);
 }
 
-/** Something that a person must fix keeps the node from its goal: waiting or another command would not help. */
+/**
+ * Pauses the run if something that a person must fix keeps the node from its goal, since neither waiting nor another command would help.
+ */
 function blockedNow(context: Context, { verdict }: NodeEvaluation): StepDecision | null {
   const { view: input, phase, node } = context;
   if (verdict.holds !== "hopeless" || verdict.passesWhen === undefined) return null;
@@ -278,13 +283,19 @@ function pausingWithError(context: Context, rule: PauseRule, reason: string, adv
   return { ...decision, issues: false, pauses: decision.effects.some((effect) => effect.do === "append") };
 }
 
-/** A unit that keeps restarting shows its failure only for moments: once seen, it leads to the pause. */
+/**
+ * Goes on with a pause that waits for the node's last error to be read. A unit that keeps restarting shows its failure only for moments, so
+ * seeing it once leads to the pause.
+ */
 function continuePause(context: Context): StepDecision | null {
   const due = context.view.timers.errorsAwaited.get(context.node);
   return due ? pausingWithError(context, due.rule, due.reason) : null;
 }
 
-/** While the node starts by itself or its command blocks, only its restarts show that it fails. */
+/**
+ * Waits as `waits` decides, but pauses after too many restarts. While the node starts by itself or its command blocks, only its restarts
+ * show that it fails.
+ */
 function whileRestarting(context: Context, waits: (at: Context) => StepDecision): StepDecision {
   const { timers, says, advice, probeRequests } = countRestarts(context, waitedOf(context));
   const at = { ...context, view: { ...context.view, timers } };
@@ -307,7 +318,7 @@ function decideWhileBlocked(context: Context, evidence: string): StepDecision | 
   return { ...idle(input, says, [{ do: "append", event: about.event }]), issues: true };
 }
 
-/** No condition shows the command's effect: only its exit code counts. */
+/** Decides a step by the exit code alone, for a command whose effect no condition shows. */
 function exitTells(context: Context, failure: Failure | null): StepDecision {
   const { view: input, index, node, phase } = context;
   const { action } = phase.plan;
@@ -321,7 +332,10 @@ function exitTells(context: Context, failure: Failure | null): StepDecision {
   return append(input, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence, ...remarks });
 }
 
-/** Nodes of a parallel phase whose command has not started or not ended. The node that asks is none of them: its own has. */
+/**
+ * The nodes of a parallel phase whose command has not started or not ended. The caller's node is never among them, because its command has
+ * ended.
+ */
 const siblings = memoizeLast(({ plan, steps }: RunPhase): readonly string[] => {
   if (plan.mode === "serial" || !issuesCommands(plan)) return [];
   return [...steps].flatMap(([name, step]) => (step.is === "open" || step.is === "ahead" ? [name] : []));
@@ -339,14 +353,14 @@ function waiting(context: Context, evaluation: NodeEvaluation): string {
   return `Waiting for ${goalOf(context, "to be")}: ${seen}${age}.`;
 }
 
-/** The node has reached its goal, which pays its debts. */
+/** Adds a `debt-paid` event for each debt that the node pays by reaching its goal. */
 function settling({ run, phase, node }: Context, step: StepDecision): StepDecision {
   const paid = run.debts.filter((debt) => debt.node === node && debt.paidBy === phase.plan.until);
   const events = paid.map(({ what }): Effect => ({ do: "append", event: { type: "debt-paid", node, what } }));
   return { ...step, effects: [...step.effects, ...events] };
 }
 
-/** "bi-03 is not stopped", "LAT on l-1 to be stopped". */
+/** Puts the step's goal into words, as in "bi-03 is not stopped", "LAT on l-1 to be stopped". */
 function goalOf({ view: input, phase, node }: Context, is: string): string {
   const { what, state } = spokenState(input.definition, node, phase.plan.until);
   return `${what} ${is} ${state}`;

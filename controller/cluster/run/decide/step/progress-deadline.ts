@@ -44,7 +44,7 @@ export function checkProgress(
   return { timers: kept, pauses: null };
 }
 
-/** Unknown values are no progress. */
+/** Updates the record of a node's progress and restarts. An unknown value does not count as progress. */
 function next(known: Movement | undefined, { movement }: NodeEvaluation, now: number): Movement {
   const still = movement.still.map((sign, i) => sign ?? known?.still[i] ?? null);
   const flap = movement.flap ?? known?.flap ?? null;
@@ -57,6 +57,6 @@ function next(known: Movement | undefined, { movement }: NodeEvaluation, now: nu
   };
 }
 
-/** A recovery that cannot be observed may still be progressing. */
+/** Words the lack of progress. A recovery that cannot be observed may still be progressing. */
 const stillness = ({ still }: Movement) =>
   still.every((sign) => sign === null) ? "no progress could be checked" : "no progress";
