@@ -1,11 +1,11 @@
-/** A second person's approval of one plan: asked for, and then given, declined or overtaken. Folded from the journal. Pure. */
+/** Tracks requests for a second person's approval of a plan, and how each one ended. The state is built from journal events. Pure. */
 
 import type { Verb } from "../../../shared/verbs.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 
-/** Somebody on call may need half an hour to answer, and whoever asked should still be there when it starts. */
+/** How long a request stays open. Somebody on call may need half an hour, and the requester should still be there when the work starts. */
 export const APPROVAL_WITHIN_MS = 60 * 60_000;
-/** So many that are over are remembered, for those who still wait for the answer and for the list. */
+/** How many ended requests are kept, for callers that still wait for the answer and for the list of approvals. */
 const OVER_REMEMBERED = 100;
 
 export interface Approval {
@@ -21,14 +21,14 @@ export interface Approval {
 
 export type ApprovalStatus =
   | { readonly is: "waiting" }
-  /** `run`: what it has become, a run or a job. */
+  /** `run` is the run or job that the approval has started. */
   | { readonly is: "approved"; readonly who: string; readonly atMs: number; readonly run: string }
   | { readonly is: "declined"; readonly who: string; readonly atMs: number; readonly reason: string }
-  /** The plan has changed since. */
+  /** The plan has changed since the request. */
   | { readonly is: "outdated"; readonly atMs: number }
   /** The same person has asked for another plan of the same clusters. */
   | { readonly is: "replaced"; readonly atMs: number }
-  /** Not in the journal: nobody has answered in time. */
+  /** Nobody has answered in time. This status is computed from the clock, and is not in the journal. */
   | { readonly is: "expired"; readonly atMs: number };
 
 export const approvalsLog = ({ kind, clusters }: Pick<RequestedChange, "kind" | "clusters">): string =>
@@ -38,7 +38,7 @@ export function readStatusNow({ status, untilMs }: Approval, wallMs: number): Ap
   return status.is === "waiting" && wallMs >= untilMs ? { is: "expired", atMs: untilMs } : status;
 }
 
-/** Oldest first, as they were asked for. */
+/** Applies an event to `approvals`, which stays sorted by the time of the request, oldest first. */
 export function applyApprovalEvent(approvals: Map<string, Approval>, event: ApprovalEvent): void {
   const { id, atMs } = event;
   switch (event.type) {
@@ -65,13 +65,13 @@ export function noteChangedFile(approvals: Map<string, Approval>, cluster: strin
       approvals.set(approval.id, { ...approval, changedCluster: cluster });
 }
 
-/** Only what still waits can end. */
+/** Gives a waiting request its final status. A request that has already ended is left as it is. */
 export function endApproval(approvals: Map<string, Approval>, id: string, status: ApprovalStatus): void {
   const approval = approvals.get(id);
   if (approval?.status.is === "waiting") approvals.set(id, { ...approval, status });
 }
 
-/** One person wants one thing of a cluster at a time. */
+/** Whether two requests come from one person, for the same kind of work on the same clusters. Only one such request may wait. */
 const isSameWish = (a: RequestedChange, b: RequestedChange) =>
   a.who === b.who && a.kind === b.kind && String([...a.clusters].sort()) === String([...b.clusters].sort());
 
@@ -80,10 +80,10 @@ function forget(approvals: Map<string, Approval>, atMs: number): void {
   for (const { id } of over.slice(0, Math.max(0, over.length - OVER_REMEMBERED))) approvals.delete(id);
 }
 
-// The events of `CLUSTER.approvals` and `order.approvals`: who asks for a second person's approval, and how it ended without one. That somebody
-// approved is part of `run-created` or `order-created`, so that no crash can separate the two. Event shapes never change.
+// The events of the logs `CLUSTER.approvals` and `order.approvals` record each request, and its end if it was not approved. An approval
+// itself is part of `run-created` or `order-created`, so that no crash can separate it from the start. Event shapes never change.
 
-/** What starts as soon as it is approved. */
+/** The run or job that starts as soon as the request is approved. The kind `order` means a job. */
 export interface RequestedChange {
   readonly kind: "run" | "order";
   readonly clusters: readonly string[];
@@ -95,10 +95,10 @@ export interface RequestedChange {
   readonly onPause: "ask" | "abort";
 }
 
-/** `ignorable`: versions of Muster that know no approvals can still lead. */
+/** `ignorable` lets a controller that does not know these events skip them, and still lead. */
 export type ApprovalEvent = { readonly atMs: number; readonly ignorable: true } & ApprovalEventBody;
 
-/** `id`: of the plan, or of the planned job. */
+/** `id` is the id of the run's or job's plan. */
 export type ApprovalEventBody =
   | {
       readonly type: "approval-asked";
@@ -107,10 +107,10 @@ export type ApprovalEventBody =
       readonly untilMs: number;
     }
   | { readonly type: "approval-declined"; readonly id: string; readonly who: string; readonly reason: string }
-  /** Somebody wanted to approve the request, and the plan was another one by then. */
+  /** Somebody tried to approve the request, but the plan had changed by then. */
   | { readonly type: "approval-outdated"; readonly id: string };
 
-/** Part of `run-created` and `order-created` where a cluster needs a second person. `without`: root went past it. */
+/** The approval that `run-created` and `order-created` record where a cluster needs a second person. `without` means root bypassed it. */
 export type GivenApproval =
   | { readonly is: "given"; readonly id: string; readonly who: string }
   /** The UPS acts, and this admin has armed it. */

@@ -1,4 +1,4 @@
-/** Whether the people behind a job may still have it carried out. It may begin days after they asked and approved. Pure. */
+/** Checks that the people who requested and approved a job still have the rights to do so. The job may begin days later. Pure. */
 import { mayAct, type Rights, type Role } from "../../access/roles.ts";
 import { type GivenApproval, isStanding } from "./approval.ts";
 import { isSamePerson } from "./second-person.ts";
@@ -8,11 +8,14 @@ export const RIGHTS_LOST = "rights-lost";
 export interface Backing {
   readonly who: string;
   readonly approval?: GivenApproval;
-  /** Those who resumed it from a pause by the rule `rights-lost`, and so answer for it. */
+  /** The people who resumed the job after the rule `rights-lost` had paused it, and so took responsibility for it. */
   readonly adoptedBy?: readonly string[];
 }
 
-/** Why it needs a person, and which; null if it does not. `rightsOf`: by a name in the journal, null for nobody. */
+/**
+ * Returns a message that says who has lost their rights and who may resume the job, or null if the job may go on. `rightsOf` looks up a
+ * name from the journal, and returns null if there is no such person.
+ */
 export function findLostRights(
   { who, approval, adoptedBy = [] }: Backing,
   clusters: readonly string[],

@@ -13,9 +13,12 @@ const INCLUDES = new Map<string, readonly Procedure[]>([
   ["patch", PROCEDURES],
 ]);
 
-/** A restart stops and starts, so it needs one where either does: else `restart` and `abort` would be a way to stop alone. */
+/**
+ * Whether this verb needs a second person's approval on the cluster. A verb that includes others needs it if any of them does: otherwise
+ * `restart` followed by `abort` would be a way to stop the cluster without approval.
+ */
 export function needsApproval({ approval = [] }: Pick<Cluster, "approval">, verb: Verb, hasTasks = false): boolean {
-  // Such a start resumes a change, which may have had any verb.
+  // A start with tasks resumes a change, which may have had any verb.
   if (verb === "start" && hasTasks) return approval.length > 0;
   return approval.some((named) => named === verb || INCLUDES.get(verb)?.includes(named));
 }
@@ -25,12 +28,15 @@ export interface Starting {
   readonly verb: Verb;
   /** The clusters that need a second person. */
   readonly needing: readonly string[];
-  /** Id of the plan that alone may start. */
+  /** The id of the only plan that may start. */
   readonly pin: string;
   readonly claimed: GivenApproval | null;
 }
 
-/** What the journal records with the start; null if nothing needs a second person. Throws approval-needed, own-approval, approval-over. */
+/**
+ * Checks that a change may start, and returns the approval to record with its start, or null if it needs none. Throws approval-needed,
+ * own-approval, approval-over.
+ */
 export function mustBeApproved(
   { verb, needing, pin, claimed }: Starting,
   approvals: ReadonlyMap<string, Approval>,
@@ -50,21 +56,21 @@ export function mustBeApproved(
 export const approvalNeeded = (verb: Verb, clusters: readonly string[]): MusterError =>
   new MusterError("approval-needed", `a second person must approve: ${verb} ${clusters.join(", ")}`);
 
-/** Throws own-approval, approval-over. */
+/** Checks that the request still waits, and that `who` is not its requester. Throws own-approval, approval-over. */
 export function mayApprove(approval: Approval, who: string, wallMs: number): void {
   mustWait(approval, wallMs);
   if (!isSamePerson(approval.wants.who, who)) return;
   throw new MusterError("own-approval", `${who} has asked for it, so somebody else must approve it`);
 }
 
-/** Throws approval-over, which says how it ended. */
+/** Checks that the request still waits. Throws approval-over, which says how the request ended. */
 export function mustWait(approval: Approval, wallMs: number): void {
   const status = readStatusNow(approval, wallMs);
   if (status.is !== "waiting")
     throw new MusterError("approval-over", `${approval.id}: ${howItEnded(approval, wallMs)}`);
 }
 
-/** Empty while it waits. */
+/** Says how a request has ended. Returns an empty string while it waits. */
 export function howItEnded(approval: Approval, wallMs: number): string {
   const status = readStatusNow(approval, wallMs);
   switch (status.is) {
@@ -84,8 +90,8 @@ export function howItEnded(approval: Approval, wallMs: number): string {
 }
 
 /**
- * In a fleet a name is proven, except what root says about itself: `root for ann@db-admin`. In a rehearsal all names are `ann@db-admin`.
- * If in doubt it is the same person.
+ * Whether two names may belong to one person. If in doubt, they do. In a fleet a name is authenticated, except for what root says about
+ * itself, as in `root for ann@db-admin`. In a rehearsal all names have the form `ann@db-admin`.
  */
 export const isSamePerson = (one: string, other: string): boolean => personIn(one) === personIn(other);
 

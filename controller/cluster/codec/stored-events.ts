@@ -17,23 +17,23 @@ import { decodePhase, decodePlan, encodePhase, encodePlan, type StoredPhase } fr
 type Fields = Readonly<Record<string, unknown>>;
 
 interface StoredField {
-  /** Default: its name in the code. */
+  /** The field's name in the journal. The default is its name in the code. */
   readonly name?: string;
   readonly encode?: (value: never) => unknown;
   readonly decode?: (stored: never) => unknown;
 }
 
-/** By the names of fields in the code. Other fields are stored as they are. */
+/** How fields are stored, keyed by their names in the code. Other fields are stored as they are. */
 type StoredFields = Readonly<Record<string, StoredField>>;
 
 const STEP_FIELDS: StoredFields = { batch: { name: "unit" } };
 
-/** For the id of a job's plan, which hashes the stored form. */
+/** Converts a job's steps to the stored form, which the id of the job's plan hashes. */
 export const encodeSteps = (steps: readonly object[]): object[] => steps.map((step) => encodeFields(step, STEP_FIELDS));
 
 const OPTIONS: StoredField = { encode: encodeOptions, decode: decodeOptions };
 
-/** By type of event. */
+/** The fields that need conversion, by type of event. */
 const EVENT_FIELDS: Readonly<Record<string, StoredFields>> = {
   "run-created": { plan: { encode: encodePlan, decode: decodePlan }, options: OPTIONS, parentJob: { name: "order" } },
   "turns-replanned": {
@@ -56,14 +56,14 @@ const EVENT_FIELDS: Readonly<Record<string, StoredFields>> = {
   "ups-start-decided": { afterJob: { name: "afterOrder" } },
 };
 
-/** Releases up to 0.6 gave some jobs a type of their own, so that a controller without that feature would not lead. */
+/** Stored types that are read as `order-created`. Their separate names keep a controller without that feature from leading. */
 const EARLIER_JOB_TYPES = /^(host|asking|task|window|deadline|power)-order-created$/;
-/** The same releases wrote these before some runs, for the same reason. They record nothing. */
+/** Events that a journal may contain before a run, only to keep a controller without that feature from leading. They record nothing. */
 const ANNOUNCEMENTS = /^(attended-run|rollout|tasks|changes)-announced$/;
 
 export const encodeEvent = (event: object): object => encodeFields(event, EVENT_FIELDS[String((event as Fields).type)]);
 
-/** An event of an unknown type is returned as it is. */
+/** Converts a stored event to the form that the code uses. An event of an unknown type is returned as it is. */
 export function decodeEvent(stored: unknown): unknown {
   const { type } = (stored ?? {}) as Fields;
   if (typeof type !== "string") return stored;
@@ -90,6 +90,6 @@ function decodeFields(stored: object, fields: StoredFields | undefined): object 
   });
 }
 
-/** Keeps the order of the fields, and leaves out those that JSON would. */
+/** Converts each field of an object. It keeps their order, and leaves out undefined fields, as JSON does. */
 const mapEntries = (value: object, convert: (key: string, one: unknown) => [string, unknown]): object =>
   Object.fromEntries(Object.entries(value).flatMap(([key, one]) => (one === undefined ? [] : [convert(key, one)])));

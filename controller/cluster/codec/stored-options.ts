@@ -20,7 +20,7 @@ interface OriginFlags {
 
 export type StoredOptions = Omit<PlanOptions, "origin"> & OriginFlags;
 
-/** A plan's id depends on the order of its keys. Those from the place of the origin onwards have this order, and any others follow. */
+/** The order of the stored keys from the position of `origin` onwards. Unlisted keys follow. A plan's id depends on this order. */
 const KEY_ORDER: readonly (keyof StoredOptions)[] = [
   "ofHost",
   "parallel",

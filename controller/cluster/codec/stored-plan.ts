@@ -1,6 +1,6 @@
 /**
- * Converts between a plan and the form that journals hold, where other fields tell the kind of a phase. A plan of an earlier release
- * lacks what later ones added. Pure.
+ * Converts between a plan and its stored form in the journal, where the kind of a phase follows from several fields. A stored plan may lack
+ * optional fields. Pure.
  */
 
 import type { HookPoint } from "../../../shared/tasks.ts";
@@ -15,11 +15,11 @@ export interface StoredPlan extends Omit<Plan, "phases"> {
   readonly taskRecords?: Readonly<Record<string, Readonly<Record<string, StoredTaskCell>>>>;
 }
 
-/** That of a task or a soak also has the fields of its kind. */
+/** A phase as the journal stores it. The phase of a task or a soak also has the fields of its kind. */
 export interface StoredPhase extends CommonPhase {
-  /** Missing in older logs. */
+  /** Whether the phase issues commands (`act`) or not (`check`). A stored phase may lack this field. */
   readonly kind?: "check" | "act";
-  /** Of a hook or a task. */
+  /** Set if the phase runs a hook or a task. */
   readonly hook?: true;
 }
 
@@ -52,11 +52,11 @@ function readStoredKind(stored: StoredPhase): PhaseKind {
   return stored.hook ? findHookKind(kind) : kind;
 }
 
-/** Keeps the order of the fields, so that a phase that was read is written again with the same bytes. */
+/** Replaces named fields with other fields. It keeps their order, so that a phase that was read is written again with the same bytes. */
 const replaceFields = (phase: object, replacements: Readonly<Record<string, object>>): object =>
   Object.assign({}, ...Object.entries(phase).map(([name, value]) => replacements[name] ?? { [name]: value }));
 
-/** Older plans name no turns. A node's turn is the last series of phases that are named after it. */
+/** Sets `turn` in the phases of a stored plan that names no turns. A node's turn is the last series of phases that are named after it. */
 function markOlderTurns(phases: readonly PlannedPhase[]): PlannedPhase[] {
   const found = new Set<string>();
   let following: string | undefined;
@@ -71,7 +71,7 @@ function markOlderTurns(phases: readonly PlannedPhase[]): PlannedPhase[] {
   return marked.reverse();
 }
 
-/** Release 0.4 recorded tasks in a cell for each task and node. */
+/** The result of one task on one node, in a stored plan that has `taskRecords`. */
 interface StoredTaskCell {
   readonly job: string;
   readonly is: "done" | "failed" | "undone" | "undo-failed";

@@ -5,7 +5,7 @@ import { sameHost } from "../observations/match-member.ts";
 import type { ListedServer } from "../plan/proxies/proxy-state.ts";
 import type { DiscoveredProxy, SeenBackend, SeenProxy, SeenServer } from "./discovered-site.ts";
 
-/** `hasLeader`: the product has a binding. */
+/** Returns the proxies that route to these nodes, each with its relevant backends. `hasLeader` is true if the product has a binding. */
 export function attachProxies(
   nodes: readonly SeenServer[],
   proxies: readonly SeenProxy[],
@@ -15,14 +15,14 @@ export function attachProxies(
     nodes.find((node) => node.ports.length > 0 && isAt(node, address, from));
   const listNext = (from: SeenProxy, { address }: ListedServer): SeenProxy[] =>
     proxies.filter((to) => to !== from && to.ports.length > 0 && isAt(to, address, from));
-  /** Also through a pooler on the node's own host. */
+  /** Finds the node that a proxy's server entry leads to, directly or through a pooler on the node's own host. */
   const findNode = (from: SeenProxy, server: ListedServer): SeenServer | undefined =>
     findDirect(from, server) ??
     listNext(from, server)
       .flatMap((next) => next.backends.flatMap(({ servers }) => servers.map((one) => findDirect(next, one))))
       .find((node) => node && isAt({ ...node, ports: [] }, server.address, from));
   const isOwn = (from: SeenProxy, { servers }: SeenBackend): boolean => servers.some((one) => findNode(from, one));
-  /** Where a balancer's configuration does not tell, a backend is the leader's if only the leader passes its check. */
+  /** Whether a backend is meant for the leader. If the configuration does not say, it is when only the leader passes its health check. */
   const isForLeader = (from: SeenProxy, { forLeader, servers }: SeenBackend): boolean => {
     const followsLead = (one: ListedServer): boolean =>
       (one.health !== "down") === (findNode(from, one)?.leads === true);
@@ -31,7 +31,7 @@ export function attachProxies(
       servers.some(({ health, excluded }) => health === "down" && !excluded);
     return forLeader ?? (hasLeader && hasBoth && servers.every(followsLead));
   };
-  /** A pooler's backend has one server, which may be a balancer. */
+  /** Whether a pooler's backend leads to the leader or to a node on its own host. Its only server may be a balancer. */
   const leadsToLeader = (from: SeenProxy, { servers: [server] }: SeenBackend): boolean => {
     if (!server) return false;
     const direct = findDirect(from, server);

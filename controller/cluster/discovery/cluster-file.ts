@@ -13,18 +13,21 @@ import type { DiscoveredCluster, DiscoveredHost, DiscoveredNode } from "./discov
 
 export interface ClusterFile {
   readonly text: string;
-  /** Why it is incomplete. Empty if it is complete. */
+  /** The reasons why the file is incomplete. Empty if it is complete. */
   readonly problems: readonly string[];
 }
 
 export interface FileExtras {
   /** The options that the operator gave. */
   readonly options: Readonly<Record<string, unknown>>;
-  /** Hosts to account for in comments. One that could not be asked may be a node. */
+  /** Hosts outside the cluster, which the file lists in comments. A host that could not be asked may be a node. */
   readonly others: readonly DiscoveredHost[];
 }
 
-/** A file counts as complete only if `muster apply` would take it. `definitions`: null to leave that unchecked. */
+/**
+ * Returns the text of a cluster file and its problems. The file counts as complete only if `muster apply` would accept it. If `definitions`
+ * is null, that is not checked.
+ */
 export function writeClusterFile(
   cluster: DiscoveredCluster,
   extras: FileExtras,
@@ -33,7 +36,7 @@ export function writeClusterFile(
   const body = dropUselessRollout(listLines(cluster, extras).join("\n"), definitions);
   const open = [...cluster.nodes, ...extras.others.map((one) => ({ ...one, asks: [] }))].flatMap(
     ({ host, unknown, asks }) =>
-      // What is unknown without a login says nothing more.
+      // If a person must supply something, such as a login, that request replaces the list of what is unknown without it.
       (asks.length > 0 ? asks.map(({ says }) => says) : unknown).map((says) => ({ host, says })),
   );
   const known = [
@@ -53,7 +56,7 @@ export function writeClusterFile(
 
 const ROLLOUT_LINE = "rollout: { canary: true, soak: 1m }";
 
-/** A layout that can never spare a node gets no canary. An incomplete file keeps it. */
+/** Removes the `rollout` line if the cluster can never spare a node for a canary. An incomplete file keeps the line. */
 function dropUselessRollout(text: string, definitions: Definitions | null): string {
   const maySpare = !definitions || tryOr(() => canSpareNode(readCluster("", text, definitions), plan), true);
   return maySpare ? text : text.replace(`${ROLLOUT_LINE}\n`, "");
@@ -92,7 +95,7 @@ function listLines(cluster: DiscoveredCluster, extras: FileExtras): string[] {
   ];
 }
 
-/** Those on which all nodes agree. */
+/** Returns the options that have the same value on all nodes. */
 function findCommonOptions([first, ...rest]: readonly DiscoveredNode[]): Record<string, OptionValue> {
   const common = Object.entries(first?.options ?? {}).filter(([name, value]) =>
     rest.every(({ options }) => sameValue(options[name], value)),
@@ -123,7 +126,7 @@ function nameNode(node: DiscoveredNode, nodes: readonly DiscoveredNode[]): strin
   return onHost.length > 1 ? `${node.host}-${node.port ?? onHost.indexOf(node) + 1}` : node.host;
 }
 
-/** `declared`: the nodes that the file has. */
+/** Returns the lines of the `proxies` section. `declared` lists the nodes that the file contains. */
 function listProxyLines({ nodes, proxies = [] }: DiscoveredCluster, declared: readonly DiscoveredNode[]): string[] {
   const lines = proxies.map((proxy) => {
     const { product, host, backends, leaderBackends, options } = proxy;
@@ -142,9 +145,10 @@ function listProxyLines({ nodes, proxies = [] }: DiscoveredCluster, declared: re
   return lines.length > 0 ? ["proxies:", ...lines] : [];
 }
 
+/** One thing that a person must do on some hosts to complete the discovery. */
 export interface Supply {
   readonly says: string;
-  /** With `once`: any one of them. */
+  /** The hosts on which to do it. If `once` is true, any one of them is enough. */
   readonly hosts: readonly string[];
   readonly once: boolean;
   /** A shell command, or empty. */
@@ -153,7 +157,10 @@ export interface Supply {
   readonly agentYaml: string;
 }
 
-/** In the order in which to follow them. Hosts with the same lines share an entry, and each has one for all its pins. */
+/**
+ * Lists what a person must supply, in the order in which to do it. Hosts with the same lines share an entry, and each host has a single
+ * entry for all its pinned options.
+ */
 export function listSupplies(clusters: readonly DiscoveredCluster[]): Supply[] {
   const asked = clusters.flatMap(({ name, product, nodes }) =>
     nodes.flatMap(({ host, asks }) => asks.map((ask) => ({ ...ask, cluster: name, product, host }))),

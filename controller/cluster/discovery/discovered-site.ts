@@ -1,10 +1,10 @@
-/** What `muster discover` finds. */
+/** The types that describe what `muster discover` finds: hosts, nodes, proxies and clusters. */
 import type { OptionValue } from "../../../shared/cluster/cluster.ts";
 import type { ListedServer } from "../plan/proxies/proxy-state.ts";
 
 export interface DiscoveredHost {
   readonly host: string;
-  /** In the definition's order, empty if none was observed. */
+  /** The observed roles, in the definition's order. Empty if none was observed. */
   readonly roles: readonly string[];
   /** The node's name in the product's listing, if it does not match the host by itself. */
   readonly member: string | null;
@@ -14,12 +14,13 @@ export interface DiscoveredHost {
   readonly unknown: readonly string[];
 }
 
-/** What only a person can supply. */
+/** A request for something that only a person can supply, such as a login. */
 export interface Ask {
   readonly says: string;
-  /** Shell commands: for one node of the cluster, and for this host. Empty if there is none. */
+  /** Shell commands: `once` runs on one node of the cluster, and `each` on this host. An empty string means there is no command. */
   readonly once: string;
   readonly each: string;
+  /** The values to put under `pinnedOptions` in this host's agent.yaml. */
   readonly pins: Readonly<Record<string, OptionValue>>;
 }
 
@@ -28,40 +29,40 @@ export interface DiscoveredNode extends DiscoveredHost {
   readonly port: number | null;
   readonly options: Readonly<Record<string, OptionValue>>;
   readonly asks: readonly Ask[];
-  /** Of its servers, with whether each starts at boot. */
+  /** The systemd units of the node's servers, and whether each starts at boot. */
   readonly units: readonly { readonly unit: string; readonly enabled: boolean }[];
 }
 
-/** A node, with what tells which cluster it belongs to. */
+/** A discovered node, with the facts that show which cluster it belongs to. */
 export interface SeenServer extends DiscoveredNode {
-  /** Empty if unknown. */
+  /** The id of the node's cluster, as the product reports it. Empty if unknown. */
   readonly identity: string;
   readonly name: string;
   readonly members: readonly string[];
   readonly uses: readonly string[];
   /** The names and addresses of its host, in lower case. */
   readonly addresses: readonly string[];
-  /** Empty if unknown. */
+  /** The ports on which the node listens. Empty if unknown. */
   readonly ports: readonly number[];
   readonly unsupported: string;
-  /** Its own listing shows it as the leader. */
+  /** True if the node's own listing shows it as the leader. */
   readonly leads?: boolean;
-  /** Options for the nodes of its cluster that cannot tell. Left out if it cannot tell itself. */
+  /** Option values for other nodes of the cluster that cannot report their own. Missing if this node cannot report them either. */
   readonly lends?: Readonly<Record<string, OptionValue>>;
 }
 
 export interface SeenBackend {
   readonly name: string;
-  /** By the proxy's configuration; null if that does not tell. */
+  /** Whether the proxy's configuration reserves this backend for the leader. Null if the configuration does not say. */
   readonly forLeader: boolean | null;
-  /** Where the proxy accepts its clients; empty if unknown. */
+  /** The port on which the proxy accepts this backend's clients. Empty if unknown. */
   readonly port: string;
   readonly servers: readonly ListedServer[];
 }
 
 export interface SeenProxy extends SeenServer {
   readonly product: string;
-  /** It can drain a server. */
+  /** Whether the proxy can drain a server. */
   readonly drains: boolean;
   readonly backends: readonly SeenBackend[];
 }
@@ -69,7 +70,7 @@ export interface SeenProxy extends SeenServer {
 export interface DiscoveredProxy extends Pick<SeenProxy, "product" | "host" | "options"> {
   readonly backends: readonly string[];
   readonly leaderBackends: readonly string[];
-  /** Names that do not tell their node, which is given by its place in the cluster's `nodes`. */
+  /** The proxy's server names from which the node cannot be derived. `node` is an index into the cluster's `nodes`. */
   readonly servers: readonly { readonly node: number; readonly name: string }[];
 }
 
@@ -79,15 +80,15 @@ export interface DiscoveredCluster {
   readonly nodes: readonly DiscoveredNode[];
   readonly needs: readonly string[];
   readonly proxies?: readonly DiscoveredProxy[];
-  /** What keeps its file from being complete, besides the `unknown` and the `asks` of its nodes. */
+  /** What keeps the cluster's file from being complete, besides the `unknown` and the `asks` of its nodes. */
   readonly problems: readonly string[];
   readonly notes: readonly string[];
-  /** A cluster file declares it already, under this name. */
+  /** Whether a cluster file already declares this cluster, under this name. */
   readonly isManaged: boolean;
 }
 
 export interface DiscoveredSite {
-  /** Each after those that it needs. */
+  /** Each cluster comes after the clusters that it needs. */
   readonly clusters: readonly DiscoveredCluster[];
   /** What was seen and cannot be managed. */
   readonly unmanaged: readonly { readonly host: string; readonly says: string }[];

@@ -16,7 +16,7 @@ interface Group {
   readonly nodes: readonly SeenServer[];
 }
 
-/** `managed`: the clusters that have a file already. Each in the result comes after those that it needs. */
+/** Groups the nodes into clusters, each listed after the clusters that it needs. `managed` lists the clusters that already have a file. */
 export function groupClusters(
   products: readonly SeenProduct[],
   managed: readonly Cluster[],
@@ -81,7 +81,10 @@ export function markUnsupported(definition: Definition, seenServers: readonly Se
   });
 }
 
-/** A host that is asked for a secret then decides the options that go with it, so it must pin them too. */
+/**
+ * Gives the options that one node `lends` to the nodes that could not report theirs. A host that is asked for a secret then decides the
+ * options that go with the secret, so it must pin them too.
+ */
 function borrowOptions({ options: declared }: Definition, nodes: readonly SeenServer[]): SeenServer[] {
   const lent = nodes.find(({ lends }) => lends)?.lends ?? {};
   const forFile = Object.fromEntries(Object.entries(lent).filter(([name]) => !declared[name]?.decidedBy));
@@ -92,7 +95,7 @@ function borrowOptions({ options: declared }: Definition, nodes: readonly SeenSe
   });
 }
 
-/** Only a proposal: applying `autostart` lets Muster act without a person. */
+/** Returns notes on how the cluster should start at boot. They are only proposals, because `autostart` lets Muster act without a person. */
 function proposeBootSetup(definition: Definition, nodes: readonly SeenServer[]): string[] {
   const units = nodes.flatMap(({ host, units: own }) =>
     own.map(({ unit, enabled }) => ({ node: host, unit, state: enabled ? "enabled" : "disabled" })),
@@ -107,7 +110,7 @@ function proposeBootSetup(definition: Definition, nodes: readonly SeenServer[]):
   ];
 }
 
-/** Each after those that it needs; otherwise as given. Those in a circle keep their order. */
+/** Sorts items so that each comes after the items that it needs, and otherwise as given. Items in a cycle keep their order. */
 export function sortByNeeds<T extends { readonly needs: readonly string[] }>(
   all: readonly T[],
   nameOf: (one: T) => string,
@@ -124,14 +127,17 @@ export function sortByNeeds<T extends { readonly needs: readonly string[] }>(
   return sorted;
 }
 
-/** Two identities never share a cluster, whatever the nodes list: one may be a copy of the other, or a new member not yet joined. */
+/**
+ * Groups a product's nodes by their cluster identity, or by the members that they list. Nodes with different identities never share a
+ * cluster, whatever they list: one may be a copy of the other, or a new member that has not joined yet.
+ */
 function groupNodes({ discovery, servers }: Definition, seenServers: readonly SeenServer[]): SeenServer[][] {
   if (!discovery?.identity && !discovery?.members) return seenServers.length > 0 ? [[...seenServers]] : [];
   const groups = [...Map.groupBy(seenServers, (one) => one.identity || one).values()];
   const lists = (from: SeenServer, to: SeenServer): boolean => from.members.some((entry) => isAt(to, entry, from));
   const isLinked = (a: SeenServer, b: SeenServer): boolean => lists(a, b) || lists(b, a);
-  // Nodes that say nothing yet, as before a login exists, get one incomplete file. Hosts of a product without
-  // servers that name nobody are one cluster too: the limits of its roles show where they are not.
+  // Nodes that report nothing yet, as before a login exists, share one incomplete file. If a product declares no servers, its hosts that
+  // name no members form one cluster too. The limits of its roles reveal when that is wrong.
   const isMute = ({ identity, members, unknown }: SeenServer): boolean =>
     identity === "" && members.length === 0 && (unknown.length > 0 || !servers);
   const belongTogether = (a: readonly SeenServer[], b: readonly SeenServer[]): boolean =>
@@ -154,7 +160,7 @@ function listStrangers(nodes: readonly SeenServer[]): string[] {
   return [...new Set(strangers)];
 }
 
-/** Servers of different kinds on one host are one node with the roles of all. */
+/** Merges servers of different kinds on one host into one node that has the roles of all. */
 function mergeOnHosts({ roles: declared, servers = {} }: Definition, nodes: readonly SeenServer[]): SeenServer[] {
   const merged: SeenServer[] = [];
   for (const node of nodes) {
@@ -179,7 +185,7 @@ function mergeOnHosts({ roles: declared, servers = {} }: Definition, nodes: read
   return merged;
 }
 
-/** On a host with several servers of the product, only the unit tells which one a file means. */
+/** Whether a cluster file declares a node of this group. If a host has several servers of the product, the unit tells them apart. */
 function isDeclaredBy(cluster: Cluster, { definition, nodes }: Group): boolean {
   if (cluster.product !== definition.product) return false;
   const unitOptions = Object.values(definition.servers ?? {}).map(({ unit }) => unit);
@@ -197,7 +203,7 @@ function isDeclaredBy(cluster: Cluster, { definition, nodes }: Group): boolean {
 
 const NAME_CHARACTERS = 56;
 
-/** Adds it to `taken`. */
+/** Chooses an unused name for a cluster, from its own name or else its product, and adds the name to `taken`. */
 function chooseName({ definition: { product }, nodes }: Group, taken: Set<string>): string {
   const own = (nodes.find(({ name }) => name !== "")?.name ?? "")
     .toLowerCase()

@@ -1,4 +1,7 @@
-/** What the probes of a provisional node show of it, by its definition's `discover` and `discovery`. Pure. What is unknown is reported, never guessed. */
+/**
+ * Turns the probe results of a provisional node into discovered nodes and proxies, as the definition's `discover` and `discovery` describe.
+ * What is unknown is reported, never guessed. Pure.
+ */
 import { z } from "zod";
 import type { Cluster, ClusterNode, OptionValue } from "../../../shared/cluster/cluster.ts";
 import { evaluate, type Scope } from "../../../shared/definition/conditions/expression.ts";
@@ -31,13 +34,13 @@ const nodesSchema = z
   )
   .max(LIMITS.nodesPerHost);
 
-/** One for each node that it shows; one without roles if it shows none. */
+/** Returns an entry for each node that the probes of this provisional node show, or a single entry without roles if they show none. */
 export function readSeenServers(survey: Survey, node: ClusterNode): SeenServer[] {
   const { definition } = survey;
   const { discovery } = definition;
   const { scope, site, found, explain } = readNode(survey, node);
   const unresolved: { what: string; reason: string }[] = [];
-  /** `what`: if the file is incomplete without it. */
+  /** Evaluates an expression. `what` describes its value, and is given only if the cluster file is incomplete without that value. */
   const read = <T>(source: string | undefined, schema: z.ZodType<T>, what?: string): T | undefined => {
     if (source === undefined) return undefined;
     const result = evaluate(source, scope);
@@ -81,7 +84,7 @@ export function readSeenServers(survey: Survey, node: ClusterNode): SeenServer[]
       ...Object.values(found).map(({ unit, enabled }) => ({ unit, enabled })),
       ...markEnabled(read(discovery?.enabledUnits, texts)),
     ],
-    // A unit that is named although it is the default differs from the one that the agent would choose.
+    // `namedUnits` bypasses `keepValid`: even a default unit must be named if the agent would choose another.
     options: { ...keepValid(definition, Object.fromEntries(options)), ...Object.fromEntries(namedUnits) },
     asks,
     unsupported,
@@ -122,7 +125,7 @@ function describeUnreadPorts(title: string, found: Readonly<Record<string, { rea
   return `${title}'s ports were not read, so a pooler in front of it may be left out${error ? `: ${error}` : ""}`;
 }
 
-/** One whose servers cannot be read has no backends, and says why in `unsupported`. */
+/** Reads a provisional node as a proxy. A proxy whose servers cannot be read has no backends, and `unsupported` says why. */
 export function readSeenProxies(survey: Survey, node: ClusterNode): SeenProxy[] {
   const { product, title, proxy, actions } = survey.definition;
   const { scope, found, explain } = readNode(survey, node);
@@ -158,7 +161,7 @@ function readLends(definition: Definition, scope: Scope): Pick<SeenServer, "lend
   return lent.length > 0 ? { lends: keepValid(definition, Object.fromEntries(lent)) } : {};
 }
 
-/** Without those that have their default, or that no cluster file could have. */
+/** Returns the option values for a cluster file, leaving out defaults and values that no cluster file could contain. */
 function keepValid(definition: Definition, values: Readonly<Record<string, unknown>>): Record<string, OptionValue> {
   const given = Object.entries(values).map(([name, value]) => [
     name,
@@ -186,7 +189,10 @@ function readNode(survey: Survey, node: ClusterNode): NodeReading {
   return { ...reading, scope: { peers, ...reading.scope } };
 }
 
-/** The first key of a binding's match is the name in the listing. It is declared only if it does not match the host by itself. */
+/**
+ * Returns the node's name in the product's listing, which is in the first key of a binding's `match`. Returns null if there is none, or if
+ * the name matches the host and so need not be declared.
+ */
 function findMember(survey: Survey, node: ClusterNode): string | null {
   const row = readNode(survey, node).scope.row as Row | undefined;
   if (!row) return null;
@@ -198,7 +204,7 @@ function findMember(survey: Survey, node: ClusterNode): string | null {
   return null;
 }
 
-/** The hosts with the member names that each reports of itself: a listing may name the others only by those. */
+/** Returns the cluster with the member name that each node reports for itself, because a listing may use only these names. */
 const addMembers = memoizeLast(
   (survey: Survey): Cluster => ({
     ...survey.cluster,
@@ -206,7 +212,7 @@ const addMembers = memoizeLast(
   }),
 );
 
-/** For a definition that does not list the members: the rows of its bindings that match none of the hosts. */
+/** Describes each row of the bindings' listings that matches no checked host. It is for definitions that do not list their members. */
 function listUnmatchedRows(survey: Survey, scope: Scope): string[] {
   return Object.values(survey.definition.bindings).flatMap(({ probe, rows: expression, match }) => {
     const rows = evaluate(expression, scope);

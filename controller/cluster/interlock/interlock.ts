@@ -12,19 +12,19 @@
 import { type ClusterOrder, findRelease, hasRoll, listJoiners, type Member, type Move, type Tier } from "./order.ts";
 import { describeSecondCluster, listRisksOfOvertaking, type Risk } from "./risks.ts";
 
-/** `up` and `down`: it has passed the gate of its start or stop. `running`: it is seen to be neither. */
+/** A member is `up` or `down` if it has passed the gate of its start or stop, and `running` if it is seen to be neither. */
 export type MemberState = "up" | "running" | "down" | "unknown";
 
 /** What is known of the members. Only those that matter for a move are asked about. */
 export interface MemberStates {
   readonly readState: (name: string) => MemberState;
-  /** Only on proof that the cluster no longer counts on it. */
+  /** Whether there is proof that the cluster no longer counts on this member. */
   readonly hasLeft: (name: string) => boolean;
   /** Whether this action has reached its goal on the node. */
   readonly hasHad: (name: string, action: string) => boolean;
 }
 
-/** One reason against a move. `unknown`: the member was not seen, so the reason may hold. */
+/** One reason against a move. `is` is `unknown` if the member in the way was not seen, so that the reason may or may not apply. */
 export interface Verdict {
   readonly is: "blocked" | "unknown";
   readonly node: string;
@@ -34,7 +34,7 @@ export interface Verdict {
   readonly risk: Risk;
 }
 
-/** Empty if the move is clear. */
+/** Returns the reasons why this node must not start or stop now. The list is empty if the move is allowed. */
 export function evaluateMove(order: ClusterOrder, states: MemberStates, name: string, move: Move): Verdict[] {
   const node = order.byName.get(name);
   if (!node) return [];
@@ -53,7 +53,10 @@ export function evaluateMove(order: ClusterOrder, states: MemberStates, name: st
   ];
 }
 
-/** A member that is still starting has begun in order. Only the safety of the data needs it to be ready. */
+/**
+ * Whether a risk applies to a start ahead of this member. A member that is still starting has begun in order, so only a risk to the data
+ * needs it to be ready.
+ */
 const appliesAtStart = ({ losesData }: Risk, states: MemberStates, name: string): boolean =>
   losesData ? !states.hasLeft(name) : states.readState(name) !== "running";
 
@@ -84,7 +87,7 @@ function listUnmoved({ members, needsOnlySome }: Tier, states: MemberStates, mov
   if (move === "stop") return members.filter(({ name }) => states.readState(name) !== "down");
   const unmoved = members.filter(({ name }) => states.readState(name) !== "up");
   if (!needsOnlySome) return unmoved;
-  // The tier's own requirements count its members. The order needs one of each role.
+  // The tier's own requirements check how many members are up. The order only needs one running member of each role.
   const running = new Set(members.flatMap(({ name, roles }) => (isRunning(states.readState(name)) ? roles : [])));
   return unmoved.filter(({ roles }) => !roles.some((role) => running.has(role)));
 }

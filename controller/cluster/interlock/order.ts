@@ -20,7 +20,7 @@ export interface Tier {
   readonly gate: string;
   /** The next tier waits only for enough of its members, such as a majority. */
   readonly needsOnlySome: boolean;
-  /** Its member is the one that a binding names, such as the leader. */
+  /** Whether the tier's member is the node that a binding names, such as the leader. */
   readonly isBound: boolean;
   readonly members: readonly Member[];
 }
@@ -29,9 +29,9 @@ export interface ClusterOrder {
   readonly definition: Definition;
   readonly members: readonly Member[];
   readonly boundNodes: BoundNodes;
-  /** For each move, the first tier first. A member of no tier may move at any time. */
+  /** The tiers of each move, earliest first. A member of no tier may move at any time. */
   readonly tiers: Readonly<Record<Move, readonly Tier[]>>;
-  /** For each move, by name: the index of the member's tier. */
+  /** For each move, maps a member's name to the index of its tier. */
   readonly places: Readonly<Record<Move, ReadonlyMap<string, number>>>;
   readonly byName: ReadonlyMap<string, Member>;
   /** For each role that the cluster must have, its members. */
@@ -68,7 +68,7 @@ export function findTier({ tiers, places }: ClusterOrder, node: string, move: Mo
   return tiers[move][places[move].get(node) ?? -1];
 }
 
-/** Null if the action neither starts nor stops that node. A restart in place leaves the node in its place in the order. */
+/** Returns whether an action starts or stops this node, or null if it does neither. A restart in place is not a move in the order. */
 export function findMove(order: ClusterOrder, node: string, action: string, until: string | null): Move | null {
   const { definition } = order;
   const isOfStop = listPhases(definition, "stop").some((phase) => phase.do === action);
@@ -80,14 +80,14 @@ export function findMove(order: ClusterOrder, node: string, action: string, unti
   return order.tiers.start.some((tier) => tier.action === action) ? "start" : null;
 }
 
-/** If the node founds the cluster, by another command than that of the others: the members that join it. */
+/** If this node founds the cluster with a different command than the others use, returns the members that join it. Otherwise none. */
 export function listJoiners({ tiers, places }: ClusterOrder, node: string): readonly Member[] {
   const place = places.start.get(node) ?? -1;
   const [own, next] = [tiers.start[place], tiers.start[place + 1]];
   return own?.isBound && next && next.action !== own.action ? next.members : [];
 }
 
-/** A member starts in the first phase that names it, and stops in the last. */
+/** Sorts the members into the tiers of a move. A member starts in the first phase that selects it, and stops in the last. */
 function listTiers(definition: Definition, members: readonly Member[], boundNodes: BoundNodes, move: Move): Tier[] {
   const steps = listOrderedSteps(definition)[move];
   const byStep = Map.groupBy(members, (member) => {
@@ -150,7 +150,7 @@ function listPhases({ procedures }: Definition, name: Move | "roll"): readonly P
 const readGoal = ({ actions }: Definition, phase: PhaseDefinition): string | undefined =>
   phase.until ?? actions[phase.do]?.goal;
 
-/** Whether its command changes the state of the server, and not only that of a service beside it. */
+/** Whether a phase's command changes the state of the server, and not only that of a service beside it. */
 function changesServer(definition: Definition, phase: PhaseDefinition): boolean {
   const goal = readGoal(definition, phase);
   return !isCheckAction(phase.do) && goal !== undefined && definition.conditions[goal]?.of === undefined;

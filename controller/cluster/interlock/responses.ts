@@ -10,7 +10,10 @@ import { SECOND_CLUSTER } from "./risks.ts";
  */
 export type Circumstance = "unplanned" | "left-out" | "skipped" | "unattended" | "deadline";
 
-/** `tell`: the cost is named and recorded, and the work goes on. `wait`: it is refused, and an alarm says why. */
+/**
+ * How to respond to a verdict. `pass`: the work goes on. `tell`: the cost is named and recorded, and the work goes on. `override`: the move
+ * is refused unless a person overrides the risk. `wait`: the move is refused, and an alarm says why.
+ */
 export type Response = "pass" | "tell" | "override" | "wait";
 
 type Danger = "unseen" | "early-stop" | "early-start" | "start-loses-data" | "stop-loses-data" | "second-cluster";

@@ -6,26 +6,26 @@ import { type ClusterOrder, findRelease, hasRoll, type Member, type Move } from 
 
 const FAILOVER = "failover";
 export const SECOND_CLUSTER = "second-cluster";
-/** The risk of a move that the definition states none for. */
+/** The name of the risk that is used where the definition states none for a move. */
 export const AHEAD_OF_ORDER = "ahead-of-order";
 
 export interface Risk {
   readonly name: string;
   readonly says: string;
-  /** The consequences that the text names. The first is `name`. */
+  /** The codes of the consequences that `says` mentions. The first is `name`. */
   readonly codes: readonly string[];
   readonly losesData: boolean;
-  /** A skip of the member must be accepted by this name, whatever is seen of it. */
+  /** Whether a person who skips the member must accept this risk by name, whatever state the member is seen in. */
   readonly needsConfirmation: boolean;
 }
 
-/** For a member that comes earlier in the order than `node`. Never empty. */
+/** Returns the risks of moving `node` before `member`, which comes earlier in the order. The list is never empty. */
 export function listRisksOfOvertaking(order: ClusterOrder, member: Member, node: Member, move: Move): Risk[] {
   const stated = listOneWayRisks(order, member, node, move);
   return stated.length > 0 ? stated : [deriveRisk(order, member, node, move)];
 }
 
-/** What the definition states about commands on these nodes while the member takes no part, whatever their order. */
+/** Returns the risks that the definition states for commands on `nodes` while `member` is skipped, whatever their order. */
 export function listStatedRisks(
   { definition, boundNodes }: ClusterOrder,
   member: Member,
@@ -48,7 +48,10 @@ export function listStatedRisks(
     }));
 }
 
-/** A risk that holds in both directions is about a move that a node has not finished, and not about its place in the order. */
+/**
+ * Returns the stated risks of moving `node` without `member`, except for risks that also apply the other way round. Such a risk is about an
+ * unfinished move, and not about the order.
+ */
 export function listOneWayRisks(order: ClusterOrder, member: Member, node: Member, move: Move): Risk[] {
   const reverse = listStatedRisks(order, node, [member], move);
   return listStatedRisks(order, member, [node], move).filter(({ name }) => !reverse.some((one) => one.name === name));
@@ -71,7 +74,10 @@ function deriveRisk(order: ClusterOrder, member: Member, node: Member, move: Mov
   return { name: AHEAD_OF_ORDER, says, codes: [AHEAD_OF_ORDER], losesData: false, needsConfirmation: false };
 }
 
-/** If the roll stops a bound node without a hand-over, as where every node takes writes, that node has no lead to lose. */
+/**
+ * Whether `member` may take over the lead when `node` stops. If the roll stops a bound node without a hand-over, as where every node takes
+ * writes, that node has no lead to lose.
+ */
 function mayTakeOver(order: ClusterOrder, member: Member, node: Member): boolean {
   const { definition, boundNodes } = order;
   if (hasRoll(definition) && findRelease(order, node) === null) return false;

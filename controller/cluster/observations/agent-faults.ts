@@ -1,4 +1,4 @@
-/** Why Muster cannot act through an agent that reports. The status and refused plans say it in the same words. */
+/** Finds out why Muster cannot act through an agent that does report. The status and refused plans use the same messages. */
 import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import { agentPresence } from "./agent-presence.ts";
 import { isNameShared, type ObservationStore } from "./observation-store.ts";

@@ -4,16 +4,16 @@ import { isUnheard, type ObservationStore, type ReceivedHeartbeat, unheardMs } f
 export type AgentPresence =
   /** Heartbeats or pulses arrive. */
   | { readonly is: "present"; readonly lastSeen: ReceivedHeartbeat; readonly ageMs: number }
-  /** Missed three of them. */
+  /** The agent has missed three heartbeats or pulses. */
   | { readonly is: "silent"; readonly lastSeen: ReceivedHeartbeat; readonly ageMs: number }
-  /** Not heard since this controller listens, and may still answer. */
+  /** The agent has not been heard since this controller began to listen, and may still answer. */
   | { readonly is: "awaited"; readonly lastSeen: ReceivedHeartbeat; readonly ageMs: number }
   | { readonly is: "never-seen" };
 
 /** After a restart of NATS the last of a thousand agents is back within ten seconds, and sends its heartbeat within two. */
 const BACK_WITHIN_MS = 15_000;
 
-/** For an agent without a live heartbeat, `ageMs` counts from when this controller started to listen. */
+/** Returns whether a host's agent reports. Without a live heartbeat, `ageMs` counts from when this controller started to listen. */
 export function agentPresence(observations: ObservationStore, host: string, now: number): AgentPresence {
   const lastSeen = observations.agents.get(host);
   if (!lastSeen) return { is: "never-seen" };

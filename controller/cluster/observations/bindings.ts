@@ -17,7 +17,7 @@ export type ObservedBinding =
       readonly detail: string;
       readonly by: readonly string[];
       readonly ageMs: number | null;
-      /** By node, for display: how the first listing describes each candidate. */
+      /** How the first listing describes each candidate, by node. For display. */
       readonly rows: Readonly<Record<string, string>>;
       /** What else that listing says, for display. */
       readonly about: string;
@@ -50,7 +50,7 @@ export function resolveBinding(
   const listings = answers.filter((t) => t.is !== "unseen");
   if (listings.length === 0)
     return { is: "unknown", reason: [...new Set(answers.map((t) => (t.is === "unseen" ? t.reason : "")))].join("; ") };
-  // Added with or without a leader: maintenance mode may be the reason why there is none.
+  // The result includes `about` even without a leader, because maintenance mode may be the reason why there is none.
   const nobody = (is: "absent" | "disagreed" | "unmatched", reason: string): ObservedBinding => {
     return { is, reason, about: spokenListing(cluster, binding, listings[0]?.by ?? "", readObservation).about };
   };

@@ -1,4 +1,4 @@
-/** What a condition is evaluated with on one node. */
+/** The input for evaluating a condition on one node. */
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { ObservationReader } from "./observation-reader.ts";
@@ -13,9 +13,9 @@ export interface ConditionInput {
   readonly baseline: Baseline;
   /** Values recorded on this node right before its last command. */
   readonly marks?: Readonly<Record<string, unknown>>;
-  /** For captures: a probe that was not recorded drops its clauses instead of making everything unknown. */
+  /** If true, a probe that was not recorded drops its clauses instead of making everything unknown. This is for captures. */
   readonly forgiving?: boolean;
-  /** Read as `node.down`: the nodes that are about to stop together, and drained ones. */
+  /** The nodes that are about to stop together, and drained nodes. Expressions read them as `node.down`. */
   readonly down?: readonly string[] | undefined;
   /** Extra fields of `node`, for example the actions that a roll call checks. */
   readonly about?: Readonly<Record<string, unknown>>;

@@ -1,17 +1,19 @@
-/** Which definitions each host has, as its agent said last. Pure. */
+/** Tells which definitions each host has, according to the last heartbeat of its agent. Pure. */
 import { definitionName } from "../../../shared/products/available-definitions.ts";
 import { isOutdated } from "../../../shared/version.ts";
 import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import type { ObservationStore } from "./observation-store.ts";
 
-/** False also if nothing is known of the host: `agentPresence` tells them apart. */
+/**
+ * Whether a heartbeat names this definition of the product. A false result does not tell whether the agent reports: see `agentPresence`.
+ */
 export function hasDefinition({ digests, earlier }: AgentBeat, product: string, digest: string): boolean {
   return digests[product] === digest || earlier.includes(definitionName(product, digest));
 }
 
 /**
- * The hosts that certainly lack it. One that was never heard may have it: the roll call of a plan will tell. An outdated agent is not used,
- * so it does not keep its cluster on an old definition.
+ * Returns the hosts that certainly lack this definition. A host that was never heard may have it, which the roll call of a plan will show.
+ * An outdated agent is not used, so it does not keep its cluster on an old definition.
  */
 export function hostsWithout(
   { agents }: Pick<ObservationStore, "agents">,

@@ -14,7 +14,7 @@ export interface Evaluation {
   readonly unmet?: readonly string[] | undefined;
 }
 
-/** Without its reader, which may contain a copy of all observations. */
+/** A condition's input without its observation reader, which may contain a copy of all observations. */
 type Question = Omit<ConditionInput, "readObservation">;
 
 interface Known {
@@ -23,7 +23,7 @@ interface Known {
   readonly evaluated: Evaluation;
 }
 
-/** By cluster, then by node: a joined key would have to be built and hashed at each call. */
+/** The cached results by condition, cluster and node. The maps are nested, because a joined key would be built and hashed at each call. */
 const newest = new WeakMap<ConditionDefinition, Map<string, Map<string, Known[]>>>();
 
 export function cachedEvaluation(
@@ -51,7 +51,10 @@ export function cachedEvaluation(
 
 const SLOTS = 3;
 
-/** The status, a run that waits for newer observations, and the view of that run ask in turns. None may displace another's result. */
+/**
+ * Chooses the cache slot for a caller. The status, a run that waits for newer observations, and the view of that run evaluate the same
+ * condition alternately, and must not displace each other's results.
+ */
 function chooseSlot({ about }: Question, readings: Known["readings"]): number {
   if (!about) return 0;
   return readings.some(({ reading }) => !reading.seen && reading.why === "stale") ? 1 : 2;
@@ -70,7 +73,7 @@ function sameQuestion(a: Question, b: Question): boolean {
   );
 }
 
-/** These objects are created for each call, so they are compared by content. */
+/** Compares two `about` objects by content, because they are created anew for each call. */
 function sameAbout(a: ConditionInput["about"], b: ConditionInput["about"]): boolean {
   if (a === b) return true;
   const names = Object.keys(a ?? {});
@@ -87,7 +90,7 @@ function sameReadings(a: Known["readings"], b: Known["readings"]): boolean {
   );
 }
 
-/** Whether they differ in their ages at most. Values are never changed in place: the same object means the same value. */
+/** Whether two readings are equal but for their ages. Values are never changed in place, so the same object means the same value. */
 export function sameReading(a: Reading, b: Reading): boolean {
   if (a.seen) return b.seen && b.value === a.value && b.options === a.options;
   return !b.seen && b.why === a.why && b.reason === a.reason;

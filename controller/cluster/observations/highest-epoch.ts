@@ -1,16 +1,16 @@
 /**
- * The highest epoch that agents have obeyed: they refuse a lower one, so the next leader must start above it. One agent that names an epoch
- * far beyond all others must not use up the epochs of everybody: it is ignored, and root resets it there.
+ * Finds the highest epoch that agents have obeyed. They refuse a lower one, so the next leader must start above it. A single agent that
+ * reports an epoch far beyond all others must not use up everybody's epochs: it is ignored until root resets the epoch on its host.
  */
 import { askerOf } from "../../../shared/state/observation.ts";
 import type { ObservationStore } from "./observation-store.ts";
 
-/** Each start of a leader takes one epoch. A journal that lost its tail is some behind, never as many as this. */
+/** How far ahead an agent's epoch may be. Each new leader takes one epoch, and a journal that lost its tail is never this far behind. */
 const MAX_AHEAD = 1_000;
 
 /**
- * Counts only agents that follow this journal. `known`: the highest epoch of all other sources. Agents more than MOST_AHEAD beyond all others
- * count only if they are most of them, and more than one.
+ * Returns the highest epoch of the agents that follow this journal, or `known`, the highest of all other sources, if that is higher. Agents
+ * more than MAX_AHEAD beyond all others count only if they are a majority, and more than one.
  */
 export function highestEpoch({ agents }: Pick<ObservationStore, "agents">, journalId: string, known: number): number {
   const epochs = [...agents.values()]
@@ -26,7 +26,7 @@ export function highestEpoch({ agents }: Pick<ObservationStore, "agents">, journ
   return highest;
 }
 
-/** What to do on a host whose epoch is ignored; null on all others, and before this controller leads. */
+/** Returns advice for a host whose epoch is ignored. Returns null for any other host, and before this controller leads. */
 export function ignoredEpoch(
   { agents, listener }: ObservationStore,
   host: string,

@@ -1,4 +1,4 @@
-/** Whether an address that one server names is that of another. Pure. */
+/** Decides whether an address that one server reports refers to another server. Pure. */
 import { sameHost } from "./match-member.ts";
 
 export interface Place {
@@ -12,7 +12,7 @@ export interface Place {
 
 export const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
-/** The host is in lower case, and without brackets. */
+/** Splits HOST or HOST:PORT. The returned host is in lower case, and without brackets. */
 export function splitEntry(entry: string): { readonly host: string; readonly port: string | undefined } {
   const [, bracketed, plain, port] = /^(?:\[(.*)\]|([^:]*))(?::(\d+))?$/.exec(entry.toLowerCase()) ?? [];
   return { host: bracketed ?? plain ?? entry.toLowerCase(), port };
@@ -20,7 +20,7 @@ export function splitEntry(entry: string): { readonly host: string; readonly por
 
 const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/;
 
-/** `entry`: a member name, HOST or HOST:PORT, as the node `from` has it. */
+/** Whether `entry` refers to `node`. `entry` is a member name, HOST or HOST:PORT, as the node `from` reports it. */
 export function isAt(node: Place, entry: string, from: Pick<Place, "host">): boolean {
   if (node.member !== null && node.member.toLowerCase() === entry.toLowerCase()) return true;
   const { host, port } = splitEntry(entry);

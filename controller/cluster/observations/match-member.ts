@@ -7,7 +7,7 @@ import { memoizeLast } from "../../../shared/memoize-last.ts";
 export type Row = Readonly<Record<string, unknown>>;
 export type Matched = { readonly node: ClusterNode } | { readonly node: null; readonly reason: string };
 
-/** `keys`: the fields of the row that may name the node, in the order to try (for example member, then host). */
+/** Finds the node that a row describes. `keys` are the fields that may name it, in the order to try (such as member, then host). */
 export const matchRow = (cluster: Cluster, row: Row, keys: readonly string[]): Matched => match(row, cluster, keys);
 
 /** Memoized because every evaluation of a node searches for its row. */
@@ -33,7 +33,7 @@ const match = memoizeLast((row: Row, cluster: Cluster, keys: readonly string[]):
   };
 });
 
-/** By the first label of each of their names: a listing has a row for every node. */
+/** Indexes the nodes by the first label of each of their names. A listing has a row for every node, so each look-up must be fast. */
 const indexNodes = memoizeLast((nodes: readonly ClusterNode[]): ReadonlyMap<string, readonly ClusterNode[]> => {
   const index = new Map<string, ClusterNode[]>();
   for (const node of nodes)
@@ -47,7 +47,7 @@ const indexNodes = memoizeLast((nodes: readonly ClusterNode[]): ReadonlyMap<stri
 
 const findLabel = (name: string): string => bare(name).split(".", 1)[0] ?? "";
 
-/** A declared member name replaces the host names. */
+/** The names by which a listing may refer to a node. A declared member name replaces the node's name and host. */
 const names = (node: ClusterNode) => (node.member ? [node.member] : [node.name, node.host]);
 
 export function sameHost(left: string, right: string): boolean {
@@ -57,7 +57,7 @@ export function sameHost(left: string, right: string): boolean {
   return oneIsShort && a.split(".", 1)[0] === b.split(".", 1)[0];
 }
 
-/** Without the port. The last group of an IPv6 address is none. */
+/** Returns a name in lower case and without its port. The last group of an IPv6 address is not taken for a port. */
 function bare(name: string): string {
   const text = name.trim().toLowerCase();
   return /^[\da-f]*(:[\da-f]*){2,7}$/.test(text) ? text : text.replace(/:\d+$/, "");

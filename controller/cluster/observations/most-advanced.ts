@@ -20,39 +20,41 @@ import { hasEnded, type ObservationReader, type Reading } from "./observation-re
 
 export interface Copy {
   readonly node: string;
-  /** What the data is a copy of, null if the definition does not say. */
+  /** The identity of the database that this is a copy of. Null if the definition does not say. */
   readonly of: string | null;
-  /** Most significant first. Empty with `set`. */
+  /** The copy's position, with the most significant number first. Empty if the copy has a `set` instead. */
   readonly by: readonly number[];
-  /** The transactions that it contains, where copies are only partly ordered. */
+  /** The transactions that the copy contains, for products whose copies are only partly ordered. */
   readonly set?: string;
   /** The copy may be more recent than the last value of `by` says. */
   readonly atLeast: boolean;
-  /** It contains the record with which the writer shut down: the last value of `by` that a copy can have, unless writing went on. */
+  /**
+   * Set if the copy contains its writer's shutdown record. The last value of `by` cannot exceed this in any copy, unless writing went on.
+   */
   readonly endsAt?: number;
-  /** For display. */
+  /** A description of the copy, for display. */
   readonly says: string;
 }
 
 export interface Copies {
-  /** Most recent first, as far as it can be compared. */
+  /** The copies that were read, most recent first as far as they can be compared. */
   readonly read: readonly Copy[];
   readonly unread: readonly UnreadCopy[];
-  /** Those of stopped nodes that are left out, and contain nothing that the most recent of `read` lacks. */
+  /** The copies of stopped nodes that are left out of the plan, and contain nothing that the most recent of `read` lacks. */
   readonly spared?: readonly Copy[];
 }
 
 /** A copy that cannot be compared with the others. */
 interface UnreadCopy {
   readonly node: string;
-  /** `needed`: it is left out, was read, and may contain data that the others lack. */
+  /** `needed` means that the node is left out, and that its copy was read and may contain data that the others lack. */
   readonly is: "unread" | "empty" | "left-out" | "needed" | "outdated";
   readonly reason: string;
-  /** A probe has no observation that is fresh enough. */
+  /** Whether a probe lacks an observation that is fresh enough, so that probing again may help. */
   readonly look: boolean;
 }
 
-/** By node, for display. */
+/** Returns a description of each node's copy, for display. */
 export function describeCopies({ read, unread, spared = [] }: Copies): Record<string, string> {
   return Object.fromEntries([
     ...read.map(({ node, says }) => [node, says]),
@@ -65,8 +67,8 @@ export function describeCopies({ read, unread, spared = [] }: Copies): Record<st
 }
 
 /**
- * Null if the definition compares no copies. Nodes that are left out count as unread: they may have the most recent
- * copy. Those of them in `stopped` are read, to see whether the cluster can do without them.
+ * Reads the copies of a binding's candidates. Returns null if the definition compares no copies. Nodes in `without` count as unread,
+ * because they may have the most recent copy. If they are also in `stopped` they are read, to see whether the cluster can do without them.
  */
 export function copiesOf(
   cluster: Cluster,
@@ -131,7 +133,7 @@ export function probesOfCopies(
 }
 
 export type MostAdvanced =
-  /** None of these nodes lacks data that another one has. */
+  /** `decided` lists the nodes whose copies lack no data that another copy has. */
   { readonly is: "decided"; readonly nodes: readonly string[] } | { readonly is: "undecided"; readonly reason: string };
 
 export function furthest({ read, unread }: Copies): MostAdvanced {
@@ -155,18 +157,18 @@ export function furthest({ read, unread }: Copies): MostAdvanced {
 }
 
 /**
- * The copies that contain the writer's last record, as after a leader has stepped down. Only for all copies of a cluster, most recent first:
- * had the writer gone on, its own copy would show that.
+ * Returns the copies that contain the writer's last record, as after a leader has stepped down. `read` must be all copies of the cluster,
+ * most recent first: had the writer gone on, its own copy would show that.
  */
 function listComplete(read: readonly Copy[]): Copy[] {
   const top = read[0]?.by ?? [];
   const ended = read.filter(({ by, endsAt }) => endsAt !== undefined && comparePositions(by.slice(0, -1), top) === 0);
-  // Two ends may be those of two writers.
+  // Copies with different values of `endsAt` may come from two writers.
   const isOneEnd = ended.every(({ endsAt = 0 }) => endsAt === ended[0]?.endsAt && endsAt >= (top.at(-1) ?? 0));
   return isOneEnd ? ended : [];
 }
 
-/** A copy of different data than this node's. */
+/** Returns a copy that belongs to another database than this node's copy, or null. */
 export function differentCopy({ read }: Copies, node: string): Copy | null {
   const mine = read.find((copy) => copy.node === node);
   return (mine && read.find(({ of }) => of !== mine.of)) ?? null;
@@ -245,7 +247,9 @@ function readCopy(
   };
 }
 
-/** A missing observation explains more than the name of its missing value. Any other error is the reason itself. */
+/**
+ * Says why a copy could not be read. If an observation is missing, its reason is used, since it explains more than the evaluation error.
+ */
 function why(
   readings: readonly { readonly probe: string; readonly reading: Reading }[],
   { reason, absent }: Evaluated & { known: false },

@@ -69,7 +69,7 @@ export function evaluateOnNode(
   return { verdict, movement, unmet, readingIds: made, ageMs };
 }
 
-/** `withRow`: false if nothing reads `row`, because finding it evaluates all listings. */
+/** Builds a node's scope. Pass `withRow` as false if nothing reads `row`, because finding the row evaluates all listings. */
 export function nodeScope(
   question: ConditionInput,
   readings: readonly { probe: string; reading: Reading }[],
@@ -97,7 +97,7 @@ export function nodeScope(
   return scope;
 }
 
-/** As the node's agent used them for these readings. A shared probe may be another node's. */
+/** Returns a node's options as its agent used them for these readings. Shared probes are ignored, since they may be another node's. */
 export function findNodeOptions(
   { cluster, definition, node }: Pick<ConditionInput, "cluster" | "definition" | "node">,
   readings: readonly { probe: string; reading: Reading }[],
@@ -108,7 +108,7 @@ export function findNodeOptions(
   return nodeOptions(cluster, node);
 }
 
-/** An agent cannot change the options that belong to the whole cluster. */
+/** Merges the options that an agent reports into its node's options. An agent cannot change those that belong to the whole cluster. */
 const mergeOptions = memoizeLast(
   (
     reported: Readonly<Record<string, unknown>>,

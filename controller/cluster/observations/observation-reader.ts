@@ -29,7 +29,7 @@ export type Reading =
 
 export type ObservationReader = (node: string, probe: string) => Reading;
 
-/** Used before anything was observed. */
+/** A reader that has no observations, for use before anything was observed. */
 export const noObservations: ObservationReader = (node, probe) => ({
   seen: false,
   why: "not-looked",

@@ -17,7 +17,7 @@ import {
   type Reading,
 } from "./observation-reader.ts";
 
-/** Older observations are repeated before anything is done: a gate that opened longer ago may no longer hold. */
+/** The maximum age of an observation that is acted on. An older one is repeated first, because its gate may have closed since. */
 export const GATE_MAX_AGE_MS = 30_000;
 /** After this many missed heartbeats, nothing is known about the host. */
 export const MISSED_HEARTBEATS = 3;
@@ -27,12 +27,12 @@ const UNHEARD_HEARTBEAT_MS = 30_000;
 
 export interface ReceivedObservation {
   readonly observation: Observation;
-  /** This controller's monotonic milliseconds. */
+  /** When the observation arrived, in this controller's monotonic milliseconds. */
   readonly receivedAt: number;
   readonly retained: boolean;
   /** Since when this probe has continuously returned unknown, for display. Set by `recordObservation`. */
   readonly unknownSince?: number;
-  /** Bytes of its message. */
+  /** The size of the observation's message, in bytes. */
   readonly size?: number;
 }
 
@@ -40,11 +40,14 @@ export interface ReceivedHeartbeat {
   readonly heartbeat: AgentBeat;
   readonly receivedAt: number;
   readonly retained: boolean;
-  /** When its last pulse was received. Undefined: none ever arrived from this instance, so none is missed. */
+  /** When the agent's last pulse arrived. Undefined if this instance never sent one, in which case no pulse counts as missed. */
   pulsedAt?: number;
   /** Why the controller cannot call this instance, although it reports. */
   callFailure?: string | undefined;
-  /** The instance that reported before this one, and since when the two are known. `isNewer`: this one may only be late. */
+  /**
+   * The agent instance that reported before this one, and since when both are known. `isNewer` means that the other instance may be the
+   * present one, and this heartbeat only late.
+   */
   other?: { readonly heartbeat: AgentBeat; readonly sinceMs: number; readonly isNewer?: boolean } | undefined;
   /** When an instance that had been replaced last reported again. */
   sharedAt?: number | undefined;
@@ -52,26 +55,26 @@ export interface ReceivedHeartbeat {
 
 /** What all observations of one node have in common. */
 export interface ObservedNode {
-  /** Grows with each change. */
+  /** A counter that grows with each change to the node's observations. */
   changes: number;
-  /** The number of its observations. */
+  /** The number of observations that are stored for the node. */
   held: number;
-  /** Its host's boot id in the newest live one, and when that id was first received. */
+  /** The host's boot id in the node's newest live observation, and when that id was first received. */
   boot?: { readonly id: string; readonly sinceMs: number };
 }
 
 export interface ObservationStore {
-  /** Only tokens of this controller count, matched by the requester that an observation names. Empty: all count. */
+  /** This controller's name as a requester. Tokens of observations that name another requester do not count. If empty, all tokens count. */
   readonly listener: string;
   readonly observations: Map<string, ReceivedObservation>;
-  /** By CLUSTER/NODE. */
+  /** The observed nodes, keyed by CLUSTER/NODE. */
   readonly nodes: Map<string, ObservedNode>;
   readonly agents: Map<string, ReceivedHeartbeat>;
-  /** Of all observations together. */
+  /** The total size of all observations. */
   bytes: number;
   /** Since when this controller listens to NATS without a break. */
   listeningSince: number;
-  /** How many times faster than real time its clock runs: 1 outside rehearsals. People are shown ages in real time. */
+  /** How many times faster than real time the controller's clock runs: 1 outside rehearsals. People are shown ages in real time. */
   readonly speed: number;
 }
 
@@ -97,7 +100,7 @@ export function recordObservation(observations: ObservationStore, received: Rece
   return true;
 }
 
-/** The oldest names go first. Those of real nodes are back with their next observation. */
+/** Drops the entries that were added first, until the store is within its limits. Real nodes are back with their next observation. */
 function forgetExcess(store: ObservationStore): void {
   const { observations, agents } = store;
   for (const [key, oldest] of observations) {
@@ -153,17 +156,17 @@ function compareInstances(
   return { other: { heartbeat: known.heartbeat, sinceMs: receivedAt }, sharedAt: isBack ? receivedAt : sharedAt };
 }
 
-/** Two agents report under one name. Each does so at least once in an idle interval. */
+/** Whether two agents report under one host name. Each of them reports at least once in an idle heartbeat interval. */
 export const isNameShared = ({ sharedAt }: ReceivedHeartbeat, now: number): boolean =>
   sharedAt !== undefined && now - sharedAt < 1.5 * UNHEARD_HEARTBEAT_MS;
 
-/** A host that has sent no heartbeat yet is not known by its pulses alone. */
+/** Records a pulse. It is ignored if the host has sent no heartbeat yet. */
 export function recordPulse({ agents }: ObservationStore, host: string, receivedAt: number): void {
   const known = agents.get(host);
   if (known) known.pulsedAt = Math.max(known.pulsedAt ?? receivedAt, receivedAt);
 }
 
-/** The store as it is now, for a reader that is used over many turns of the event loop. Only pulses and counters change in place. */
+/** Copies the store, for a reader that is used over many turns of the event loop. Only pulses and counters change in place. */
 export const copyObservations = (store: ObservationStore): ObservationStore => ({
   ...store,
   observations: new Map(store.observations),
@@ -177,7 +180,7 @@ export interface Freshness {
   readonly maxAgeMs: number;
   /** Current monotonic time. */
   readonly now: number;
-  /** The digest of the definition to evaluate by: an observation made with another may mean something else. Left out: any. */
+  /** The digest of the definition that observations must be made with, since another may give them another meaning. Missing means any. */
   readonly digest?: string;
 }
 
@@ -204,7 +207,10 @@ export function freshObservations(
   };
 }
 
-/** Null unless the agent has fallen silent, or its host has rebooted, since this observation. */
+/**
+ * Returns a stale reading if the agent has fallen silent or its host has rebooted since this observation, or if two agents share the host's
+ * name. Otherwise returns null.
+ */
 function checkObserver(
   { agents, speed }: ObservationStore,
   received: ReceivedObservation,
@@ -221,7 +227,10 @@ function checkObserver(
   return hasRebooted ? stale(`${host} has rebooted since its last result`) : null;
 }
 
-/** Null unless the host's agent is too old for this controller, which then uses none of its results and sends it no command. */
+/**
+ * Returns a message if the host's agent is too old for this controller, or else null. Such an agent's results are not used, and it gets no
+ * command.
+ */
 export function describeOutdatedAgent({ agents }: Pick<ObservationStore, "agents">, host: string): string | null {
   const version = agents.get(host)?.heartbeat.version ?? "";
   return isOutdated(version) ? `the agent on ${host} is Muster ${version}, and must be upgraded` : null;
@@ -238,11 +247,14 @@ export const isUnheard = (received: ReceivedHeartbeat, now: number): boolean =>
 const silentAfterMs = ({ heartbeat, pulsedAt }: ReceivedHeartbeat) =>
   ((pulsedAt !== undefined && heartbeat.pulseMs) || heartbeat.beatMs) * MISSED_HEARTBEATS;
 
-/** For how long an observation for display counts. */
+/** How long an observation from this agent stays valid for display. */
 export const latestForMs = (agent: ReceivedHeartbeat | undefined): number =>
   (agent?.heartbeat.beatMs || UNHEARD_HEARTBEAT_MS) * MISSED_HEARTBEATS;
 
-/** Observations for display: the newest, unless the agent has fallen silent. One that is not renewed counts for `maxAgeMs` at least. */
+/**
+ * Returns a reader for display, which gives the newest observation unless its agent has fallen silent. An observation that is not renewed
+ * stays valid for at least `maxAgeMs`.
+ */
 export function latestObservations(
   observations: ObservationStore,
   cluster: string,
@@ -288,13 +300,16 @@ export function readingOf(observation: Observation, ageMs: number): Reading {
   return yields.options ? { ...reading, options: yields.options } : reading;
 }
 
-/** The roll call is no part of a definition: it says which one the agent has. */
+/**
+ * Returns a stale reading if the observation was made with another definition than `wanted`, or else null. The roll call is exempt: it is
+ * part of no definition, and reports which one the agent has.
+ */
 function otherDefinition({ probe, host, digest }: Observation, wanted: string | undefined): Reading | null {
   if (wanted === undefined || digest === wanted || probe === ROLL_CALL_PROBE) return null;
   return stale(`${host} checked it with another definition of the product, ${digest || "of no known version"}`);
 }
 
-/** Observations that another controller requested are stored, but answer no request of this one. */
+/** Resets the token of an observation that another controller requested, so that it is stored but answers no request of this one. */
 function ownToken({ listener }: ObservationStore, received: ReceivedObservation): ReceivedObservation {
   const { asker } = received.observation;
   if (listener === "" || asker === "" || asker === listener) return received;
@@ -316,7 +331,10 @@ function withUnknown(fresh: ReceivedObservation, known: ReceivedObservation | un
   return { ...fresh, unknownSince: known?.unknownSince ?? fresh.receivedAt };
 }
 
-/** Within one agent instance the sequence number decides, between two the later arrival. Live beats retained. */
+/**
+ * Whether a new observation replaces the known one. A live one beats a retained one. Otherwise the sequence number decides within one agent
+ * instance, and the later arrival between two instances.
+ */
 function supersedes({ agents }: ObservationStore, fresh: ReceivedObservation, known: ReceivedObservation): boolean {
   if (fresh.retained !== known.retained) return known.retained;
   const [a, b] = [fresh.observation, known.observation];

@@ -1,6 +1,6 @@
 /**
- * Tells without reading them again that the latest observations of a node are what they were, but for their ages. Between two statuses most
- * of thousands of nodes have sent nothing.
+ * Detects that a node's latest observations have changed only in age, without reading them again. Between two evaluations of the status,
+ * most of thousands of nodes have sent nothing.
  */
 
 import { sameReading } from "./evaluation-cache.ts";
@@ -23,8 +23,8 @@ export interface UnchangedNode {
 }
 
 /**
- * `readings`: what was just read by `latestObservations`. Null if one of them may
- * change although its agent reports and nothing new was observed.
+ * Records a node's state for `isUnchanged`. `readings` are what `latestObservations` has just returned. Returns null if one of them could
+ * change while the node's agent reports and nothing new is observed.
  */
 export function rememberNode(
   store: ObservationStore,
@@ -56,8 +56,8 @@ export function isUnchanged(store: ObservationStore, known: UnchangedNode, now: 
   return agent !== undefined && !isUnheard(agent, now) && now - known.oldestAt <= latestForMs(agent);
 }
 
-// Remembers what a computation has read, so that its result can be kept while nothing but the ages has changed. For the status of thousands
-// of nodes, of which few have changed since the last call.
+// The functions below record what a computation has read, so that its result can be reused while only the ages have changed. The status
+// needs this for thousands of nodes, of which few have changed since the last call.
 
 export interface ReadingOn {
   readonly node: string;
@@ -79,7 +79,7 @@ export function recordReadings<Value>(
   return { value, readings: [...readings.values()] };
 }
 
-/** The same readings now, in the same order. Null if one differs in more than its age. */
+/** Reads the same probes again, and returns the readings in the same order. Returns null if one differs in more than its age. */
 export function readAgain(before: readonly ReadingOn[], readObservation: ObservationReader): readonly Reading[] | null {
   const now: Reading[] = [];
   for (const { node, probe, reading } of before) {
@@ -90,7 +90,7 @@ export function readAgain(before: readonly ReadingOn[], readObservation: Observa
   return now;
 }
 
-/** The age of the oldest of these readings. `counts`: whether the one at this index counts. Null if none has an age. */
+/** Returns the age of the oldest reading, or null if none has an age. `counts[i]` says whether to include reading i. */
 export function oldestMs(readings: readonly Reading[], counts: readonly boolean[]): number | null {
   let ageMs: number | null = null;
   readings.forEach((reading, i) => {

@@ -8,7 +8,7 @@ const MINOR = /^(\d+)\.(\d+)\./;
 export function workTogether(one: string, other: string): boolean {
   if (one === other) return true;
   const [a, b] = [MINOR.exec(one), MINOR.exec(other)];
-  // A test or a build without a version: nothing is known against it.
+  // A test or a build may have no version, and is assumed to be compatible.
   if (!a || !b) return true;
   return a[1] === b[1] && Math.abs(Number(a[2]) - Number(b[2])) <= 1;
 }

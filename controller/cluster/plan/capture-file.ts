@@ -1,4 +1,4 @@
-/** A capture: raw probe outputs recorded on the hosts, for planning where no agent is installed. YAML or JSON. */
+/** Reads and validates captures: YAML or JSON files of raw probe outputs from the hosts, for planning where no agent is installed. */
 import { z } from "zod";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../../shared/cluster/names.ts";
@@ -12,7 +12,7 @@ import { type ClusterRecord, EMPTY_CLUSTER_RECORD } from "./plan-types.ts";
 
 const rawSchema = z.strictObject({ exit: z.int(), stdout: z.string(), stderr: z.string().default("") });
 
-/** By node, then by probe. */
+/** The recorded outputs, by node and then by probe. */
 const outputsSchema = z.record(z.string(), z.record(z.string(), rawSchema));
 const valuesSchema = z.record(z.string(), z.unknown());
 
@@ -26,7 +26,7 @@ const disagreementSchema = z.strictObject({
 
 /** What a node's agent said besides the outputs. */
 const agentSchema = z.strictObject({
-  /** By probe that had no result. */
+  /** Why each probe without a result had none, by probe. */
   failures: z.record(
     z.string(),
     z.strictObject({
@@ -35,9 +35,9 @@ const agentSchema = z.strictObject({
       code: z.string().optional(),
     }),
   ),
-  /** Without its digest if that was the controller's. */
+  /** The result of the roll call. Its digest is left out if it was the same as the controller's. */
   rollCall: valuesSchema.optional(),
-  /** Those that it has found or pinned. */
+  /** The options that the agent has found or pinned. */
   options: valuesSchema.optional(),
 });
 export type CapturedAgent = z.infer<typeof agentSchema>;
@@ -52,10 +52,10 @@ const copySchema = z.object({
   says: z.string(),
 });
 
-/** The last time that a Date can represent. */
+/** The latest time that a Date can represent. */
 const LAST_MS = 8.64e15;
 
-/** What the controller remembered of the cluster. A start is planned from it. */
+/** The cluster record as a capture stores it. A start is planned from it. */
 const clusterRecordSchema = z.object({
   bindings: z.record(
     z.string(),
@@ -100,23 +100,23 @@ export function decodeCapturedRecord(captured: CapturedRecord | undefined): Clus
 /** @public Loaded by path in test/released/list-surface.ts. */
 export const captureSchema = z.strictObject({
   cluster: z.string().min(1),
-  /** When it was taken, for display. */
+  /** When the capture was taken, for display. */
   taken: z.union([z.string(), z.number()]),
-  /** `ssh`: by the script, which cannot do every check of an agent. */
+  /** `ssh` means that the capture script took it, which cannot do every check that an agent can. */
   over: z.literal("ssh").optional(),
   /** These four are written by `--anonymize`. The notes are for people. */
   notes: z.array(z.string()).optional(),
   clusterFile: z.string().optional(),
   disagreements: z.array(disagreementSchema).optional(),
   facts: clusterRecordSchema.optional(),
-  /** By node. */
+  /** What each node's agent reported besides the outputs, by node. */
   agents: z.record(z.string(), agentSchema).optional(),
   nodes: outputsSchema,
 });
 
 export type Capture = z.infer<typeof captureSchema>;
 
-/** Throws InputError with every problem: the file, its format, and a capture of another cluster. */
+/** Loads a capture. Throws InputError with every problem: an unreadable file, a wrong format, or a capture of another cluster. */
 export function loadCapture(file: string, cluster: Cluster, definition: Definition): Capture {
   return readCapture(file, readText(file, LIMITS.capture.bytes), cluster, definition);
 }

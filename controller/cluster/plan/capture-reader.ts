@@ -18,8 +18,8 @@ import type { ObservationReader, Reading } from "../observations/observation-rea
 import type { Capture } from "./capture-file.ts";
 
 /**
- * A probe that was not recorded has no observation. An output that cannot be parsed is unknown, with the parser's
- * reason.
+ * Returns an observation reader for a capture. A probe that was not recorded has no observation. An output that cannot be parsed is
+ * unknown, with the parser's reason.
  */
 export function captureReader(capture: Capture, definition: Definition): ObservationReader {
   const readOutput = createOutputReader(capture, definition);
@@ -57,14 +57,14 @@ function createOutputReader(capture: Capture, definition: Definition): Observati
   };
 }
 
-/** A plan reads each output many times. Keeping the values of all long ones would fill the memory. */
+/** Parses a long output, and caches only the last one. A plan reads each output many times, but caching all would fill the memory. */
 const readLong = memoizeLast((_: Capture, probe: ProbeDefinition, raw: RawOutput): ReadRaw => readRaw(probe, raw));
 
 type ReadRaw = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly reason: string };
 
 /**
- * Probes that run no command (ports, http, processes, SQL) are recorded as the JSON value that an agent would have
- * reported.
+ * Parses a probe's recorded output. Probes that run no command (ports, http, processes, SQL) are recorded as the JSON value that an agent
+ * would have reported.
  */
 export const readRaw = (probe: ProbeDefinition, raw: RawOutput): ReadRaw => byKind(READ_BY_KIND, probe, raw);
 
@@ -94,14 +94,12 @@ function commandOutput(probe: ProbeOf<"run" | "unit">, raw: RawOutput): ReadRaw 
 function parseOutput(format: string, raw: RawOutput): ReadRaw {
   const reader = own(parsers, format);
   if (!reader) return { ok: false, reason: `no parser for ${format}` };
-  // Like an agent: a value that its parser doubts is unknown.
+  // As on an agent, a value that its parser doubts is unknown.
   const yields = yieldOf(reader(raw));
   return yields.result === "seen" ? { ok: true, value: yields.value } : { ok: false, reason: yields.reason };
 }
 
-/**
- * The script records the raw body. Converts it to what an agent reports: the text if it is short, and the parsed JSON.
- */
+/** Converts an HTTP answer whose raw body the capture script recorded to what an agent reports: the text if short, and the parsed JSON. */
 function httpAnswer(text: string): ReadRaw {
   const read = jsonObject(text);
   if (!read.ok || typeof read.value !== "object" || read.value === null) return read;

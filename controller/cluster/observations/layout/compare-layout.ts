@@ -37,13 +37,13 @@ export interface Comparison {
   readonly differences: readonly Difference[];
   /** Whether the product has listed its members. */
   readonly isListed: boolean;
-  /** By declared node: whether the product lists it as running. It lacks those of which no list tells. */
+  /** Whether the product lists each declared node as running. A node is missing if no list tells. */
   readonly running?: ReadonlyMap<string, boolean>;
   /** What could not be compared, each with the reason. */
   readonly unchecked: readonly string[];
 }
 
-/** Each lists the whole cluster, so reading all of them would be quadratic. */
+/** The most nodes that are asked for the members. Each lists the whole cluster, so reading all of them would take quadratic time. */
 const MAX_TELLERS = 7;
 
 const optionSchema = z.union([z.string(), z.boolean(), z.coerce.number()]);
@@ -55,7 +55,7 @@ export const listTellers = ({ nodes }: Cluster, { layout }: Definition): Cluster
 type KeptComparison = Pick<LayoutInput, "definition" | "baseline"> & ReturnType<typeof recordReadings<Comparison>>;
 const keptComparisons = new WeakMap<Cluster, KeptComparison>();
 
-/** The result is reused while the observations have the same values. */
+/** Compares the cluster file with what the product reports. The result is reused while the observations have the same values. */
 export function compareLayout(input: LayoutInput): Comparison {
   const { cluster, definition, baseline } = input;
   const kept = keptComparisons.get(cluster);
@@ -77,18 +77,18 @@ function compareAll(input: LayoutInput): Comparison {
     differences: [...Map.groupBy(all, ({ message }) => message).values()].flatMap((same) => same.slice(0, 1)),
     isListed: members.isListed,
     ...(members.running && { running: members.running }),
-    // One cause usually keeps both from being read.
+    // If the members could not be read, the options usually failed for the same reason, so they are not reported too.
     unchecked: members.isListed ? [...members.unchecked, ...options.unchecked] : members.unchecked,
   };
 }
 
-/** The members that the file lacks. While the product lists none, those that it listed last still count. */
+/** Returns the members that the cluster file lacks. While the product lists no members, the `remembered` ones still count. */
 export function listUndeclared(
   input: LayoutInput,
   { differences, isListed }: Comparison,
   remembered: readonly ListedMember[] = [],
 ): ListedMember[] {
-  // Only a cluster that serves tells which members may lead.
+  // Only a cluster that serves reports which members may lead, so a remembered `mayLead` is kept.
   const seen = differences
     .flatMap(({ member }) => member ?? [])
     .map((member) =>
@@ -98,13 +98,13 @@ export function listUndeclared(
     );
   const [anyNode] = input.cluster.nodes;
   if (isListed || remembered.length === 0 || !anyNode) return seen;
-  // One node may be remembered twice: as the product has listed it, and as the cluster file has dropped it.
+  // A node may be remembered twice: once as the product listed it, and once as dropped from the cluster file.
   const { listed = [], dropped = [] } = Object.groupBy(remembered, ({ isDropped }) =>
     isDropped ? "dropped" : "listed",
   );
   const nodes = identifyNodes(input);
   const pairs = [listed, dropped].flatMap((members) => [...matchMembers(nodes, members, anyNode).pairs]);
-  // Without the other members, one would also match a node of another role on its host.
+  // The roles are checked, because without the other members a member could match a node of another role on its host.
   const declared = new Set(pairs.flatMap(([node, member]) => (hasRoles(node, member) ? member : [])));
   const earlier = remembered.filter(
     (member) =>
@@ -122,7 +122,10 @@ export function listAlarms(input: LayoutInput, remembered?: readonly ListedMembe
   ];
 }
 
-/** A member that is listed by its address cannot be matched to a node whose agent is silent, although the file may be right. */
+/**
+ * Describes an undeclared member for an alarm. A member that is listed by its address cannot be matched to a node whose agent is silent, so
+ * the message then says that the file may be right.
+ */
 function describeAlarm(input: LayoutInput, member: ListedMember): Difference {
   const difference = describeUndeclared(input, member);
   if (member.isDropped || !isAddress(splitEntry(member.host ?? member.name).host)) return difference;
@@ -156,7 +159,7 @@ function compareMembers(input: LayoutInput): Comparison {
   const [whole, ...moreWhole] = matchings.filter(({ unlisted }) => 2 * unlisted.length < cluster.nodes.length);
   const unlisted = definition.layout?.listsStopped ? (whole?.unlisted ?? []) : [];
   const differences: Difference[] = [
-    // Such a member takes part in elections, and may contain newer data than a node that starts.
+    // A member that a binding lists takes part in elections, and may have newer data than a node that starts.
     ...(ofBindings ?? [])
       .map((member) => undeclared.find((one) => isSameMember(one, member)) ?? member)
       .filter((member) => !isGone(member))
@@ -224,13 +227,13 @@ const isSameMember = (a: ListedMember, b: ListedMember): boolean =>
 const isRetired = ({ retired = [] }: Cluster, { name }: ListedMember): boolean =>
   retired.some((one) => [name.toLowerCase(), splitEntry(name).host].includes(one.toLowerCase()));
 
-/** A new node may take the name of a retired one. */
+/** Whether the cluster file declares a node with exactly this name. A new node may take the name of a retired one. */
 const isDeclaredByName = ({ nodes }: Cluster, { name }: ListedMember): boolean =>
   nodes.some(({ host, member, port }) => [member, host, `${host}:${port}`].includes(name));
 
 interface Answer<Value> {
   readonly node: ClusterNode;
-  /** Undefined if it is unknown. */
+  /** Undefined if the node's answer is unknown. */
   readonly value: Value | undefined;
   readonly reason: string;
 }
@@ -250,7 +253,7 @@ interface KeptAnswer {
   readonly value: Answer<unknown>;
 }
 
-/** By node and expression. Each status and each decision asks again, mostly about the same observations. */
+/** Cached answers, by node and expression. Each status and each decision asks again, mostly about the same observations. */
 const keptAnswers = new WeakMap<ClusterNode, Map<string, KeptAnswer>>();
 
 function askNode<Value>(

@@ -10,21 +10,24 @@ const ROLE_MISMATCH = "role-mismatch";
 
 export interface Difference {
   readonly rule: string;
-  /** The declared node that it is about. */
+  /** The declared node that the difference is about, if any. */
   readonly node: string | null;
   /** The member that the file lacks. */
   readonly member: ListedMember | null;
-  /** `all`: starts too. `stops`: whatever takes a node down. `turns`: only what relies on a majority, and it raises no alarm. */
+  /**
+   * What the difference refuses. `all`: everything, including starts. `stops`: whatever takes a node down. `turns`: only what relies on a
+   * majority; such a difference raises no alarm.
+   */
   readonly refuses: "all" | "stops" | "turns";
   readonly message: string;
   /** Completes "Passes when". */
   readonly passesWhen: string;
 }
 
-/** A name that YAML could misread is quoted. */
+/** Quotes a name if YAML could misread it. */
 const quote = (name: string): string => (/^[a-z][\w.-]*$/i.test(name) ? name : JSON.stringify(name));
 
-/** The entry under `nodes`. A word in capitals stands for what the product does not tell. */
+/** Formats the entry to add under `nodes` for a member. HOST or ROLE stands in for a value that the product does not report. */
 function formatNodeLine(definition: Definition, { name, host, roles = [], role }: ListedMember): string {
   const known = Object.keys(definition.roles);
   const ownRoles = roles.join(", ") || role || (known.length === 1 ? known[0] : "ROLE");
@@ -96,7 +99,7 @@ export const describeOtherRoles = (
   passesWhen: `nodes.${node.name} in the cluster file has \`roles: [${roles.join(", ")}]\``,
 });
 
-/** The product may only remember the role, from before its server was taken out of use. */
+/** Describes a node that the product lists with other roles. The product may only remember a role whose server is no longer in use. */
 export function describeListedRoles(compared: Compared, node: ClusterNode, member: ListedMember): Difference {
   const { role, roles = [], votes, runs } = member;
   const difference = describeOtherRoles(compared.definition, node, role ? [...node.roles, role] : roles);
@@ -119,6 +122,6 @@ export const describeOtherOption = (
   passesWhen: `the cluster file has \`${option}: ${value}\` under options`,
 });
 
-/** For an alarm or a warning. */
+/** Formats a difference for an alarm or a warning. */
 export const formatDifference = ({ message, passesWhen }: Difference): string =>
   `${message}. Resolved when ${passesWhen}`;

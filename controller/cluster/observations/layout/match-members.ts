@@ -5,7 +5,7 @@ import type { ListedMember } from "./read-layout.ts";
 
 export interface IdentifiedNode {
   readonly node: ClusterNode;
-  /** Of its host. Empty if its agent has not reported them. */
+  /** The addresses of the node's host. Empty if its agent has not reported them. */
   readonly addresses: readonly string[];
   /** What the node calls itself. Null if that is unknown. */
   readonly ownName: string | null;
@@ -25,7 +25,7 @@ export const hasRoles = ({ roles: declared }: ClusterNode, { roles = [], role }:
   (role === undefined || declared.includes(role)) &&
   (roles.length === 0 || [...roles, ...declared].every((one) => roles.includes(one) && declared.includes(one)));
 
-/** `teller`: the node that has listed them. `resolved`: the addresses that their names have on its host. */
+/** Pairs members with nodes. `teller` is the node that listed the members, and `resolved` maps their names to addresses on its host. */
 export function matchMembers(
   nodes: readonly IdentifiedNode[],
   members: readonly ListedMember[],
@@ -76,8 +76,9 @@ export function matchMembers(
 }
 
 /**
- * A name that matches no node proves nothing if the product has its own names for most nodes, or if it is an address and those of a
- * node are unknown. Such members are undeclared only if they outnumber the nodes that they could be.
+ * Sorts the unpaired members and nodes into undeclared, unidentified and unlisted ones. A name that matches no node proves nothing if the
+ * product has its own names for most nodes, or if it is an address and a node's addresses are unknown. Such members are undeclared only if
+ * they outnumber the nodes that they could be.
  */
 function countRest(
   nodes: readonly IdentifiedNode[],

@@ -1,4 +1,4 @@
-/** What one node tells of its cluster's layout. `muster discover` and the comparison with the cluster file both read it here. Pure. */
+/** Reads what one node reports about its cluster's layout, for `muster discover` and for the comparison with the cluster file. Pure. */
 import { z } from "zod";
 import { type Evaluated, freeNames, type Scope } from "../../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../../shared/definition/conditions/probe-variable.ts";
@@ -14,21 +14,21 @@ export const rolesSchema = z.array(text).max(LIMITS.names);
 
 const memberSchema = z.object({
   name: text,
-  /** Its host, if the name does not tell that. */
+  /** The member's host, if its name does not show it. */
   host: text.optional(),
-  /** All of its roles. Empty if they are unknown. */
+  /** All of the member's roles. Empty if they are unknown. */
   roles: rolesSchema.optional(),
-  /** One of its roles. */
+  /** One of the member's roles, which may have others too. */
   role: text.optional(),
   runs: z.boolean().optional(),
-  /** The product counts it towards its majority. */
+  /** Whether the product counts the member towards its majority. */
   votes: z.boolean().optional(),
 });
 
 export interface ListedMember extends z.infer<typeof memberSchema> {
-  /** A binding lists it, so it may have taken writes after the declared nodes had stopped. */
+  /** Set if a binding lists the member, which may then have taken writes after the declared nodes had stopped. */
   readonly mayLead?: true;
-  /** Only an earlier cluster file names it. */
+  /** Set if only an earlier cluster file names the member. */
   readonly isDropped?: true;
 }
 
@@ -45,14 +45,14 @@ export interface NodeReading {
   readonly explain: (source: string, result: Evaluated) => string;
 }
 
-/** Of the node's host. Empty if its agent has not reported them. */
+/** Returns the addresses of the node's host. The list is empty if its agent has not reported them. */
 export function readAddresses(readObservation: ObservationReader, node: string): readonly string[] {
   const rollCall = readObservation(node, ROLL_CALL_PROBE);
   const { address } = ((rollCall.seen && rollCall.value) || {}) as { address?: unknown };
   return typeof address === "string" ? [address] : (readNodeSite(readObservation, node)?.addresses ?? []);
 }
 
-/** By name in lower case: the addresses that the node's host has found for the members that the node lists. */
+/** Returns the addresses to which the node's host has resolved the members that the node lists, keyed by name in lower case. */
 export const readResolvedNames = (readObservation: ObservationReader, node: string): Map<string, readonly string[]> =>
   new Map(readNodeSite(readObservation, node)?.resolved?.map(({ name, addresses }) => [name, addresses]));
 
@@ -67,7 +67,7 @@ export function readNodeLayout(input: ConditionInput, probes: readonly string[],
   const site = readNodeSite(readObservation, node.name);
   const own = site?.servers.filter(({ server, unit }) => site.units[server] === unit) ?? [];
   const found = Object.fromEntries(own.map((one) => [one.server, one]));
-  // Why a probe has no value tells what a person must supply.
+  // Expressions can read why a probe has no value, because that shows what a person must supply.
   const failed = readings.flatMap(({ probe, reading }) => (reading.seen ? [] : [[variableOf(probe), reading.reason]]));
   const scope: Scope = {
     found,

@@ -1,6 +1,6 @@
 /**
- * Chooses the bound node that starts first, by the copies of the data on disk. They beat what is remembered, and a
- * person cannot choose an older copy without being told. Pure.
+ * Chooses the bound node that starts first, by comparing the copies of the data on disk. The copies take precedence over the cluster
+ * record, and a person cannot choose an older copy without being told. Pure.
  */
 
 import { type Cluster, type ClusterNode, findNode, nodeNamed } from "../../../../shared/cluster/cluster.ts";
@@ -42,11 +42,14 @@ interface Question {
   readonly seen: Exclude<ObservedBinding, { is: "seen" }>;
   readonly fact: RecordedBinding | undefined;
   readonly copies: Copies;
-  /** What the cluster's data are a copy of, if that is known. */
+  /** The identity of the cluster's database, or null if it is unknown. */
   readonly identity: string | null;
 }
 
-/** Null if the copies do not tell yet who is bound: the plan begins with a stop of nodes that run. */
+/**
+ * Collects the copies and records from which to choose the bound node. Returns null if the copies cannot decide that for this plan, for
+ * example because it begins by stopping nodes that run.
+ */
 export function copiesToGoBy(
   request: PlanRequest,
   snapshot: ClusterSnapshot,
@@ -79,7 +82,7 @@ export function copiesToGoBy(
   return { name, copies: compared, recorded, identity, wasReadable };
 }
 
-/** The stop of a serving cluster finds out whether its copies can be read. Any other plan goes by what is remembered. */
+/** Sets `wasReadable` if the copies can be read. The stop of a serving cluster finds that out, and other plans use the cluster record. */
 export function markReadable(
   { cluster, definition, options, clusterRecord, readObservation }: PlanRequest,
   name: string,
@@ -108,7 +111,10 @@ export function listPossiblyBound(
   return isConfirmed && running.every((node) => options.without.includes(node.name)) ? [] : running;
 }
 
-/** The nodes that a start or an outage leaves out, and whose copies it reads if they are stopped. A person who names the first node has given them up. */
+/**
+ * Returns the nodes that a start or an outage leaves out, and whose copies it reads if they are stopped. The list is empty if a person
+ * names the first node, because that gives up these copies.
+ */
 export function listComparable(
   cluster: Cluster,
   { bindings }: Definition,
@@ -127,7 +133,7 @@ export function listComparable(
 const isStopped = (snapshot: ClusterSnapshot, node: ClusterNode): boolean =>
   evaluateState(snapshot, node, goalOf(snapshot.definition, "stop")).verdict.holds === "yes";
 
-/** For a start: checks the copy that all others will follow, whoever or whatever chose it. */
+/** Checks the copy that all others will follow in a start, however it was chosen. */
 export function checkCopies(
   chosen: Outcome,
   evidence: CopyEvidence,
@@ -164,11 +170,11 @@ function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { clusterRecord
       ? outcome
       : { ...outcome, warnings: [`No copy could be read. ${listCopies(copies)}.`] };
   const { node } = outcome.bound;
-  // That has a refusal of its own.
+  // A bound node that is left out has a refusal of its own.
   if (options.without.includes(node)) return outcome;
   const defect = refuseDefect(evidence, node);
   const mine = copies.read.find((copy) => copy.node === node);
-  // A copy that was rolled back stays known as such.
+  // For a copy that was rolled back, the earlier record is kept, so that the rollback can still be detected.
   const current = copies.read.filter((copy) => findRollback(copy, recorded) === null);
   const expected = [...current, ...recorded.filter((copy) => !current.some((one) => one.node === copy.node))];
   const bound: PlannedBinding = {
@@ -212,7 +218,7 @@ export function byCopies(question: Question): Outcome {
 }
 
 /**
- * Whether nodes run that could elect one of themselves, and have not. A start then only adds a better candidate. Not so where the first
+ * Whether nodes run that could elect a leader, but have not. A start then only adds a better candidate. The result is false if the first
  * node has a command of its own, which founds a cluster.
  */
 export function awaitsElection({ cluster, definition, verb, readObservation }: PlanRequest, name: string): boolean {

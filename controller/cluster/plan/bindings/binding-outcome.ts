@@ -12,7 +12,7 @@ export interface Outcome {
 export const accept = (bound: PlannedBinding): Outcome => ({ bound, refused: [], notes: [] });
 export const refuse = (refusal: Refusal): Outcome => ({ bound: null, refused: [refusal], notes: [] });
 
-/** No node is known to be bound. */
+/** The fields of a planned binding whose node no listing has reported. */
 export const unseen = { identity: null, detail: "", by: [], ageMs: null };
 
 export const fromRecord = (recordedBinding: RecordedBinding): PlannedBinding => ({
@@ -24,6 +24,6 @@ export const fromRecord = (recordedBinding: RecordedBinding): PlannedBinding => 
   ageMs: null,
 });
 
-/** What is remembered, for the node that a person names. */
+/** Returns the recorded identity and detail of a binding if the record is about this node, which a person has named. */
 export const remembered = (recordedBinding: RecordedBinding | undefined, node: string) =>
   recordedBinding?.node === node ? { identity: recordedBinding.identity, detail: recordedBinding.detail } : {};

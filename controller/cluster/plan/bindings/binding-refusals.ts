@@ -1,4 +1,4 @@
-/** Refusals about bindings. Each first says what is safe, and which node the copies on disk suggest. */
+/** Builds the refusals about bindings. Each first says what is safe, and which node the copies on disk suggest. */
 import { inOneUnit } from "../../../../shared/duration-text.ts";
 import type { ObservedBinding } from "../../observations/bindings.ts";
 import {
@@ -16,7 +16,10 @@ import type { ObservationReader } from "../../observations/observation-reader.ts
 import type { RecordedBinding, Refusal } from "../plan-types.ts";
 import { listCopies } from "./first-copy.ts";
 
-/** `advised`: the node to name, if it is known. */
+/**
+ * Refuses a plan because the listings do not establish the bound node. `given` is true if --leader names a node, and `advised` is the node
+ * to suggest, if one is known.
+ */
 export function contradicted(
   name: string,
   seen: Exclude<ObservedBinding, { is: "seen" }>,
@@ -58,8 +61,8 @@ export function contradicted(
 }
 
 /**
- * `copies`: what each copy shows, if any could be read. Without them nobody is suggested: who leads may have moved since it was recorded.
- * `silent`: the probe that should name the leader and did not answer.
+ * Refuses a plan because no finished stop has confirmed the recorded bound node. `copies` is null if none could be read. No node is then
+ * suggested, because the lead may have moved since it was recorded. `silent` is the probe that should name the leader and did not answer.
  */
 export function unconfirmed(
   name: string,
@@ -91,7 +94,7 @@ export interface SilentProbe {
   readonly says: string;
 }
 
-/** Null if the probe answered everywhere, or was not asked. */
+/** Describes on which nodes a probe failed, and why. Returns null if it answered everywhere, or was not asked. */
 export function silentProbe(probe: string, nodes: readonly string[], read: ObservationReader): SilentProbe | null {
   const failed = nodes.flatMap((node) => {
     const reading = read(node, probe);
@@ -103,7 +106,7 @@ export function silentProbe(probe: string, nodes: readonly string[], read: Obser
   return { probe, says: `${probe} did not answer ${where.join("; ")}` };
 }
 
-/** Nothing is remembered, and the copies do not decide. */
+/** Refuses a plan where the cluster record names no bound node, and the copies do not decide. */
 export function unknownBinding(name: string, copies: Copies): Refusal {
   const advised = advisedOf(copies, undefined);
   return {
@@ -126,7 +129,10 @@ function namesLast(name: string, advised: string | null, { read, unread }: Copie
   return `${cure}. If the data of ${missing} are lost for good, use --leader ${top.node}, the newest copy that is left; writes that only ${missing} had are then lost`;
 }
 
-/** The bound node runs, perhaps started by hand. Stopped nodes that join it give up whatever it lacks. */
+/**
+ * Refuses a start if the bound node already runs, perhaps started by hand, and its copy conflicts with that of a stopped node. Nodes that
+ * join it give up whatever it lacks. Returns null if there is no conflict.
+ */
 export function refuseRunning(
   name: string,
   node: string,
@@ -140,10 +146,13 @@ export function refuseRunning(
   return { ...refusal, message: `${node} runs, but ${refusal.message}`, passesWhen };
 }
 
-/** Enough for a few sources. */
+/** The most characters of a transaction set that a message shows. That is enough for a few sources. */
 const SHOWN_SET_LENGTH = 200;
 
-/** Null unless each of two copies has transactions that the other lacks. It advises neither: the larger one need not be the right one. */
+/**
+ * Refuses a plan if each of two copies has transactions that the other lacks, or else returns null. The refusal recommends neither copy,
+ * because the larger one need not be the right one.
+ */
 export function refuseDiverged(name: string, copies: Copies): Refusal | null {
   const [a, b] = findDiverged(copies) ?? [];
   if (!a || !b) return null;
@@ -161,7 +170,10 @@ export function refuseDiverged(name: string, copies: Copies): Refusal | null {
   };
 }
 
-/** After a crash, a disk shows only a lower bound. The copy to prefer then contains the writer's last record, or is the last leader's and ahead. */
+/**
+ * Returns a copy that is probably newer than this node's, if there is one. After a crash, a disk shows only a lower bound. The copy to
+ * prefer then contains the writer's last record, or is the last leader's and is ahead.
+ */
 export function findLikelyNewer(
   copies: Copies,
   node: string,
@@ -195,7 +207,7 @@ export function behind(name: string, node: string, copies: Copies, likelyNewer?:
   return mixed ? [mixed] : [];
 }
 
-/** Null unless another node has a copy of other data than this one. */
+/** Refuses a plan if another node has a copy of a different database than this node. Otherwise returns null. */
 export function refuseMixed(name: string, node: string, copies: Copies): Refusal | null {
   const other = differentCopy(copies, node);
   if (!other) return null;
@@ -216,7 +228,7 @@ export const anotherDatabase = (name: string, node: string, identity: string, re
   override: `--leader ${node}`,
 });
 
-/** The node that the copies suggest. Never one with an older copy, and none if an unread copy may be more recent. */
+/** Returns the node that the copies suggest, which never has an older copy. Returns null if an unread copy may be more recent. */
 export function advisedOf(copies: Copies, recordedBinding: RecordedBinding | undefined): string | null {
   const far = furthest(copies);
   if (far.is === "decided") return far.nodes.find((node) => node === recordedBinding?.node) ?? far.nodes[0] ?? null;
@@ -239,7 +251,7 @@ function undecidedBy(copies: Copies): string {
 export const when = ({ atMs }: RecordedBinding, wallMs: number | undefined) =>
   `${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")}Z${ago(atMs, wallMs)}`;
 
-/** Empty if the age is unknown or the clock went backwards. */
+/** Formats the age of a time as ", AGE ago". Returns an empty string if the age is unknown or the clock went backwards. */
 function ago(atMs: number, wallMs: number | undefined): string {
   return wallMs === undefined || wallMs < atMs ? "" : `, ${inOneUnit(wallMs - atMs, Math.ceil)} ago`;
 }
@@ -251,7 +263,7 @@ export const notACandidate = (name: string, given: string, able: readonly string
   override: null,
 });
 
-/** `survivor`: the declared node with the newest copy, if that is known. */
+/** Refuses a start because the file lacks the last bound node. `survivor` is the declared node with the newest copy, if that is known. */
 export const refuseUndeclared = (name: string, { node }: RecordedBinding, survivor = "NODE"): Refusal => ({
   rule: `${name}-left-out`,
   message: `${node} was ${name} and is not a declared node, so its copy was not read; one that may lack its last writes would take its place`,

@@ -1,6 +1,6 @@
 /**
- * Whether a node's copy may be the one that a cluster starts from, and what is lost if it is. The others replace their data with it, so
- * a copy that was not read never passes while another one can be read. For the plan, and again right before the command. Pure.
+ * Checks whether a cluster may start from a node's copy, and what is lost if it does. The other nodes replace their data with that copy, so
+ * an unread copy never passes while another one can be read. The check runs for the plan, and again right before the command. Pure.
  */
 import {
   type Copies,
@@ -19,7 +19,7 @@ export interface CopyEvidence {
   readonly copies: Copies;
   /** The copies as the last stop, or the plan, read them. */
   readonly recorded: readonly Copy[];
-  /** What the cluster's data are a copy of, if that is known. */
+  /** The identity of the cluster's database, or null if it is unknown. */
   readonly identity: string | null;
   /** Copies can normally be read at this site, even if none is recorded. */
   readonly wasReadable?: boolean;
@@ -27,7 +27,7 @@ export interface CopyEvidence {
 
 interface Defect {
   readonly kind: "unread" | "foreign" | "outdated";
-  /** Follows "the copy of NODE". */
+  /** The words that follow "the copy of NODE" in a message. */
   readonly says: string;
 }
 
@@ -55,7 +55,10 @@ export function findSurvivor({ copies, identity }: CopyEvidence): Copy | null {
   return own.every(({ of }) => of === own[0]?.of) ? (own[0] ?? null) : null;
 }
 
-/** Null if nothing is wrong with the node's own copy. `how`: what comes before the flags that start from another one. */
+/**
+ * Refuses a start from this node if its copy is unread, foreign or outdated, or else returns null. `how` is the text that the advice puts
+ * before the flags for starting from another node.
+ */
 export function refuseDefect(evidence: CopyEvidence, node: string, how = "use"): Refusal | null {
   const { name, copies } = evidence;
   const defect = findDefect(evidence, node);
@@ -73,7 +76,7 @@ export function refuseDefect(evidence: CopyEvidence, node: string, how = "use"):
   };
 }
 
-/** For a node that is left out, whose copy was expected to have nothing that the first node lacks. */
+/** Refuses a start that leaves out a node whose copy is not shown to be dispensable, as it was expected to be. */
 export const refuseNeeded = ({ name, copies }: CopyEvidence, node: string): Refusal => ({
   rule: `${name}-left-out`,
   message: `${node} is left out, and is not seen stopped with a copy that the others can do without. ${listCopies(copies)}`,
@@ -83,8 +86,8 @@ export const refuseNeeded = ({ name, copies }: CopyEvidence, node: string): Refu
 });
 
 /**
- * Some sites let Muster read no copy at all, and a cluster may be rebuilt on purpose. There is then no better copy to protect, and the plan
- * warns instead.
+ * Whether a defect causes only a warning, because there is no better copy to protect. Some sites let Muster read no copy at all, and a
+ * cluster may be rebuilt on purpose.
  */
 function isTolerated(
   { copies, recorded, identity, wasReadable }: CopyEvidence,
@@ -126,7 +129,7 @@ export function hasPassedRecord({ copies, recorded }: CopyEvidence, node: string
   return recorded.every((before) => before.of === copy.of && hasPassed(before));
 }
 
-/** What a start from this node may lose. `last`: the node that is known to have stopped last. */
+/** Returns warnings about what a start from this node may lose. `last` is the node that is known to have stopped last, or null. */
 export function warnOfLoss(evidence: CopyEvidence, node: string, last: string | null): string[] {
   const { copies } = evidence;
   const lost = last === null || last === node ? null : findDefect(evidence, last);

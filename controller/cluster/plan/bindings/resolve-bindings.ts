@@ -1,6 +1,6 @@
 /**
- * Resolves the bindings of a plan. An observation beats what a person says, and that beats what is remembered. A
- * binding that stays unknown refuses the plan.
+ * Resolves the bindings of a plan, such as the leader. An observation takes precedence over what a person says, and that over the cluster
+ * record. A binding that stays unknown refuses the plan.
  */
 
 import { findNode } from "../../../../shared/cluster/cluster.ts";
@@ -99,12 +99,15 @@ function resolveOne(
   if (seen.is !== "unknown") return refuse(contradicted(name, seen, false));
   if (recordedBinding?.standing === "confirmed-at-stop") return accept(fromRecord(recordedBinding));
   if (!recordedBinding) return refuse(contradicted(name, seen, false));
-  // Where files show how far a node came, nobody expects a listing of stopped nodes.
+  // If the definition reads the copies from disk, the listing of stopped nodes is not expected to answer.
   const silent = binding.furthest ? null : silentProbe(binding.probe, able.map(nameOf), request.readObservation);
   return refuse(unconfirmed(name, recordedBinding, null, request.wallMs, silent));
 }
 
-/** Without the bound node, the order of a stop is unknown. A single running candidate has no order, so a stop that cannot wait for one goes ahead. */
+/**
+ * Handles a stop for which no listing names the bound node, so that the order is unknown. The stop is refused, unless it cannot wait and
+ * only one candidate runs, which needs no order.
+ */
 function resolveUnlistedStop(
   { verb, options }: PlanRequest,
   name: string,
@@ -182,8 +185,8 @@ function seenNow(
 }
 
 /**
- * Without the node that was bound, the first one to start takes its place. That must not be an old copy unless a person
- * names it.
+ * Refuses a start that leaves out the bound node. The first node to start would take its place, and that must not be an old copy unless a
+ * person names it.
  */
 function leftOut(
   { options, cluster, definition }: PlanRequest,
@@ -205,7 +208,7 @@ function leftOut(
   ];
 }
 
-/** For a product whose copies cannot be compared. */
+/** Warns if --leader names another node than the one that stopped last. This is for products whose copies cannot be compared. */
 function warnOfOtherFirst(
   { definition, clusterRecord }: PlanRequest,
   name: string,

@@ -1,6 +1,6 @@
 /**
- * Chooses the first node where a copy can be read only after its server has started (`furthest.afterStart`). The plan names a provisional
- * node, and the run compares the copies. No copy is taken for older unless it was read or a person gives it up by name. Pure.
+ * Chooses the first node to start where a copy can be read only after its server has started (`furthest.afterStart`). The plan names a
+ * provisional node, and the run compares the copies. No copy counts as older unless it was read or a person gives it up by name. Pure.
  */
 import { candidates, type ObservedBinding } from "../../observations/bindings.ts";
 import { copiesOf, describeCopies, furthest } from "../../observations/most-advanced.ts";
@@ -16,12 +16,12 @@ export function isChosenInRun(
   [first]: readonly Part[],
   seen: ObservedBinding,
 ): boolean {
-  // From files alone a stop has no order: the bound node may well be running.
+  // Without probes, the order of a stop is unknown, because the bound node may well be running.
   const applies = first === "start" || (first === "stop" && probing !== "none");
   return applies && seen.is === "unknown" && definition.bindings[name]?.furthest?.afterStart === true;
 }
 
-/** A restart that leaves a copy out is refused now, not when everything is down. */
+/** Refuses a restart that leaves a copy out. It is refused when planned, and not later when everything is down. */
 export function refuseRestart(
   { cluster, definition, options }: PlanRequest,
   name: string,
@@ -36,7 +36,7 @@ export function refuseRestart(
   );
 }
 
-/** For a stop or a start while no listing names the bound node. `able`: the candidates. */
+/** Chooses the bound node for a stop or a start while no listing names one. `able` lists the binding's candidates. */
 export function planStartedCopies(
   { cluster, definition, clusterRecord, options, readObservation }: PlanRequest,
   name: string,
@@ -73,7 +73,10 @@ const refuseLeftOut = (name: string, nodes: readonly string[]): Refusal[] =>
     risk: `loses the writes that only ${node} has. It must be off, and must get a new copy before it joins again`,
   }));
 
-/** `first` may start once every refusal is overridden. It is `preferred` if that is as new as any, or if a person named it. */
+/**
+ * Chooses the node that starts first, which may start once every refusal is overridden. That node is `preferred` if its copy is as new as
+ * any, or if a person named it (`isGiven`).
+ */
 export function chooseFirst(
   evidence: CopyEvidence,
   preferred: string,
@@ -97,7 +100,7 @@ export function chooseFirst(
   return { first, refused: [...unread, ...(isBest ? [] : [refuseChoice(evidence, first)]), ...refuseLosses(evidence)] };
 }
 
-/** Never overridden: the node whose writes are given up must stay out. */
+/** Refuses a first node that is not known to have the newest copy. There is no override: a node whose writes are given up must stay out. */
 function refuseChoice({ name, copies }: CopyEvidence, node: string): Refusal {
   const diverged = refuseDiverged(name, copies);
   if (diverged) return diverged;
@@ -110,7 +113,7 @@ function refuseChoice({ name, copies }: CopyEvidence, node: string): Refusal {
   };
 }
 
-/** Copies that may have had the newest writes and no longer show them. */
+/** Returns a refusal for each copy that may have had the newest writes and no longer shows them. */
 function refuseLosses({ name, copies, recorded, identity }: CopyEvidence): Refusal[] {
   const refuseLoss = (kind: string, node: string, says: string): Refusal => ({
     rule: `${name}-${kind}`,

@@ -1,7 +1,10 @@
 /** What a plan says about `--manual` and `--step`. Pure. */
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 
-/** Only the run itself checks, right before a reboot, that the host's other clusters can do without it. */
+/**
+ * Refuses a manual run that includes a reboot. Only the run itself checks, right before a reboot, that the host's other clusters can do
+ * without the host.
+ */
 export function refuseManualReboot({ options, definition }: PlanRequest, phases: readonly PlannedPhase[]): Refusal[] {
   if (!options.manual || !phases.some(({ action }) => definition.actions[action]?.ends === "reboot")) return [];
   const passesWhen = "you leave out the reboot, or use --step";

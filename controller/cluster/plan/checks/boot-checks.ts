@@ -48,8 +48,8 @@ function readFindings(reading: Reading): readonly BootFinding[] {
 }
 
 /**
- * A fault refuses where Muster may reboot the host. A drain is taken as leave to reboot, so it is refused for a volume, which can cost data.
- * Otherwise the plan warns.
+ * Returns the refusals and warnings of the boot checks. A fault refuses the plan where Muster may reboot the host. A drain counts as
+ * permission to reboot, so it is refused if a volume would not be mounted, which can cost data. Any other fault is a warning.
  */
 export function evaluateBootChecks(
   request: PlanRequest,
@@ -81,7 +81,9 @@ export function evaluateBootChecks(
   return { refused, warnings };
 }
 
-/** A stop with a deadline must not wait for any check. */
+/**
+ * Whether the boot checks apply to a request. They do not apply to a start or a return, or to a stop with a deadline, which cannot wait.
+ */
 export const checksBoot = ({
   verb,
   options,

@@ -1,4 +1,4 @@
-/** A node that systemd stops along with another counts as stopped by that step, so the job must have stopped it properly before. Pure. */
+/** Refuses a plan in which systemd would stop one node along with another, unless the job has properly stopped that node before. Pure. */
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
 import { isStopAction } from "../../../../shared/definition/goals.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
@@ -14,7 +14,7 @@ const DEPENDENT_UNIT = "dependent-unit";
 
 const LINKS_CHARACTERS = 400;
 
-/** "patroni.service has Requires=etcd.service". */
+/** Describes the dependencies between units, as in "patroni.service has Requires=etcd.service". */
 export function describeLinks({ links }: Pick<DependentNode, "links">): string {
   const settings = links.map(({ stopped, dependent, setting }) =>
     setting === "PropagatesStopTo"
@@ -24,7 +24,7 @@ export function describeLinks({ links }: Pick<DependentNode, "links">): string {
   return shortenText(sanitize(settings.join(", and ")).replaceAll(/\s+/g, " "), LINKS_CHARACTERS);
 }
 
-/** A restart of the server through the product's own tool leaves its unit running. */
+/** Whether a phase stops its nodes' units. A restart of the server through the product's own tool leaves the unit running. */
 function stopsUnit(definition: Definition, phase: PlannedPhase): boolean {
   const action = definition.actions[phase.action];
   if (!runsAction(phase) || !isStopAction(definition, phase.action, phase.until)) return false;
@@ -36,8 +36,8 @@ export const listStoppedNodes = (definition: Definition, { phases }: Plan): Set<
   new Set(phases.flatMap((phase) => (stopsUnit(definition, phase) ? phase.nodes : [])));
 
 /**
- * Leaves out a node of the plan's own cluster that an earlier step has stopped. `takesWholeHosts`: the plan stands for drains, which
- * start no node of a host before all are down.
+ * Returns the dependencies in `found` that matter, leaving out a dependent node of the plan's own cluster that an earlier step has stopped.
+ * `takesWholeHosts` means that the plan stands for drains, which start no node of a host before all are down.
  */
 export function omitStoppedInTurn(
   definition: Definition,
@@ -63,7 +63,7 @@ export function omitStoppedInTurn(
   return [...unprepared];
 }
 
-/** One refusal for each cluster that would lose nodes. */
+/** Adds a refusal to the plan for each cluster that would lose nodes. */
 export function refuseDependentUnits(plan: Plan, found: readonly UnitDependency[], overrides: readonly string[]): Plan {
   if (found.length === 0) return plan;
   const refusals = [...Map.groupBy(found, ({ cluster }) => cluster)].flatMap(

@@ -27,9 +27,9 @@ export interface RuleInput {
 export interface BrokenRule {
   /** Null if the result is about several nodes together. */
   readonly node: string | null;
-  /** False: the rule could not be evaluated. */
+  /** False if the rule could not be evaluated. */
   readonly known: boolean;
-  /** Why not, if it is about one node. */
+  /** Why the rule could not be evaluated, if the result is about one node. */
   readonly why?: string;
   readonly refusal: Refusal;
 }
@@ -44,14 +44,17 @@ export function evaluateRule(question: RuleInput, name: string, written: RuleDef
   return about.flatMap((node) => broken(request, snapshot, name, written, node, boundNodes));
 }
 
-/** Empty if the rule is disabled, or if its nodes are unknown, which refuses the plan under a name of its own. */
+/**
+ * Returns the nodes to which a rule applies. There are none if the rule is disabled, or if its binding is unknown, which has a refusal of
+ * its own.
+ */
 export function ruleNodes(input: RuleInput, rule: RuleDefinition): readonly ClusterNode[] {
   const { request, acted, boundNodes } = input;
   if (!isEnabledHere(request.definition, rule, request.cluster.options)) return [];
   const binding = bindingOf(rule.on);
   if (binding !== null && boundNodes[binding] === undefined) return [];
   const isOfActed = rule.about === "acted" && rule.agree === undefined;
-  // A run asks for each node in turn.
+  // A run evaluates the rule for one node at a time, so that case avoids going through all nodes.
   const nodes =
     isOfActed && acted.size === 1
       ? [...acted].flatMap((name) => findNode(request.cluster, name) ?? [])
@@ -68,14 +71,17 @@ export function ruleNodes(input: RuleInput, rule: RuleDefinition): readonly Clus
   return isOfActed ? about.filter((node) => acted.has(node.name)) : about;
 }
 
-/** A node that returns may have started at boot. The plan of a restart counts only the nodes of its stop as acted on. */
+/**
+ * Whether the plan starts this node. A node that returns counts even if it has started at boot. A restart ignores `acted`, which lists only
+ * the nodes of its stop.
+ */
 function isStarting({ request: { verb, options }, snapshot, acted }: RuleInput, node: ClusterNode): boolean {
   if (verb === "return" && options.nodes?.includes(node.name)) return true;
   const isStarted = verb === "restart" || (!isVerbAmong(verb, ["drain", "ok-to-stop"]) && acted.has(node.name));
   return isStarted && nodeStateNow(snapshot, node).isNow !== "up";
 }
 
-/** Declarations and options come from the file. Everything else must be observed. */
+/** Whether a rule reads only declarations and options, which come from the cluster file and need no observation. */
 export function readsFileOnly({ passes, agree }: RuleDefinition): boolean {
   return [...freeNames(passes ?? agree ?? "true")].every((name) => name === "node" || name === "option");
 }
@@ -110,14 +116,16 @@ function measuredOf({ falls }: RuleDefinition, scope: Readonly<Record<string, un
   return value === null || limit === null ? {} : { measured: { value, limit } };
 }
 
-/** Null if it is unknown or not a number. CEL integers are bigint. */
+/** Evaluates an expression as a number. Returns null if it is unknown or not a number. CEL integers are bigint. */
 function numberOf(expression: string, scope: Readonly<Record<string, unknown>>): number | null {
   const result = evaluate(expression, scope);
   if (!result.known || (typeof result.value !== "number" && typeof result.value !== "bigint")) return null;
   return Number(result.value);
 }
 
-/** A missing observation explains more than the name of its missing value. Any other error is the reason itself. */
+/**
+ * Says why an expression is unknown. If an observation is missing, its reason is used, since it explains more than the evaluation error.
+ */
 function whyUnknown(
   request: PlanRequest,
   node: ClusterNode,
@@ -133,7 +141,7 @@ function whyUnknown(
   return reason;
 }
 
-/** All nodes with a known value must agree. Names the first two that differ. */
+/** Evaluates a rule with `agree`: all nodes with a known value must have the same one. The refusal names the first two that differ. */
 function disagreement(
   request: PlanRequest,
   snapshot: ClusterSnapshot,
@@ -164,7 +172,7 @@ function disagreement(
   return [{ node: null, known: true, refusal: refusal(name, rule, says, name) }];
 }
 
-/** Its cause was not seen, so its advice may be wrong. */
+/** Returns the rule as it is reported when it could not be evaluated. No violation was seen then, so its usual advice may be wrong. */
 const unchecked = (rule: RuleDefinition): RuleDefinition => ({
   ...rule,
   passesWhen: rule.checkedWhen ?? rule.passesWhen,
@@ -181,8 +189,8 @@ function refusal(
 }
 
 /**
- * A rule about a bound node does not apply to nodes that are no candidates, such as an engine if the database has its
- * own hosts.
+ * Whether a node is a candidate of the named binding, or true if there is no binding. A rule about a bound node does not apply to other
+ * nodes, such as an engine whose database has its own hosts.
  */
 function isCandidate({ cluster, definition }: PlanRequest, name: string | null, node: ClusterNode): boolean {
   const binding = name === null ? undefined : definition.bindings[name];

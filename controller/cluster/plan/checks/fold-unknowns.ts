@@ -1,11 +1,14 @@
-/** An agent or a server that does not answer is one cause, however many checks it prevents. Only shortens a refused plan. Pure. */
+/** Shortens a refused plan: an agent or server that does not answer is reported once, however many checks it prevents. Pure. */
 
 import { describeNoNewResult, describeNoResult, describeSilence } from "../../observations/observation-reader.ts";
 import type { Plan, PlannedNode, Refusal } from "../plan-types.ts";
 
 const isOfSilence = ({ rule }: Refusal): boolean => rule === "agent-silent";
 
-/** `describeCall`: the address of a host's agent, and how the last call to it has ended. */
+/**
+ * Drops the messages that only repeat that a node did not answer. `describeCall` returns the address of a host's agent, and how the last
+ * call to it ended.
+ */
 export function foldUnknowns(plan: Plan, describeCall: (host: string) => string): Plan {
   // An agent that falls silent during the plan may have shown its node's state before.
   const isQuoted = (text: string, { node, host, isNow, evidence }: PlannedNode): boolean =>

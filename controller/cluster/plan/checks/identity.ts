@@ -1,4 +1,6 @@
-/** Who a node is: its name, its cluster, its data folder and its place in replication. The comparisons take the form of checks. Pure. */
+/**
+ * Reads a node's identity (its name, cluster, data folder and place in replication), and builds the checks that it stays the same. Pure.
+ */
 
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import type { IdentityPart, IdentityPartDefinition } from "../../../../shared/definition/schema/identity-schema.ts";
@@ -53,7 +55,10 @@ export const listDefinedChecks = memoizeLast((definition: Definition): Readonly<
   return { ...definition.checks, ...Object.fromEntries(ofIdentity.filter(([name]) => !definition.checks?.[name])) };
 });
 
-/** They compare with the record, which they read as `baseline.identity`. */
+/**
+ * Returns the checks that compare a node with its recorded identity, which they read as `baseline.identity`. `side` selects the running
+ * server (`is`) or its configuration (`next`).
+ */
 export function listRecordChecks(definition: Definition, side: "is" | "next"): RecordCheck[] {
   const says = side === "is" ? "has come back with" : "would start with";
   return listParts(definition).flatMap(([part, written]) => {
@@ -62,7 +67,7 @@ export function listRecordChecks(definition: Definition, side: "is" | "next"): R
   });
 }
 
-/** What the server says counts before its configuration. A part that cannot be read is left out. */
+/** Reads a node's identity from its server, or else from its configuration. A part that cannot be read is left out. */
 export function readIdentity(snapshot: ClusterSnapshot, node: ClusterNode): Identity {
   const known = listParts(snapshot.definition).flatMap(([part, { is, next }]) => {
     const results = [is, next].flatMap((source) => (source ? readValue({ snapshot, scope: {} }, node, source) : []));
@@ -79,6 +84,6 @@ export const listIdentityProbes = (definition: Definition, node: ClusterNode): s
     listParts(definition).flatMap(([, { is, next }]) => [is, next].filter((source) => source !== undefined)),
   );
 
-/** The parts that the product's configuration does not show. */
+/** Returns the titles of the identity's parts that the product's configuration does not show. */
 export const listUnshownParts = ({ identity = {} }: Definition): string[] =>
   PARTS.flatMap((part) => (identity[part]?.next ? [] : TITLES[part]));

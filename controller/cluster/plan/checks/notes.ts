@@ -1,4 +1,4 @@
-/** Notes of the definition about each node. They refuse nothing, but are worth reading before confirming. */
+/** Collects the definition's notes about each node for a plan. They refuse nothing, but are worth reading before confirming. */
 
 import { evaluate } from "../../../../shared/definition/conditions/expression.ts";
 import { isEnabledHere } from "../../../../shared/definition/feature-flags.ts";
@@ -9,7 +9,9 @@ import { type BoundNodes, select } from "../phases/select.ts";
 import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { ruleScope } from "./rule-scope.ts";
 
-/** What some nodes cannot be asked, although they count as up or for a requirement. Nodes with the same reason share a line. */
+/**
+ * Returns notes on what could not be asked of nodes that still count as up or for a requirement. Nodes with the same reason share a line.
+ */
 export function unaskedNotes(
   { definition, options }: PlanRequest,
   snapshot: ClusterSnapshot,

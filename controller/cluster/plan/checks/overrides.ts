@@ -1,13 +1,14 @@
 /**
- * Rules that a person goes on against, for every node or for one. Plans and journals contain them as text, which is read here and nowhere else.
+ * Parses and applies overrides, by which a person waives a rule for every node or for one. Plans and journals contain overrides as text,
+ * which is parsed only here.
  */
 import type { Plan, Refusal } from "../plan-types.ts";
 
 export interface Override {
   readonly rule: string;
-  /** Null: every node. */
+  /** The node for which the rule is waived. Null means every node. */
   readonly node: string | null;
-  /** False where it was given by name and nothing had refused the plan by that rule. */
+  /** False if a person gave the override although that rule had not refused the plan. */
   readonly wasNeeded: boolean;
 }
 
@@ -28,14 +29,14 @@ export function applyOverrides(
   return { refused, overridden };
 }
 
-/** Those of a plan as it was made. */
+/** Returns the overrides with which a plan was made. */
 export const overridesOf = ({ overridden, overrides = [] }: Pick<Plan, "overridden" | "overrides">): Override[] => [
-  // "RULE: MESSAGE" or "RULE:NODE: MESSAGE".
+  // Each text has the form "RULE: MESSAGE" or "RULE:NODE: MESSAGE".
   ...overridden.map((text) => parseOverride(text.split(": ", 1)[0] ?? "", true)),
   ...overrides.map((text) => parseOverride(text, false)),
 ];
 
-/** Tells of the overrides that no rule has asked for. A run keeps them, so a misspelt one would otherwise pass unnoticed. */
+/** Warns of the overrides that no rule has asked for. A run keeps them, so a misspelt one would otherwise pass unnoticed. */
 export function warnOfUnusedOverrides({
   overridden,
   overrides = [],
@@ -48,7 +49,7 @@ export function warnOfUnusedOverrides({
     );
 }
 
-/** RULE or RULE:NODE. */
+/** Parses an override of the form RULE or RULE:NODE. */
 export function parseOverride(text: string, wasNeeded: boolean): Override {
   const colon = text.indexOf(":");
   return colon < 0

@@ -69,10 +69,10 @@ export function refusals(
   ];
   if (request.probing === "none") return always;
   const ofStopped = refuseTurnsOfStoppedCluster(request, nodes, own);
-  // Every other refusal would only follow from that.
+  // Every other refusal would only follow from the cluster being down.
   if (ofStopped.length > 0) return ofStopped;
   const found = [
-    // Covers all parts: a restart whose start is not possible is refused before its stop.
+    // The roll call covers all parts, so a restart whose start is not possible is refused before its stop.
     ...callTheRoll(request, snapshot, phases),
     // Advice quotes the first refusal. A node that does not answer because it is stopping needs a wait, and must not be left out.
     ...(isRollHalf(request.verb)
@@ -89,7 +89,7 @@ export function refusals(
   return request.verb === "drain" ? [...found, ...refuseUnsafeStop(request, found)] : found;
 }
 
-/** The return to such a cluster has its own refusal. */
+/** Refuses turns that would start nodes one by one in a cluster that is down. A return to such a cluster has its own refusal. */
 function refuseTurnsOfStoppedCluster(
   { cluster, definition, verb, clusterRecord }: PlanRequest,
   nodes: readonly PlannedNode[],
@@ -111,7 +111,7 @@ function refuseTurnsOfStoppedCluster(
   return [{ rule: CLUSTER_DOWN, message, passesWhen, override: null }];
 }
 
-/** An undo or a resume first brings its failed node back. The run evaluates each later turn when it begins. */
+/** Picks the phases to check now. An undo or a resume first brings its failed node back; the run checks later turns as they begin. */
 function createTurnFilter(
   { verb, options }: PlanRequest,
   nodes: readonly PlannedNode[],
@@ -122,7 +122,7 @@ function createTurnFilter(
   return ({ turn = first }) => !isRepair || turn === first;
 }
 
-/** Names on the command line that are not nodes, or not nodes that this procedure can take one by one. */
+/** Refuses names on the command line that are not nodes, or not nodes that this procedure can take one by one. */
 function invalidNames(request: PlanRequest, phases: readonly PlannedPhase[]): Refusal[] {
   const { cluster, definition, options, verb } = request;
   const declared = (name: string) => cluster.nodes.some((node) => node.name === name);
@@ -156,7 +156,7 @@ function adopts({ definition, verb }: PlanRequest, part: Part): boolean {
 }
 
 function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
-  // The run's own roll call waits for every node of that phase. A patch has none, although its roll stands for it.
+  // The run's own roll call waits for every node of that phase. A patch has no such roll call, although it is planned as a roll.
   const called = phases.flatMap(({ kind, nodes }) =>
     kind === "roll-call" && !isHostStep(request.options) ? nodes : [],
   );
@@ -188,7 +188,7 @@ function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: re
   });
 }
 
-/** Nodes whose goal is unknown: they may already be there. */
+/** Refuses the plan for each node of which it is unknown whether it has already reached its phase's goal. */
 function unseen(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
   const begun = new Set<string>();
   return phases.flatMap((phase) =>
@@ -198,7 +198,7 @@ function unseen(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Ref
       const isBegun = begun.has(name);
       if (!isAuxiliary(phase)) begun.add(name);
       if (phase.part === "roll" && isBegun) return [];
-      // Only the node that runs the command for it can tell, once this plan has started that node.
+      // For an action with `via`, only the node that runs the command can tell the state, and only once this plan has started that node.
       const via = snapshot.definition.actions[phase.action]?.via;
       if (via && [...begun].some((other) => findNode(snapshot.cluster, other)?.roles.includes(via))) return [];
       const node = findNode(snapshot.cluster, name);
@@ -220,7 +220,7 @@ function unseen(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Ref
   );
 }
 
-/** A roll needs each of its nodes in a stable state. A stop that adopts also takes down nodes that are starting. */
+/** Refuses nodes with the opposite move in progress, or any move in a roll. A stop with `adopts` also takes down starting nodes. */
 function wrongWay(
   snapshot: ClusterSnapshot,
   phases: readonly PlannedPhase[],
@@ -239,7 +239,7 @@ function wrongWay(
   });
 }
 
-/** Whether nodes return to a cluster that has served without them: no stop has begun since, and the node that must start first of all copies is up, or is waited for. */
+/** Whether nodes return to a cluster that served without them: no stop has begun since, and the first node to start is up or awaited. */
 const isRejoin = (request: PlanRequest, phases: readonly PlannedPhase[]): boolean =>
   (!request.clusterRecord.isStoppedOnPurpose || request.clusterRecord.isFirstBack === true) &&
   phases.some(
@@ -250,7 +250,7 @@ const isRejoin = (request: PlanRequest, phases: readonly PlannedPhase[]): boolea
         (!request.clusterRecord.isStoppedOnPurpose && awaitsElection(request, on.is))),
   );
 
-/** For a start: nodes that already run although an earlier one is not up yet. */
+/** Refuses a start for each node that already runs although an earlier one is not up yet. */
 function aheadOfOrder(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
   const stopped = goalOf(snapshot.definition, "stop");
   const restart = formatVerb("restart", snapshot.cluster.name);
@@ -346,10 +346,7 @@ function actedOn(
   });
 }
 
-/**
- * Finds nodes that cannot reach their goal until somebody fixes something else. A run would pause there, so the plan
- * says so first.
- */
+/** Refuses nodes that cannot reach their goal until somebody fixes something else. A run would pause there, so the plan says so first. */
 function blockedNodes(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
   const seen = new Set<string>();
   return phases.flatMap((phase) =>
@@ -368,7 +365,7 @@ function blockedNodes(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]
   );
 }
 
-/** Evaluates the definition's own rules on the nodes of the phases that are evaluated now. Those that read only the cluster file cover every phase. */
+/** Evaluates the definition's rules for the phases that are evaluated now. Rules that read only the cluster file cover every phase. */
 function ruleRefusals(
   request: PlanRequest,
   snapshot: ClusterSnapshot,

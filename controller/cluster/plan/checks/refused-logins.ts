@@ -1,4 +1,4 @@
-/** A login that no longer works is one cause, however many rules it keeps from being checked. Pure. */
+/** Finds logins that no longer work, and reports them as one refusal, however many rules they keep from being checked. Pure. */
 
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import type { ProbeDefinition } from "../../../../shared/definition/schema/probe-schema.ts";
@@ -13,14 +13,14 @@ import { probesOf } from "../required-probes.ts";
 import { applyOverrides } from "./overrides.ts";
 
 const LOGIN_RULE = "login-refused";
-/** Not `login-required`: where a site has set up no login, a definition may do without. */
+/** The failure codes of a broken login. `login-required` is not one: where a site has set up no login, a definition may do without. */
 const CODES: readonly (FailureCode | undefined)[] = ["login-refused", "secret-missing"];
 
 export interface RefusedLogin {
   readonly node: string;
   /** The server's own words. */
   readonly reason: string;
-  /** "FILE on HOST". */
+  /** Where the login is stored, as "FILE on HOST". */
   readonly place: string;
 }
 
@@ -59,7 +59,10 @@ interface Evaluated {
   readonly overridden: readonly string[];
 }
 
-/** `isRepetition`: whether a warning or note would only quote the same error again. */
+/**
+ * Replaces the refusals that a broken login has caused with a single one. The returned `isRepetition` tells whether a warning or note would
+ * only quote the same error again.
+ */
 export function mergeLoginRefusals(
   request: PlanRequest,
   evaluated: Evaluated,

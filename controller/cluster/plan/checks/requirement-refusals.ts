@@ -25,7 +25,7 @@ import {
   neverHolds,
 } from "./requirement.ts";
 
-/** A longer list of names would hide the refusal. */
+/** The most nodes that advice to roll the other nodes may name. A longer list would hide the refusal. */
 const MAX_NODES_OFFERED = 24;
 
 export function requirementRefusals(
@@ -47,7 +47,7 @@ export function requirementRefusals(
   const guards = phases.flatMap((phase, index) =>
     (phase.requires ?? [])
       .filter((name) => !isReachedByRun(request.definition, name) && !request.definition.requirements[name]?.crossedIf)
-      // A stop that continues an earlier one asks at the same point as that one did.
+      // A stop that continues an earlier one leaves this requirement to the run, which asks a person at the same point as before.
       .filter(
         (name) =>
           !(
@@ -66,7 +66,7 @@ export function requirementRefusals(
   return offerOtherNodes(request, [...once.values()]);
 }
 
-/** A roll can still take the nodes that the cluster can spare. */
+/** Adds advice to a roll's permanent refusals: the nodes that the cluster can spare can still be rolled. */
 function offerOtherNodes({ cluster, verb, options }: PlanRequest, refused: readonly Refusal[]): Refusal[] {
   if (verb !== "roll" || isHostStep(options) || options.nodes?.length) return [...refused];
   const irreplaceable = refused.flatMap(({ isPermanent, override }) =>
@@ -84,7 +84,7 @@ function offerOtherNodes({ cluster, verb, options }: PlanRequest, refused: reado
   return refused.map((one) => (one.isPermanent ? { ...one, passesWhen: `${one.passesWhen}${offer}` } : one));
 }
 
-/** A plan has no phase whose nodes are all left out, but the later phases of a start still depend on its gate. */
+/** Checks the gates of start phases whose nodes are all left out. The plan lacks these phases, but later ones depend on their gates. */
 export function refuseGatesOfLeftOutPhases(request: PlanRequest, boundNodes: BoundNodes): Refusal[] {
   const { cluster, definition, verb, options } = request;
   const { start } = definition.procedures;
@@ -97,7 +97,7 @@ export function refuseGatesOfLeftOutPhases(request: PlanRequest, boundNodes: Bou
   return [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
 }
 
-/** By node that is stopped or unhealthy now: the last phase of the turn that brings it back. */
+/** Maps each node that is stopped or unhealthy now to the index of the last phase of the turn that brings it back. */
 function findReturns(
   { verb }: PlanRequest,
   snapshot: ClusterSnapshot,
@@ -120,7 +120,7 @@ interface GuardedStep {
   readonly isBack: (node: string) => boolean;
 }
 
-/** Refuses a gate that can never open before anything is changed. */
+/** Refuses the plan if a gate can never open, so that this is known before anything is changed. */
 function gateRefusal(request: PlanRequest, name: string, boundNodes: BoundNodes): Refusal[] {
   const requirement = request.definition.requirements[name];
   if (!requirement) return [];
@@ -168,7 +168,7 @@ function guardRefusal(
   return refuse(verdict.evidence, verdict.holds === "unknown");
 }
 
-/** Evaluates each condition once on a node: the requirements of every step may ask about all the other nodes. */
+/** Returns an evaluator that caches each condition's result on each node, because every step's requirements may ask about all nodes. */
 const createEvaluator = memoizeLast((snapshot: ClusterSnapshot) => {
   const results = new Map(
     Object.keys(snapshot.definition.conditions).map((name) => [name, new Map<string, ConditionOnNode>()]),
@@ -190,7 +190,7 @@ function describeRisk({ definition }: PlanRequest, name: string, { part }: Plann
   return risks.map(({ says }) => `means that ${says.replaceAll("{node}", node)}`).join(", and ");
 }
 
-/** Waiting does not help: what is missing is not declared, or was left out. */
+/** Returns the `passesWhen` of a requirement for which waiting does not help, because the missing nodes are undeclared or left out. */
 function declaredMore({ cluster, definition, options }: PlanRequest): string {
   const { restart } = definition.procedures;
   const suggestion =

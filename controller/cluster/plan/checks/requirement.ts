@@ -22,7 +22,7 @@ export interface RequirementInput {
   readonly waived?: readonly string[];
   /** Nodes that may go down at any moment, such as drained ones: they never help a requirement to hold. */
   readonly down?: readonly string[];
-  /** A person allowed what the requirement's `allBut` describes: for any nodes, or only for those in `without`. */
+  /** Whether a person allowed the missing nodes that the requirement's `allBut` describes: any nodes, or only those in `without`. */
   readonly relaxed: boolean | "for-left-out";
   readonly boundNodes: BoundNodes;
   readonly evaluate: (node: string, condition: string) => ConditionOnNode;
@@ -32,14 +32,14 @@ export interface RequirementResult {
   readonly holds: "yes" | "no" | "unknown";
   /** For display: "2 of 3 administrator, needed 2". */
   readonly evidence: string;
-  /** The part of it about the first node that speaks against it. */
+  /** The part of `evidence` about the first node that speaks against the requirement. */
   readonly detail: string;
   /** Nodes that need further observations before the result is known. */
   readonly unseen: readonly string[];
   /** Nodes that meet the condition. */
   readonly showing: readonly string[];
   readonly members: number;
-  /** How many must meet it, null if the requirement is not a count. */
+  /** How many nodes must meet the condition. Null if the requirement is not a count. */
   readonly needed: number | null;
 }
 
@@ -75,7 +75,10 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
   return { holds, evidence, detail, unseen: tally.unknown, showing: tally.yes, members: shown.length, needed };
 }
 
-/** A whole stop goes below a minimum with `crossedIf` if that other requirement holds. Once it is below, nothing is left to protect. */
+/**
+ * Adjusts `result` for a minimum with `crossedIf`: a stop of the whole cluster may go below the minimum if the requirement named there is
+ * met. Once the cluster is below the minimum, nothing is left to protect.
+ */
 export function evaluateCrossing(
   question: RequirementInput,
   requirement: RequirementDefinition,
@@ -91,7 +94,10 @@ export function evaluateCrossing(
   return { ...result, holds: isOpen ? "unknown" : holds, evidence: `${left}; ${detail}` };
 }
 
-/** Why it can never hold: too few nodes are declared without those left out and the one acted on. Null if it can. */
+/**
+ * Returns why a requirement can never be met, or null if it can. It cannot if too few nodes remain without the nodes that are left out and
+ * the one acted on.
+ */
 export function neverHolds(
   question: Omit<RequirementInput, "evaluate">,
   requirement: RequirementDefinition,
@@ -131,7 +137,7 @@ function shows(
     return { shows: "no", says: "left out, counted as down" };
   if (requirement.self === "down" && node.name === question.self) return { shows: "no", says: "" };
   if (question.down?.includes(node.name) && requirement.enough !== "none") {
-    // Where nodes report on the whole cluster, it is no witness either way.
+    // Where nodes report on the whole cluster, such a node counts neither for nor against the requirement.
     return { shows: requirement.enough === "told" ? "unknown" : "no", says: "drained, counted as down" };
   }
   const { verdict } = question.evaluate(node.name, requirement.show);
@@ -173,15 +179,15 @@ export function countNeeded(
   return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
 }
 
-/** Whether a stop of the whole cluster breaks it sooner or later, by the nodes that it has stopped itself. The run then asks a person. */
+/** Whether a stop of the whole cluster breaks this requirement sooner or later, just by stopping nodes. The run then asks a person. */
 export function isBrokenByStop({ requirements }: Definition, name: string): boolean {
   const requirement = requirements[name];
   return requirement?.overridable === true && requirement.self === "down";
 }
 
 /**
- * Whether it only asks that a node still shows the goal of its `before` or of an earlier phase of its roll, or that all nodes of a start
- * still show the goal of an earlier phase. No plan can see that yet.
+ * Whether a requirement only asks for a state that the run itself reaches earlier, so that no plan can see it yet. That is the goal of a
+ * node's `before` action or of an earlier phase of its roll, or the goal of an earlier phase on all nodes of a start.
  */
 export function isReachedByRun({ requirements, procedures, actions }: Definition, name: string): boolean {
   const requirement = requirements[name];
@@ -208,7 +214,7 @@ export const assume = (holds: "yes" | "no" | "unknown", ...evidence: string[]): 
   ageMs: null,
 });
 
-/** A minimum that counts the node of a command as down counts its whole group as down. */
+/** Returns the nodes that count as down along with the node of a command: its whole group, if the requirement counts that node as down. */
 export const listGoingTogether = (
   { self }: RequirementDefinition,
   phase: PlannedPhase | undefined,

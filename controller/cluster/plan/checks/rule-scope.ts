@@ -19,8 +19,9 @@ import { findRecordedNode } from "../unfinished/rivalry.ts";
 type Values = Readonly<Record<string, unknown>>;
 
 /**
- * The node's readings, the row about it (from its own listing, otherwise from another), the readings of the first
- * binding's bound node, and those of all other nodes. With `sources`, the costly parts are built only if one of these expressions reads them.
+ * Builds a rule's scope from the node's readings, the row about it (from its own listing, or else from another), the readings of the first
+ * binding's bound node (`bearer`), and those of all other nodes (`peers`). If `sources` is given, the costly parts are built only if one of
+ * these expressions reads them.
  */
 export function ruleScope(
   request: PlanRequest,
@@ -72,12 +73,12 @@ function peersOf(request: PlanRequest, snapshot: ClusterSnapshot, { name }: Clus
   return listValues(snapshot, request).filter((_, i) => request.cluster.nodes[i]?.name !== name);
 }
 
-/** Built once for a plan or a decision, in which every node may read all others. */
+/** The scopes of all nodes. They are built once for a plan or a decision, in which every node may read all others. */
 const listValues = memoizeLast((snapshot: ClusterSnapshot, request: PlanRequest): readonly Values[] =>
   request.cluster.nodes.map((node) => valuesOf(request, snapshot, node)),
 );
 
-/** The capture lacks the probe: this is a warning and refuses nothing. */
+/** Whether an expression reads a probe that the capture lacks. That causes a warning, and refuses nothing. */
 export function isMissingInCapture(request: PlanRequest, node: ClusterNode, expression: string): boolean {
   if (request.probing !== "capture") return false;
   const names = freeNames(expression);
@@ -87,7 +88,7 @@ export function isMissingInCapture(request: PlanRequest, node: ClusterNode, expr
   return read.some((probe) => !isInCapture(request, node, probe)) || (names.has("row") && !hasListing(request));
 }
 
-/** The row about a node may be in any listing. If there is a listing without it, that is an observation. */
+/** Whether the capture has any listing. A node's row may be in any of them, and its absence from a listing counts as an observation. */
 const hasListing = (request: PlanRequest) =>
   Object.values(request.definition.bindings).some((binding) =>
     candidates(request.cluster, binding).some((node) => isInCapture(request, node, binding.probe)),
@@ -112,7 +113,7 @@ const listDrained = memoizeLast((request: PlanRequest) => listDrainedNodes(reque
 const rowElsewhere = (request: PlanRequest, node: ClusterNode): Row | null =>
   rowsListed(request).get(node.name) ?? null;
 
-/** By node: the first row about it in any listing. Read once for a plan, which asks for every node. */
+/** Maps each node to the first row about it in any listing. The map is built once for a plan, which asks for every node. */
 const rowsListed = memoizeLast((request: PlanRequest): ReadonlyMap<string, Row> => {
   const found = new Map<string, Row>();
   for (const binding of Object.values(request.definition.bindings))

@@ -1,4 +1,4 @@
-/** The notes of a definition that stand outside plans: in the status, and in the summary of a run. Pure. */
+/** Evaluates the notes of a definition that are shown outside plans: in the status, and in the summary of a run. Pure. */
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { type Evaluated, evaluate } from "../../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../../shared/definition/conditions/probe-variable.ts";
@@ -18,13 +18,13 @@ export interface ShownNote {
   readonly name: string;
   readonly node: ClusterNode;
   readonly texts: readonly string[];
-  /** Why its texts are not known, or null. */
+  /** Why the note's texts are not known, or null. */
   readonly unknown: string | null;
-  /** The probes that it reads and that have no result yet. */
+  /** The probes that the note reads and that have no result yet. */
   readonly awaited: readonly string[];
 }
 
-/** `place` is what the note has among its `verbs`. */
+/** Evaluates the notes that have `place` among their `verbs`. */
 export function readNotes(snapshot: ClusterSnapshot, place: "status" | "summary"): ShownNote[] {
   const { cluster, definition } = snapshot;
   return Object.entries(definition.notes)
@@ -42,7 +42,10 @@ function readNote(snapshot: ClusterSnapshot, name: string, node: ClusterNode, sa
   return { name, node, texts, unknown: result.known ? null : result.reason, awaited };
 }
 
-/** If the result is unknown because a probe has no value, its reason is that probe's. */
+/**
+ * Evaluates an expression on a node, and lists the probes that have no result yet. If the result is unknown because a probe has no value,
+ * it carries that probe's reason.
+ */
 export function evaluateForDisplay(
   snapshot: ClusterSnapshot,
   node: ClusterNode,

@@ -18,7 +18,10 @@ import { probesOn, probesReadBy } from "../required-probes.ts";
 
 const RULE = "start-evidence";
 
-/** `snapshot` has the baselines that the start will read. A stop is only warned, and one with a deadline is not checked. */
+/**
+ * Reports the nodes whose next start Muster could not confirm. `snapshot` has the baselines that the start will read. A plain stop only
+ * gets warnings, and a stop with a deadline is not checked.
+ */
 export function evaluateStartEvidence(
   { verb, options, probing }: PlanRequest,
   snapshot: ClusterSnapshot,
@@ -53,7 +56,10 @@ const STARTED_BY: Readonly<Partial<Record<Verb, Verb>>> = {
   drain: "roll",
 };
 
-/** Those that bring a node back after this verb. A phase that pays a debt may never run. */
+/**
+ * Returns the phases that bring a node back after this verb. Phases with `owing` are left out: they run only if there is something to
+ * restore.
+ */
 function listStartPhases({ cluster, definition }: ClusterSnapshot, verb: Verb): PhaseDefinition[] {
   const name = STARTED_BY[verb];
   const procedure = name === undefined ? undefined : definition.procedures[name];
@@ -66,7 +72,7 @@ function listStartPhases({ cluster, definition }: ClusterSnapshot, verb: Verb): 
   return phases.slice(phases.findLastIndex(endsStopped) + 1);
 }
 
-/** Each node with its blocker, or with null. */
+/** Tries the gates of one phase, and returns each node with its blocker, or with null if it has none. */
 function tryPhase(
   snapshot: ClusterSnapshot,
   phase: PhaseDefinition,
@@ -86,17 +92,17 @@ function tryPhase(
   const ofRequirements = requirements.flatMap(({ of, show }) => {
     const healthy = select(cluster, of, boundNodes).filter(({ name }) => states.get(name) === "up");
     const found = healthy.map((node) => [node.name, tryGate(snapshot, node, "up", show)] as const);
-    // One node that can show it may be enough.
+    // One node that can meet the requirement's condition may be enough.
     return found.every(([, blocker]) => blocker) ? found : [];
   });
   return [...ofNodes, ...ofRequirements];
 }
 
-/** A probe that was not requested, or that the node's present state forbids, may well work after the start. */
+/** Whether a probe was tried. One that was not requested, or that the node's present state forbids, may well work after the start. */
 const wasTried = (reading: Reading): boolean =>
   reading.seen || reading.why === "unknown" || reading.why === "cannot-ask";
 
-/** Why the gate would never open. Null if it may. */
+/** Returns why the gate would never open on this node, or null if it may open. */
 function tryGate(
   snapshot: ClusterSnapshot,
   node: ClusterNode,
@@ -115,13 +121,16 @@ function tryGate(
   if (holds !== "unknown" || state !== "up") return null;
   const probes = probesOn(definition, node, condition);
   const readings = probes.map((probe) => readObservation(findProbedNode(snapshot, node.name, probe), probe));
-  // If all were read, the definition says "unknown" in order to wait, as for a replica's lag.
+  // If all probes were read, the definition says "unknown" in order to wait, as for a replica's lag.
   return readings.every(wasTried) && readings.some(({ seen }) => !seen)
     ? `"${condition.says}" cannot be checked: ${evidence.join(", ")}`
     : null;
 }
 
-/** A gate compares with what was marked before the command, such as the end of a log. Null if every mark has a value. */
+/**
+ * Returns why a mark of the phase's action has no value, or null if all have one. A mark is a value that is recorded before the command for
+ * the gate to compare with, such as the end of a log.
+ */
 function tryMarks(snapshot: ClusterSnapshot, node: ClusterNode, phase: PhaseDefinition): string | null {
   const { definition, readObservation } = snapshot;
   for (const [mark, source] of Object.entries(definition.actions[phase.do]?.marks ?? {})) {

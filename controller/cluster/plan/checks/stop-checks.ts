@@ -22,7 +22,7 @@ export interface StopCheck {
   readonly name: string;
   readonly rule: RuleDefinition;
   readonly interrupts: boolean;
-  /** What follows if it fails. */
+  /** What happens if the check fails. */
   readonly effect: "refuses" | "waits" | "warns";
   readonly waitsMs: number;
 }
@@ -31,7 +31,7 @@ type Occasion = Pick<PlanRequest, "cluster" | "definition" | "verb"> & {
   readonly options?: Pick<PlanOptions, "origin" | "undo"> | null;
 };
 
-/** Those that apply to a plan or run. */
+/** Returns the checks that apply to a plan or run. */
 export function listChecks(
   { cluster, definition, verb, options }: Occasion,
   defined: Definition["checks"] = listDefinedChecks(definition),
@@ -47,7 +47,7 @@ export function listChecks(
       name,
       rule: toRule(check),
       interrupts,
-      // An undo is to repair what these checks would find.
+      // An undo only warns, because it is meant to repair what these checks would find.
       effect:
         waits !== undefined ? "waits" : interrupts || evaluatedAs === "stop" || options?.undo ? "warns" : "refuses",
       waitsMs: timeMs(waits ?? 0, cluster.options),
@@ -69,20 +69,20 @@ export const listCheckProbes = (definition: Definition, node: ClusterNode, check
     checks.flatMap(({ rule }) => [rule.passes ?? "", rule.says]),
   );
 
-/** The nodes on which it fails or is unknown. Messages quote other programs, so each is made one short line. */
+/** Evaluates a check, and returns the nodes on which it fails or is unknown. Messages quote other programs, so each is cut to one line. */
 export const evaluateCheck = (input: RuleInput, { name, rule }: Pick<StopCheck, "name" | "rule">): BrokenRule[] =>
   evaluateRule(input, name, rule).map(({ refusal, ...broken }) => {
     const message = shortenText(sanitize(refusal.message).replaceAll(/\s+/g, " "), MESSAGE_CHARACTERS);
     return { ...broken, refusal: { ...refusal, message } };
   });
 
-/** Whether its command takes a node down: a stop, or the restart of a roll that has no stop. */
+/** Whether a phase's command takes a node down: a stop, or the restart of a roll that has no stop. */
 export const takesDown = (
   definition: Definition,
   { kind, until, action }: Pick<PlannedPhase, "kind" | "until" | "action">,
 ): boolean => issuesCommands({ kind }) && isStopAction(definition, action, until);
 
-/** A node that is already stopped is checked only where the others go down too, and depend on its start. */
+/** Evaluates the checks for a plan. A node that is already stopped is checked only if the others go down too, and depend on its start. */
 export function evaluateChecks(
   input: Omit<RuleInput, "acted">,
   nodes: readonly PlannedNode[],

@@ -1,4 +1,4 @@
-/** How many more nodes of a group may fail at once, by a definition's `tolerances`. Only screens read it. Pure. */
+/** Computes how many more nodes of a group may fail at once, by a definition's `tolerances`. The result is only for display. Pure. */
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import type { Evaluated } from "../../../../shared/definition/conditions/expression.ts";
 import type { ToleranceDefinition } from "../../../../shared/definition/schema.ts";
@@ -9,7 +9,9 @@ import { evaluateForDisplay } from "./shown-notes.ts";
 /** `spare` is negative if too few nodes are left. */
 type Tolerance = { readonly spare: number } | { readonly whyUnknown: string };
 
-/** `healthy`: the nodes of the group that were seen up. The snapshot's `down` names every node of the cluster that was not. */
+/**
+ * Computes a group's tolerance. `healthy` lists its nodes that were seen up. `snapshot.down` names every node of the cluster that was not.
+ */
 export function evaluateTolerance(
   snapshot: ClusterSnapshot,
   { takesOver, spare, toldBy }: ToleranceDefinition,

@@ -1,4 +1,4 @@
-/** Finds nodes that take writes apart from each other, by what each says of itself. Plans, runs and the status all ask here. Pure. */
+/** Finds nodes that take writes independently of each other, by what each says of itself. Plans, runs and the status all use this. Pure. */
 
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import type { Evaluated } from "../../../../shared/definition/conditions/expression.ts";
@@ -18,12 +18,12 @@ export const TWO_LEADERS = "two-leaders";
 export interface Writer {
   readonly node: ClusterNode;
   readonly group: string;
-  /** The probes that show it, and the age of their oldest result. */
+  /** The probes that show that the node takes writes, and the age of their oldest result. */
   readonly probes: readonly string[];
   readonly ageMs: number;
 }
 
-/** Empty unless nodes of more than one group take writes. */
+/** Returns the nodes that take writes if they belong to more than one group. Otherwise the list is empty. */
 export function listRivalWriters(snapshot: ClusterSnapshot): Writer[] {
   const { cluster, definition, readObservation } = snapshot;
   if (!definition.writers) return [];
@@ -55,8 +55,8 @@ interface Lister {
 const NONE: Evaluated = { known: true, value: [] };
 
 /**
- * No side contains two nodes whose lists lack each other, so an old list that names both does not hide them. The shortest lists come first,
- * and a node prefers a side that lists it too.
+ * Divides the writers into sides that belong together. No side contains two nodes whose lists lack each other, so an old list that names
+ * both does not hide their split. The shortest lists are placed first, and a node prefers a side that lists it too.
  */
 function divideIntoSides(listers: readonly Lister[]): Lister[][] {
   const sides: Lister[][] = [];
@@ -70,7 +70,7 @@ function divideIntoSides(listers: readonly Lister[]): Lister[][] {
   return sides;
 }
 
-/** Whether two groups were still observed after a hand-over's normal moment. `forMs`: since they were first seen together. */
+/** Whether two groups took writes for longer than a hand-over may last. `forMs` is the time since they were first seen together. */
 export function hasOutlastedHandOver(
   { definition }: ClusterSnapshot,
   writers: readonly Writer[],
@@ -80,7 +80,7 @@ export function hasOutlastedHandOver(
   return new Set(lasting.map(({ group }) => group)).size > 1;
 }
 
-/** `remembered`: the node that was last seen to lead. */
+/** Builds the refusal for rival writers, with advice on which to keep. `remembered` is the node that was last seen to lead. */
 export function describeRivals(snapshot: ClusterSnapshot, writers: readonly Writer[], remembered?: string): Refusal {
   const groups = [...Map.groupBy(writers, ({ group }) => group).values()];
   const kept = chooseKeptGroup(snapshot, groups, remembered);
@@ -104,7 +104,7 @@ export function describeRivals(snapshot: ClusterSnapshot, writers: readonly Writ
   };
 }
 
-/** The largest group, or else that of the leader on which the listings agree, or else that of the last one. */
+/** Chooses the group to keep: the largest, or else that of the leader on which the listings agree, or else that of the last leader. */
 function chooseKeptGroup(
   { cluster, definition, readObservation }: ClusterSnapshot,
   groups: readonly Writer[][],
@@ -119,7 +119,9 @@ function chooseKeptGroup(
   return largest.find((group) => group.some(({ node }) => node.name === leader));
 }
 
-/** A stop with a deadline must not wait, and it ends the writes of both. */
+/**
+ * Whether a request may go ahead despite two leaders. An unattended stop or one with a deadline must not wait, and ends the writes of both.
+ */
 export const mayIgnoreRivals = (verb: string, options: PlanOptions | null): boolean =>
   verb === "stop" && Boolean(isUnattendedRequest(options) || isDeadlineStep(options));
 

@@ -1,4 +1,4 @@
-/** Names the rules that a plan could not evaluate, and that refuse nothing then. Pure. */
+/** Warns of the rules that a plan could not evaluate, and that do not refuse it in that case. Pure. */
 import type { RuleDefinition } from "../../../../shared/definition/schema.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { appliesTo } from "../drain/roll-halves.ts";
@@ -12,7 +12,10 @@ interface UncheckedRule {
   readonly why: string | undefined;
 }
 
-/** With `unknown: pass` no answer is expected of a stopped node, so those rules share a line that gives no probe's error. */
+/**
+ * Returns a "Not checked" line for each rule and reason. Rules with `unknown: pass` expect no answer from a stopped node, so for such nodes
+ * they share one line that quotes no probe's error.
+ */
 export function warnOfUncheckedRules(
   input: Omit<RuleInput, "acted">,
   nodes: readonly PlannedNode[],
@@ -30,7 +33,7 @@ export function warnOfUncheckedRules(
   });
 }
 
-/** A silent agent and a probe that a capture lacks are left out: the plan reports both already. */
+/** Lists the rules that could not be evaluated. It omits silent agents and probes that a capture lacks, which the plan already reports. */
 function listUncheckedRules(input: RuleInput): UncheckedRule[] {
   const { definition, verb, probing, readObservation, options } = input.request;
   const isSilent = (node: string): boolean =>
@@ -43,7 +46,10 @@ function listUncheckedRules(input: RuleInput): UncheckedRule[] {
   });
 }
 
-/** A rule with `agree` reports only its first unknown node, so its value is evaluated on each. */
+/**
+ * Returns a variant of a rule that reports every node on which it is unknown. A rule with `agree` would report only the first, so its value
+ * is evaluated on each node instead.
+ */
 const makeStrict = ({ agree, ...rule }: RuleDefinition): RuleDefinition => ({
   ...rule,
   unknown: "refuse",

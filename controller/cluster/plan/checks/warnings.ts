@@ -1,4 +1,4 @@
-/** Warnings: what a person must know before confirming, although it refuses nothing. */
+/** Collects a plan's warnings: what a person must know before confirming, although it refuses nothing. */
 
 import { isEnabledHere } from "../../../../shared/definition/feature-flags.ts";
 import type { SelectorDefinition } from "../../../../shared/definition/schema.ts";
@@ -98,7 +98,7 @@ function nothingChecked(phases: readonly PlannedPhase[]): string[] {
   ];
 }
 
-/** Actions that run before a whole phase on the nodes that need them: one line per action. */
+/** Returns one line for each action that runs before a whole phase on the nodes that need it. */
 function whereNeeded(phases: readonly PlannedPhase[]): string[] {
   const before = new Map<string, Set<string>>();
   for (const { ifNeeded, name } of phases)
@@ -108,13 +108,13 @@ function whereNeeded(phases: readonly PlannedPhase[]): string[] {
   );
 }
 
-/** Nodes that lack the same probes share a line. */
+/** Warns of the probes that a capture lacks. Nodes that lack the same probes share a line. */
 function notCaptured({ cluster, definition, readObservation }: PlanRequest): string[] {
   const byMissing = new Map<string, string[]>();
   for (const node of cluster.nodes) {
     const missing = probesOf(definition, node).filter((probe) => {
       const reading = readObservation(node.name, probe);
-      // Only --if-needed reads it, and warns by itself.
+      // Only --if-needed reads a `replaced` probe, and it has a warning of its own.
       return !reading.seen && reading.why === "not-looked" && !("replaced" in (definition.probes[probe] ?? {}));
     });
     const key = missing.join(", ");
