@@ -17,14 +17,17 @@ export type OperatorRequest =
   | { readonly do: "pause"; readonly who: string; readonly reason?: string }
   | { readonly do: "resume"; readonly who: string; readonly accept: readonly string[]; readonly reason?: string }
   | { readonly do: "abort"; readonly who: string; readonly reason: string }
-  /** For a run that is being aborted: it ends at once, and its commands go on. */
+  /** Makes a run that is being aborted end at once, while its commands go on. */
   | { readonly do: "leave-commands"; readonly who: string; readonly reason: string }
   | { readonly do: "retry"; readonly who: string; readonly node: string }
   | { readonly do: "skip"; readonly who: string; readonly node: string; readonly reason: string }
   | { readonly do: "host-dead"; readonly who: string; readonly host: string; readonly reason: string }
   | ({ readonly do: "overrule" } & Omit<Extract<UnstampedEvent, { type: "gate-overruled" }>, "type">);
 
-/** Null if there is nothing to change. Throws MusterError("wrong-run-state") that says what would make it possible. */
+/**
+ * Returns the event that records the request, or null if there is nothing to change. Throws MusterError("wrong-run-state"), whose message
+ * says what would make the request possible.
+ */
 export function validateRequest(run: Run, request: OperatorRequest, definition: Definition): UnstampedEvent | null {
   if (run.status.is === "ended") throw refused(run, `it ended ${run.status.how}`);
   switch (request.do) {
@@ -64,7 +67,7 @@ function validateResume(
   return { type: "resumed", who, accept, ...(reason && { reason }) };
 }
 
-/** Null if the gate has opened while the probes' answers were collected. */
+/** Returns the event that overrules a gate, or null if the gate has opened while the probes' answers were collected. */
 function overrule(run: Run, { do: _, ...gate }: Extract<OperatorRequest, { do: "overrule" }>): UnstampedEvent | null {
   if (run.status.is === "aborting") throw refused(run, "it is being aborted");
   const { state, steps } = run.phases[gate.phase] ?? {};
@@ -82,7 +85,7 @@ const pausedBy = (who: string, said: string): UnstampedEvent => ({
   reason: `${who} asked for the pause${said === "" ? "" : `: ${said}`}`,
 });
 
-/** Null if the host was declared dead before. */
+/** Returns the event that declares a host dead, or null if the host was declared dead before. */
 function ofDeadHost(
   run: Run,
   { who, host, reason }: Extract<OperatorRequest, { do: "host-dead" }>,

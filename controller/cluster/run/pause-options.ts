@@ -45,10 +45,13 @@ import { offerStartAgain } from "./turns/start-again.ts";
 type Sight = Pick<DecisionInput, "observations" | "now"> & Pick<ClusterRecord, "versionChanges">;
 const NOTHING_SEEN: Sight = { observations: emptyObservations(), now: 0 };
 
-/** Empty unless the run is paused. If waiting cannot help, the contact that the definition names comes first. */
+/**
+ * Lists the choices at a pause, or none if the run is not paused. If waiting cannot help, the support contact that the definition names
+ * comes first.
+ */
 export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHING_SEEN): Choice[] {
   if (run.status.is !== "paused") return [];
-  // The other choices would read what has just failed.
+  // Only the abort is offered, because computing the other choices would read what has just failed.
   if (run.status.rule === "internal-error") return [{ ...abort(run, run.status), recommended: true }];
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
   const closed = findClosedHost(run, input);
@@ -77,7 +80,10 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   });
 }
 
-/** The journal has lost the end of the run. Such a host answers every command as interrupted, also that of a retry. */
+/**
+ * Finds a host that has the run on record as ended, which means that the journal has lost the end of the run. Such a host answers every
+ * command as interrupted, also that of a retry.
+ */
 function findClosedHost(run: Run, input: DecisionInput): string | undefined {
   return [...(currentPhase(run)?.phase.steps.values() ?? [])]
     .flatMap((step) => (step.is === "ended" && step.ended.outcome === "interrupted" ? step.command : []))
@@ -89,7 +95,7 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   const { rule, node, refusal } = pause;
   const end = abort(run, pause);
   const overruling = offerOverruling(run, input, (gate) => gate.node === (node ?? gate.node));
-  // The named copy is behind, and a run keeps the leader that it was given.
+  // The copy that a person named as leader is behind, and a run keeps the leader that it was given.
   if (refusal && run.seenInstead)
     return [{ ...end, does: `end the run; one resume then begins with ${run.seenInstead.node}` }];
   if (refusal) {
@@ -103,7 +109,7 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   return [...describePause(rule).choices.flatMap((name) => OFFERS[name](run, pause, input)), end];
 }
 
-/** No probe can show that it has succeeded since. */
+/** Whether the run has paused because a task has failed. No probe can show that a task has succeeded since. */
 const hasFailedTask = (run: Run): boolean =>
   hasUnansweredTask(run) && run.status.is === "paused" && run.status.rule === "command-failed";
 
@@ -147,8 +153,9 @@ function offerContinuations(run: Run, pause: Paused, input: DecisionInput): Choi
 }
 
 /**
- * Checking again cannot help if only the exit code counts, if the node or its service is down after its start or healthy after its stop, or if a failed
- * command or a reboot has left it at rest.
+ * Whether the node needs its command again, because checking again cannot help. That is so if only the exit code counts, if the node or its
+ * service is down after its start or healthy after its stop, or if a failed command or a reboot has left the node up or stopped, but not at
+ * its goal.
  */
 function needsCommand(run: Run, input: DecisionInput, node: string): boolean {
   const plan = currentPhase(run)?.phase.plan;
@@ -164,7 +171,10 @@ function needsCommand(run: Run, input: DecisionInput, node: string): boolean {
   return hasHadNoEffect && isSeenFalse(evaluateNode(run, input, node, plan.until, 0));
 }
 
-/** For a goal that restores what another action switches off, such as a loader beside the server: that action's own goal holds. */
+/**
+ * Whether something that `goal` restores, such as a loader beside the server, is switched off. It is if the node meets the goal of the
+ * action that switches it off.
+ */
 const isSwitchedOff = (run: Run, input: DecisionInput, node: string, goal: string): boolean =>
   Object.values(input.definition.actions).some(
     (action) =>
@@ -173,7 +183,9 @@ const isSwitchedOff = (run: Run, input: DecisionInput, node: string, goal: strin
       evaluateNode(run, input, node, action.goal, 0).verdict.holds === "yes",
   );
 
-/** At every pause, the blocking work that was listed can be ended. A check whose time has run out can also be given up. */
+/**
+ * Offers to end the blocking work that was listed, which is possible at every pause. A check whose time has run out can also be given up.
+ */
 function offerRemedies(run: Run, input: DecisionInput, pause: Paused): Choice[] {
   const phase = run.phases.find(({ state }) => state === "begun");
   if (!phase?.plan.held) return [];
@@ -187,7 +199,7 @@ function offerRemedies(run: Run, input: DecisionInput, pause: Paused): Choice[] 
   ];
 }
 
-/** The support bundle: the output of every probe on every node, in one file. */
+/** The choice to contact support with a capture: the output of every probe on every node, in one file. */
 const call = ({ cluster }: Run, support: string): Choice => ({
   does: `contact ${support}, and send them a capture`,
   command: `muster capture ${cluster.name} --to ${cluster.name}-support.yaml`,
@@ -247,7 +259,7 @@ function offerRetry(run: Run, node: string): Choice[] {
   ];
 }
 
-/** Only if the run can be finished without the node. */
+/** Offers to skip the node, but only if the run can be finished without it. */
 function offerSkip(run: Run, input: DecisionInput, node: string): Choice[] {
   const step = findStep(run, node);
   const isKnown = step !== undefined || run.achieved.has(node) || isOnDeadHost(run, node);
@@ -263,7 +275,7 @@ function offerSkip(run: Run, input: DecisionInput, node: string): Choice[] {
   ];
 }
 
-/** Hosts that a pause waits for. One whose agent still reports is not dead. */
+/** Lists the hosts that a pause waits for, and that a person may declare dead. A host whose agent still reports is left out. */
 function listSilentHosts(run: Run, { rule, node }: Paused, { observations, now }: Sight): string[] {
   const open = [...run.open.values()].filter((command) =>
     rule === "unsettled" ? command.unsettled : command.node === node,

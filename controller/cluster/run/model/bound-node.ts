@@ -2,7 +2,7 @@
 
 import type { BoundNow } from "./run.ts";
 
-/** Another node, or another identity of its data. */
+/** Whether `seen` is another node than `expected`, or has data of another identity. A null identity is unknown, and is not compared. */
 export const differs = (expected: BoundNow, seen: { node: string; identity: string | null }) =>
   expected.node !== seen.node ||
   (expected.identity !== null && seen.identity !== null && expected.identity !== seen.identity);

@@ -1,6 +1,6 @@
 /**
- * What is remembered about a cluster beyond a run, folded from the logs: who was bound, what stops found, and debts.
- * Pure.
+ * Folds the cluster record from the logs. It is what Muster remembers about a cluster beyond a run: which nodes were bound, what stops
+ * found, and debts (what a run has switched off and must restore). Pure.
  */
 
 import { findNode } from "../../../../shared/cluster/cluster.ts";
@@ -48,14 +48,14 @@ export type ClusterRecordEvent =
       readonly id: string;
       readonly ended: Ended;
     }
-  /** A person takes what this job has left as it is. `hosts`: those that it has left half patched. */
+  /** A person accepts the state in which this job has left the cluster. `hosts` are the hosts that the job has left half patched. */
   | {
       readonly type: "change-accepted";
       readonly atMs: number;
       readonly ignorable: true;
       readonly job: string;
       readonly hosts: readonly string[];
-      /** Those that had failed their checks after the change. They stay marked, so their next start checks them again. */
+      /** The nodes that had failed their checks after the change. They stay marked, so their next start checks them again. */
       readonly failedNodes?: readonly string[];
       readonly who: string;
       readonly reason: string;
@@ -81,14 +81,14 @@ export type ClusterRecordEvent =
       /** Further runs were lost, whose tasks no host lists. */
       readonly hasForgottenRuns?: true;
     }
-  /** The members that the product lists and the cluster file lacks. A stopped product lists none, and they may still run. */
+  /** Records the members that the product lists and the cluster file lacks. A stopped product lists none, although they may still run. */
   | {
       readonly type: "members-compared";
       readonly atMs: number;
       readonly ignorable: true;
       readonly undeclared: readonly ListedMember[];
     }
-  /** Silent nodes that the product has begun to list as down, or lists as running again. */
+  /** The product has begun to list the silent nodes in `gone` as down, and lists the nodes in `back` as running again. */
   | {
       readonly type: "absences-listed";
       readonly atMs: number;
@@ -96,7 +96,7 @@ export type ClusterRecordEvent =
       readonly gone: readonly string[];
       readonly back: readonly string[];
     }
-  /** What nodes run after a task or a patch. */
+  /** Records the release that each node runs after a task or a patch. */
   | {
       readonly type: "releases-seen";
       readonly atMs: number;
@@ -110,7 +110,7 @@ export type ClusterRecordEvent =
       readonly ignorable: true;
       readonly nodes: readonly string[];
     }
-  /** The goal of the action that caused this debt no longer holds, as with a detached node that has rejoined by itself. */
+  /** The goal of the action that caused this debt is no longer met, as with a detached node that has rejoined by itself. */
   | {
       readonly type: "debt-doubted";
       readonly atMs: number;
@@ -119,7 +119,10 @@ export type ClusterRecordEvent =
       readonly what: string;
       readonly action: string;
     }
-  /** `rivals-seen`: two groups take writes. `rivals-changed`: one does. Once no rival is left, the record ends. */
+  /**
+   * `rivals-seen` means that two groups of nodes take writes, and `rivals-changed` that only one does. Once no rival is left, the record of
+   * two leaders ends.
+   */
   | ({
       readonly type: "rivals-seen" | "rivals-changed";
       readonly atMs: number;
@@ -133,7 +136,7 @@ export type ClusterRecordEvent =
       readonly who: string;
       readonly reason: string;
     }
-  /** A candidate has been up since the stop that confirmed the binding. */
+  /** A candidate for the binding has been up since the stop that confirmed the binding. */
   | { readonly type: "fact-doubted"; readonly atMs: number; readonly binding: string; readonly node: string };
 
 export function evolveClusterRecord(clusterRecord: ClusterRecord, event: ClusterRecordEvent): ClusterRecord {
@@ -201,7 +204,7 @@ export function updateChanges(
   return changes.length === 0 || changes === clusterRecord.changes ? clusterRecord : { ...clusterRecord, changes };
 }
 
-/** `run`: its state after the event. */
+/** Applies an event of a run to the cluster record. `run` is the state of the run after the event. */
 export function learnFromRun(known: ClusterRecord, run: Run, event: RunEvent): ClusterRecord {
   const owing = known.debts === run.debts ? known : { ...known, debts: run.debts };
   const changed = updateChanges(trackMissedBootstraps(owing, run, event), (changes) =>
@@ -212,7 +215,7 @@ export function learnFromRun(known: ClusterRecord, run: Run, event: RunEvent): C
     run,
     event,
   );
-  // Such a stop is part of a recovery: the cluster is meant to run, and what it finds running is less than what must come back.
+  // A stop by autostart is part of a recovery: the cluster is meant to run, and more must come back than the stop finds running.
   if (run.approval?.is === "autostart" && run.plan.verb === "stop") return clusterRecord;
   switch (event.type) {
     case "run-created":
@@ -239,7 +242,7 @@ export function learnFromRun(known: ClusterRecord, run: Run, event: RunEvent): C
     case "phase-ended": {
       if (clusterRecord.isStoppedOnPurpose && hasStartedFirst(run, event.phase))
         return { ...clusterRecord, isFirstBack: true };
-      // At once, since a restart or an aborted stop never confirms it.
+      // The binding is recorded at once, since a restart or an aborted stop never confirms it.
       const binding = run.phases[event.phase]?.plan.remembers ?? "";
       const last = run.remembered[binding];
       if (!last) return clusterRecord;
@@ -276,7 +279,7 @@ const trackChangedNodes = (clusterRecord: ClusterRecord, { changedNodes }: Run):
 const trackTrials = (clusterRecord: ClusterRecord, run: Run): ClusterRecord =>
   run.plan.rollout?.isTrial || run.plan.trials ? { ...clusterRecord, trials: listLastingTrials(run) } : clusterRecord;
 
-/** From its first command on, a node may come back in another version. A task that runs once may change every node. */
+/** Records that a node may come back in another version, from its first command on. A task that runs once may change every node. */
 function noteReleases(clusterRecord: ClusterRecord, run: Run, phase: number, node: string): ClusterRecord {
   const { releases = {} } = run.plan.rollout ?? {};
   const [known, jobId] = [clusterRecord.versionChanges ?? [], nameRootJob(run)];
@@ -328,7 +331,7 @@ function hasStartedFirst({ phases }: Run, index: number): boolean {
   return [...phase.steps.values()].some(({ is }) => is === "seen");
 }
 
-/** A node's limits are kept from the run that may stop it until a run has brought it back and compared them. */
+/** Keeps a node's resource limits on record, from the run that may stop it until a run has brought it back and compared them. */
 function trackLimits(clusterRecord: ClusterRecord, run: Run, event: RunEvent): ClusterRecord {
   const { limits } = run.plan;
   if (!limits) return clusterRecord;
@@ -339,7 +342,7 @@ function trackLimits(clusterRecord: ClusterRecord, run: Run, event: RunEvent): C
   return { ...clusterRecord, limits: Object.fromEntries(waiting) };
 }
 
-/** The stop has finished: confirms the bindings that it last observed. */
+/** Confirms the bindings that a finished stop last observed. */
 function confirm(clusterRecord: ClusterRecord, run: Run): ClusterRecord {
   // A node that was not seen stopped may have taken over.
   if (run.manual?.disagreements.length) return clusterRecord;
@@ -348,7 +351,7 @@ function confirm(clusterRecord: ClusterRecord, run: Run): ClusterRecord {
   }, clusterRecord);
 }
 
-/** A node was started: if it is a candidate, a binding confirmed by a stop is out of date. */
+/** Takes back a stop's confirmation of each binding for which the started node is a candidate, because it is out of date. */
 function doubtBoundNodes(clusterRecord: ClusterRecord, run: Run, node: string): ClusterRecord {
   return Object.values(clusterRecord.bindings).reduce((known, recordedBinding) => {
     const isCandidate =

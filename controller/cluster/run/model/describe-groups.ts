@@ -1,8 +1,8 @@
-/** A sentence of a verdict that names nodes, those with the same text together. Pure. */
+/** Builds a sentence of a verdict that names nodes, and groups the nodes that have the same text. Pure. */
 import { groupNodes } from "../../plan/pending-restart.ts";
 import { shortList } from "./truncate-evidence.ts";
 
-/** Different reasons or changes that a summary names. */
+/** A summary names at most this many different reasons or changes. */
 const MAX_GROUPS = 4;
 
 export function describeGroups(title: string, entries: Parameters<typeof groupNodes>[0]): string[] {

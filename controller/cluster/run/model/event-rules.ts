@@ -1,23 +1,26 @@
 /**
- * What the controller must know of each type of event to write it. A new type does not compile without its line here.
+ * Lists what the controller must know about each type of run event in order to write it. A new type does not compile without its line here.
  */
 import type { RunEvent } from "./run-events.ts";
 
 type EventType = RunEvent["type"];
 
-/** Events after which only observations requested later count carry a token. */
+/** The types of event that carry a token. After such an event, only observations that were requested later count. */
 type TokenEvent = Extract<RunEvent, { readonly token: number }>["type"];
 
 type EventRules = {
   readonly [T in EventType]: {
-    /** As its type says. */
+    /** Whether the event carries a token. The compiler checks this against the event's type. */
     readonly token: T extends TokenEvent ? true : false;
     /**
-     * Written only together with a command, so only while commands may be issued: without its command it would be decided, and written,
-     * again and again.
+     * Whether the event is written only together with a command, and so only while commands may be issued. Without its command, such an
+     * event would be decided and written again and again.
      */
     readonly needsCommandRight: boolean;
-    /** Says only what was seen: the next probes are requested while it is being written. Everything else waits until it is in the journal. */
+    /**
+     * Whether the next probes may be requested while the event is being written, because it says only what was seen. After any other event,
+     * everything waits until it is in the journal.
+     */
     readonly probesMayFollow: boolean;
   };
 };
@@ -56,7 +59,10 @@ export const EVENT_RULES = {
   "run-ended": { token: false, needsCommandRight: false, probesMayFollow: false },
 } as const satisfies EventRules;
 
-/** A decision is written whole or not at all: a step that ended without the debt that was decided with it would never record it. */
+/**
+ * Returns all events of a decision, or none if one of them needs the right to issue commands and `mayIssue` is false. A decision is written
+ * whole or not at all: a step that ended without the debt that was decided with it would never record that debt.
+ */
 export const selectWritable = <E extends { readonly type: EventType }>(
   events: readonly E[],
   mayIssue: boolean,

@@ -1,4 +1,4 @@
-/** Folds which nodes a task or a patch has changed, until each has come back as itself. Pure. */
+/** Tracks the nodes that a task or a patch has changed, until each has come back with the identity that it had before. Pure. */
 
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import { findTask } from "../../plan/phase-kinds.ts";
@@ -8,7 +8,7 @@ import { nameRootJob } from "./evolve-changes.ts";
 import type { Run } from "./run.ts";
 import type { IssuedCommand, RunEvent } from "./run-events.ts";
 
-/** `run`: after the event. */
+/** Updates the run's record of changed nodes for an event. `run` is the state after the event. */
 export function evolveChangedNodes(run: Run, event: RunEvent): Run {
   switch (event.type) {
     case "command-issued":
@@ -17,7 +17,7 @@ export function evolveChangedNodes(run: Run, event: RunEvent): Run {
       return markNodes(run, listReachedNodes(run, event.command));
     case "change-checked":
       return applyCheck(run, event);
-    // Somebody may have edited the hosts meanwhile.
+    // Somebody may have edited the hosts during the pause, so the changed nodes must pass their checks again.
     case "resumed":
     case "retry-asked":
       return run.clearedNodes ? { ...run, clearedNodes: undefined } : run;
@@ -26,7 +26,7 @@ export function evolveChangedNodes(run: Run, event: RunEvent): Run {
   }
 }
 
-/** A patch follows in a step of the job, so its nodes are marked with the run that takes them down. */
+/** Marks the nodes of a patch job's drain or stop as changed. The patch itself follows in a later step of the job, outside this run. */
 export function markPatchedNodes(run: Run): Run {
   const { options, plan } = run;
   if (options?.job !== PATCH_JOB || (plan.verb !== "drain" && plan.verb !== "stop")) return run;
@@ -42,7 +42,10 @@ function listReachedNodes(run: Run, { phase, node }: IssuedCommand): string[] {
   return task.isOnce ? listPlannedNodes(run) : [node];
 }
 
-/** A node that is marked already keeps the identity that it had before the first change. A plan without `identities` marks nothing. */
+/**
+ * Marks nodes as changed. A node that is marked already keeps the identity that it had before the first change. A plan without `identities`
+ * marks nothing.
+ */
 function markNodes(run: Run, nodes: readonly string[]): Run {
   const { identities } = run.plan;
   if (!identities || nodes.length === 0) return run;

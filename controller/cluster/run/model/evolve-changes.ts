@@ -1,4 +1,4 @@
-/** Folds the record of changes from the events of a run. Pure. */
+/** Folds the record of changes, which says which nodes have had which task and with what result, from the events of a run. Pure. */
 
 import { findNode, nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { numberOf } from "../../../journal/chain.ts";
@@ -29,7 +29,7 @@ import type { Run } from "./run.ts";
 import type { Ended, IssuedCommand, RunEvent } from "./run-events.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
-/** The run or job whose work this run does, continues or undoes. */
+/** Returns the id of the run or job whose work this run does, continues or undoes. */
 export const nameRootJob = ({ id, parentJob, options }: Pick<Run, "id" | "parentJob" | "options">): string =>
   options?.undo || options?.resumes || (parentJob?.id ?? id);
 
@@ -39,7 +39,7 @@ export function evaluateEnding(ended: Ended): ChangeEnding {
   return ended.outcome === "exited" && ended.code === 0 ? "done" : "failed";
 }
 
-/** `run`: after the event. */
+/** Applies an event of a run to the record of changes. `run` is the state after the event. */
 export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): TaskChanges {
   if (event.type === "run-created") return applyAcceptances(changes, run);
   if (!run.plan.tasks) return changes;
@@ -60,7 +60,7 @@ export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): 
         attempt.host === event.host && attempt.result === "open" ? { ...attempt, result: "unknown" } : attempt,
       );
     case "skipped": {
-      // A node that is down stays held: the skip does not say that its data are whole.
+      // A node that was down for its task stays held: the skip does not say that its data are intact.
       const isSkipped = (change: TaskChange, node: string): boolean => change.job === jobId && node === event.node;
       const accepted = acceptAttempts(
         changes,
@@ -126,7 +126,7 @@ function runsWhileDown({ plan }: Run, task: PlannedTask, name: string): boolean 
   return inScope.every(({ isNow }) => isNow === "stopped");
 }
 
-/** At a run's first task, every task of its plan goes on record, with the nodes that it is to reach. */
+/** Records every task of the run's plan, with the nodes that it is to reach. This happens at the run's first task. */
 function openJob(known: TaskChanges, run: Run): TaskChanges {
   const { plan, options } = run;
   const jobId = nameRootJob(run);
@@ -165,13 +165,15 @@ function openJob(known: TaskChanges, run: Run): TaskChanges {
   return changes;
 }
 
-/** Those that had another command for the task. Only the plan knows that. */
+/** Lists the nodes that had the task with a different command from its present one. Only the plan knows that. */
 function listOutdatedNodes(run: Run, task: PlannedTask): string[] {
   const own = run.plan.changes?.filter((one) => one.job === nameRootJob(run) && one.task === task.name && !task.isUndo);
   return listAttempts(own).flatMap(({ node, attempt }) => (attempt.outdated === "task-changed" ? node : []));
 }
 
-/** Nodes that the job still owes the task, or its undo, and that the cluster file lacks. They count again once it has them. */
+/**
+ * Lists the nodes that the job still owes the task, or its undo, and that the cluster file lacks. They count again once the file has them.
+ */
 function listUndeclaredOwed(known: TaskChanges, run: Run, task: PlannedTask): string[] {
   const jobId = nameRootJob(run);
   const change = known.find((one) => one.job === jobId && one.task === task.name);
@@ -179,7 +181,10 @@ function listUndeclaredOwed(known: TaskChanges, run: Run, task: PlannedTask): st
   return nodes.filter((node) => !findNode(run.cluster, node) && !hasHadTask(known, jobId, task, node));
 }
 
-/** Whoever undoes a job no longer wants the rest of it, and has read which tasks have no undo. */
+/**
+ * Drops the pending tasks of a job that is being undone, and accepts its attempts on running nodes that have no undo. Whoever undoes a job
+ * no longer wants the rest of it, and has read which tasks have no undo.
+ */
 function giveUpJob(changes: TaskChanges, jobId: string, who: string): TaskChanges {
   const accepted = acceptAttempts(
     changes,

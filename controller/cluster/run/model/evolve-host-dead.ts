@@ -23,7 +23,7 @@ export function hostDead(run: Run, event: HostDead): Run {
     ...closed,
     open: new Map([...run.open].filter(([id]) => !nodes.includes(getActingNode(id)))),
     achieved,
-    // As if it had been planned as down: counts as down in quorums, and gets no probes.
+    // The host's nodes are treated as if the plan had left them out: they count as down in quorums, and get no probes.
     plan: { ...run.plan, without },
     deadHosts: new Map(run.deadHosts).set(host, { who, reason, atMs }),
     watermark: token,
@@ -39,7 +39,7 @@ export interface StillPlanned {
   readonly host: string;
 }
 
-/** The first node on a dead host that the plan still needs. A person must skip it or end the run. */
+/** Returns the first node on a dead host that the plan still needs, or null. A person must skip that node or end the run. */
 export function plannedOnDeadHost(run: Run): StillPlanned | null {
   const found = run.cluster.nodes.find(({ name, host }) => run.deadHosts.has(host) && isPlanned(run, name));
   return found ? { node: found.name, host: found.host } : null;

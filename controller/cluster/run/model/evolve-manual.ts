@@ -56,7 +56,10 @@ export function evolveManual(run: Run, event: ManualEvent & { readonly atMs: num
   }
 }
 
-/** Without an id, all of them: nothing is checked during a pause or a takeover, so no command is vouched for. */
+/**
+ * Withdraws the shown command with this id, or all shown commands if there is no id. Nothing is checked during a pause or a takeover, so no
+ * command is known to be safe then.
+ */
 export function withdrawShown({ manual }: Run, id?: string): Pick<Run, "manual"> {
   if (!manual) return {};
   const shown = manual.shown.map((one) =>
@@ -65,7 +68,7 @@ export function withdrawShown({ manual }: Run, id?: string): Pick<Run, "manual">
   return { manual: { ...manual, shown } };
 }
 
-/** The commands that were shown and may still be run, also those that were withdrawn. */
+/** Lists the commands that were shown and that the person may still run, including the withdrawn ones. */
 export const listPending = ({ manual, phases }: Run): ShownCommand[] =>
   (manual?.shown ?? []).filter(({ command: { phase, node, remedy } }) => {
     const step = phases[phase]?.steps.get(remedy?.node ?? node);
@@ -76,7 +79,9 @@ export const listPending = ({ manual, phases }: Run): ShownCommand[] =>
 export const listShown = (run: Run): ShownCommand[] =>
   run.status.is === "running" ? listPending(run).filter(({ isWithdrawn }) => !isWithdrawn) : [];
 
-/** Whether a person has vouched for this node, and no command has changed it since. With `condition`: for that state. */
+/**
+ * Whether a person has vouched for this node, and no command has changed it since. With `condition`, only a word on that condition counts.
+ */
 export const isVouchedFor = ({ manual, phases }: Run, name: string, condition?: string): boolean =>
   (manual?.disagreements ?? []).some(
     (one) =>

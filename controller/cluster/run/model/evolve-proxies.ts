@@ -1,4 +1,6 @@
-/** Applies to a run what it did on proxies. Their commands are kept apart from `open`: no node waits for their results. Pure. */
+/**
+ * Applies a run's proxy events to its state. Proxy commands are kept apart from `run.open`, because no node waits for their results. Pure.
+ */
 import type { ProxyWork, Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 
@@ -30,7 +32,7 @@ export function evolveProxies(run: Run, event: Extract<RunEvent, { type: `prox${
       if (!own) return run;
       const commands = work.commands.map((command) => (command === own ? { ...own, ended, tail } : command));
       const proxies = { ...work, commands, floors: { ...work.floors, [own.proxy]: token } };
-      // The next try comes seconds later, so the nodes are checked again.
+      // After a failed pause of a proxy, the next try comes seconds later, so the nodes are checked again.
       const hasFailed = own.action === "pause" && !(ended.outcome === "exited" && ended.code === 0);
       return { ...run, proxies, watermark: hasFailed ? token : run.watermark };
     }
@@ -44,6 +46,6 @@ export function evolveProxies(run: Run, event: Extract<RunEvent, { type: `prox${
 export const noteTakeover = ({ plan, proxies = NO_PROXY_WORK }: Run): Pick<Run, "proxies"> =>
   plan.proxies ? { proxies: { ...proxies, wasTakenOver: true } } : {};
 
-/** A command that is retried may move the lead once more. */
+/** Forgets that the proxies were routed after this phase when it issues another command: a retried command may move the lead once more. */
 export const noteCommand = ({ proxies }: Run, phase: number): Pick<Run, "proxies"> =>
   proxies?.routed === phase ? { proxies: { ...proxies, routed: phase - 1 } } : {};

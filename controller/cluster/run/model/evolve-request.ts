@@ -1,5 +1,6 @@
 /**
- * Applies what an operator asked for after a pause. Nothing is done before every node was probed again.
+ * Applies to a run what an operator asked for after a pause: a resume, a retry or a skip. The run then does nothing until every node has
+ * been probed again.
  */
 
 import { MOVES_DATA } from "../../plan/checks/identity.ts";
@@ -26,7 +27,10 @@ export function resumed(run: Run, event: EventOf<"resumed">): Run {
   return reverifying(reopened(clearPhase(resumeRollout(accepted, event.who, event.accept))), event.token);
 }
 
-/** Only the answer to its own question is a go-ahead. */
+/**
+ * Records the go-ahead for the current phase and for the later phases that the pause covers. Only a resume of the pause that asked for a
+ * go-ahead counts as one.
+ */
 function clearPhase(run: Run): Run {
   if (run.status.is !== "paused" || !isCausedBy(run.status, "step")) return run;
   const cleared = [currentPhase(run)?.index ?? 0, ...(run.status.covers ?? [])];
@@ -84,7 +88,7 @@ export const reverifying = (run: Run, token: number): Run => ({
   ...(run.replans && { replans: 0 }),
 });
 
-/** `onHeld=kill`: what Muster may do from now on about blocking work, as a person chose. */
+/** Stores overrides such as `onHeld=kill` as options of the run's cluster. They say what Muster may do about blocking work from now on. */
 function chosen(run: Run, accepted: readonly string[]): Run {
   const held = run.phases.flatMap((phase) => phase.plan.held ?? []);
   const set = accepted.flatMap((text): [string, string][] => {
@@ -95,13 +99,13 @@ function chosen(run: Run, accepted: readonly string[]): Run {
   return { ...run, cluster: { ...run.cluster, options: { ...run.cluster.options, ...Object.fromEntries(set) } } };
 }
 
-/** The rule of a pause can be waived by its own name, also where the pause offers a narrower override. */
+/** Lists the overrides that waive the rule of a pause by its own name, where the pause offers only the narrower `MOVES_DATA`. */
 const listOwnOverrides = ({ status }: Run): string[] =>
   status.is === "paused" && status.refusal?.override === MOVES_DATA
     ? [status.rule, `${status.rule}:${status.node}`]
     : [];
 
-/** The requirements and rules that a resume may waive now, as they are typed. */
+/** Lists the requirements and rules that a resume may waive now, in the form in which a person types them. */
 export function listWaivable(run: Run): ReadonlySet<string> {
   const override = run.status.is === "paused" ? run.status.refusal?.override : undefined;
   return new Set([
@@ -112,7 +116,7 @@ export function listWaivable(run: Run): ReadonlySet<string> {
   ]);
 }
 
-/** Requirements and rules that a person waived from now on. */
+/** Adds the requirements and rules that a resume waives to the run's overrides. They stay waived for the rest of the run. */
 function waived(run: Run, { accept: rules, who }: EventOf<"resumed">): Run {
   const waivable = listWaivable(run);
   const accepted = rules.filter((rule) => waivable.has(rule));
@@ -152,7 +156,7 @@ export function rebind(run: Run, binding: string, now: BoundNow): Run {
 }
 
 /**
- * For a phase that has started: nodes with a command stay, nodes no longer selected are left out, newly selected ones
+ * Updates the steps of a phase that has begun: nodes with a command stay, nodes no longer selected are left out, and newly selected ones
  * are added.
  */
 function reselected(steps: RunPhase["steps"], nodes: readonly string[]): RunPhase["steps"] {
@@ -163,7 +167,7 @@ function reselected(steps: RunPhase["steps"], nodes: readonly string[]): RunPhas
   return new Map([...kept, ...fresh]);
 }
 
-/** If the result of a command is unknown, the agent is asked again before anything else. */
+/** Reopens the current phase's commands whose result is unknown, so that their agents are asked again before anything else. */
 function reopened(run: Run): Run {
   const index = run.phases.findIndex((phase) => phase.state === "begun");
   const open = new Map(run.open);

@@ -1,4 +1,4 @@
-/** What events change in a run's canary and soaks. Pure. */
+/** Applies events to a run's canary and soaks, and answers questions about them. Pure. */
 
 import type { Verb } from "../../../../shared/verbs.ts";
 import { readStepOrigin } from "../../plan/origin.ts";
@@ -8,7 +8,7 @@ import { currentPhase, type Run, type RunPhase } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { withPhase } from "./update-run.ts";
 
-/** Words of `resume --override`, and rules of pauses. */
+/** The first two of these names are values of `resume --override`, and the other two are rules of pauses. */
 export const CANARY = "canary";
 export const SOAK = "soak";
 export const SOAK_FAILED = "soak-failed";
@@ -19,7 +19,7 @@ export const hasTrials = ({ plan: { rollout } }: Run): boolean =>
 
 export const isInCanary = (run: Run): boolean => currentPhase(run)?.phase.plan.isCanary === true;
 
-/** The procedure whose rules and checks apply now. */
+/** Returns the verb whose rules and checks apply now: `roll` during a canary, and otherwise the verb of the plan. */
 export const findRulingVerb = (run: Run): Verb => (isInCanary(run) ? "roll" : run.plan.verb);
 
 export function findSoak(run: Run): { phase: RunPhase; index: number } | null {
@@ -27,7 +27,10 @@ export function findSoak(run: Run): { phase: RunPhase; index: number } | null {
   return current?.phase.plan.kind === "soak" ? current : null;
 }
 
-/** The restart that follows a canary relies on nothing of it, and repeats all checks before its first stop. */
+/**
+ * Forgets what a canary has achieved once it has ended. The restart that follows relies on none of that, and repeats all checks before its
+ * first stop.
+ */
 export function leaveCanary(before: Run, after: Run): Run {
   if (!before.plan.rollout?.canary || !isInCanary(before) || isInCanary(after)) return after;
   const waited = { issuedAtMs: null, beforeMs: 0, asked: false };
@@ -45,7 +48,10 @@ export function noteSoak(
   return { ...run, phases, watermark: token, instances: { ...run.instances, ...instances } };
 }
 
-/** After a repair, a soak begins again with whichever server runs then, unless the person cuts it short. Other nodes stay watched. */
+/**
+ * Applies a resume to the current soak. After a repair, the soak begins again with whichever server runs then, unless the person cuts it
+ * short. Other nodes stay watched.
+ */
 export function resumeRollout(run: Run, who: string, accept: readonly string[]): Run {
   const { phase, index = 0 } = findSoak(run) ?? {};
   const isRepair = run.status.is === "paused" && describePause(run.status.rule).resets === "soak";

@@ -26,14 +26,17 @@ export function fold(events: readonly RunEvent[]): Run | null {
   return rest.reduce((run, event) => evolve(run, event, edit), begin(first));
 }
 
-/** `edit`: for a series of events, shared by their calls. Only the run after the last one may be kept then. */
+/**
+ * Returns the state of the run after one event. The calls for a series of events may share one `edit`, but then only the run after the last
+ * event may be kept.
+ */
 export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): Run {
   const next = applyEvent(event.clockStepMs ? shiftTimes(run, event.clockStepMs) : run, event, edit);
   const tried = evolveChangedNodes(evolveTrials(evolveLosses(run, next, event), event), event);
   return tried.changes ? { ...tried, changes: evolveChanges(tried.changes, tried, event) } : tried;
 }
 
-/** Restates the run's times on a clock that was set, so that durations and estimates stay true. */
+/** Shifts the run's times by the amount by which the clock was set, so that durations and estimates stay true. */
 function shiftTimes(run: Run, ms: number): Run {
   const shift = (atMs: number | null): number | null => (atMs === null ? null : atMs + ms);
   return {
@@ -188,7 +191,7 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
     case "run-ended":
       return endRun(next, event);
     default:
-      // Of a newer version. A controller does not lead then, and shows the run without it.
+      // The event was written by a newer version. This controller does not lead then, and shows the run without the event.
       return next;
   }
 }
@@ -197,7 +200,10 @@ function noteKept(run: Run, { node, keeps }: Extract<RunEvent, { type: "step-see
   return keeps ? { ...run, kept: edit(run.kept ?? new Map()).set(node, { ...run.kept?.get(node), ...keeps }) } : run;
 }
 
-/** A phase begins with another node than the planned one where the run itself compares the copies. */
+/**
+ * Selects the nodes of unfinished phases again if a phase begins with another bound node than the planned one. That happens where the run
+ * itself compares the copies.
+ */
 export function followBinding(run: Run, bound: Extract<RunEvent, { type: "phase-began" }>["bound"]): Run {
   const planned = bound && run.bound[bound.binding];
   return planned && planned.node !== bound.node ? rebind(run, bound.binding, boundOnly(bound)) : run;
@@ -233,14 +239,15 @@ function achieve(run: Run, phase: number, node: string, edit: EditMap): Run {
 }
 
 /**
- * From here on every node is probed again, and every wait starts from zero. A clock that went backwards adds nothing.
+ * Records how long the last command had been waited for at a takeover or resume. After either, every node is probed again, and every wait
+ * starts from zero. A clock that went backwards adds nothing.
  */
 const waitedUntil = ({ waited }: Run, atMs: number): Run["waited"] =>
   waited.issuedAtMs === null ? waited : { ...waited, beforeMs: Math.max(0, atMs - waited.issuedAtMs) };
 
 /**
- * The longest time without a leader since all nodes were last verified. A clock that went backwards counts as the
- * longest.
+ * Returns the longest time without a leading controller since all nodes were last verified. A negative time, from a clock that went
+ * backwards, counts as the longest.
  */
 function worse(known: number | null, gapMs: number): number {
   if (known === null) return gapMs;
@@ -321,7 +328,7 @@ function endRun(run: Run, event: Extract<RunEvent, { type: "run-ended" }>): Run 
 function notePause(run: Run, { rule, node }: Extract<RunEvent, { type: "paused" }>): NonNullable<Run["lastPause"]> {
   // The commands that a person has typed meanwhile do nothing for a node that is out of turn.
   const issuedAtMs = rule === "out-of-turn" ? null : run.waited.issuedAtMs;
-  // From the run's beginning, which moves with it when the clock is set.
+  // The time is relative to the run's beginning, so it stays the same when the clock is set.
   const commandMs = issuedAtMs === null ? "" : issuedAtMs - run.startedAtMs;
   const place = [rule, node, run.phases.findIndex(({ state }) => state !== "done"), commandMs].join(" ");
   return { place, isRepeated: place === run.lastPause?.place };

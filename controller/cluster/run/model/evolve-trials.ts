@@ -20,7 +20,7 @@ const MAX_REASON_CHARACTERS = 200;
 type WithoutOrigin<T> = T extends unknown ? Omit<T, "run" | "soakMs"> : never;
 type Change = readonly [nodes: readonly string[], state: WithoutOrigin<Trial>];
 
-/** An override waives the trials that are open when the run begins, and no later one. */
+/** Returns the trials with which a run begins. An override waives the trials that are open at that moment, and no later one. */
 export function beginTrials({ trials = {}, overrides = [] }: Plan, who: string): Trials {
   const waive = (trial: Trial): Trial => ({ ...trial, is: "waived", who, wasSoaked: false });
   return Object.fromEntries(
@@ -28,7 +28,7 @@ export function beginTrials({ trials = {}, overrides = [] }: Plan, who: string):
   );
 }
 
-/** `run`: after the event. */
+/** Updates the trials of the run's nodes for an event. `run` is the state after the event. */
 export function evolveTrials(run: Run, event: RunEvent): Run {
   const [nodes = [], state] = findWaiver(run, event) ?? (hasTrials(run) ? findChange(run, event) : null) ?? [];
   if (!state || nodes.length === 0) return run;
@@ -76,7 +76,10 @@ function findChange(run: Run, event: RunEvent): Change | null {
   }
 }
 
-/** Once a restart has stopped the whole cluster, its canary is a node like the others. */
+/**
+ * Lists the node whose trial fails because of this pause, if there is one. Once a restart has begun to stop the whole cluster, its canary
+ * is a node like the others.
+ */
 function listBlamed(run: Run, pause: Extract<RunEvent, { type: "paused" }>): readonly string[] {
   const { node } = pause;
   if (findTask(currentPhase(run)?.phase.plan)?.isOnce) return [];
@@ -108,7 +111,9 @@ export const listUnresolved = ({ id, trials }: Run): string[] =>
     trial.is === "failed" || (isOpen(trial) && trial.run !== id) ? node : [],
   );
 
-/** What outlives the run. An unfinished turn does not, once a node of the same roles has passed and none has failed. */
+/**
+ * Returns the open trials that outlive the run. An unfinished turn is dropped once a node of the same roles has passed and none has failed.
+ */
 export function listLastingTrials(run: Run): Trials {
   if (!run.plan.rollout?.isTrial && !run.plan.trials) return {};
   const readRoles = (node: string): string | undefined => findNode(run.cluster, node)?.roles.join();

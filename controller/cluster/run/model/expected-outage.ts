@@ -1,4 +1,6 @@
-/** Which nodes an open run explains being down. Any other node raises its alarm as it would without the run. Pure. */
+/**
+ * Decides which nodes are expected to be down because of an open run. Any other node raises its alarm as it would without the run. Pure.
+ */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { findTask, issuesCommands } from "../../plan/phase-kinds.ts";
@@ -10,7 +12,7 @@ import { currentPhase } from "./run.ts";
 import { findTurn, hasIssued } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
-/** Returns a function that tells it for a node that is not up. */
+/** Returns a function that tells, for a node that is not up, whether the run explains that. */
 export function createOutageFilter(run: Run, definition: Definition): (node: PlannedNode) => boolean {
   const current = currentPhase(run)?.phase;
   if (!current || (findTask(current.plan)?.moment === "byTask" && run.open.size > 0)) return () => true;
@@ -39,7 +41,10 @@ export function createOutageFilter(run: Run, definition: Definition): (node: Pla
     (inTurn.has(node) && !leftOut.has(node)) || (isAtWork && (isNow === "partial" || isNow === "unknown"));
 }
 
-/** Some steps of a start, such as enabling a unit, are done while the node is still stopped. */
+/**
+ * Whether what a node has achieved means that it was started. Some steps of a start, such as enabling a unit, are done while the node is
+ * still stopped.
+ */
 function hasStarted({ phases }: Run, { actions }: Definition, { phase, hook, condition }: Achieved): boolean {
   const isRestoring = Object.values(actions).some(({ owes }) => owes?.paidBy === condition);
   return !hook && !isRestoring && phases[phase]?.plan.owing === undefined;

@@ -1,4 +1,4 @@
-/** What the verdict of a run or a job says about the limits of the servers that came back. Pure. */
+/** Words what the verdict of a run or a job says about the resource limits of the servers that came back. Pure. */
 import { RESOURCES, type Resource } from "../../../../shared/state/process-limits.ts";
 import type { LoweredLimit } from "../../plan/server-limits.ts";
 import { describeGroups } from "./describe-groups.ts";
@@ -9,11 +9,11 @@ export type LimitsFinding = { readonly nodes: readonly string[] } & (
   | { readonly unknown: string }
 );
 
-/** Of one node. A server with many programs usually has the same change in all. */
+/** At most this many changes are named for one node. A server with many programs usually has the same change in all of them. */
 const MAX_CHANGES = 6;
 const KIB = 1024;
 
-/** "max open files of server and its supervisor fell from 1024000 to 1024" */
+/** Describes the lowered limits of a node, as in "max open files of server and its supervisor fell from 1024000 to 1024". */
 export function describeLowered(lowered: readonly LoweredLimit[]): string {
   const groups = Map.groupBy(lowered, ({ resource, before, after }) => `${resource} ${before} ${after}`);
   const changes = [...groups.values()].flatMap((same) => {
@@ -27,7 +27,7 @@ export function describeLowered(lowered: readonly LoweredLimit[]): string {
   return [...changes.slice(0, MAX_CHANGES), ...more].join("; ");
 }
 
-/** Sizes have the unit of limits.conf and of `ulimit`. */
+/** Formats the value of a limit. Sizes are in KiB, the unit of limits.conf and of `ulimit`. */
 function formatLimit(resource: Resource, value: number): string {
   if (value === Infinity) return "unlimited";
   return RESOURCES[resource].isBytes ? `${Math.floor(value / KIB)} KiB` : String(value);

@@ -1,4 +1,6 @@
-/** What a run remembers and says of the losses of other clusters. Pure. */
+/**
+ * Records and describes losses: the nodes or the service that other clusters have lost during a run, although no job asked for that. Pure.
+ */
 import type { Loss } from "../../plan/neighbour-types.ts";
 import type { Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
@@ -6,19 +8,22 @@ import type { RunEvent } from "./run-events.ts";
 export const NEIGHBOUR_DOWN = "neighbour-down";
 
 const MAX_NAMED = 3;
-/** A whole neighbour may fall at once, and an event has a limit. */
+/** At most this many losses are kept: a whole neighbouring cluster may fail at once, and the size of an event is limited. */
 export const MAX_LOSSES = 1_000;
 
 export const nameLoss = ({ cluster, node }: Loss): string => `${cluster}/${node ?? ""}`;
 
-/** Of two about the same node, the later one is kept. */
+/** Merges lists of losses. Of two losses about the same node, the later one is kept. */
 export const mergeLosses = (...lists: readonly (readonly Loss[] | undefined)[]): Loss[] =>
   [...new Map(lists.flatMap((list = []) => list.map((loss) => [nameLoss(loss), loss] as const))).values()].slice(
     0,
     MAX_LOSSES,
   );
 
-/** An override at the pause accepts the losses that it named, and no later ones. */
+/**
+ * Records the losses that a pause names, and those that a resume accepts. An override accepts the losses that its pause named, and no later
+ * ones.
+ */
 export function evolveLosses(before: Run, run: Run, event: RunEvent): Run {
   if (event.type === "paused" && event.losses) return { ...run, losses: mergeLosses(run.losses, event.losses) };
   const { status } = before;
@@ -48,7 +53,7 @@ export function describeLosses(losses: readonly Loss[]): string {
   return [...named, ...(losses.length > MAX_NAMED ? [`and ${losses.length - MAX_NAMED} more`] : [])].join("; ");
 }
 
-/** For a verdict. It stays true if the clusters recover. */
+/** Summarizes the losses for a verdict, in words that stay true if the clusters recover. */
 export function summarizeLosses(losses: readonly Loss[]): string[] {
   const parts = [...Map.groupBy(losses, ({ cluster }) => cluster)].map(([cluster, own]) => {
     const nodes = own.flatMap(({ node }) => node ?? []);

@@ -1,4 +1,4 @@
-/** What the verdict of a manual run adds: which gates Muster saw open, and where it took a person's word. Pure. */
+/** Words what the verdict of a manual run adds: which steps Muster's probes confirmed, and where Muster took a person's word. Pure. */
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { spokenState } from "../../plan/node-states.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";

@@ -1,6 +1,6 @@
 /**
- * The record of the nodes whose copies a bootstrap has not taken into account. The cluster gives the numbers of their last writes to new ones,
- * so the database itself would let them join with different rows. Pure.
+ * Keeps the record of the nodes whose copies a bootstrap has not taken into account. The cluster reuses the sequence numbers of their last
+ * writes for new writes, so the database itself would let these nodes join with different rows. Pure.
  */
 
 import { comparePositions } from "../../observations/most-advanced.ts";
@@ -36,7 +36,10 @@ export function trackMissedBootstraps(clusterRecord: ClusterRecord, run: Run, ev
   }
 }
 
-/** A node that misses several bootstraps has left the common history at the first. */
+/**
+ * If the command bootstraps the cluster, records the nodes that miss the bootstrap. A node that misses several keeps the entry of the
+ * first, because it has left the common history there.
+ */
 function recordBootstrap(clusterRecord: ClusterRecord, run: Run, { node: first, marks }: IssuedCommand): ClusterRecord {
   if (!marks?.[BOOTSTRAP_MARK]) return clusterRecord;
   const [binding = "", { copies = [] } = {}] = Object.entries(run.plan.bindings)[0] ?? [];
@@ -62,7 +65,10 @@ const hasBroughtBack = (run: Run, name: string): boolean =>
   listReturnedNodes(run).some((node) => node.name === name) &&
   run.phases.some(({ plan, steps }) => issuesCommands(plan) && steps.get(name)?.is === "seen");
 
-/** A node that has left the cluster file stays on record, in case it returns. */
+/**
+ * Removes the nodes that have joined the cluster from the record. A node that has left the cluster file stays on record, in case it
+ * returns.
+ */
 function forget(clusterRecord: ClusterRecord, { cluster }: Run, hasJoined: (name: string) => boolean): ClusterRecord {
   if (!clusterRecord.missedBootstraps) return clusterRecord;
   const open = clusterRecord.missedBootstraps.filter(({ node }) => {

@@ -7,10 +7,13 @@ import { quoteCommand, quoteLog } from "./quoted-error.ts";
 
 const LEFT_OUT = "(not sent; muster why shows it)";
 
-/** What comes before a quote. Definitions quote a query behind a colon. */
+/** The texts that introduce a quote. Definitions quote a query after a colon. */
 const OPENINGS: readonly string[] = [quoteLog(""), quoteCommand(""), ': "'];
 
-/** A quote may contain any character and may have been shortened, so its end is not known: the rest of its line goes too. */
+/**
+ * Cuts each line at its first quote. A quote may contain any character and may have been shortened, so its end is not known, and the rest
+ * of its line is removed too.
+ */
 export const omitQuotes = (text: string): string => text.split("\n").map(cutAtQuote).join("\n");
 
 function cutAtQuote(line: string): string {

@@ -1,6 +1,12 @@
-/** What each reason for a pause means, for runs and jobs. A new reason needs a row with every answer. The names are stored in journals. */
+/**
+ * The table of the reasons for which runs and jobs pause, with what each means. A new reason needs a row with every column. The names are
+ * stored in journals.
+ */
 
-/** Each is offered only where it can work. `ways-on`: check again, end blocking work, waive, retry, skip, overrule, or declare a host dead. */
+/**
+ * The kinds of choice at a pause. Each is offered only where it can work. `ways-on` stands for several: check again, end blocking work,
+ * waive, retry, skip, overrule, or declare a host dead.
+ */
 export type ChoiceName =
   | "ways-on"
   | "check-again"
@@ -14,15 +20,16 @@ export type ChoiceName =
 
 interface PauseReason {
   /**
-   * `person`: somebody asked for it, and only a person ends it. `step`: the run awaits its go-ahead. `controller`: Muster was unavailable.
-   * `roles`: the lead has moved. `node`: the server of the named node, or its command, has failed. `cluster`: anything else that needs a repair.
+   * What caused the pause. `person`: somebody asked for it, and only a person ends it. `step`: the run awaits its go-ahead. `controller`:
+   * Muster was unavailable. `roles`: the lead has moved. `node`: the server of the named node, or its command, has failed. `cluster`:
+   * anything else that needs a repair.
    */
   readonly cause: "person" | "step" | "controller" | "roles" | "node" | "cluster";
-  /** A silent host can cause it, so declaring that host dead answers it. */
+  /** Whether a silent host can cause the pause, so that declaring that host dead answers it. */
   readonly awaitsHost: boolean;
   /** What begins again at a resume. */
   readonly resets: "nothing" | "soak";
-  /** In their order. The abort follows them. */
+  /** The choices, in the order in which they are offered. The abort follows them. */
   readonly choices: readonly ChoiceName[];
 }
 
@@ -67,7 +74,9 @@ export const PAUSE_REASONS = {
   "version-changed":    { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
 } as const satisfies Record<string, PauseReason>;
 
-/** The rules, requirements and bindings of definitions, and the refusals that block a job. */
+/**
+ * Describes every pause that has no row in the table: the rules, requirements and bindings of definitions, and refusals that block a job.
+ */
 const OF_DEFINITION: PauseReason = { cause: "cluster", awaitsHost: false, resets: "soak", choices: ["ways-on"] };
 
 /** Stands for each name that `OF_DEFINITION` describes. With `string` in its place, every misspelling would compile. */
@@ -75,7 +84,9 @@ type OwnRule = "<of a definition>";
 
 export type PauseRule = keyof typeof PAUSE_REASONS | OwnRule;
 
-/** For a name that is only known at run time: that of a definition's rule, requirement or binding, or of a refusal. */
+/**
+ * Types a name that is only known at run time as a pause rule: the name of a definition's rule, requirement or binding, or of a refusal.
+ */
 export const readPauseRule = (name: string): PauseRule => name as PauseRule;
 
 export const describePause = (rule: string): PauseReason =>

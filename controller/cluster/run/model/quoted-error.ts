@@ -8,7 +8,10 @@ import { currentPhase, type Run, type Step } from "./run.ts";
 export const quoteLog = (text: string): string => `Its log says: ${text}`;
 export const quoteCommand = (text: string): string => `The command says: ${text}`;
 
-/** Some tools exit with 0 after a failure, and some fail without naming it an error. */
+/**
+ * Returns the error in the output of a step's ended command, or "" if there is none. Some tools exit with 0 after a failure, so the output
+ * is always searched. Some fail without calling it an error, so the last line stands in after a failure.
+ */
 export function findPrintedError(step: Step | undefined): string {
   if (step?.is !== "ended") return "";
   const { first, excerpts } = pickErrors([{ source: "", text: step.tail.join("\n") }]);
@@ -20,7 +23,7 @@ interface QuotedError {
   readonly source: "log" | "command";
   readonly place: string;
   readonly text: string;
-  /** The part of the pause's reason that quotes it. */
+  /** The part of the pause's reason that quotes the error. */
   readonly quote: string;
 }
 
@@ -40,10 +43,10 @@ export function findQuotedError(run: Run): QuotedError | null {
   return quoted.find(({ text, quote }) => text !== "" && `${reason}. `.includes(`${quote}. `)) ?? null;
 }
 
-/** An error in a log has at most so many lines. */
+/** An error in a log has at most this many lines. */
 const ERROR_LINES = 4;
 
-/** Every few consecutive lines, joined as an error is quoted. */
+/** Lists every sequence of up to `ERROR_LINES` consecutive lines, joined in the way in which an error is quoted. */
 function listPassages(lines: readonly string[]): string[] {
   const trimmed = lines.map((line) => sanitize(line).trim());
   return trimmed.flatMap((_, from) =>

@@ -1,4 +1,7 @@
-/** The record of the nodes that a cluster no longer counts on. A node enters it only on proof, and leaves it at any sign of life. Pure. */
+/**
+ * Keeps the record of the nodes that a cluster no longer counts on. A node enters it only on proof, and leaves it at any sign of life.
+ * Pure.
+ */
 
 import { isStanding } from "../../approvals/approval.ts";
 import type { ClusterRecord, PlannedNode } from "../../plan/plan-types.ts";
@@ -16,7 +19,10 @@ export function updateRanWithout(
   return ranWithout.length > 0 ? { ...rest, ranWithout } : rest;
 }
 
-/** A person who starts the cluster without a node has accepted what that costs, so later starts need not ask again. */
+/**
+ * Updates the cluster record's `ranWithout` for an event of a run. A person who starts the cluster without a node has accepted what that
+ * costs, so later starts need not ask again.
+ */
 export function trackRanWithout(clusterRecord: ClusterRecord, run: Run, event: RunEvent): ClusterRecord {
   switch (event.type) {
     case "run-created": {
@@ -45,6 +51,8 @@ export function isEveryRoleUp(nodes: readonly PlannedNode[]): boolean {
   return nodes.every(({ roles }) => roles.every((role) => served.has(role)));
 }
 
-/** The stopped nodes, if a node of every role is up: the cluster has then reacted to their absence. */
+/**
+ * Lists the stopped nodes if a node of every role is up, because the cluster has then reacted to their absence. Otherwise it lists none.
+ */
 const listMissedByRunningCluster = (nodes: readonly PlannedNode[]): string[] =>
   isEveryRoleUp(nodes) ? nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : [])) : [];

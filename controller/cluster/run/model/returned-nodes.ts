@@ -1,4 +1,4 @@
-/** The nodes of which a finished run says how they have come back. Pure. */
+/** Lists the nodes that should be up after a finished run, so that it can report how they have come back. Pure. */
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import type { Run } from "./run.ts";
 import { skippedIn } from "./skipped-nodes.ts";

@@ -1,7 +1,7 @@
 /**
  * The events of a run. Its log is the source of truth for the run, and each event is on disk before its effect. Later versions must read
- * the logs of this one, so a change of an event needs a conversion in controller/cluster/codec/. What earlier versions would misread is a new
- * type of event: they do not lead then (controller/store/known-events.ts).
+ * the logs of this one, so a change of an event needs a conversion in controller/cluster/codec/. Anything that earlier versions would
+ * misread must be a new type of event, because a controller that meets an unknown type does not lead (controller/store/known-events.ts).
  */
 
 import type { Cluster } from "../../../../shared/cluster/cluster.ts";
@@ -20,7 +20,7 @@ import type { LimitsFinding } from "./limits-report.ts";
 import type { PauseRule } from "./pause-reasons.ts";
 import type { VerdictRow } from "./verdict-rows.ts";
 
-/** Part of `run-created` if the run is a step of a job. */
+/** Names the job and the step that a run belongs to. It is part of `run-created` if the run is a step of a job. */
 export interface ParentJob {
   readonly id: string;
   readonly step: number;
@@ -41,7 +41,7 @@ export interface RefusedNow {
   readonly risk?: string;
 }
 
-/** How a command ended. Never guessed: after `interrupted` it certainly does not run, after `unknown` it may. */
+/** How a command ended. This is never guessed: after `interrupted` the command certainly does not run, and after `unknown` it may. */
 export type Ended =
   | { readonly outcome: "exited"; readonly code: number }
   | { readonly outcome: "signalled"; readonly signal: string }
@@ -72,33 +72,33 @@ export interface IssuedCommand {
   readonly mayRestore?: Readonly<Record<string, string>>;
   /** The host's boot id before a reboot. Missing for other commands, and if it is not known. */
   readonly boot?: string;
-  /** The command ends something that blocks another node's step. */
+  /** Set if the command ends work that blocks another node's step. */
   readonly remedy?: {
     readonly node: string;
     readonly of: string;
-    /** The product's description of it right before. */
+    /** How the product described the blocking work right before the command. */
     readonly says?: string;
   };
 }
 
-/** Of a run in which a person runs the commands. */
+/** The events of a manual run, in which a person runs the commands. */
 export type ManualEvent =
   | {
       readonly type: "command-shown";
       /** What an automatic run would have sent. */
       readonly command: IssuedCommand;
       readonly typed: TypedAction;
-      /** The condition for up or for stopped, if the node showed one of them. */
+      /** The condition for up or for stopped that the node met when the command was shown. Null if it showed neither. */
       readonly wasIn: string | null;
-      /** Before a stop in a roll: the server that ran. */
+      /** The instance of the server that was running. Set before a stop in a roll. */
       readonly instance?: Instance;
     }
-  /** It is not known to be safe any more. */
+  /** A command that was shown is no longer known to be safe. */
   | { readonly type: "command-withdrawn"; readonly id: string; readonly reason: string }
   | {
       readonly type: "command-performed";
       readonly id: string;
-      /** Who confirmed it; null if its effect was seen. */
+      /** Who confirmed the command. Null if Muster saw its effect. */
       readonly who: string | null;
       readonly evidence: string;
       readonly token: number;
@@ -113,7 +113,7 @@ export type ManualEvent =
       readonly evidence: string;
       /** What the condition read from the run itself. */
       readonly recorded: Readonly<Record<"baseline" | "marks" | "about", Readonly<Record<string, unknown>>>>;
-      /** By node and probe: what the probes of the condition printed. One without an output is missing. */
+      /** What the probes of the condition printed, by node and probe. A probe without an output is missing. */
       readonly answers: Readonly<Record<string, Readonly<Record<string, RawOutput>>>>;
       readonly token: number;
     };
@@ -133,7 +133,7 @@ export type RunEventBody =
       readonly type: "run-created";
       readonly run: string;
       readonly cluster: Cluster;
-      /** Only if numbers were skipped: the number of the run before, 0 if there is none. */
+      /** The number of the previous run, or 0 if there is none. Set only if numbers were skipped. */
       readonly follows?: number;
       readonly clusterText: string;
       readonly digest: string;
@@ -148,7 +148,7 @@ export type RunEventBody =
       readonly owed?: readonly Debt[];
       /** The step of a job that this run belongs to. */
       readonly parentJob?: ParentJob;
-      /** Chosen by the caller: the same request again starts nothing. */
+      /** A key that the caller chose, so that a repeat of the same request starts nothing. */
       readonly key?: string;
       /** Set if the cluster needs a second person. */
       readonly approval?: GivenApproval;
@@ -157,7 +157,7 @@ export type RunEventBody =
     }
   /** A controller took over the run, without the observations of the previous one. */
   | { readonly type: "epoch-began"; readonly epoch: number; readonly controller: string; readonly token: number }
-  /** Every node of the plan was probed again, and everything achieved still holds. */
+  /** Every node of the plan was probed again, and everything that the run has achieved is still in effect. */
   | { readonly type: "looked-anew" }
   | {
       readonly type: "phase-began";
@@ -173,7 +173,7 @@ export type RunEventBody =
       } | null;
       /** By node: the values to repeat the command for. */
       readonly values?: Readonly<Record<string, readonly string[]>>;
-      /** Of the phase that starts the first node: the copies of the data, if neither the stop nor the plan recorded them. */
+      /** The copies of the data. Set for the phase that starts the first node, if neither the stop nor the plan recorded them. */
       readonly copies?: readonly Copy[];
     }
   /** The cluster has changed under a roll: every unfinished phase is retired, and `phases` are appended. No index is used twice. */
@@ -192,7 +192,7 @@ export type RunEventBody =
       } | null;
       readonly token: number;
     }
-  /** How long the nodes of a soak have been healthy. `setback`: why that time begins again. */
+  /** Records how long the nodes of a soak have been healthy. `setback` says why that time begins again. */
   | {
       readonly type: "soak-noted";
       readonly phase: number;
@@ -201,7 +201,7 @@ export type RunEventBody =
       readonly instances?: Readonly<Record<string, Instance>>;
       readonly token: number;
     }
-  /** What ran right before a node's command and may block it, as another node reported it. */
+  /** Records the work that ran right before a node's command and may block it, as another node reported it. */
   | {
       readonly type: "held-listed";
       readonly phase: number;
@@ -211,7 +211,7 @@ export type RunEventBody =
   | { readonly type: "step-already"; readonly phase: number; readonly node: string; readonly evidence: string }
   | IssuedCommand
   | ManualEvent
-  /** From here on, only observations that carry at least `token` count. */
+  /** A command has ended. From here on, only observations that carry at least `token` count. */
   | {
       readonly type: "command-ended";
       readonly id: string;
@@ -224,12 +224,12 @@ export type RunEventBody =
       readonly phase: number;
       readonly node: string;
       readonly evidence: string;
-      /** To mention in the run's summary. */
+      /** Remarks to mention in the run's summary. */
       readonly remarks?: readonly string[];
       /** Values to remember about the node. */
       readonly keeps?: Readonly<Record<string, unknown>>;
     }
-  /** Nodes that a task or a patch has changed were evaluated. `findings`: by node, the first reason against it. */
+  /** Nodes that a task or a patch has changed were evaluated. `findings` has the first refusal of each node that failed. */
   | {
       readonly type: "change-checked";
       readonly ignorable: true;
@@ -238,13 +238,13 @@ export type RunEventBody =
       readonly findings: Readonly<Record<string, Refusal>>;
       readonly unchecked: readonly UncheckedRule[];
     }
-  /** The gate was observed open. The next phase needs observations requested after this. */
+  /** The gate of the phase was observed open. The next phase needs observations requested after this event. */
   | {
       readonly type: "phase-ended";
       readonly instances?: Readonly<Record<string, Instance>>;
       readonly phase: number;
       readonly token: number;
-      /** Of a phase that remembers a binding: the copies of the data as the stop left them. */
+      /** The copies of the data as the stop left them. Set for a phase that remembers a binding. */
       readonly copies?: readonly Copy[];
     }
   | {
@@ -271,7 +271,7 @@ export type RunEventBody =
       readonly action: ProxyAction;
       readonly parameters: Readonly<Record<string, string>>;
     }
-  /** From here on, only observations of that proxy that carry at least `token` count. */
+  /** A command on a proxy has ended. From here on, only observations of that proxy that carry at least `token` count. */
   | {
       readonly type: "proxy-command-ended";
       readonly id: string;
@@ -286,7 +286,7 @@ export type RunEventBody =
       readonly nodes: readonly string[];
       readonly token: number;
     }
-  /** The proxies were pointed at the leader and resumed. `leader`: null if none was seen in time. */
+  /** The proxies were pointed at the leader and resumed. `leader` is null if no leader was seen in time. */
   | { readonly type: "proxies-routed"; readonly phase: number; readonly leader: string | null }
   | { readonly type: "debt-paid"; readonly node: string; readonly what: string }
   | {
@@ -296,7 +296,7 @@ export type RunEventBody =
       readonly node: string | null;
       /** Who asked for the pause. Missing, like `said`, if no person is known to have asked. */
       readonly who?: string;
-      /** The reason given, empty if none. */
+      /** The reason that the person gave, or "" if there was none. */
       readonly said?: string;
       /** For `roles-changed`: the observed binding, so that a person can accept it. */
       readonly seen: {
@@ -307,11 +307,11 @@ export type RunEventBody =
       } | null;
       /** For a rule of the definition: what would make it pass. */
       readonly refusal?: RefusedNow;
-      /** For `neighbour-down`: what an override accepts. */
+      /** For `neighbour-down`: the losses that an override accepts. */
       readonly losses?: readonly Loss[];
-      /** For a go-ahead: what it allows. */
+      /** For a go-ahead: the commands that it allows. */
       readonly commands?: readonly TypedAction[];
-      /** For a go-ahead: the later phases of the same turn. */
+      /** For a go-ahead: the later phases of the same turn, which it also covers. */
       readonly covers?: readonly number[];
       /** What the node logged during its attempt. */
       readonly excerpts?: readonly Excerpt[];
@@ -352,15 +352,15 @@ export type RunEventBody =
     }
   | {
       readonly type: "run-ended";
-      /** Of a patch: the release series that nodes have changed to. */
+      /** The release series that nodes have changed to in a patch. */
       readonly series?: readonly string[];
       readonly how: "done" | "failed" | "aborted";
       readonly verdict: string;
-      /** The verdict in parts. Without them, only its text can be shown. */
+      /** The verdict as rows. If they are missing, only its text can be shown. */
       readonly rows?: readonly VerdictRow[];
       /** Set if the run was aborted and its nodes' desired state is still up. Missing otherwise, as after a restore. */
       readonly keepsDesiredState?: true;
-      /** Of an aborted run: tasks that hosts have begun, and of which the journal has no event. Their results are asked for next. */
+      /** For an aborted run: the tasks that hosts have begun, and of which the journal has no event. Their results are asked for next. */
       readonly lostCommands?: readonly LostCommand[];
       /** Why hosts must not lose power. Missing if there is no such reason, or if the hosts were not evaluated. */
       readonly powerObstacles?: readonly PowerBlocker[];

@@ -1,4 +1,4 @@
-/** The summary of a run: what a person can rely on now. */
+/** Writes the verdict of a run, which says what a person can rely on now. */
 
 import { formatChange } from "../../../../shared/advice/format-request.ts";
 import { goalOf } from "../../../../shared/definition/goals.ts";
@@ -67,12 +67,12 @@ function summarizeUnfinished(run: Run, definition: Definition, how: "failed" | "
   const headline = isInterrupted
     ? `Interrupted: ${status.reason}`
     : `${how === "aborted" ? "Aborted" : "Failed"}: ${nameCulprit(run) || `the ${plan.verb} is unfinished`}`;
-  // After a reboot, what the run had seen no longer holds.
+  // After a reboot, what the run had seen of the nodes is no longer true.
   const nodes = isInterrupted ? [] : [stands(run, definition, shows)];
   return [...toRows("", [headline]), ...describeProgress(run), ...toRows("Nodes", nodes)];
 }
 
-/** By turns, or else by phases. */
+/** Returns the rows that say what is done and what is left: by turns, or by phases for a restart and for a run without turns. */
 function describeProgress(run: Run): VerdictRow[] {
   const turns = run.plan.verb === "restart" ? [] : listRunTurns(run);
   const phases = run.phases.filter(({ plan, isRetired }) => issuesCommands(plan) && !isRetired);
@@ -86,7 +86,10 @@ function describeProgress(run: Run): VerdictRow[] {
   return [...toRows("Done", describe(true)), ...toRows("Left", describe(false))];
 }
 
-/** From the command that takes the lead away until Muster saw its result. Clients may have been served sooner, and throughout a pause. */
+/**
+ * Says how long writes may have paused, measured from the command that takes the lead away until Muster saw its result. Clients may have
+ * been served sooner. Says nothing if the run has paused, because clients may have been served throughout the pause.
+ */
 function describeWriteGap({ phases, plan, bound, pauses }: Run, definition: Definition): string[] {
   if (plan.mode === "manual" || pauses > 0 || Object.keys(bound).length === 0) return [];
   const issued = phases.filter(({ issuedAtMs }) => issuedAtMs !== undefined);
@@ -115,7 +118,7 @@ export const listUnverified = (run: Run, { skipped, unverified } = count(run)): 
   ...new Set([...skipped, ...unverified, ...run.plan.without]),
 ];
 
-/** Of a run that has ended: the nodes that it did not see where it was to bring them. */
+/** Lists the nodes that an ended run did not see reach their goal. Empty while the run is open. */
 export function listUnreached(run: Run): string[] {
   if (run.status.is !== "ended") return [];
   const isOwn = (node: string): boolean => !halfOf(run) || run.options?.nodes?.includes(node) === true;
@@ -137,7 +140,7 @@ function reached(run: Run): string {
     : `UP without ${left.join(", ")}, not checked, ${timeOf(run)}`;
 }
 
-/** `blockers`: undefined if the hosts were not evaluated. */
+/** Returns the headline of a finished stop. `blockers` is undefined if the hosts were not evaluated. */
 function summarizeStop(run: Run, blockers: readonly PowerBlocker[] | undefined): string {
   const counts = count(run);
   const left = listUnverified(run, counts);
@@ -156,7 +159,9 @@ function findFailure(run: Run): Extract<Run["status"], { is: "paused" }> | undef
   return pause?.node && isCausedBy(pause, "node") ? pause : undefined;
 }
 
-/** Without the pause's advice, which is about a run that is still open. */
+/**
+ * Says which node has failed and why, or returns "" if none has. It leaves out the pause's advice, which is about a run that is still open.
+ */
 function nameCulprit(run: Run): string {
   const pause = findFailure(run);
   if (!pause) return "";
@@ -174,7 +179,7 @@ function wholeSeen(run: Run): string {
   return step?.is === "seen" ? `; ${step.evidence}` : "";
 }
 
-/** Remarks of conditions that hold, for example that a node was stopped by force. */
+/** Joins the remarks of the conditions that were met, for example that a node was stopped by force. */
 function remarked(run: Run): string[] {
   const all = run.phases.flatMap(({ steps }) =>
     [...steps].flatMap(([node, step]) =>
@@ -191,7 +196,7 @@ function summarizeHalf(run: Run, { skipped }: Counts): string {
   return `${word}: ${run.options?.nodes?.join(", ")}, verified: ${goal(run)}, ${timeOf(run)}`;
 }
 
-/** For a roll: each node is where its last step brought it. */
+/** Returns the headline of a finished run that goes node by node. Each node is where its last step brought it. */
 function rolled(run: Run, reached: ReadonlySet<string>, left: readonly string[]): string {
   if (run.options?.ifNeeded && reached.size + left.length === 0) return `DONE: no command needed, ${timeOf(run)}`;
   if (reached.size === 0 && left.length > 0) return `NOT VERIFIED on ${left.join(", ")}, ${timeOf(run)}`;
@@ -203,7 +208,7 @@ function rolled(run: Run, reached: ReadonlySet<string>, left: readonly string[])
   return `DONE: restarted ${nodes} in ${inTwoUnits(seconds * 1000)}${rest}`;
 }
 
-/** The evidence of each node, as worded by the last gate. */
+/** Returns the condition that the run's nodes have reached, as worded by the last gate. */
 const goal = (run: Run) =>
   run.phases.findLast(({ plan }) => !isAuxiliary(plan))?.plan.gate.condition || "every node seen stopped";
 
@@ -213,7 +218,7 @@ function hosts(run: Run, reached: ReadonlySet<string>): string {
   return `${all.size - missed.size}/${all.size} hosts`;
 }
 
-/** The time of the last observation: nothing is known about later. */
+/** Formats the time of the run's last observation. Nothing is known about any later time. */
 const timeOf = (run: Run) => `${new Date(run.lastAtMs).toISOString().slice(11, 19)}Z`;
 
 interface Counts {
@@ -275,7 +280,7 @@ function stands(run: Run, definition: Definition, shows: Shows): string {
   const failure = findFailure(run);
   const failed = new Set(Object.entries(run.trials).flatMap(([node, { is }]) => (is === "failed" ? node : [])));
   if (failure?.node && failure.rule === "hopeless") failed.add(failure.node);
-  // The headline says that its task has failed, and its server may be in any state.
+  // If a task has failed, the headline says so, and the node's server may be in any state.
   if (currentPhase(run)?.phase.plan.kind !== "task") for (const node of failed) states.set(node, "failed");
   for (const node of skippedIn(run)) states.set(node, "skipped");
   const groups = Map.groupBy(states, ([, state]) => state);
@@ -305,7 +310,7 @@ function stateAfter(phase: RunPhase, step: Step | undefined, definition: Definit
   }
 }
 
-/** Without the node, which precedes it: "l-1 LAT stopped". */
+/** Names the state of a condition without the node, which the caller puts before it: "LAT stopped" in "l-1 LAT stopped". */
 function bare(definition: Definition, until: string): string {
   const { of, state = until } = definition.conditions[until] ?? {};
   return of === undefined ? state : `${of} ${state}`;

@@ -1,4 +1,4 @@
-/** Which nodes have had the tasks of a run. Pure. */
+/** Tells which nodes have had the tasks of a run, and what a person may do after a task has failed. Pure. */
 
 import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import { findTask } from "../../plan/phase-kinds.ts";
@@ -19,7 +19,10 @@ export const NODES_SKIPPED = "nodes-skipped";
 export const isTaskOver = (run: Run, task: PlannedTask, node: string): boolean =>
   hasHadTask(run.changes, nameRootJob(run), task, node);
 
-/** A new plan would run such a task again unasked. */
+/**
+ * Whether the current phase's task has ended on a node without succeeding, and no person has answered that yet. A new plan would run such a
+ * task again unasked.
+ */
 export function hasUnansweredTask(run: Run): boolean {
   const phase = currentPhase(run)?.phase;
   const task = findTask(phase?.plan);
@@ -29,7 +32,7 @@ export function hasUnansweredTask(run: Run): boolean {
   );
 }
 
-/** Whether accepting its job ends the run: it only waits for a person's answer to a task that has not succeeded. */
+/** Whether accepting the run's job ends the run. It does if the run only waits for a person's answer to a task that has not succeeded. */
 export function mayCloseByHand(run: Run): boolean {
   const steps = [...(currentPhase(run)?.phase.steps.values() ?? [])];
   const mayStillRun =
@@ -37,10 +40,10 @@ export function mayCloseByHand(run: Run): boolean {
   return run.status.is === "paused" && !run.parentJob && !mayStillRun && hasUnansweredTask(run);
 }
 
-/** Of a pause in the phase of a task. */
+/** Whether the rule of a pause in the phase of a task says that a node is running. */
 export const isAboutRunningNode = (rule: PauseRule): boolean => rule === TASK_STARTED_NODE || rule === "changed";
 
-/** Whether `retry` stops the node again: the run has paused because it runs while a task needs it down. */
+/** Whether `retry` stops the node again. It does if the run has paused because the node runs while a task needs it down. */
 export function mayStopAgain(run: Run, node: string): boolean {
   const { status } = run;
   const planned = currentPhase(run)?.phase.plan;
@@ -52,7 +55,7 @@ export function mayStopAgain(run: Run, node: string): boolean {
   return listRunTurns(run).some(({ name, nodes }) => name === turn && nodes.includes(node));
 }
 
-/** "Task new-settings: done on a, b; not run on c". */
+/** Returns one sentence for each task of the run, such as "Task new-settings: done on a, b; not run on c". */
 export function summarizeTasks(run: Run): string[] {
   return (run.plan.tasks ?? []).map(({ name, isOnce }) => {
     const last = findLastAttempts(run.changes, name);
@@ -74,7 +77,7 @@ export interface LeftOutNode {
   readonly host: string;
   readonly who: string;
   readonly reason: string;
-  /** Its task may be half done, so it must not be started. */
+  /** Whether the node's task may be half done, so that the node must not be started. */
   readonly isDown: boolean;
 }
 

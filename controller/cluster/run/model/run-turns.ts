@@ -1,4 +1,4 @@
-/** How far the turns of a roll have come, and what a new plan does to them. Pure. */
+/** Tracks how far the turns of a roll have come, and applies a new plan to them. Pure. */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
@@ -11,13 +11,13 @@ import { shortList } from "./truncate-evidence.ts";
 
 export interface RunTurn {
   readonly name: string;
-  /** With those that a person skipped. */
+  /** The nodes of the turn, including those that a person skipped. */
   readonly nodes: readonly string[];
   readonly phases: readonly RunPhase[];
   readonly isFinished: boolean;
 }
 
-/** In the order in which they end. Empty unless the procedure goes node by node. */
+/** Lists the turns of a run in the order in which they end. Empty unless the procedure goes node by node. */
 export const listRunTurns = ({ phases }: Pick<Run, "phases">): readonly RunTurn[] => collectTurns(phases);
 
 const collectTurns = memoizeLast((all: Run["phases"]): readonly RunTurn[] =>
@@ -77,7 +77,10 @@ export function applyNewPlan(run: Run, event: Extract<RunEvent, { type: "turns-r
   return { ...next, bound: { ...run.bound, [binding]: bound }, leadMovedAt: run.phases.length - 1 };
 }
 
-/** A skipped node keeps its turn, so that the run still reports it as unfinished. */
+/**
+ * Empties a phase that a new plan has replaced, and marks it as done. A phase with a skipped node keeps its turn, so that the run still
+ * reports that node as unfinished.
+ */
 function retirePhase({ plan, skips, issuedAtMs }: RunPhase): RunPhase {
   const { turn, proxies: _proxies, wasOn: _wasOn, each: _each, ...rest } = plan;
   const emptied = { ...rest, nodes: [], already: [], ...(skips && turn !== undefined && { turn }) };
@@ -90,7 +93,7 @@ function retirePhase({ plan, skips, issuedAtMs }: RunPhase): RunPhase {
   };
 }
 
-/** The plan of a log, with the phases that were appended later, so that each index of an event is found in it. */
+/** Returns the plan with the phases that later events have appended, so that it contains every phase that an event names by index. */
 export function readWholePlan(plan: Plan, events: readonly RunEvent[]): Plan {
   const appended = events.flatMap((event) => (event.type === "turns-replanned" ? event.phases : []));
   return { ...plan, phases: [...plan.phases, ...appended] };
@@ -100,7 +103,7 @@ export function readWholePlan(plan: Plan, events: readonly RunEvent[]): Plan {
 export const countShownBefore = ({ phases }: Run, index: number): number =>
   phases.slice(0, Math.max(0, index)).filter(({ isRetired }) => !isRetired).length;
 
-/** "the leader has moved from a to c; new order: a, c". */
+/** Describes a new plan, as in "the leader has moved from a to c; new order: a, c". */
 export const describeNewPlan = ({
   reason,
   phases,

@@ -1,4 +1,4 @@
-/** The state of a run, folded from its events. Contains nothing else. */
+/** The types of a run's state, and small functions that read it. The state contains only what is folded from the run's events. */
 
 import type { Cluster } from "../../../../shared/cluster/cluster.ts";
 import type { ProxyAction } from "../../../../shared/definition/schema/proxy-schema.ts";
@@ -53,7 +53,9 @@ export type RunStatus =
       readonly atMs: number;
     };
 
-/** `item`: the index of the value that this node's command is about. Default 0. */
+/**
+ * The progress of one node in a phase. Where the command is repeated for several values, `item` is the index of its value, 0 by default.
+ */
 export type Step =
   | { readonly is: "ahead"; readonly attempt: number; readonly item?: number }
   | { readonly is: "open"; readonly attempt: number; readonly command: string; readonly item?: number }
@@ -79,25 +81,25 @@ export type Step =
 export interface RunPhase {
   readonly plan: PlannedPhase;
   readonly state: "ahead" | "begun" | "done";
-  /** In the order of execution. Fixed when the phase begins. */
+  /** The step of each node, in the order of execution. The nodes are fixed when the phase begins. */
   readonly steps: ReadonlyMap<string, Step>;
-  /** By node: who skipped it. The phase does not verify such a node, and has no step for it unless it had begun. */
+  /** By node: who skipped it. The phase does not verify such a node, and has a step for it only if the phase had begun before the skip. */
   readonly skips?: ReadonlyMap<string, { readonly who: string; readonly reason: string }>;
   /** By node: the values to repeat its command for, if the action has any. Read when the phase began. */
   readonly values: Readonly<Record<string, readonly string[]>>;
-  /** By node: what ran right before its command and may block it. Nothing else is ever ended for its sake. */
+  /** By node: the work that ran right before its command and may block it. No other work is ever ended for the sake of that command. */
   readonly held: ReadonlyMap<string, readonly BlockingWork[]>;
   /** Commands that ended blocking work, oldest first. */
   readonly remedies: readonly Remedy[];
-  /** The copies of the data when it began, if it is the first to record them. */
+  /** The copies of the data when the phase began, if it is the first to record them. */
   readonly copies?: readonly Copy[];
-  /** With `--step`: a person has given the go-ahead for it. */
+  /** With `--step`: a person has given the go-ahead for this phase. */
   readonly isCleared?: true;
-  /** A new plan has replaced it. It counts as done, and has neither nodes nor a turn. */
+  /** A new plan has replaced this phase. It counts as done and has no nodes. It keeps its turn only if a node was skipped in it. */
   readonly isRetired?: true;
-  /** Of a soak that has begun to count. `cutBy`: who has ended it early. */
+  /** The progress of a soak that has begun to count. `cutBy` is the person who has ended it early. */
   readonly soak?: { readonly healthyMs: number; readonly setbacks: number; readonly cutBy?: string } | undefined;
-  /** When its first command was issued or shown. */
+  /** When the phase's first command was issued or shown. */
   readonly issuedAtMs?: number;
   readonly beganAtMs: number | null;
   readonly endedAtMs: number | null;
@@ -114,7 +116,7 @@ export interface Remedy {
   readonly ended: Ended | null;
 }
 
-/** A command without a result in the journal. Only the agent can report it. */
+/** A command that has no result in the journal. Only its agent can report the result. */
 export interface OpenCommand {
   readonly id: string;
   readonly node: string;
@@ -125,7 +127,7 @@ export interface OpenCommand {
   readonly unsettled: boolean;
   /** The command is a remedy for another node, not a step of its own. */
   readonly remedy: boolean;
-  /** Of a reboot: the command is open until the host has another boot id. */
+  /** For a reboot: the host's boot id before the command. The command is open until the host has another one. */
   readonly boot?: string;
 }
 
@@ -135,7 +137,7 @@ export interface ProxyCommand {
   readonly action: ProxyAction;
   readonly phase: number;
   readonly parameters: Readonly<Record<string, string>>;
-  /** Those of the run when it was issued. */
+  /** The run's `pauses` and `epoch` at the time when the command was issued. */
   readonly pauses: number;
   readonly epoch: number;
   readonly ended: Ended | null;
@@ -143,21 +145,21 @@ export interface ProxyCommand {
 }
 
 export interface ProxyWork {
-  /** Oldest first. */
+  /** The commands on proxies, oldest first. */
   readonly commands: readonly ProxyCommand[];
   /** By proxy: its observations must carry at least this token. */
   readonly floors: Readonly<Record<string, number>>;
   /** The nodes whose connections were waited for, since the last drain. */
   readonly drained: readonly string[];
-  /** The last phase after which clients were led to the leader. */
+  /** The index of the last phase after which clients were routed to the leader, or -1 if there is none. */
   readonly routed: number;
-  /** Only then can the journal have lost its end. */
+  /** Whether a controller has taken over the run. Only then can the journal have lost its last events. */
   readonly wasTakenOver: boolean;
 }
 
 export interface ShownCommand extends Omit<Extract<ManualEvent, { type: "command-shown" }>, "type"> {
   readonly isWithdrawn: boolean;
-  /** It was shown and withdrawn before, so the person may have run it. */
+  /** Whether the command was shown and withdrawn before, so that the person may have run it. */
   readonly isRepeated: boolean;
 }
 
@@ -170,7 +172,7 @@ export interface ManualWork {
   readonly shown: readonly ShownCommand[];
   /** By node: the server that ran when its stop was shown. */
   readonly instances?: Readonly<Record<string, Instance>>;
-  /** Commands whose result no probe shows. */
+  /** The commands that a person has confirmed, because no probe shows their result. */
   readonly confirmed: readonly { readonly action: string; readonly node: string; readonly who: string }[];
   readonly disagreements: readonly Disagreement[];
 }
@@ -181,10 +183,10 @@ export const AUTOSTART_ACTOR = "Muster (autostart)";
 /** The rule of the pause before each phase of a run with `--step`. */
 export const GO_AHEAD = "go-ahead";
 
-/** What a node has achieved. It must still hold before each further command. */
+/** What a node has achieved. It must still be in effect before each further command. */
 export interface Achieved {
   readonly condition: string;
-  /** What a hook has achieved there too, null if none has. */
+  /** A further condition that a hook has achieved on the node, or null if there is none. */
   readonly also: string | null;
   /** Only a hook has run: the node itself has not reached its goal. */
   readonly hook: boolean;
@@ -200,11 +202,10 @@ interface DeadHost {
 
 /** How long ago the last command was issued, across controllers and pauses. */
 interface Waited {
-  /** Wall time of the controller that issued it. Null before the first. */
+  /** The wall time of the last command, by the clock of the controller that issued it. Null before the first command. */
   readonly issuedAtMs: number | null;
   /**
-   * Milliseconds from then to the last takeover or resume, from the journal. After that, each controller counts for
-   * itself.
+   * Milliseconds from `issuedAtMs` to the last takeover or resume, according to the journal. After that, each controller counts for itself.
    */
   readonly beforeMs: number;
   /** A person was asked about the blocking work and resumed. */
@@ -223,7 +224,7 @@ export interface Run {
   readonly clusterText: string;
   readonly digest: string;
   readonly plan: Plan;
-  /** What a person overrode, when it was planned or since. */
+  /** What a person has overridden, when the run was planned or since. */
   readonly overrides: readonly Override[];
   readonly who: string;
   readonly reason: string;
@@ -233,9 +234,9 @@ export interface Run {
   readonly options: PlanOptions | null;
   /** The job that this run is a step of. */
   readonly parentJob: ParentJob | null;
-  /** Of the request that started it, if its caller chose one. */
+  /** The key of the request that started the run, if the caller chose one. */
   readonly key?: string;
-  /** Null if the cluster needs no second person. */
+  /** The approval of the run. Null if the cluster needs no second person. */
   readonly approval: GivenApproval | null;
   readonly epoch: number;
   readonly status: RunStatus;
@@ -245,21 +246,23 @@ export interface Run {
   readonly achieved: ReadonlyMap<string, Achieved>;
   /** By node: values recorded right before its last command, for conditions to compare. */
   readonly marks: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
-  /** By node: what its conditions have kept in this run. The plan's baseline does not have that yet. */
+  /** By node: the values that its conditions have kept in this run. The plan's baseline does not have them yet. */
   readonly kept?: Run["marks"];
   /** By node: its last command, and when it was issued according to the journal. */
   readonly issued: ReadonlyMap<string, { readonly action: string; readonly atMs: number }>;
-  /** By node: the boot of its host in which the run last verified it or gave it a command. For a node without an entry, that boot is not known. */
+  /**
+   * By node: the boot id of its host when the run last verified the node or gave it a command. It is not known for a node without an entry.
+   */
   readonly boots?: ReadonlyMap<string, string>;
   readonly bound: Readonly<Record<string, BoundNow>>;
-  /** New plans since the last turn has ended or a person has resumed. */
+  /** The number of new plans since the last turn has ended or a person has resumed. */
   readonly replans?: number;
   /** The last phase that was retired because the lead had moved. */
   readonly leadMovedAt?: number;
   readonly trials: Trials;
-  /** Missing if it has no tasks. With those of earlier runs. */
+  /** The record of changes by tasks, including those of earlier runs. Missing if the run has no tasks. */
   readonly changes?: TaskChanges;
-  /** Missing if there never were any. With those of earlier runs. */
+  /** The nodes that a task or a patch has changed, in this run or an earlier one. Missing if there never were any. */
   readonly changedNodes?: ChangedNodes;
   /** The changed nodes that have passed the checks before their start. */
   readonly clearedNodes?: readonly string[] | undefined;
@@ -272,7 +275,7 @@ export interface Run {
   readonly toStopAgain?: readonly string[] | undefined;
   /** A node whose start has failed, and that a person wants to be started again. */
   readonly toStartAgain?: string | undefined;
-  /** Of a patch: the release series that nodes have changed to. */
+  /** The release series that nodes have changed to in a patch. */
   readonly newSeries?: readonly string[];
   /** What was observed instead of `bound` at a pause. */
   readonly seenInstead: ({ readonly binding: string } & BoundNow) | null;
@@ -284,31 +287,34 @@ export interface Run {
   readonly proxies?: ProxyWork;
   /** Missing until a manual run has asked something of a person. */
   readonly manual?: ManualWork;
-  /** The part of the last command since the last skip. The rules about left-out nodes have passed for that part. */
+  /**
+   * The part of the plan to which the last command belongs, unless a skip followed. The rules about left-out nodes have passed for that
+   * part.
+   */
   readonly skipsEvaluatedFor?: PlannedPhase["part"] | undefined;
-  /** The losses of other clusters for which it has paused, and those of them that a person has accepted. */
+  /** The losses of other clusters for which the run has paused. `acceptedLosses` are those that a person has accepted. */
   readonly losses?: readonly Loss[];
   readonly acceptedLosses?: readonly Loss[];
   /** By host: who declared it dead, and why. */
   readonly deadHosts: ReadonlyMap<string, DeadHost>;
   /** Observations must carry at least this token to count. */
   readonly watermark: number;
-  /** An earlier watermark, if only the ends of phases have raised it since. Not in the journal. */
+  /** The watermark before the ends of phases raised it, if nothing else has raised it since. It is not in the journal. */
   readonly resultWatermark?: number | undefined;
-  /** Nothing is done before every node of the plan was probed again. */
+  /** If true, the run does nothing until every node of the plan has been probed again. */
   readonly reverify: boolean;
   /**
    * Wall time from the last event before a takeover to the takeover. Null if there was none, or a person has resumed
    * since.
    */
   readonly gapMs: number | null;
-  /** The verdict of an ended run in parts. Without them, only its text can be shown. */
+  /** The verdict of an ended run as rows. If they are missing, only its text can be shown. */
   readonly verdictRows?: readonly VerdictRow[];
-  /** Another controller has continued it, or the same one after a restart. */
+  /** Another controller has continued the run, or the same controller has after a restart. */
   readonly wasTakenOver?: true;
   /** How often the run has paused. */
   readonly pauses: number;
-  /** Where it last paused and why, and whether the pause before that was the same, with no command in between. */
+  /** Where and why the run last paused, and whether the pause before that was the same, with no command in between. */
   readonly lastPause?: { readonly place: string; readonly isRepeated: boolean };
   readonly startedAtMs: number;
   readonly lastAtMs: number;
@@ -326,8 +332,8 @@ export const isOver = (step: Step): boolean =>
   step.is === "already" || step.is === "seen" || step.is === "skipped" || step.is === "overruled";
 
 /**
- * RUN/phase/node/action/attempt. Derived, never random, so that the same command gets the same id even if the journal
- * lost its tail.
+ * Builds the id of a command: RUN/phase/node/action/attempt. It is never random, so that the same command gets the same id even if the
+ * journal has lost its last events.
  */
 export const commandId = (run: string, phase: number, node: string, action: string, attempt: number) =>
   `${run}/${phase}/${node}/${action}/${attempt}`;
@@ -338,7 +344,10 @@ export const getActingNode = (id: string): string => id.split("/")[2] ?? "";
 export const listBoundNodes = ({ bound }: Pick<Run, "bound">): BoundNodes =>
   Object.fromEntries(Object.entries(bound).map(([binding, { node }]) => [binding, node]));
 
-/** Whether copies can normally be read. Some sites can read only those of running nodes, which an uninterrupted stop without a record shows. */
+/**
+ * Whether the copies of this binding can normally be read. Some sites can read only the copies of running nodes. That shows when a stop was
+ * not interrupted and still recorded no copies.
+ */
 export function expectsReadableCopies({ plan, remembered, pauses, wasTakenOver }: Run, binding: string): boolean {
   const isUnrecorded = remembered[binding] !== undefined && !remembered[binding].copies;
   return Boolean(plan.bindings[binding]?.wasReadable && (!isUnrecorded || pauses > 0 || wasTakenOver));

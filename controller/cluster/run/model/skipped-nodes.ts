@@ -1,4 +1,4 @@
-/** Nodes that a person skipped during the run: neither probed nor waited for. */
+/** Lists the nodes that a person skipped during the run. They are neither probed nor waited for. */
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import type { Run } from "./run.ts";
 

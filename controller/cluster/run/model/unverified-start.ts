@@ -5,7 +5,10 @@ import { isOnDeadHost } from "./evolve-host-dead.ts";
 import { isCausedBy } from "./pause-reasons.ts";
 import { currentPhase, type Run, type RunPhase } from "./run.ts";
 
-/** That start with the hooks before it, if the run has paused for this node at a later check. Otherwise empty. */
+/**
+ * Lists the phases of a node's unverified start and of the hooks before it, if the run has paused for this node at a later check. Otherwise
+ * the list is empty.
+ */
 export function listStartToRepeat(run: Run, node: string): RunPhase[] {
   const { status } = run;
   const isPausedForNode = status.is === "paused" && status.node === node && isCausedBy(status, "node");

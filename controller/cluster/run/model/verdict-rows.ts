@@ -18,6 +18,6 @@ const PREFIXES: Readonly<Record<VerdictRow["label"], string>> = {
   Note: "",
 };
 
-/** On one line, for lists, logs and programs. */
+/** Joins the rows of a verdict into one line, for lists, logs and programs. */
 export const joinRows = (rows: readonly VerdictRow[]): string =>
   rows.map(({ label, text }) => PREFIXES[label] + text).join(". ");

@@ -31,7 +31,10 @@ export interface NodeEvaluation extends ConditionOnNode {
   readonly probeRequest: Effect;
 }
 
-/** `watermark` 0 accepts any live observation that is recent enough. */
+/**
+ * Evaluates a condition on a node, or the roll call if `conditionName` is null. A `watermark` of 0 accepts any live observation that is
+ * recent enough.
+ */
 export function evaluateNode(
   run: Run,
   input: DecisionInput,
@@ -55,7 +58,10 @@ export function evaluateNode(
   };
 }
 
-/** Whether a result is unknown while the run works on the node whose shared probe it needs. Waiting for it would keep that node down. */
+/**
+ * Whether a result is unknown and needs a shared probe of another node, on which the run is working. Waiting for that result would keep the
+ * other node down.
+ */
 export function awaitsCurrentNode(run: Run, { definition }: DecisionInput, evaluation: NodeEvaluation): boolean {
   const { verdict, probeRequest } = evaluation;
   if (verdict.holds !== "unknown" || probeRequest.do !== "probe") return false;
@@ -65,7 +71,7 @@ export function awaitsCurrentNode(run: Run, { definition }: DecisionInput, evalu
     .some((node) => node !== probeRequest.node && current.includes(node));
 }
 
-/** Another node whose shared probe this evaluation needs, and which is stopped. */
+/** Finds another node whose shared probe this evaluation needs, and which is stopped. */
 export function findStoppedReporter(
   run: Run,
   input: DecisionInput,
@@ -79,7 +85,10 @@ export function findStoppedReporter(
   return name === undefined ? undefined : findNode(cluster, name);
 }
 
-/** For a request while a goal is seen not to be met: the probes of its unmet clauses. In a large cluster, no probe is repeated quickly. */
+/**
+ * Selects the probes to repeat quickly while a goal is seen not to be met: those of its unmet clauses. The result is added to a probe
+ * request. It is empty for a large cluster, where no probe is repeated quickly.
+ */
 export function selectAwaited(
   run: Run,
   { definition }: DecisionInput,
@@ -91,7 +100,10 @@ export function selectAwaited(
   return { awaited: probesReadBy(definition, node, unmet) };
 }
 
-/** One quick probe can show that a goal is not met, before the list of processes shows what blocks it, such as a server outside its unit. */
+/**
+ * Whether a condition with `blocked` clauses still awaits a probe of the node's processes or unit. One quick probe can show that a goal is
+ * not met before the list of processes shows what blocks it, such as a server outside its unit.
+ */
 export function awaitsProcesses(run: Run, input: DecisionInput, { condition, probeRequest }: NodeEvaluation): boolean {
   if (condition.blocked.length === 0 || probeRequest.do !== "probe") return false;
   const read = currentObservations(run, input);
@@ -103,7 +115,7 @@ export function awaitsProcesses(run: Run, input: DecisionInput, { condition, pro
   });
 }
 
-/** An expression on the node's readings, as text. "not known" if it cannot be evaluated. */
+/** Evaluates an expression on the node's readings, and returns its value as text, or "not known" if it cannot be evaluated. */
 export function observedValue(run: Run, input: DecisionInput, name: string, expression: string): string {
   const read = readExpression(run, input, name, expression, 0);
   return read.known ? String(read.value) : "not known";
@@ -111,10 +123,13 @@ export function observedValue(run: Run, input: DecisionInput, name: string, expr
 
 export type ExpressionReading =
   | { readonly known: true; readonly value: unknown }
-  /** `look`: the probe to request for an answer. Null if it has run and there still is none. */
+  /** `probeRequest` is the probe to request for an answer. It is null if that probe has run and there still is no answer. */
   | { readonly known: false; readonly reason: string; readonly probeRequest: Effect | null };
 
-/** Evaluates an expression on one node's readings that carry at least `watermark`. `about`: additional variables; `each`: `node.each`. */
+/**
+ * Evaluates an expression on one node's readings that carry at least `watermark`. `about` has additional variables, and `each` is the value
+ * of `node.each`.
+ */
 export function readExpression(
   run: Run,
   input: DecisionInput,
@@ -167,16 +182,16 @@ function conditionInput(run: Run, input: DecisionInput, node: ClusterNode, water
 
 type Marks = Readonly<Record<string, unknown>>;
 
-/** What an expression reads as `mark`. */
+/** Returns the values that an expression reads as `mark`. */
 export function readMarks(run: Run, node: string): Marks {
   const [kept, marks] = [run.kept?.get(node), run.marks.get(node)];
   return kept && marks ? joinMarks(kept, marks) : (marks ?? kept ?? {});
 }
 
-/** The same object each time, because evaluations are cached by it. */
+/** Joins kept values and marks. The same arguments give the same object, because evaluations are cached by that object. */
 const joinMarks = memoizeLast((kept: Marks, marks: Marks): Marks => ({ ...kept, ...marks }));
 
-/** The fields of `node` that only a run knows. */
+/** Returns the fields of the expression variable `node` that only a run knows. */
 export function aboutNode(run: Run, name: string): Readonly<Record<string, unknown>> {
   const left = leftOut(skippedIn(run), run.plan.without);
   const owed = debtsByNode(run.debts).get(name);
@@ -185,7 +200,9 @@ export function aboutNode(run: Run, name: string): Readonly<Record<string, unkno
 
 const debtsByNode = memoizeLast((debts: Run["debts"]) => Map.groupBy(debts, ({ node }) => node));
 
-/** The same object as long as nothing changes, so that results cached for it can be found quickly. */
+/**
+ * Joins the skipped and the left-out nodes. The object stays the same as long as they do, so that results cached for it are found quickly.
+ */
 const leftOut = memoizeLast((skipped: readonly string[], without: readonly string[]) => ({
   without: [...new Set([...without, ...skipped])],
 }));

@@ -1,4 +1,4 @@
-/** Pauses with what a node says of the cause, for the person who must decide. Pure. */
+/** Pauses a run and quotes what the node says about the cause, for the person who must decide. Pure. */
 
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import type { ErrorsValue, Excerpt } from "../../../../shared/parsers/error-lines.ts";
@@ -15,11 +15,13 @@ import { readExpression } from "./evaluate-node.ts";
 import { listSources, quoteSources, requestLogs } from "./logged-errors.ts";
 import { describeDelay, describeProcesses } from "./stalled-wait.ts";
 
-/** Reading a log takes well under a second. A dead agent must not delay the question to a person. */
+/**
+ * How long the node's log is waited for. Reading it takes well under a second, and a dead agent must not delay the question to a person.
+ */
 const AWAITED_MS = 10_000;
 const SOURCES_AWAITED_MS = 3_000;
 
-/** The logs are read first. One that does not answer does not prevent the pause. */
+/** Reads the node's logs, and then pauses the run with the error that they show. A log that does not answer does not prevent the pause. */
 export function pauseWithError({ run, view: input, phase, node, edit }: Context, wanted: AwaitedPause): Decision {
   const due = input.timers.errorsAwaited.get(node) ?? wanted;
   const last = lastError(run, input, node, phase.steps.get(node), due);
@@ -35,10 +37,13 @@ export function pauseWithError({ run, view: input, phase, node, edit }: Context,
 
 type LastError =
   | { readonly is: "awaited"; readonly probeRequests: readonly Effect[] }
-  /** `says`: the node's own words first, then the definition's advice. */
+  /** `says` has the node's own words first, and then the definition's advice. */
   | { readonly is: "known"; readonly says: readonly string[]; readonly excerpts: readonly Excerpt[] };
 
-/** `sinceMs`: when the failure was seen. A log that was read earlier may lack its last lines. */
+/**
+ * Returns the node's last error, or the probes that are still awaited for it. `sinceMs` is when the failure was seen: a log that was read
+ * earlier may lack its last lines.
+ */
 function lastError(
   run: Run,
   input: DecisionInput,
@@ -48,7 +53,7 @@ function lastError(
 ): LastError {
   const node = findNode(run.cluster, name);
   const command = step && "command" in step ? step.command : null;
-  // The agent of a node does not know when another one acted for it.
+  // The agent of a node does not know when another node ran the command for it, so its log is not read then.
   const probes = node && (!command || getActingNode(command) === name) ? listErrorProbes(input.definition, node) : [];
   const readings = probes.map((probe) => currentObservations(run, input)(name, probe));
   const waitedMs = input.now - sinceMs;

@@ -1,4 +1,7 @@
-/** What a node that makes no progress logs meanwhile, and what its leader or donor does. It is for people: no decision depends on it. Pure. */
+/**
+ * Quotes the errors that a node logs while it makes no progress, and those of its leader or donor. The quotes are for people: no decision
+ * depends on them. Pure.
+ */
 
 import { isLarge, nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import type { ErrorsValue, Excerpt } from "../../../../shared/parsers/error-lines.ts";
@@ -13,7 +16,7 @@ import { isStopped } from "./evaluate-node.ts";
 
 export const QUOTED_AFTER_MS = 15_000;
 const RENEWED_AFTER_MS = 5_000;
-/** Without a leader, any other node may be the donor. */
+/** Without a leader, any other node may be the donor. All other nodes count as sources if there are at most this many. */
 const MAX_PEERS = 4;
 const MAX_OF_NODE = 2;
 
@@ -34,7 +37,7 @@ export function listSources(run: Run, input: DecisionInput, node: string): strin
 const listProbes = (run: Run, { definition }: DecisionInput, node: string): string[] =>
   listErrorProbes(definition, nodeNamed(run.cluster, node));
 
-/** For the logs that were not read within this time. */
+/** Requests the logs of these nodes that were not read within the last `withinMs`. */
 export function requestLogs(
   run: Run,
   input: DecisionInput,
@@ -58,7 +61,9 @@ function readLogs(run: Run, input: DecisionInput, node: string): ErrorsValue[] {
 
 const formatTimes = (count: number): string => (count > 1 ? ` ${count} times` : "");
 
-/** The most telling recent error of each source. Those that log the same are quoted once. */
+/**
+ * Quotes the most telling recent error of each node from which this one gets its data. An error that several of them log is quoted once.
+ */
 export function quoteSources(run: Run, input: DecisionInput, node: string): Excerpt[] {
   const found = listSources(run, input, node).flatMap((source) => {
     const [error] = readLogs(run, input, source).flatMap(({ recent }) => recent);
@@ -69,7 +74,7 @@ export function quoteSources(run: Run, input: DecisionInput, node: string): Exce
     .map(({ source, text, count }) => ({ node: source, source: `meanwhile${formatTimes(count)}`, lines: [text] }));
 }
 
-/** One sentence for each error. */
+/** Returns one sentence for each error that the node, or a source of its data, has logged. */
 export function quoteErrors(run: Run, input: DecisionInput, node: string): string[] {
   const own = readLogs(run, input, node)
     .filter(({ command }) => command?.startsWith(`${run.id}/`) ?? true)

@@ -16,7 +16,7 @@ const OF_DEFINITION = "server";
 
 export interface InstanceReading {
   readonly instance: Instance;
-  /** Whether each of its probes has ended. */
+  /** Whether every probe that identifies the instance has ended. */
   readonly isAnswered: boolean;
   readonly probeRequest: Effect;
 }
@@ -46,7 +46,7 @@ export function readInstance(run: Run, input: DecisionInput, node: string, water
   };
 }
 
-/** "unit was pid 7, now pid 9", for each part that is known both times and differs. */
+/** Describes each part of an instance that is known both times and differs, as in "unit was pid 7, now pid 9". */
 export const listRestarts = (before: Instance, now: Instance): string[] =>
   Object.entries(before).flatMap(([part, was]) =>
     (now[part] ?? was) === was ? [] : `${part} was ${was}, now ${now[part]}`,

@@ -1,4 +1,4 @@
-/** The members of a run's cluster as the interlock and the walk see them. Pure. */
+/** Presents the members of a run's cluster in the form that the interlock and `walkPlan` need. Pure. */
 
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
@@ -24,7 +24,7 @@ const arrangeOnce = memoizeLast(
 
 /**
  * Whether a stop or start of the whole cluster has seen the node pass its gate, or a person has overruled that gate. The precondition
- * `achieved` checks that what was seen still holds.
+ * `achieved` checks that what was seen is still true.
  */
 export function hasAchieved({ achieved, manual }: Run, order: ClusterOrder, node: string, move: Move): boolean {
   const gate = findTier(order, node, move)?.gate;
@@ -33,7 +33,7 @@ export function hasAchieved({ achieved, manual }: Run, order: ClusterOrder, node
   return reached?.part === move && reached.condition === gate;
 }
 
-/** From any recent observation. `phase`: the one whose command is next. */
+/** Returns the states of the members, read from any recent observation. `phase` is the phase whose command is next. */
 export function readMembers(run: Run, input: DecisionInput, phase: RunPhase): MemberStates {
   const { cluster, plan } = run;
   const { definition } = input;
@@ -56,6 +56,6 @@ export function readMembers(run: Run, input: DecisionInput, phase: RunPhase): Me
     findTurn(run, phase)?.phases.some(
       ({ plan: own, steps }) => own.action === action && isVerified({ state: steps.get(name)?.is ?? "" }),
     ) ?? false;
-  // The plan names the members that have left.
+  // The plan names the members that have left, so `hasLeft` reports none.
   return { readState, hasHad, hasLeft: () => false };
 }

@@ -13,16 +13,16 @@ import { readExpression } from "./evaluate-node.ts";
 import { listSources, QUOTED_AFTER_MS, requestLogs } from "./logged-errors.ts";
 import { waitedOf } from "./step-deadline.ts";
 
-/** A healthy start may have to stay up for a minute before it counts. */
+/** A start counts as stalled after this time without progress. A healthy start may have to stay up for a minute before it counts as up. */
 const START_STALLED_AFTER_MS = 90_000;
 
 interface StalledWait {
-  /** A sentence, or "". */
+  /** A sentence about the node's processes, or "" if there is nothing to say. */
   readonly says: string;
   readonly probeRequests: readonly Effect[];
 }
 
-/** Null while the wait is short or shows progress. */
+/** Returns what to say about a step that makes no progress, and the logs to request. Null while the wait is short or shows progress. */
 export function examineStalledWait(context: Context): StalledWait | null {
   const { run, view: input, phase, node } = context;
   const isStart = phase.plan.until === goalOf(input.definition, "start");
@@ -35,7 +35,7 @@ export function examineStalledWait(context: Context): StalledWait | null {
   return { says, probeRequests: requestLogs(run, input, [node, ...(isQuoted ? listSources(run, input, node) : [])]) };
 }
 
-/** A sentence, or "" if no process was seen. */
+/** Describes the node's processes in a sentence. Returns "" if no process was seen. */
 export function describeProcesses(run: Run, input: DecisionInput, node: string): string {
   const activity = readActivity(run, input, node);
   if (!activity) return "";
@@ -43,7 +43,7 @@ export function describeProcesses(run: Run, input: DecisionInput, node: string):
   return `Processes of ${node}${seconds > 0 ? `, ${seconds} s ago` : ""}: ${describeActivity(activity)}.`;
 }
 
-/** What blocks the node's step and how a person can end that, in sentences. Empty if its processes show no such cause. */
+/** Says what blocks the node's step, and how a person can end that. Empty if the node's processes show no such cause. */
 export function describeDelay(run: Run, input: DecisionInput, node: string): string {
   const activity = readActivity(run, input, node);
   if (!activity) return "";
@@ -55,7 +55,10 @@ export function describeDelay(run: Run, input: DecisionInput, node: string): str
   return advice?.known ? String(advice.value) : "";
 }
 
-/** A slow disk looks the same as a dead one, so this only says where to look. Empty while any process uses a CPU. */
+/**
+ * Says that a process of the node is stuck in I/O. A slow disk looks the same as a dead one, so the sentence only says where to look. Empty
+ * if no process waits for I/O, or if any uses a CPU.
+ */
 export function describeBlockedIo(run: Run, input: DecisionInput, node: string): string {
   const { processes = [] } = readActivity(run, input, node) ?? {};
   if (!processes.some(({ state }) => state === "io") || processes.some(({ cpuPercent }) => cpuPercent > 0)) return "";
@@ -67,7 +70,7 @@ function listProbes(run: Run, { definition }: DecisionInput, name: string): stri
   return node ? listErrorProbes(definition, node) : [];
 }
 
-/** A sample counts only if it was taken after the step's own command had begun. */
+/** Returns a sample of the node's processes, or null. A sample counts only if it was taken after the step's own command had begun. */
 function readActivity(run: Run, input: DecisionInput, node: string): (NodeActivity & { ageMs: number }) | null {
   const step = currentPhase(run)?.phase.steps.get(node);
   const own = step && "command" in step && step.command && getActingNode(step.command) === node ? step.command : null;

@@ -4,9 +4,9 @@ import { scaledDeadline } from "../base/deadlines.ts";
 import type { Context } from "../base/step-context.ts";
 import { readExpression } from "./evaluate-node.ts";
 
-/** The node's own limit takes a moment to show an effect. */
+/** Extra time beyond a limit that the node itself reports, because that limit takes a moment to show an effect. */
 const AT_ITS_LIMIT_MS = 60_000;
-/** In a phase without a limit. Longer than a reboot takes. */
+/** How long a node may stay unseen in a phase without a limit. It is longer than a reboot takes. */
 const UNSEEN_WITHIN_MS = 900_000;
 
 export function overdue(context: Context): boolean {
@@ -15,7 +15,10 @@ export function overdue(context: Context): boolean {
   return limitMs !== null && waitedOf(context) > scaledDeadline(limitMs + graceMs, context.view.speed);
 }
 
-/** A command may take as long as it needs, but the wait for what it must know first always ends. */
+/**
+ * Whether the step has waited too long to see its node. A command may take as long as it needs, but the wait for the observations before it
+ * always ends.
+ */
 export function isUnseenTooLong(context: Context): boolean {
   if (limitOf(context) !== null) return overdue(context);
   return waitedOf(context) > scaledDeadline(UNSEEN_WITHIN_MS, context.view.speed);
@@ -34,7 +37,10 @@ export function nearlyOverdue(context: Context, beforeMs: number): boolean {
   return waitedMs > scaledDeadline(Math.max(limitMs / 2, limitMs - beforeMs), context.view.speed);
 }
 
-/** As the node reports it, if the definition can read it. */
+/**
+ * Returns the step's limit in milliseconds: the one that the node reports if the definition can read it, or else the plan's. Null means
+ * none.
+ */
 function limitOf({ run, view: input, phase, node }: Context): number | null {
   const { withinMs, withinSeconds } = phase.plan;
   if (withinSeconds === undefined) return withinMs;
@@ -42,10 +48,10 @@ function limitOf({ run, view: input, phase, node }: Context): number | null {
   return read.known && typeof read.value === "number" ? read.value * 1000 : withinMs;
 }
 
-/** How long this step has waited for its current key. */
+/** Returns the milliseconds since this step's current wait began. */
 export function waitedOf({ view: input, node }: Context): number {
   return input.now - (input.timers.steps.get(node)?.sinceMs ?? input.timers.sinceMs);
 }
 
-/** The same for people, in real time. */
+/** Formats the time that the step has waited for people, in real time. */
 export const waited = (context: Context) => toTheSecond(waitedOf(context) / context.view.speed);

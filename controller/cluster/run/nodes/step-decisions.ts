@@ -1,4 +1,4 @@
-/** What the decision of a step can be: a wait, an event or a pause. Pure. */
+/** Builds the possible decisions of a step: a wait, an event or a pause. Pure. */
 
 import type { DecisionInput, Effect, StepDecision } from "../base/decision.ts";
 import { pause } from "../base/pause-run.ts";

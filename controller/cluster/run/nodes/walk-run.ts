@@ -1,4 +1,4 @@
-/** Walks what is left of a run from the present state of its nodes. Pure. */
+/** Finds the first remaining step of a run that cannot pass, starting from the present state of its nodes. Pure. */
 
 import type { PlannedPhase } from "../../plan/plan-types.ts";
 import { type Walk, walkPlan } from "../../plan/walk/walk-plan.ts";
@@ -7,7 +7,7 @@ import { currentPhase, isOver, type Run, type RunPhase } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { arrangeRun, readMembers } from "./run-members.ts";
 
-/** `presumedDown`: nodes that are not seen, and not to be counted on. */
+/** Walks the unfinished phases of the run. `presumedDown` names nodes that are not seen, and must not be counted on. */
 export function walkRun(run: Run, input: DecisionInput, presumedDown: readonly string[] = []): Walk {
   const current = currentPhase(run)?.phase;
   if (!current) return { verdicts: [], deadEnd: undefined };

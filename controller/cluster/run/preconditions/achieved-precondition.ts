@@ -1,6 +1,6 @@
 /**
- * Checks before each command, and while a check waits, that everything the run has achieved still holds, with
- * observations as recent as a gate needs. The nodes that the others depend on are probed again for each command.
+ * Checks before each command, and while a check waits, that everything the run has achieved is still in effect, with observations as recent
+ * as a gate needs. The key nodes, on which the others depend, are probed again for each command.
  */
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
@@ -22,16 +22,19 @@ import { awaitsCurrentNode, evaluateNode, isStopped, underway } from "../nodes/e
 import { hasLeadMoved } from "../turns/check-turn.ts";
 import { readKeyRequirements } from "./requirements-precondition.ts";
 
-/** In real time. A command that has waited for longer, such as for a stagger or a slow probe, needs a newer observation of a key node. */
+/**
+ * The greatest age of an observation of a key node, in real time. A command that has waited for longer, such as for a stagger or a slow
+ * probe, needs a newer one.
+ */
 export const KEY_NODE_MAX_AGE_MS = 5_000;
 
-/** Null if the next command may run. */
+/** Waits or pauses unless everything that the run has achieved is seen to be still in effect. Returns null if the next command may run. */
 export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const keyNodes = listKeyNodes(run, input, phase);
   const waitedMs = countWaitedMs(input, "achieved");
   const isOverdue = waitedMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed);
   const mayStillArrive = waitedMs <= scaledDeadline(phase.plan.withinMs ?? REVERIFY_WITHIN_MS, input.speed);
-  // A quick answer must outlast the wait for a slow one.
+  // The allowed age grows with the wait, so that a quick answer does not expire while a slow one is awaited.
   const keyMaxAgeMs = KEY_NODE_MAX_AGE_MS * input.speed + waitedMs;
   const waiting: string[] = [];
   let missing: string | null = null;
@@ -73,13 +76,14 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
   return { sentence, timers, effects: probeRequests };
 }
 
-/** A node that needed no command in this phase is only on its way to the goal: its probes may have shown different moments. */
+/** Whether a node that needed no command in this phase is still on its way to the goal. Its probes may have shown different moments. */
 const isArriving = (run: Run, input: DecisionInput, { plan, steps }: RunPhase, node: string): boolean =>
   steps.get(node)?.is === "already" && underway(run, input, node, plan) === "yes";
 
 /**
- * A node's first command of a phase clears what the run had achieved there. Where that was its start, as with a service that runs beside
- * the server, a further attempt still depends on it. So does a further stop on that service being down: a reboot may have started it.
+ * Lists the earlier goals that the nodes of this phase must still meet before their command. A node's first command of a phase clears what
+ * the run had achieved there. If that was the node's start, as with a service that runs beside the server, a further attempt still depends
+ * on it. Likewise a further stop depends on that service being down, because a reboot may have started it.
  */
 function listOwnEarlierGoals(
   run: Run,
@@ -142,8 +146,8 @@ const listSingleNodes = memoizeLast(({ nodes }: Run["cluster"], definition: Defi
 );
 
 /**
- * A check may wait in vain for a node that it has passed, or does not cover. Pauses if such a node has lost what the run
- * achieved there, and a `blocked` clause of the check holds on it. Requests no probes: heartbeats show it.
+ * Pauses a check that waits in vain for a node that it has passed, or does not cover. That is so if such a node has lost what the run
+ * achieved there, and a `blocked` clause of the check is true on it. Requests no probes, because heartbeats show this.
  */
 export function pauseIfBlocked(run: Run, input: DecisionInput, { plan }: RunPhase): Decision | null {
   const { blocked = [] } = input.definition.conditions[plan.until ?? ""] ?? {};
@@ -167,7 +171,7 @@ function everything(run: Run, definition: Definition): [node: string, condition:
   });
 }
 
-/** The goal of a service that starts beside the server has replaced the server's own, which must last too. */
+/** Lists the goal of the server's own start, where the goal of a service that starts beside it has replaced that goal. Both must last. */
 function listServerGoal(
   run: Run,
   definition: Definition,
@@ -186,7 +190,10 @@ function listServerGoal(
 const listConditions = (achieved: Achieved | undefined): string[] =>
   achieved ? [achieved.condition, achieved.also].filter((condition) => condition !== null) : [];
 
-/** A hand-over need not: if the lead comes back, the roll plans another. */
+/**
+ * Whether what a node has achieved must still be in effect before later commands. A hand-over need not be: if the lead comes back, the roll
+ * plans another.
+ */
 export function mustLast(run: Run, definition: Definition, { phase }: Achieved): boolean {
   const plan = run.phases[phase]?.plan;
   // A soak evaluates its own nodes.
@@ -203,7 +210,10 @@ export function mustLast(run: Run, definition: Definition, { phase }: Achieved):
   return !plan || !(isHandOver(definition, plan) || mayRestartAtOnce(run, definition, phase));
 }
 
-/** In a roll, a node that has had its turn and still runs may be unhealthy for a moment while it connects to a new leader. */
+/**
+ * Whether a node may be connecting to a new leader. In a roll, a node that has had its turn and still runs may then be unhealthy for a
+ * moment.
+ */
 export function mayFollowNewLeader(run: Run, input: DecisionInput, node: string): boolean {
   const turn = findTurn(run, run.phases[run.achieved.get(node)?.phase ?? -1]);
   return turn?.isFinished === true && Object.keys(run.bound).length > 0 && !halfOf(run) && !isStopped(run, input, node);

@@ -1,6 +1,6 @@
 /**
- * Evaluates the nodes that a task, an undo or a patch has changed. Before its start a node must pass the rules and checks of a plan, and its
- * configuration must keep its identity. After the start, the server must say the same. Pure.
+ * Evaluates the nodes that a task, an undo or a patch has changed. Before its start a node must pass the rules and checks of a plan, and
+ * its configuration must keep its identity. After the start, the server must report that same identity. Pure.
  */
 
 import type { Definition, RuleDefinition } from "../../../../shared/definition/schema.ts";
@@ -25,14 +25,14 @@ import type { UncheckedRule } from "../model/run-events.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { neededProbes, ruleInput } from "./rule-input.ts";
 
-/** Beyond its probe's own deadline. A check without an answer by then only warns. */
+/** How long an answer is waited for beyond its probe's own deadline. A check without an answer by then only warns. */
 const ANSWER_WITHIN_MS = 30_000;
 
 interface Question {
   readonly name: string;
   readonly rule: RuleDefinition;
   readonly nodes: readonly string[];
-  /** It compares the data folder with the one that the node had. */
+  /** Whether the rule compares the data folder with the one that the node had before the change. */
   readonly isOfFolder?: boolean;
 }
 
@@ -50,7 +50,10 @@ export const startsChangedNodes = (run: Run, definition: Definition, { plan }: R
 const startsNode = (definition: Definition, plan: RunPhase["plan"]): boolean =>
   plan.kind === "action" && isStartAction(definition, plan.action, plan.until);
 
-/** An outage checks all its changed nodes before the first command of its start. */
+/**
+ * Checks changed nodes before their start, and returns null if none is left to check. An outage checks all its changed nodes before the
+ * first command of its start.
+ */
 export function checkChangedNodes(
   run: Run,
   input: DecisionInput,
@@ -91,7 +94,10 @@ function listNodesToStart({ phases }: Run): string[] {
   return [...new Set(waiting)];
 }
 
-/** At the end of a node's turn, and at the end of the run. Null if no changed node has come back. */
+/**
+ * Checks that the changed nodes have come back with their identity, at the end of a node's turn and at the end of the run. Returns null if
+ * no changed node has come back.
+ */
 export function confirmIdentities(run: Run, input: DecisionInput): Decision | null {
   const { definition } = input;
   const next = currentPhase(run)?.phase.plan;
@@ -169,7 +175,7 @@ function collectFindings(
 ): { findings: Record<string, Refusal>; unchecked: UncheckedRule[] } {
   const findings: Record<string, Refusal> = {};
   const unchecked: UncheckedRule[] = [];
-  // A new folder may be meant, so any other finding is reported first.
+  // A new data folder may be intended, so any other finding is reported first.
   const inOrder = asked.toSorted((a, b) => Number(a.isOfFolder ?? false) - Number(b.isOfFolder ?? false));
   for (const { name, rule, about, nodes, isOfFolder } of inOrder) {
     const strict = rule.unknown === "warn" ? { ...rule, unknown: "refuse" as const } : rule;
@@ -184,7 +190,7 @@ function collectFindings(
   return { findings, unchecked };
 }
 
-/** As the plan of a start would have it, with the copies that the stop has recorded. */
+/** Builds the input for rules as the plan of a start would have it, with the copies that the stop has recorded. */
 function buildRuleInput(run: Run, input: DecisionInput, phase: RunPhase): RuleInput {
   const plain = ruleInput(run, input, phase, []);
   const withIdentity = Object.entries(run.changedNodes ?? {}).map(([node, { identity }]) => [

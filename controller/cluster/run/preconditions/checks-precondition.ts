@@ -27,16 +27,19 @@ import { findTurn, hasIssued } from "../model/run-turns.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { ruleInput } from "./rule-input.ts";
 
-/** Beyond its probes' own deadlines. A check without an answer by then is left out. */
+/** How long a check's answer is waited for beyond its probes' own deadlines. A check without an answer by then is left out. */
 const ANSWER_WITHIN_MS = 30_000;
 /** A pass that was observed after the last command had ended, while its goal was waited for, counts for this long. */
 const PASS_GOOD_MS = 5_000;
-/** More nodes are checked group by group, so that no decision evaluates thousands. */
+/** At most this many nodes are checked at once. More are checked group by group, so that no decision evaluates thousands. */
 const CHECKED_AT_ONCE = 256;
 
 type ProbeRequest = Effect & { do: "probe" };
 
-/** No effects: the command may run, and `timers` are to be kept. Null: nothing is checked before this command. */
+/**
+ * Repeats the checks that are due before this command, and returns null if none is. A decision without effects means that the command may
+ * run, and that the decision's `timers` are to be kept.
+ */
 export function checkBeforeStop(
   run: Run,
   input: DecisionInput,
@@ -65,7 +68,10 @@ export function checkBeforeStop(
   }
 }
 
-/** A vendor's tool may leave nodes that run, and would not start again. Null if every check has passed, or cannot tell. */
+/**
+ * Checks that the nodes would start again after a vendor's tool has worked on them: it may leave nodes that run, but would not. Returns
+ * null if every check has passed, or cannot tell.
+ */
 export function checkAfterTool(run: Run, input: DecisionInput, nodes: readonly string[]): Decision | null {
   const { cluster, plan, options, phases } = run;
   const checks = listChecks({ cluster, definition: input.definition, verb: plan.verb, options });
@@ -147,12 +153,12 @@ function checkNodes(
 
 interface CheckSources {
   readonly probes: readonly string[];
-  /** How long their answers are waited for. */
+  /** How long the answers of the probes are waited for. */
   readonly withinMs: number;
   readonly readObservation: ObservationReader;
 }
 
-/** Nodes with the same roles share a result. */
+/** Returns a function that finds the probes of a check on a node, and how to read them. Nodes with the same roles share a result. */
 function createSourceFinder(
   run: Run,
   { definition, observations, now, speed }: DecisionInput,
@@ -164,7 +170,7 @@ function createSourceFinder(
     if (known) return known;
     const probes = listCheckProbes(definition, node, [check]);
     const takesMs = probes.reduce((sum, probe) => sum + (definition.probes[probe]?.within ?? 0), 0);
-    // A quick answer must outlast the wait for a slow one.
+    // The allowed age includes the probes' deadlines, so that a quick answer does not expire while a slow one is awaited.
     const demand = {
       watermark: run.watermark,
       maxAgeMs: maxObservationAge(speed) + takesMs,
@@ -188,7 +194,10 @@ function awaitAnswers(
   return { sentence, timers: { ...keepWaiting(input, "checks", []), checks: since }, effects: unanswered };
 }
 
-/** What was requested after the last command had ended or a person had answered, even if phases have ended since. */
+/**
+ * Returns a reader of the recent observations that were requested after the last command had ended or a person had answered, even if phases
+ * have ended since.
+ */
 function readRecent(run: Run, { observations, now, definition }: DecisionInput): ObservationReader {
   const watermark = run.resultWatermark ?? run.watermark;
   const demand = { watermark, maxAgeMs: PASS_GOOD_MS, now, digest: definition.digest };
@@ -196,8 +205,8 @@ function readRecent(run: Run, { observations, now, definition }: DecisionInput):
 }
 
 /**
- * In a roll: the slow probes that the next phase's checks will read, while this phase only waits for its goal. They are
- * requested once, so a long wait gains nothing from them.
+ * Requests the slow probes that the checks of a roll's next phase will read, while this phase only waits for its goal. They are requested
+ * once, so a long wait gains nothing from them.
  */
 export function listChecksAhead(run: Run, input: DecisionInput, index: number): Effect[] {
   const { definition } = input;

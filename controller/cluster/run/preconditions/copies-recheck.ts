@@ -35,11 +35,14 @@ import { skippedIn } from "../model/skipped-nodes.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { evaluateNode, isStopped } from "../nodes/evaluate-node.ts";
 
-/** For all copies to be reported: an agent that restarts is back well within this time. */
+/** How long to wait for all copies to be reported. An agent that restarts is back well within this time. */
 const COPIES_WITHIN_MS = 60_000;
-/** For a probe that has failed: long enough to time out once and be requested again. */
+/** How long to wait for a probe that has failed: long enough for it to time out once and be requested again. */
 const RETRY_WITHIN_MS = 25_000;
-/** Before each command of the first node, also after a pause or for a retry. Null if the command may run. */
+/**
+ * Checks the copies before each command of the node that starts first, also after a pause or for a retry. Returns null if the command may
+ * run.
+ */
 export function checkCopiesBeforeCommand(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const binding = findFirstBinding(phase);
   if (binding !== null && isReadAfterStart(input, binding)) {
@@ -61,7 +64,10 @@ export function checkCopiesBeforeCommand(run: Run, input: DecisionInput, phase: 
 export const isReadAfterStart = ({ definition }: DecisionInput, binding: string): boolean =>
   definition.bindings[binding]?.furthest?.afterStart === true;
 
-/** The node with the newest copy, now that the servers run; otherwise a wait or a pause. */
+/**
+ * Returns the node with the newest copy, where the copies are compared once the servers run. If none can be chosen, it returns a wait or a
+ * pause.
+ */
 export function chooseStartedCopy(
   run: Run,
   input: DecisionInput,
@@ -94,11 +100,14 @@ export function chooseStartedCopy(
 const isWaived = (run: Run, { rule, override }: Refusal): boolean =>
   override !== null && isOverridden(run, rule, override.split(":")[1] ?? null);
 
-/** Null if the start may go on with the planned node. `running`: a node reports it bound, so somebody else has started it. */
+/**
+ * Checks the copies again, and returns null if the start may go on with the planned node. `running` means that a node reports the planned
+ * node as bound, so somebody else has started it.
+ */
 export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, running: boolean): Decision | null {
   const binding = findFirstBinding(phase);
   const expected = binding === null ? undefined : run.bound[binding];
-  // If it ran already when the plan was made, the plan has compared it with the stopped copies.
+  // If the first node ran already when the plan was made, the plan has compared its copy with those of the stopped nodes.
   if (binding === null || !expected || (running && phase.plan.nodes.length === 0)) return null;
   const evidence = gatherEvidence(run, input, binding);
   if (!evidence) return null;
@@ -133,7 +142,7 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   return pause(input, "roles-changed", reason, now.node, { binding, ...now });
 }
 
-/** Null if every node that the plan could do without is still stopped, with a copy that is no newer. */
+/** Checks that every node that the plan could do without is still stopped, with a copy that is no newer. Returns null if that is so. */
 function checkExcludedRunning(run: Run, input: DecisionInput, evidence: CopyEvidence): Decision | null {
   const { name, copies } = evidence;
   const doubted = (run.plan.bindings[name]?.spared ?? []).filter(
@@ -154,7 +163,10 @@ function checkExcludedRunning(run: Run, input: DecisionInput, evidence: CopyEvid
   };
 }
 
-/** Any node whose position is being recovered may turn out to be the newest. This wait does not count against the shorter deadlines. */
+/**
+ * Waits for the probes that are recovering a node's position, because any such node may turn out to have the newest copy. This wait does
+ * not count against the shorter deadlines.
+ */
 function awaitIntrusive(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const without = [...run.plan.without, ...skippedIn(run)];
   const pending = listPendingProbes(run.cluster, input.definition, currentObservations(run, input), without);
@@ -179,7 +191,10 @@ export function copiesConfirm(run: Run, input: DecisionInput, phase: RunPhase): 
   return far.is === "decided" && far.nodes.includes(run.bound[evidence.name]?.node ?? "");
 }
 
-/** For the event that begins a phase. Without a record, a retry could not tell that the disk is another one than at the first attempt. */
+/**
+ * Returns the copies for the event that begins a phase, if none are on record yet. Without a record, a retry could not tell that the disk
+ * is another one than at the first attempt.
+ */
 export function recordFirstCopies(run: Run, input: DecisionInput, phase: RunPhase): { copies?: readonly Copy[] } {
   const binding = findFirstBinding(phase);
   const evidence = binding === null || isReadAfterStart(input, binding) ? null : gatherEvidence(run, input, binding);
@@ -200,7 +215,7 @@ function gatherEvidence(run: Run, input: DecisionInput, name: string): CopyEvide
   return { name, copies: rankWithRecord(copies, recorded), recorded, identity, wasReadable };
 }
 
-/** A stop never runs a probe that opens the data. */
+/** Whether the probe may run in this part of the run. A stop never runs a probe that opens the data. */
 function isAsked({ definition }: DecisionInput, probe: string, part: "stop" | "start"): boolean {
   const declared = definition.probes[probe];
   return part === "start" || !(declared && "intrusive" in declared && declared.intrusive);
@@ -245,6 +260,6 @@ function pauseFor(
   });
 }
 
-/** A person chose an older copy by name. */
+/** Whether a person has deliberately chosen an older copy, by overriding the binding's `-behind` rule. */
 const isChosen = ({ overrides }: Run, binding: string): boolean =>
   overrides.some(({ rule, wasNeeded }) => wasNeeded && rule === `${binding}-behind`);

@@ -19,12 +19,12 @@ import { hasIssued } from "../model/run-turns.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { precedesStopInRoll } from "../turns/check-turn.ts";
 
-/** A product that has not answered by then cannot be asked, which blocks no run. */
+/** How long the product's listing is waited for. A product that has not answered by then cannot be asked, and that blocks no run. */
 const ANSWER_WITHIN_MS = 20_000;
-/** A listing of this age is not waited for again. Agents repeat it this often during a run. */
+/** A listing up to this age is not waited for again. Agents repeat it this often during a run. */
 const RECENT_MS = 5_000;
 
-/** A stop with a deadline goes ahead whatever differs. */
+/** Whether the layout is compared before the commands of this phase. A stop with a deadline goes ahead whatever differs. */
 export const comparesLayout = (run: Run, definition: Definition, phase: RunPhase): boolean =>
   !isDeadlineStep(run.options) &&
   phase.plan.part !== "start" &&
@@ -43,7 +43,7 @@ export function checkLayout(run: Run, input: DecisionInput, { plan }: RunPhase):
     baseline: run.plan.baseline,
   });
   const difference = differences.find((one) => refusesPart(one, plan.part) && !isOverridden(run, one.rule, one.node));
-  // In the middle of an outage the listing may hang, so what agents report by themselves has to do.
+  // In the middle of an outage the listing may hang, so what agents report by themselves must be enough.
   const isInOutage =
     plan.part === "stop" &&
     run.phases.some((phase) => phase.plan.part === "stop" && takesDown(definition, phase.plan) && hasIssued(phase));
@@ -68,7 +68,10 @@ export function checkLayout(run: Run, input: DecisionInput, { plan }: RunPhase):
   });
 }
 
-/** `confirms`: a difference was seen, so everything that can show one is read again. */
+/**
+ * Lists the probes to request for the comparison. `confirms` means that a difference was seen, so everything that can show one is read
+ * again.
+ */
 function listRequests(run: Run, definition: Definition, confirms: boolean): (Effect & { do: "probe" })[] {
   const { members = "true", roles = "true", options = {} } = definition.layout ?? {};
   const tellers = listTellers(run.cluster, definition);

@@ -1,4 +1,4 @@
-/** Autostart does not start a node that was up in its plan: a person may have stopped it since. Pure. */
+/** Keeps autostart from starting a node that was up when its plan was made: a person may have stopped that node since. Pure. */
 
 import { goalOf } from "../../plan/node-states.ts";
 import type { StepDecision } from "../base/decision.ts";

@@ -1,4 +1,6 @@
-/** A run takes down nothing further once another cluster has lost a node or its service, unless a job has asked for that. Pure. */
+/**
+ * Keeps a run from taking down anything further once another cluster has lost a node or its service, unless a job has asked for that. Pure.
+ */
 
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
@@ -22,18 +24,24 @@ import { pausesClients } from "../proxies/follow-leader.ts";
 import { ProxyTurn } from "../proxies/proxy-turn.ts";
 import { precedesStopInRoll } from "../turns/check-turn.ts";
 
-/** A node that runs may be unwell for this long, as while it follows a new leader, or while its agent restarts. */
+/** A node of another cluster that runs may be unhealthy for this long, as while it follows a new leader, or while its agent restarts. */
 const RECOVERS_WITHIN_MS = 60_000;
 /** After this, the answers that have arrived are enough to name what is lost. */
 const ANSWERS_WITHIN_MS = 5_000;
-/** The work is done, so the verdict waits no longer for a neighbour. */
+/** How long the verdict waits for a neighbouring cluster. The run's work is done, so it waits no longer. */
 const VERDICT_WITHIN_MS = 15_000;
 
-/** Not a start, a stop with a deadline, or a stop that is repeated on the way to a start. */
+/**
+ * Whether a run may wait for other clusters. A start does not, nor does a stop with a deadline, or a stop that is repeated on the way to a
+ * start.
+ */
 export const mayWaitForNeighbours = (verb: Verb, options: PlanOptions | null): boolean =>
   verb !== "start" && verb !== "return" && !isHurried(options ?? {}) && !skipsStartChecks(options);
 
-/** A turn that has begun is finished, because its node is on its way back. */
+/**
+ * Whether the phase's next command begins to take down more nodes. A turn that has begun does not count and may finish, because its node is
+ * on its way back.
+ */
 export function takesMoreDown(run: Run, definition: Definition, phase: RunPhase): boolean {
   const { plan } = phase;
   if (!mayWaitForNeighbours(run.plan.verb, run.options) || !issuesCommands(plan) || plan.part === "start") return false;
@@ -91,7 +99,10 @@ function pauseForLosses(input: DecisionInput, losses: readonly Loss[]): Decision
   };
 }
 
-/** Why the abort comes first; null if checking again may be enough. An open run keeps Muster from starting a cluster that needs its own. */
+/**
+ * Says why the abort is the first choice at a pause for losses. Returns null if checking again may be enough. An open run keeps Muster from
+ * starting a cluster that needs the run's cluster.
+ */
 export function explainAbort({ cluster, issued, status }: Run): string | null {
   const stopped = status.is === "paused" ? (status.losses ?? []).filter(({ is }) => is === "stopped") : [];
   if (stopped.length === 0) return null;
@@ -101,7 +112,10 @@ export function explainAbort({ cluster, issued, status }: Run): string | null {
     : "end the run, so that the other cluster can be started; one resume then continues the job";
 }
 
-/** No start waits for it: neither the run's own, nor one that its job makes next. */
+/**
+ * Whether the run checks the other clusters after its last step. No start waits for that check: neither the run's own, nor one that its job
+ * makes next.
+ */
 function awaitsLastCheck(run: Run): boolean {
   const { plan, options } = run;
   const precedesStart =
@@ -109,7 +123,7 @@ function awaitsLastCheck(run: Run): boolean {
   return mayWaitForNeighbours(plan.verb, options) && !precedesStart;
 }
 
-/** Null once the neighbours have been checked after the last step, which may have hurt them too. */
+/** Waits for a check of the other clusters after the last step, which may have hurt them too. Returns null once they have been checked. */
 export function checkNeighboursAtEnd(run: Run, input: DecisionInput): Decision | null {
   if (!awaitsLastCheck(run)) return null;
   const { losses, probeRequests: effects, isComplete } = inspect(run, input, run.watermark);
@@ -120,7 +134,9 @@ export function checkNeighboursAtEnd(run: Run, input: DecisionInput): Decision |
   return { sentence: "Checking the other clusters that this job may have affected.", timers, effects };
 }
 
-/** For its verdict. Without a last check, only what is beyond doubt in the newest observations counts. */
+/**
+ * Lists the losses for the run's verdict. Without a check after the last step, only what is beyond doubt in the newest observations counts.
+ */
 export function listLosses(run: Run, input: DecisionInput, how: "done" | "aborted"): Loss[] {
   const isChecked = how === "done" && awaitsLastCheck(run);
   const { losses } = inspect(run, input, isChecked ? run.watermark : null);

@@ -60,7 +60,7 @@ export function checkOrder(run: Run, input: DecisionInput, phase: RunPhase, node
     const sentence = `Before the next command: checking the nodes that must go first, waiting for ${shortList([...stale.keys()])}.`;
     return { sentence, timers: keepWaiting(input, "order"), effects: [...stale.values()] };
   }
-  // A stop does not go on until it reaches a node that it took for down, and that runs again.
+  // A stop pauses as soon as a left-out node that it took for down runs again, instead of going on until it reaches that node.
   const hasStartedSince = (name: string): boolean => !wasToldOf(run, name) && isRunning(states.readState(name));
   const ahead =
     phase.plan.part === "stop" && run.plan.without.some(hasStartedSince) ? walkRun(run, input).verdicts : [];
@@ -83,7 +83,7 @@ const isStartedInTurn = (run: Run, order: ClusterOrder, phase: RunPhase, node: s
     ({ plan }) => plan.nodes.includes(node) && findMove(order, node, plan.action, plan.until) === "start",
   ) ?? false;
 
-/** Whether the run must pause: the verdict needs an override that nobody has given, or has a cost that nobody was told. */
+/** Whether the run must pause: the interlock's verdict needs an override that nobody has given, or has a cost that nobody was told. */
 export function blocksRun(run: Run, { definition }: Pick<DecisionInput, "definition">, verdict: Verdict): boolean {
   const { node, move, by, risk } = verdict;
   const circumstance = nameCircumstance(run, verdict);
@@ -117,7 +117,10 @@ function nameCircumstance(run: Run, { move, by }: Pick<Verdict, "move" | "by">):
   return options && isHurried(options) ? "unattended" : "left-out";
 }
 
-/** Where data is at stake, a member counts only by a probe that began after the last result. A silent host is not waited for. */
+/**
+ * Lists the members that must be probed again before this move, each with its request. Where data is at stake, a member counts only by a
+ * probe that began after the last result. A silent host is not waited for.
+ */
 function listStaleMembers(
   run: Run,
   input: DecisionInput,
@@ -139,7 +142,10 @@ function listStaleMembers(
   );
 }
 
-/** A move may be exempt because the cluster runs on. If no member of a required role was seen lately, a few of them are asked. */
+/**
+ * Requests probes of a few unseen members of each required role. A move may be exempt from the order because the cluster runs on, and only
+ * members that were seen lately can show that.
+ */
 function listUnseenRoles(
   run: Run,
   input: DecisionInput,
@@ -154,7 +160,7 @@ function listUnseenRoles(
   });
 }
 
-/** Empty if the member has answered, or cannot. */
+/** Returns the member with the request for its probe. The list is empty if the member has answered, or cannot answer. */
 function requestProbe(run: Run, input: DecisionInput, node: string, condition: string): [string, Effect][] {
   const host = findNode(run.cluster, node)?.host;
   if (!host || isOnDeadHost(run, node) || agentPresence(input.observations, host, input.now).is !== "present")

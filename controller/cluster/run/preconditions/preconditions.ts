@@ -1,4 +1,7 @@
-/** Everything that must hold right before a command. The list is checked in every decision until the command is issued. Pure. */
+/**
+ * Lists and checks everything that must be true right before a command. The list is checked in every decision until the command is issued.
+ * Pure.
+ */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { findHookPoint } from "../../plan/tasks/task-phases.ts";
@@ -27,13 +30,13 @@ export interface Precondition {
   readonly name: PreconditionName;
   readonly appliesTo: (run: Run, definition: Definition, phase: RunPhase) => boolean;
   /**
-   * A decision with effects waits, pauses or plans again. Null passes, and so does a decision without effects and without a sentence,
-   * whose timers are kept. `nodes`: those whose command is next.
+   * Checks the precondition for `nodes`, whose command is next. A decision with effects waits, pauses or plans again. Null passes, and so
+   * does a decision without effects and without a sentence, whose timers are kept.
    */
   readonly check: (run: Run, input: DecisionInput, phase: RunPhase, nodes: readonly string[]) => Decision | null;
-  /** It decides whether the step is still the right one, so it is also checked before the step pauses or is found done. */
+  /** The precondition decides whether the step is still the right one, so it is also checked before the step pauses or is found done. */
   readonly precedesStep?: true;
-  /** Its probes are requested together with the step's own, and kept fresh while a manual run shows the command. */
+  /** The precondition's probes are requested together with the step's own, and kept fresh while a manual run shows the command. */
   readonly isProbedEarly?: true;
 }
 
@@ -98,7 +101,7 @@ export function checkPreconditions(
     if (decision && !hasPassed(decision)) return { held: decision, timers: decision.timers };
     timers = decision?.timers ?? timers;
     if (!timers.waits?.waitedMs[name]?.size) continue;
-    // One that passes only because its time is up keeps its clock. Otherwise it would begin to wait again.
+    // A precondition that passes only because its time is up keeps its timer. Otherwise it would begin to wait again.
     const released = endWait({ ...input, timers }, name);
     if (hasPassed(check(run, { ...input, timers: released }, phase, nodes))) timers = released;
   }

@@ -37,7 +37,10 @@ export interface Required extends RequirementResult {
   readonly probeRequests: readonly Effect[];
 }
 
-/** `self`: the node about to be acted on. Null for a requirement that ends a phase. */
+/**
+ * Evaluates a requirement on the current observations. `self` is the node about to be acted on, or null for a requirement that ends a
+ * phase.
+ */
 export function observedRequirement(run: Run, input: DecisionInput, name: string, self: string | null): Required {
   const requirement = input.definition.requirements[name];
   if (!requirement) throw new TypeError(`run ${run.id}: unknown requirement ${name}`);
@@ -74,7 +77,7 @@ export function observedRequirement(run: Run, input: DecisionInput, name: string
   return { ...evaluateCrossing(asked, requirement, evaluateRequirement(asked, requirement)), probeRequests };
 }
 
-/** Checked before each command. Null if it may run. */
+/** Checks the phase's requirements before each command. Returns null if the command may run. */
 export function checkRequirements(
   run: Run,
   input: DecisionInput,
@@ -97,7 +100,10 @@ export function checkRequirements(
   return { sentence: `Before the next command: ${missing[0]}.`, timers, effects: probeRequests, objects };
 }
 
-/** An old copy must not start without a leader, so what a roll needs during a start must also hold before it. */
+/**
+ * Lists the `meanwhile` requirements that must also be met before a start in a roll, and not only during it: an old copy must not start
+ * without a leader.
+ */
 export function listLeaderRequirements(run: Run, { definition }: DecisionInput, { plan }: RunPhase): readonly string[] {
   const followsLeader = plan.turn !== undefined && run.cluster.nodes.length > 1 && startsLeaderFirst(definition);
   return followsLeader && isStartAction(definition, plan.action, plan.until) ? (plan.meanwhile ?? []) : [];
@@ -106,12 +112,12 @@ export function listLeaderRequirements(run: Run, { definition }: DecisionInput, 
 /** A requirement on which the data or the majority depends. */
 interface KeyRequirement {
   readonly isMet: boolean;
-  /** Just enough nodes to meet it, the most recently seen first. */
+  /** Just enough nodes to meet the requirement, the most recently seen first. */
   readonly nodes: readonly string[];
   readonly condition: string;
 }
 
-/** Those of a roll's command, by the newest observations that carry `watermark`. */
+/** Evaluates the key requirements of a roll's command on the newest observations that carry at least `watermark`. */
 export function readKeyRequirements(
   run: Run,
   input: DecisionInput,
@@ -140,7 +146,10 @@ function readSupport(run: Run, input: DecisionInput, rule: string, self: string)
   return { isMet: holds === "yes", nodes, condition };
 }
 
-/** Where one node is enough, such as the leader, only the one that met the requirement last is asked at first. */
+/**
+ * Selects the probes to request first for a requirement. Where one node is enough, such as the leader, only the node that met it last is
+ * asked.
+ */
 function selectFirstProbes(
   run: Run,
   input: DecisionInput,
@@ -156,16 +165,19 @@ function selectFirstProbes(
 interface Missing {
   /** Set if a requirement has been missing for too long. */
   readonly pauses: Decision | null;
-  /** What does not hold yet, for display. */
+  /** Sentences about the requirements that are not met yet, for display. */
   readonly missing: readonly string[];
-  /** One of them is seen not to hold. */
+  /** Whether a requirement is seen not to be met, rather than being unknown. */
   readonly objects: boolean;
-  /** RULE/NODE of each that does not hold. */
+  /** RULE/NODE for each requirement that is not met. */
   readonly keys: readonly string[];
   readonly probeRequests: readonly Effect[];
 }
 
-/** Checked while the steps of these nodes run or wait for their goal. Tells only what is seen to be missing: between checks it is unknown. */
+/**
+ * Checks the `meanwhile` requirements while the steps of these nodes run or wait for their goal. Only what is seen to be missing gets a
+ * sentence, because a requirement is unknown between two checks.
+ */
 export function missingMeanwhile(
   run: Run,
   input: DecisionInput,
@@ -179,7 +191,10 @@ export function missingMeanwhile(
   return { ...found, timers: { ...input.timers, missing: new Map(found.keys.map((key) => [key, findSinceMs(key)])) } };
 }
 
-/** `needs`: the beginning of the sentence about a node. `tells`: what is worth a sentence. */
+/**
+ * Finds the requirements among `rules` that are not met for these nodes. `needs` returns the beginning of the sentence about a node, and
+ * `tells` says which results are worth a sentence.
+ */
 function missingOf(
   run: Run,
   input: DecisionInput,
@@ -213,14 +228,20 @@ function missingOf(
   return { pauses: null, missing, objects, keys, probeRequests };
 }
 
-/** What is seen not to hold gets the requirement's own time, which may be none. What is unknown is asked again first. */
+/**
+ * Whether a requirement has been missing for too long. One that is seen not to be met gets its own waiting time, which may be none. One
+ * that is unknown is asked for again first.
+ */
 function isOverdue(run: Run, input: DecisionInput, rule: string, holds: "no" | "unknown", forMs: number): boolean {
   const waitsMs = timeMs(input.definition.requirements[rule]?.waits ?? 0, run.cluster.options);
   const limitMs = holds === "no" && !mayBeRecovering(run, rule) ? waitsMs : Math.max(waitsMs, REVERIFY_WITHIN_MS);
   return limitMs === 0 || forMs > scaledDeadline(limitMs, input.speed);
 }
 
-/** A turn ends by waiting for this requirement. After an interruption, a node may have started without that wait. */
+/**
+ * Whether a node may still be on its way to meeting a requirement that ends a turn. After an interruption, the node may have started
+ * without the wait for that requirement.
+ */
 function mayBeRecovering({ pauses, options, phases }: Run, rule: string): boolean {
   const wasInterrupted = pauses > 0 || Boolean(options?.undo || options?.resumes);
   return wasInterrupted && phases.some(({ plan }) => plan.turn !== undefined && plan.enough?.includes(rule));

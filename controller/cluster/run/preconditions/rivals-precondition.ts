@@ -1,4 +1,4 @@
-/** A run does not start a node that is on record as a rival leader. The record may be newer than the run's plan. Pure. */
+/** Keeps a run from starting a node that is on record as a rival leader. The cluster record may be newer than the run's plan. Pure. */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { TWO_LEADERS } from "../../plan/checks/two-leaders.ts";

@@ -24,8 +24,8 @@ export function stopsByRole(_run: Run, _definition: Definition, { plan }: RunPha
 }
 
 /**
- * Null if the next step may run. Near the end of a stop it is normal that no listing answers: then the last known
- * binding stands.
+ * Checks that the binding has not moved, and returns null if the next step may run. Near the end of a stop it is normal that no listing
+ * answers: then the last known binding stands.
  */
 export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const binding = bindingOf(phase.plan.on);
@@ -72,7 +72,10 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
   };
 }
 
-/** The lead may have moved while the command waited, so one listing must be new. If none answers, they expire, which ends this wait. */
+/**
+ * Waits until at least one listing of the leader is new, because the lead may have moved while the command waited. If no node answers, the
+ * old listings expire, which ends this wait.
+ */
 export function renewListings(run: Run, input: DecisionInput, { plan }: RunPhase): Decision | null {
   const binding = bindingOf(plan.on) ?? Object.keys(run.bound)[0] ?? "";
   const probe = input.definition.bindings[binding]?.probe;

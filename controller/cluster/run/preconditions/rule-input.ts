@@ -22,7 +22,7 @@ import { listBoundNodes } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { isStopped } from "../nodes/evaluate-node.ts";
 
-/** In a restart, a rule about stops does not apply to the start. */
+/** Whether a rule applies to this phase of the run. In a restart, a rule about stops does not apply to the start. */
 export function appliesNow({ plan, parentJob }: Run, phase: RunPhase, rule: RuleDefinition): boolean {
   if (phase.plan.isCanary) return rule.verbs.includes("roll");
   const parts = new Set(plan.phases.flatMap(({ part, isCanary }) => (isCanary ? [] : part)));
@@ -59,7 +59,7 @@ export function ruleInput(
   };
 }
 
-/** Those of these nodes that still get a command in this part of the run. Nodes that stopped by themselves do not. */
+/** Lists the nodes among `about` that still get a command in this part of the run. In a stop, nodes that stopped by themselves get none. */
 function stillActedOn(
   run: Run,
   input: DecisionInput,
@@ -78,11 +78,14 @@ function stillActedOn(
 export interface NeededProbes {
   readonly node: string;
   readonly probes: readonly string[];
-  /** No observation was requested late enough, or it is too old. */
+  /** Whether the observation of one of the probes was requested too early, or is too old. */
   readonly stale: boolean;
 }
 
-/** A field that may be a probe of a peer or of the bound node. Those of these variables are not, even if a probe has their name. */
+/**
+ * Matches a field in an expression that may be a probe of a peer or of the bound node. The fields of `baseline` and `option` are not
+ * probes, even if a probe has their name.
+ */
 const FIELD_OF_NODE = /(?<=\.)(?<!\b(?:baseline|option)\.)\w+/g;
 
 /** The probes that the rule reads: of its own nodes, of listings, of the bound node, and of the others. */
@@ -127,9 +130,9 @@ export function neededProbes(
 const SILENT_FOR_MS = 60_000;
 
 /**
- * Near the end of a stop, no node may be left to answer the product's listing: its store has lost its majority with the
- * replicas that this run stopped. Then the observations from before the last command stand, because nobody can change
- * such a store either.
+ * Whether the run's own stop has silenced the listings that a rule needs. Near the end of a stop, no node may be left to answer the
+ * product's listing: its store has lost its majority with the replicas that this run stopped. Then the observations from before the last
+ * command stand, because nobody can change such a store either.
  */
 export function silencedByStop(
   run: Run,

@@ -20,8 +20,8 @@ import { appliesNow, type NeededProbes, neededProbes, ruleInput, silencedByStop 
 import { evaluateSkips } from "./skips-precondition.ts";
 
 /**
- * Long enough for a listing that times out once and is requested again, and for a replica to catch up with a burst of
- * writes.
+ * How long the rules are waited for: long enough for a listing that times out once and is requested again, and for a replica to catch up
+ * with a burst of writes.
  */
 const RULES_WITHIN_MS = 60_000;
 
@@ -31,7 +31,7 @@ interface Waiting {
   readonly isBroken?: boolean;
 }
 
-/** Null if no rule prevents the next command. */
+/** Checks the skipped nodes, and then the rules that are due. Returns null if no rule prevents the next command. */
 export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   return checkSkips(run, input, phase) ?? recheckRules(run, input, phase);
 }
@@ -49,7 +49,7 @@ function checkSkips(run: Run, input: DecisionInput, phase: RunPhase): Decision |
 }
 
 function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
-  // The plan has evaluated these rules for another leader.
+  // If the lead has moved, the plan has evaluated the rules that depend on the leader for another node.
   const hasNewLeader = run.leadMovedAt !== undefined && !run.phases.slice(run.leadMovedAt).some(hasIssued);
   const isUnevaluated = beginsLaterUndo(run, phase);
   const isDue = (rule: RuleDefinition): boolean =>
@@ -96,7 +96,7 @@ function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision
   };
 }
 
-/** The plan of an undo may have evaluated only its first turn. */
+/** Whether the phase begins a later turn of an undo. The plan of an undo may have evaluated the rules only for its first turn. */
 function beginsLaterUndo(run: Run, phase: RunPhase): boolean {
   const turn = run.options?.undo && run.plan.verb === "roll" ? findTurn(run, phase) : undefined;
   return !!turn && turn.name !== listRunTurns(run)[0]?.name && !turn.phases.some(hasIssued);

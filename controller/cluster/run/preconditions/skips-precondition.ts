@@ -22,13 +22,16 @@ import { appliesNow, type NeededProbes, neededProbes, ruleInput } from "./rule-i
 export interface SkipRefusal extends Refusal {
   /** The skipped node. */
   readonly node: string;
-  /** A rule about left-out nodes was evaluated, and its message says what is at stake. */
+  /** Whether a rule about left-out nodes was evaluated and is broken, so that its message says what is at stake. */
   readonly isBrokenRule: boolean;
-  /** Observations that are missing and could still let it pass. */
+  /** The observations that are missing and could still let the rule pass. */
   readonly awaits: readonly NeededProbes[];
 }
 
-/** What speaks against the next command of this phase, and has not been accepted. What cannot be accepted comes first. */
+/**
+ * Lists the refusals that skipped nodes cause for the next command of this phase, and that nobody has overridden. Those that cannot be
+ * overridden come first.
+ */
 export function evaluateSkips(run: Run, input: DecisionInput, phase: RunPhase): SkipRefusal[] {
   const skipped = skippedIn(run);
   if (skipped.length === 0) return [];
@@ -59,7 +62,7 @@ export function findSkipRisks(run: Run, definition: Definition, phase: RunPhase,
   return listStatedRisks(order, member, acted, part);
 }
 
-/** A requirement that ends an unfinished phase and can never hold with the nodes that are left. */
+/** Finds a requirement that ends an unfinished phase and can never be met with the nodes that are left. */
 export function findUnreachableGate(run: Run, definition: Definition): string | undefined {
   const isAwaited = ({ state, plan, steps }: RunPhase): boolean =>
     state === "ahead" ? plan.nodes.length > 0 : state === "begun" && ![...steps.values()].every(isOver);
@@ -68,7 +71,7 @@ export function findUnreachableGate(run: Run, definition: Definition): string | 
     .find((name) => countShortfall(run, definition, name, null, "waived") !== null);
 }
 
-/** The requirements of this phase's commands that can never hold with the nodes that are left. */
+/** Lists the requirements of this phase's commands that can never be met with the nodes that are left. */
 export function listUnreachableGuards(run: Run, definition: Definition, phase: RunPhase): string[] {
   return (phase.plan.requires ?? []).filter((name) =>
     listAwaitingCommand(phase).some(
@@ -83,7 +86,10 @@ function askToConfirm(run: Run, definition: Definition, phase: RunPhase, node: s
     .map(({ name, says }) => refuse(name, node, `${node} was skipped: ${says}`));
 }
 
-/** The node that was to start first is down again, so an older copy would lead. That takes a new plan, which compares the copies. */
+/**
+ * Refuses to go on if the skipped node was to start first and is down again, because an older copy would lead. That takes a new plan, which
+ * compares the copies.
+ */
 function refuseWithoutFirst(run: Run, input: DecisionInput, phase: RunPhase, node: string): SkipRefusal[] {
   const stopped = goalOf(input.definition, "stop");
   const wasFirst = run.phases.some(
@@ -95,7 +101,10 @@ function refuseWithoutFirst(run: Run, input: DecisionInput, phase: RunPhase, nod
   return [{ ...refuse("first-skipped", node, message), override: null }];
 }
 
-/** Only requirements that the skip would pass silently. One that cannot hold any more pauses the run by itself. */
+/**
+ * Refuses for the requirements that need a skipped node, but that the skip would pass silently. A requirement that cannot be met any more
+ * pauses the run by itself.
+ */
 function refuseByRequirements(run: Run, definition: Definition, phase: RunPhase): SkipRefusal[] {
   const passed = run.phases.slice(0, run.phases.indexOf(phase)).filter(({ plan }) => plan.part === phase.plan.part);
   const gates = passed.flatMap(({ plan, skips }) => (skips ? (plan.enough ?? []) : []));
@@ -115,7 +124,10 @@ function refuseByRequirements(run: Run, definition: Definition, phase: RunPhase)
   });
 }
 
-/** Null if the requirement can hold. Skipped nodes count as a plan counts those left out, or as the run does, which does not wait for them. */
+/**
+ * Says why the skips keep a requirement from ever being met, or returns null if they do not. With `without`, skipped nodes count as a plan
+ * counts left-out nodes. With `waived`, they count as in the run, which does not wait for them.
+ */
 function countShortfall(
   run: Run,
   definition: Definition,
@@ -141,7 +153,10 @@ const describeQuestion = (run: Run, definition: Definition, name: string, self: 
   boundNodes: listBoundNodes(run),
 });
 
-/** As in a plan, they are evaluated once for a stop or a start: its own commands change what they read. */
+/**
+ * Evaluates the rules about left-out nodes on the skipped nodes. As in a plan, this happens once for a stop or a start, because its own
+ * commands change what the rules read.
+ */
 function refuseByRules(run: Run, input: DecisionInput, phase: RunPhase): SkipRefusal[] {
   const { part } = phase.plan;
   if (run.skipsEvaluatedFor === part) return [];
@@ -157,7 +172,7 @@ function refuseByRules(run: Run, input: DecisionInput, phase: RunPhase): SkipRef
       const strict = awaits.length > 0 ? { ...rule, unknown: "refuse" as const } : rule;
       return evaluateRule(question, name, strict).flatMap(({ node, known, refusal }) => {
         if (node === null || !skipped.includes(node)) return [];
-        // A plan would be repeated with what is missing, such as an option. A run cannot be, so a person may vouch for it.
+        // A plan would be repeated with what is missing, such as an option. A run cannot be, so a person may override the unknown rule.
         const override = known && awaits.length === 0 ? refusal.override : `${name}:${node}`;
         return [{ ...refusal, override, node, awaits, isBrokenRule: known }];
       });

@@ -1,11 +1,14 @@
-/** A roll lets a server finish a start before it stops it, as after a crash. MariaDB never ends if it is stopped while it joins. Pure. */
+/**
+ * Makes a roll wait for a server that is starting, as after a crash, before it stops that server. MariaDB never ends if it is stopped while
+ * it joins. Pure.
+ */
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { countWaitedMs, keepWaiting } from "../base/waits.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
 
-/** A start that takes longer may be stuck, and the turn is then its remedy. */
+/** How long a start is waited for. One that takes longer may be stuck, and the node's turn is then its remedy. */
 const STARTS_WITHIN_MS = 2 * 60_000;
 
 export function awaitOwnStart(

@@ -10,7 +10,7 @@ import { findLeaderNode, followLeader, isPausing, pausePoolers } from "./follow-
 import { NEEDED_WITHIN_MS, ProxyTurn } from "./proxy-turn.ts";
 import { recheckProxies } from "./recheck-proxies.ts";
 
-/** `own`: what the run would do without proxies. */
+/** Combines the work on proxies with `own`, which is what the run would do without proxies. */
 export function decideProxies(run: Run, input: DecisionInput, own: Decision): Decision {
   if (!input.proxies?.length || run.status.is === "ended") return own;
   const events = own.effects.flatMap((effect) => (effect.do === "append" ? [effect.event] : []));

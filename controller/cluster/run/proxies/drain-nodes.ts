@@ -12,10 +12,10 @@ import { listed } from "../model/truncate-evidence.ts";
 import { evaluateNode } from "../nodes/evaluate-node.ts";
 import { describeResult, OPTIONAL_WITHIN_MS, type ProxyTurn } from "./proxy-turn.ts";
 
-/** Without a drain, a shorter wait for the balancers is no reason to check the cluster again. */
+/** If nothing was drained, a wait for the balancers that is shorter than this is no reason to check the cluster again. */
 const SHORT_WAIT_MS = 2_000;
 
-/** Whether the stop of these nodes must still wait. */
+/** Drains these nodes in every balancer. Returns whether their stop must still wait. */
 export function drainNodes(turn: ProxyTurn, phase: number, nodes: readonly string[]): boolean {
   const balancers = turn.targets.filter(({ proxy }) => proxy.backends.length > 0);
   const isLong = turn.hasWaited(`drains/${phase}/${nodes}`, SHORT_WAIT_MS);
@@ -36,7 +36,7 @@ function drainIn(turn: ProxyTurn, target: ProxyTarget, phase: number, nodes: rea
   const isGoing = ({ node }: ProxyServer): boolean => node !== null && nodes.includes(node);
   const listOthers = ({ backend }: ProxyServer): ProxyServer[] =>
     balanced.filter((other) => other.backend === backend && !isGoing(other) && !other.drained && !other.excluded);
-  // A drain has several steps, and the server shows only the first.
+  // A drain has several steps, and the server's state shows only the first, so an interrupted drain is repeated.
   const lastDrain = turn.listCommands(target, "drain").at(-1);
   const cutOff = lastDrain?.ended?.outcome === "interrupted" ? lastDrain.parameters.servers?.split(",") : [];
   const serving = balanced.filter(
@@ -90,7 +90,10 @@ function listNewDebts(turn: ProxyTurn, target: ProxyTarget, servers: readonly Pr
   });
 }
 
-/** Brings each owed server in line with its node. Returns whether one is still to be put back. */
+/**
+ * Puts each server that a run has drained back once its node is up, and keeps it out until then. Returns whether a server is still to be
+ * put back.
+ */
 export function restoreNodes(turn: ProxyTurn): boolean {
   const standings = new Map<string, Standing>();
   const findOnce = (node: string): Standing =>
@@ -127,7 +130,10 @@ function restoreIn(turn: ProxyTurn, target: ProxyTarget, standingOf: (node: stri
   return debts.some(({ node }) => standingOf(node) === "unknown");
 }
 
-/** Before the stop the drain is repeated by `drainNodes`, which keeps the last server in. */
+/**
+ * Drains servers again whose drain a proxy has forgotten. Before a node's stop that is left to `drainNodes`, which keeps the last server of
+ * a backend in.
+ */
 function drainAgain(turn: ProxyTurn, target: ProxyTarget, servers: readonly ProxyServer[]): void {
   const current = currentPhase(turn.run)?.phase;
   const isAhead = ({ node }: ProxyServer): boolean =>
@@ -137,7 +143,10 @@ function drainAgain(turn: ProxyTurn, target: ProxyTarget, servers: readonly Prox
   if (down.length > 0) turn.issue(target, "drain", { servers: joinIds(down) }, says);
 }
 
-/** Drained since the plan, for a stop of this run: the journal may have lost its end, and the debt with it. */
+/**
+ * Lists the servers that were drained since the plan, and whose nodes this run stops. The journal may have lost its last events, and with
+ * them the debts for these servers.
+ */
 function listUnrecorded(
   { run }: ProxyTurn,
   servers: readonly ProxyServer[],
@@ -151,7 +160,10 @@ function listUnrecorded(
   );
 }
 
-/** `going`: this run is stopping or starting it, or has stopped it. `unknown`: its probes have not answered yet. */
+/**
+ * The state of a node whose server is drained. `going` means that this run is stopping or starting the node, or has stopped it. `unknown`
+ * means that its probes have not answered yet.
+ */
 type Standing = "up" | "going" | "down" | "unknown";
 
 function findStanding(turn: ProxyTurn, node: string): Standing {

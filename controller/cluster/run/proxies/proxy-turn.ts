@@ -1,4 +1,4 @@
-/** One decision about a run's proxies: what is seen of each, how long each wait has lasted, and what is to be done. Pure. */
+/** Collects one decision about a run's proxies: what is seen of each, how long each wait has lasted, and what is to be done. Pure. */
 import type { ProxyAction } from "../../../../shared/definition/schema/proxy-schema.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
@@ -15,13 +15,13 @@ import { NO_PROXY_WORK } from "../model/evolve-proxies.ts";
 import { isOverridden } from "../model/is-overridden.ts";
 import { commandId, currentPhase, type ProxyCommand, type ProxyWork, type Run } from "../model/run.ts";
 
-/** How often a command is tried in one phase, until a person resumes the run. Each sets a state, so another does no harm. */
+/** How often a command is tried in one phase, until a person resumes the run. Each command sets a state, so repeating it does no harm. */
 export const TRIES = 5;
-/** For a proxy that a stop needs: enough for its agent to restart. Then a person decides. */
+/** How long to wait for a proxy that a stop needs: enough for its agent to restart. Then a person decides. */
 export const NEEDED_WITHIN_MS = 20_000;
-/** For a proxy without which the run goes on. */
+/** How long to wait for a proxy without which the run goes on. */
 export const OPTIONAL_WITHIN_MS = 3_000;
-/** Before a command that has failed is tried again. */
+/** How long to wait before a command that has failed is tried again. */
 const RETRY_AFTER_MS = 1_000;
 
 export class ProxyTurn {
@@ -32,7 +32,7 @@ export class ProxyTurn {
   readonly effects: Effect[] = [];
   /** What is done or waited for, as sentences. */
   readonly says: string[] = [];
-  /** By key: since when. */
+  /** When each wait began, by its key. */
   readonly waits: Map<string, number>;
   readonly #busy = new Set<string>();
 
@@ -53,20 +53,20 @@ export class ProxyTurn {
     return this.effects.some((effect) => effect.do === "append");
   }
 
-  /** Milliseconds since this was first asked for the key. A person's resume begins every wait again. */
+  /** Returns the milliseconds since the first call with this key. A person's resume begins every wait again. */
   countMs(key: string): number {
     const own = `${this.run.pauses}/${key}`;
     if (!this.waits.has(own)) this.waits.set(own, this.input.now);
     return this.input.now - (this.waits.get(own) ?? 0);
   }
 
-  /** Limits are for real processes, so they stay real time in a rehearsal. */
+  /** Whether the wait with this key has exceeded the limit. Limits are for real processes, so they stay real time in a rehearsal. */
   hasWaited = (key: string, limitMs: number): boolean => this.countMs(key) > limitMs * this.input.speed;
 
   findPlanned = ({ proxy }: ProxyTarget): PlannedProxy | undefined =>
     this.run.plan.proxies?.find(({ name }) => name === proxy.name);
 
-  /** The plan has said that this backend cannot be drained or routed. */
+  /** Whether the plan has said that this backend cannot be drained or routed. */
   isSkipped = (target: ProxyTarget, backend: string): boolean =>
     this.findPlanned(target)?.skips?.includes(backend) === true;
 
@@ -76,7 +76,10 @@ export class ProxyTurn {
     return this.run.deadHosts.has(host) || isOverridden(this.run, PROXY_RULE, name);
   }
 
-  /** As observed after its last command, and after `watermark`. Unknown while a command has no result. Requests its probes. */
+  /**
+   * Requests the proxy's probes, and returns its state as observed after its last command and after `watermark`. The state is unknown while
+   * a command has no result.
+   */
   observe(target: ProxyTarget, watermark = 0): ProxyState {
     const { name } = target.proxy;
     const last = this.listCommands(target).at(-1);
@@ -110,14 +113,17 @@ export class ProxyTurn {
     return freshObservations(observations, cluster.name, demand);
   }
 
-  /** Whether it has been unknown for less than this time. Says what is waited for. */
+  /** Whether the proxy has been unknown for no longer than `limitMs`. If so, adds a sentence that says what is waited for. */
   awaits({ proxy }: ProxyTarget, { reason }: { readonly reason: string }, limitMs: number): boolean {
     if (this.hasWaited(`unseen/${proxy.name}`, limitMs)) return false;
     this.says.push(`Checking the proxy ${proxy.name}: ${reason}.`);
     return true;
   }
 
-  /** Of a proxy whose state a command needs: whether the command must wait, or the run has paused. */
+  /**
+   * Waits for an unknown proxy whose state a command needs, and then gives up on it. Returns whether the command must wait or the run
+   * pauses.
+   */
   holdsUp(target: ProxyTarget, state: { readonly reason: string }): boolean {
     if (this.awaits(target, state, this.isOptional(target) ? OPTIONAL_WITHIN_MS : NEEDED_WITHIN_MS)) return true;
     const { name, host } = target.proxy;
@@ -132,7 +138,7 @@ export class ProxyTurn {
   listTries = (target: ProxyTarget, action: ProxyAction, phase = this.#phase): ProxyCommand[] =>
     this.listCommands(target, action).filter((one) => one.phase === phase && one.pauses === this.run.pauses);
 
-  /** Issues the command, or waits to try it again. False if its tries are used up. `debts` are recorded first. */
+  /** Issues a command on the proxy, or waits to try it again. Returns false if its tries are used up. `debts` are recorded first. */
   issue(
     target: ProxyTarget,
     action: ProxyAction,
@@ -144,7 +150,7 @@ export class ProxyTurn {
     if (this.#busy.has(proxy)) return true;
     const declared = target.definition.actions[action]?.parameters ?? {};
     const parameters = Object.fromEntries(Object.entries(values).filter(([key]) => key in declared));
-    // A route stays the same command when the pause has ended.
+    // The parameter `paused` is ignored, because a route stays the same command when the proxy's pause has ended.
     const identify = (given: object): string => JSON.stringify({ ...given, paused: undefined });
     const tries = this.listTries(target, action).filter((one) => identify(one.parameters) === identify(parameters));
     if (tries.length >= TRIES) return false;
@@ -156,7 +162,7 @@ export class ProxyTurn {
       return true;
     }
     const phase = this.#phase;
-    // With the epoch, a journal that has lost its end never takes an earlier command's result for this one's.
+    // The id includes the epoch, so that an earlier command's result is never taken for this one's if the journal has lost its end.
     const id = `${commandId(this.run.id, phase, proxy, action, this.listCommands(target).length + 1)}-${this.run.epoch}`;
     this.#busy.add(proxy);
     this.append(...debts, { type: "proxy-command-issued", id, phase, proxy, action, parameters });
@@ -168,7 +174,7 @@ export class ProxyTurn {
     this.effects.push(...events.map((event): Effect => ({ do: "append", event })));
   }
 
-  /** Pauses the run, unless it may go on without this proxy. Returns whether it does. */
+  /** Pauses the run, unless it may go on without this proxy. Returns true if the run must not go on. */
   giveUp(target: ProxyTarget, reason: string, passesWhen: string): boolean {
     if (this.isOptional(target) || this.run.status.is !== "running") return false;
     if (this.hasEvents) return true;
@@ -188,7 +194,7 @@ export class ProxyTurn {
 
 export const hasSucceeded = ({ ended }: ProxyCommand): boolean => ended?.outcome === "exited" && ended.code === 0;
 
-/** With the proxy's own last line. */
+/** Describes the result of a proxy's command. After a failure, it quotes the last line that the command printed. */
 export function describeResult(command: ProxyCommand | undefined): string {
   if (!command?.ended) return "it has no result";
   const result = hasSucceeded(command) ? "had no lasting effect" : outcomeOf({ ended: command.ended });
