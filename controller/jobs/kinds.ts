@@ -1,4 +1,7 @@
-/** The kinds of jobs, each with a folder beside this file. Only the server's wiring imports the table; everything else gets it as an argument. */
+/**
+ * The table of the kinds of jobs, each of which has a folder beside this file. Only the server's wiring imports the table; everything else
+ * gets it as an argument.
+ */
 
 import { CLUSTERS } from "./clusters/kind.ts";
 import { DRAIN } from "./drain/kind.ts";

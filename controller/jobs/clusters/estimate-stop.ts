@@ -1,4 +1,7 @@
-/** How long a stop of several clusters takes, from their earlier stops: whether it fits a deadline, and with which shortcuts. Probes nothing. Pure. */
+/**
+ * Estimates from earlier stops how long a stop of several clusters takes, whether it fits a deadline, and which shortcuts it needs. Probes
+ * nothing. Pure.
+ */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -10,9 +13,9 @@ import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import type { ClusterTiming, Shortcut } from "../../store/jobs/job-events.ts";
 import type { Forecast } from "../engine/planned-job.ts";
 
-/** A run is planned before it begins, and the journal does not show how long that took. */
+/** The time assumed for planning a run, which the journal does not show. */
 const PLANNING_MS = 2_000;
-/** Assumed for hosts whose nodes have stopped. */
+/** The time assumed for powering off the hosts once their nodes have stopped. */
 const POWER_OFF_MS = 60_000;
 
 interface DefinedCluster {
@@ -25,14 +28,14 @@ interface StopEstimate {
   readonly shortestMs: number | null;
   readonly unmeasured: readonly string[];
   readonly clusters: Readonly<Record<string, ClusterTiming>>;
-  /** The whole stop if each cluster takes so long. */
+  /** Returns the duration of the whole stop, given that of each cluster. Null if one of them is unknown. */
   readonly sum: (durationOf: (timing: Measured) => number | null) => number | null;
 }
 
 type Measured = Pick<ClusterTiming, "shortcuts" | "fullMs" | "shortestMs"> & { readonly name: string };
 
 interface StopScope {
-  /** Of the whole fleet, if `known` is a part of it. */
+  /** The needs among all clusters of the fleet. Pass them if only some of the clusters are estimated. */
   readonly needs?: Needs;
   /** Options that the caller has set: no shortcut changes them. */
   readonly fixed?: readonly string[];
@@ -40,6 +43,7 @@ interface StopScope {
   readonly stopped?: readonly string[];
 }
 
+/** Estimates the stop in full and with every shortcut. A duration is null if no comparable stop is on record. */
 export function estimateStop(
   known: readonly DefinedCluster[],
   runsOf: (cluster: string) => readonly RunSummary[],
@@ -83,18 +87,18 @@ export function estimateStop(
   };
 }
 
-/** Unknown does not count as fitting. */
+/** Whether the full stops in a cluster's longest chain would miss the deadline. An unknown duration counts as missing it. */
 export const needsShortcuts = (timing: ClusterTiming | undefined, withinMs: number): boolean =>
   (timing?.chainMs ?? Number.POSITIVE_INFINITY) > withinMs;
 
 export const mergeFlags = (shortcuts: readonly Shortcut[]): Record<string, boolean> =>
   Object.fromEntries(shortcuts.flatMap(({ set }) => Object.entries(set)));
 
-/** An override may name a node after its rule. */
+/** Lists the rules that a shortcut overrides, without the `:NODE` that may follow a rule. */
 export const listOverriddenRules = ({ overrides }: Shortcut): string[] =>
   overrides.map((one) => one.replace(/:.*/, ""));
 
-/** Those that change something for this cluster. */
+/** Lists the shortcuts that change something for this cluster, and that change none of the `fixed` options. */
 function listShortcuts({ cluster, definition }: DefinedCluster, fixed: readonly string[]): Shortcut[] {
   const mayApply = (rule: string): boolean => {
     const { when } = definition.rules[rule] ?? {};
@@ -109,7 +113,10 @@ function listShortcuts({ cluster, definition }: DefinedCluster, fixed: readonly 
   });
 }
 
-/** The slowest of the last stops that did all the work of this one, less the phases that this one leaves out. */
+/**
+ * Estimates a cluster's stop with the options in `set`. It takes the slowest of the last stops that did all the work of this one, less the
+ * phases that this one leaves out. Null if there was no such stop.
+ */
 function measureStop(
   { cluster, definition }: DefinedCluster,
   set: Readonly<Record<string, boolean>>,
@@ -136,7 +143,7 @@ function measureStop(
   return spans.length === 0 ? null : Math.max(...spans.slice(0, RUNS_COUNTED));
 }
 
-/** For each cluster, the longest chain of those before it in `sorted` to which it is linked. */
+/** For each cluster, returns the duration of the longest chain of linked clusters that come before it in `sorted`. */
 function sumChains(
   sorted: readonly Measured[],
   isLinked: (one: Measured, other: Measured) => boolean,
@@ -156,7 +163,10 @@ const add = (...spans: (number | null | undefined)[]): number | null =>
 const findLongest = (spans: (number | null)[]): number | null =>
   spans.every((ms) => ms !== null) ? Math.max(0, ...spans) : null;
 
-/** `overrides`: whether a cluster's plan passes only because this rule is overridden. */
+/**
+ * Says whether the stop fits in `withinMs`, and which shortcuts it takes. `held` lists the clusters that cannot begin now. `overrides` says
+ * whether a cluster's plan passes only because the given rule is overridden.
+ */
 export function forecastStop(
   { clusters, unmeasured, sum }: StopEstimate,
   withinMs: number,

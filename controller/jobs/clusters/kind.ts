@@ -1,4 +1,4 @@
-/** A stop, start, restart or roll of several clusters, or of one with a deadline or a window. */
+/** The kind of job that stops, starts, restarts or rolls several clusters, or one cluster with a deadline or a window. */
 
 import { isVerbAmong } from "../../../shared/verbs.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";

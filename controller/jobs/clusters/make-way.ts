@@ -1,4 +1,7 @@
-/** A stop with a deadline waits for other work until its last moment. Then it takes the cluster, and leaves running commands alone. Pure. */
+/**
+ * Frees the clusters of a stop with a deadline. The stop waits for other work until the last moment at which it can begin. Then it takes
+ * the cluster over, and leaves running commands alone. Pure.
+ */
 
 import { takesDown } from "../../cluster/plan/checks/stop-checks.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
@@ -11,9 +14,10 @@ import { findOccupant } from "../../store/jobs/occupancy.ts";
 import { append, type JobEffect, type Situation } from "../engine/policy.ts";
 import { mergeFlags } from "./estimate-stop.ts";
 
-/** To end the other run, and to plan the stop. */
+/** The time allowed for ending the other run and planning the stop. */
 const HANDOVER_MS = 30_000;
 
+/** Pauses the job, and aborts the run, that occupies a cluster whose stop can wait no longer. */
 export function makeWay(job: Job, situation: Situation): JobEffect[] {
   const { id, verb, deadline, status, who, steps } = job;
   if (!deadline || verb !== "stop" || status.is !== "running") return [];
@@ -25,7 +29,7 @@ export function makeWay(job: Job, situation: Situation): JobEffect[] {
   return due.flatMap(({ cluster }): JobEffect[] => {
     const reason = `${id} must stop ${cluster} by its deadline`;
     const occupant = findOccupant(situation.openJobs, cluster);
-    // Paused, it keeps following its commands, and a person can resume it.
+    // The other job is only paused, so it keeps following its commands, and a person can resume it.
     if (occupant && !occupant.rests && occupant.job.verb !== "stop" && occupant.job.status.is === "running")
       return [{ do: "ask-job", job: occupant.job, request: { do: "pause", who, reason } }, { do: "decide-again" }];
     // The UPS deals with the pauses of its own stop.
@@ -47,7 +51,7 @@ export function makeWay(job: Job, situation: Situation): JobEffect[] {
   });
 }
 
-/** A run that still waits for queries or other work at the last moment is planned again, with the shortcuts that it has not taken. */
+/** Plans a run again with the shortcuts that it has not taken, if it still waits for queries or other work at the last moment. */
 export function cutWaitsShort(job: Job, { findOpenRun, wallMs }: Situation): JobEffect[] {
   const { deadline, verb, status, options, steps } = job;
   if (!deadline || verb !== "stop" || status.is !== "running") return [];
@@ -65,7 +69,10 @@ export function cutWaitsShort(job: Job, { findOpenRun, wallMs }: Situation): Job
   });
 }
 
-/** No node runs that the task could need, and the clusters behind this one would wait on a battery. */
+/**
+ * Whether an unattended stop waits only for a `whileDown` task of another run. No node runs that the task could need, and the clusters that
+ * stop after this one would be waiting on battery power.
+ */
 function awaitsOnlyTask({ options }: Job, cluster: string, { findOpenRun, observeNode }: Situation): boolean {
   const run = isUnattendedRequest(options) ? findOpenRun(cluster) : null;
   const plan = run && currentPhase(run)?.phase.plan;
@@ -73,7 +80,10 @@ function awaitsOnlyTask({ options }: Job, cluster: string, { findOpenRun, observ
   return run.cluster.nodes.every(({ name }) => observeNode(cluster, name) === "stopped");
 }
 
-/** The wall time at which the stop, and all that follows it, just fits. Half of the time is kept for a stop that was never measured. */
+/**
+ * Returns the latest wall time at which a cluster's stop can begin, so that it and all that follows meet the deadline. If a duration was
+ * never measured, at least half of the job's time is reserved.
+ */
 function findLatestStart({ options }: Job, { atMs, clusters }: Deadline, cluster: string): number {
   const { fullMs = null, shortestMs = null, afterMs = null } = clusters[cluster] ?? {};
   const ownMs = fullMs ?? shortestMs;
@@ -82,7 +92,10 @@ function findLatestStart({ options }: Job, { atMs, clusters }: Deadline, cluster
   return atMs - neededMs - HANDOVER_MS;
 }
 
-/** The stop would have to wait for that node anyway, and must not send the same command again. */
+/**
+ * Whether an open command of the run may be stopping a node. The job's stop would have to wait for that node anyway, and must not send the
+ * same command again.
+ */
 function isStoppingNode({ open, phases, cluster }: Run, { clusters }: Situation): boolean {
   const definition = clusters.get(cluster.name)?.definition;
   return open.values().some(({ phase }) => {

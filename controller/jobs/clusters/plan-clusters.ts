@@ -11,7 +11,7 @@ import type { JobContext } from "../engine/kind.ts";
 import { digestPlan, type PlannedJob } from "../engine/planned-job.ts";
 import { addCanarySteps, sequenceClusters, sequenceRolls } from "./sequence-clusters.ts";
 
-/** `handled`: the clusters whose present state refuses nothing, because the job stops or starts them first. */
+/** Plans the run of one cluster. The present state of the `handled` clusters refuses nothing, as the job stops or starts them first. */
 export type PlanCluster = (
   cluster: string,
   verb: Verb,
@@ -21,7 +21,7 @@ export type PlanCluster = (
 
 export type PlanSteps = (context: JobContext, scope: JobScope, planCluster: PlanCluster) => Promise<PlannedJob>;
 
-/** Throws needs-cycle, bad-input, and planning errors. */
+/** Puts the clusters in sequence, and plans each with `planCluster`. Throws needs-cycle, bad-input, and planning errors. */
 export async function planClusterSteps(
   context: JobContext,
   scope: JobScope,

@@ -24,7 +24,7 @@ import { applyShortcuts } from "./deadline.ts";
 import { describeForecast, estimateStop, forecastStop, needsShortcuts } from "./estimate-stop.ts";
 import type { PlanSteps } from "./plan-clusters.ts";
 
-/** A cluster that is refused, occupied or slow to answer is reported, and refuses no other. */
+/** Plans a job with a deadline. A cluster that is refused, occupied or slow to answer is reported, and does not block the others. */
 export async function planWithin(context: JobContext, scope: JobScope, planSteps: PlanSteps): Promise<PlannedJob> {
   const { clusters, runs, planner, jobRegistry, realTime, readClusterRecord } = context;
   const { verb, options } = scope;
@@ -67,7 +67,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
         readObservation: noObservations,
         probing: "none",
       });
-    // Its state may keep changing, which must not outdate the job.
+    // The id depends only on the cluster file: the cluster's state may keep changing, which must not outdate the job's plan.
     return { ...shown, id: cluster.fileDigest.slice(0, 8), refused: [] };
   });
 
@@ -93,7 +93,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
   };
 }
 
-/** Only a request for one cluster takes `--without`. */
+/** Warns that a cluster waits for silent agents, and advises `--without`, which only a request for one cluster accepts. */
 function warnOfSilence(cluster: string, nodes: readonly string[], isAlone: boolean): string {
   const how = isAlone ? "add" : `take ${cluster} by itself, and add`;
   return `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, ${how} --without ${nodes.join(",")}.`;
@@ -105,7 +105,10 @@ function describeDelay(open: Run | null | undefined, reason: string): string {
   return `${reason}.${interruption} To stop at once: ${formatSteering({ do: "abort", target: open.id })}`;
 }
 
-/** None if all are silent. `wasAsked`: a new leader has not heard every agent before it has probed them. */
+/**
+ * Lists the nodes whose agents are silent, or none if all of them are. An agent that was never heard counts only if `wasAsked`, because a
+ * new leader may not hear an agent before it has probed it.
+ */
 export function listSilentNodes(
   { clusters, findPresence, observeNode }: Situation,
   cluster: string,

@@ -7,7 +7,7 @@ import type { Plan } from "../../cluster/plan/plan-types.ts";
 import { allNeedsOf, type Needs, sortDependentsFirst } from "../../cluster/related/needs.ts";
 import type { ClusterVerb, PlannedStep } from "../../store/jobs/job-events.ts";
 
-/** The steps, sorted so that they could run one by one. Throws needs-cycle. */
+/** Returns the steps, sorted so that they could run one by one. Throws needs-cycle. */
 export function sequenceClusters(verb: ClusterVerb, names: readonly string[], needs: Needs): PlannedStep[] {
   const stopping = sortDependentsFirst(names, needs);
   switch (verb) {
@@ -17,7 +17,7 @@ export function sequenceClusters(verb: ClusterVerb, names: readonly string[], ne
       return sequenceStarts(stopping.toReversed(), needs, []);
     case "restart":
       return sequenceRestarts(stopping, needs);
-    // One at a time, also unrelated ones: they may share hosts, and a fault in the first must stop the rest.
+    // Even unrelated clusters roll one at a time: they may share hosts, and a fault in the first must stop the rest.
     case "roll":
       return stopping.toReversed().map((cluster, i) => ({ cluster, verb, after: i === 0 ? [] : [i - 1] }));
   }
@@ -40,7 +40,7 @@ function sequenceStops(stopping: readonly string[], needs: Needs): PlannedStep[]
   });
 }
 
-/** `down`: the stop steps. Each start waits for the stop of its own cluster. */
+/** Returns the start steps that follow the stop steps in `down`. Each start also waits for the stop of its own cluster. */
 function sequenceStarts(starting: readonly string[], needs: Needs, down: readonly PlannedStep[]): PlannedStep[] {
   return starting.map((cluster) => {
     const needed = starting.filter((other) => allNeedsOf(needs, cluster).has(other));
@@ -54,13 +54,13 @@ function sequenceStarts(starting: readonly string[], needs: Needs, down: readonl
   });
 }
 
-/** Removes names that another of them already waits for. */
+/** Removes each name that another name in the list already waits for. */
 const keepNearest = (names: readonly string[], isBefore: (name: string, between: string) => boolean) =>
   names.filter((name) => !names.some((between) => between !== name && isBefore(name, between)));
 
 const areRelated = (needs: Needs, a: string, b: string) => allNeedsOf(needs, a).has(b) || allNeedsOf(needs, b).has(a);
 
-/** One run for each node, so that the job can rest between them. `plans`: in the order of their clusters. */
+/** Splits rolls into one run for each node, so that the job can wait between them. `plans` are in the order in which they roll. */
 export function sequenceRolls(plans: readonly Plan[]): PlannedStep[] {
   return plans.flatMap(sequenceRoll).map((step, i) => ({
     ...step,
@@ -69,7 +69,7 @@ export function sequenceRolls(plans: readonly Plan[]): PlannedStep[] {
   }));
 }
 
-/** Cuts a roll into runs wherever no node is under way. */
+/** Splits a roll into runs, at each point where no node is in the middle of its turn. */
 function sequenceRoll({ cluster, phases, nodes: planned, neighbours }: Plan): PlannedStep[] {
   const hosts = new Map(planned.map(({ node, host }) => [node, host]));
   const acted = phases.flatMap((phase) => (runsAction(phase) ? [[...phase.nodes, ...phase.already]] : []));
@@ -88,7 +88,10 @@ function sequenceRoll({ cluster, phases, nodes: planned, neighbours }: Plan): Pl
   return steps;
 }
 
-/** Clusters that need each other restart by a stop and a start of their own. All their canaries pass before the first of them stops. */
+/**
+ * Adds a roll of the canary of each cluster that restarts by separate stop and start steps, as clusters that need each other do. All
+ * canaries pass before the first of these clusters stops.
+ */
 export function addCanarySteps(steps: readonly PlannedStep[], plans: readonly Plan[]): PlannedStep[] {
   const canaries = plans
     .filter((plan) => steps.some(({ cluster, verb }) => cluster === plan.cluster && verb === "stop"))

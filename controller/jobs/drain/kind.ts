@@ -1,4 +1,4 @@
-/** The drain of hosts, which takes down their nodes of every cluster, and their return. */
+/** The kind of job that drains hosts, which stops the nodes of every cluster on them, or returns them. */
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
@@ -22,7 +22,7 @@ const RETURN_POLICY: Policy = { ...BASE_POLICY, ...WINDOW_POLICY };
 const DRAIN_POLICY: Policy = {
   ...RETURN_POLICY,
   decisions: [repeatUndoneDrains, ...RETURN_POLICY.decisions, pauseForUnplannedNode],
-  // Whoever waits for a drain takes its end as leave to reboot.
+  // No step can be skipped: whoever waits for a drain takes its end as permission to reboot.
   skip: ({ id }) => {
     throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${id}`);
   },
@@ -42,7 +42,7 @@ export const DRAIN: JobKind = {
   listResumes: (fleet, _, job) => continueDrain(fleet, job),
   explainSuperseded,
   explainOutdated: explainUnplannedNode,
-  // Its hosts may be under maintenance already.
+  // If the journal has lost a run, the drain may have finished, and its hosts may be under maintenance already.
   mayHaveFinished: ({ verb }, clusters) =>
     verb === "drain" && clusters.some(({ clusterRecord }) => clusterRecord.lastLostRun),
 };

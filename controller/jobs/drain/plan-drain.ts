@@ -10,7 +10,7 @@ import type { PlannedJob } from "../engine/planned-job.ts";
 import { selectHostRunOptions, sortClusters } from "../hosts/host-scope.ts";
 import { finishHostsPlan, refuseHostsDown, refuseOwnMajority } from "../hosts/plan-hosts.ts";
 
-/** Dependents are drained first and returned last. Throws needs-cycle. */
+/** Returns one step for each cluster. Dependents are drained first and returned last. Throws needs-cycle. */
 function sequenceDrain(
   verb: "drain" | "return",
   hosts: readonly string[],
@@ -34,7 +34,7 @@ export const selectDrainRunOptions = (
     origin: { is: "host-step", ...(verb === "drain" && { warnsOfBoot: true }) },
   });
 
-/** `scope` is resolved. Throws needs-cycle, and planning errors. */
+/** Plans a drain or a return. `scope` must have passed through `resolveHosts`. Throws needs-cycle, and planning errors. */
 export async function planDrain(context: JobContext, scope: JobScope): Promise<PlannedJob> {
   const { clusters, planner } = context;
   const { hosts = [] } = scope.options;

@@ -11,16 +11,16 @@ import type { JobEventBody } from "../../store/jobs/job-events.ts";
 import type { Blocker } from "../../store/jobs/steps.ts";
 import type { Policy } from "./policy.ts";
 
-/** Between attempts: longer than a slow probe takes. */
+/** The time between two attempts. It is longer than a slow probe takes. */
 const AGAIN_MS = 5_000;
-/** A probe may hang for minutes. The other clusters wait so long for it. Real time. */
+/** How long the other clusters wait for the plan of one, whose probe may hang for minutes. This is real time, even in a rehearsal. */
 export const PLANNED_WITHIN_MS = 15_000;
-/** A silent host has a refusal for each rule and node. */
+/** How many refusals are quoted. A silent host causes one for each rule and node. */
 const MAX_REFUSALS = 3;
 /** Errors that say nothing about the step: the next leader will begin it. */
 const NOT_OURS: readonly string[] = ["not-leader", "lease-lost"];
 
-/** Without a refusal or an event, its run has begun. */
+/** The result of one attempt to begin a step. If it has neither a refusal nor an event, the step's run has begun. */
 export interface Attempt {
   readonly refused: readonly Refusal[];
   /** What the job records next. */
@@ -36,7 +36,7 @@ export interface AttemptClocks {
 
 interface Beginning {
   readonly step: number;
-  /** By step of this job: the codes behind the wait that was last journalled. */
+  /** For each step of this job, the rules that caused its last journalled wait. */
   readonly causes: Map<number, string>;
   readonly attempt: () => Promise<Attempt>;
   /** False once somebody has paused or ended the job. */
@@ -45,7 +45,7 @@ interface Beginning {
   readonly recordWait: (reason: string) => Promise<void>;
 }
 
-/** Null if the step has begun, or if a later turn or the next leader tries again. */
+/** Tries to begin a step, and returns its blocker. Null if the step has begun, or if the job's next turn or the next leader tries again. */
 export const beginStep = (
   clocks: AttemptClocks,
   policy: Policy,
@@ -76,14 +76,14 @@ async function attemptRepeatedly(
   }
 }
 
-/** The job's next turn makes another attempt, until the step is given up. */
+/** Makes one attempt, and journals why the step waits. Each later turn of the job makes another, until the step is given up. */
 async function attemptOnce(
   { clock, realTime, signal }: AttemptClocks,
   { waiting }: JobStep,
   { attempt, recordWait, causes, step: key }: Beginning,
 ): Promise<null> {
   let recorded = waiting?.reason ?? "";
-  /** `cause`: equal for reasons that differ only in ages and lags, which change at every attempt. */
+  /** Journals a new reason to wait. `cause` is the same for reasons that differ only in ages and lags, which change at every attempt. */
   const report = async (reason: string, cause = reason): Promise<void> => {
     if (signal.aborted || reason === recorded || (recorded !== "" && cause === causes.get(key))) return;
     recorded = reason;
@@ -112,7 +112,7 @@ export function describeRefusals(refused: readonly Refusal[]): string {
   return [...shown, ...(more > 0 ? [`Its plan lists ${more} more`] : [])].join(". ");
 }
 
-/** A refusal that no override lifts. */
+/** Creates a refusal that no override lifts. */
 export const refuse = (rule: string, message: string, passesWhen: string): Refusal => ({
   rule,
   message,

@@ -36,14 +36,14 @@ export interface JobDecision {
   readonly effects: readonly JobEffect[];
 }
 
-/** The decisions of one turn. Each is made on what those before it have written. */
+/** Lists the decisions that the executor makes for a job in one turn. Each sees the events that the earlier ones have written. */
 export const listDecisions = (kinds: readonly PolicyKind[], job: Job): readonly Decide[] => [
   decideOverdue,
   ...selectPolicy(kinds, job).decisions,
   (current, { isBeginning }) => decideJob(kinds, current, (step) => isBeginning({ id: job.id, step })).effects,
 ];
 
-/** `isBeginning`: whether a step is being checked and planned, which is not in the journal. */
+/** Decides what the job does next. `isBeginning` says whether a step is being checked and planned, which the journal does not show. */
 export function decideJob(
   kinds: readonly PolicyKind[],
   job: Job,
@@ -52,7 +52,7 @@ export function decideJob(
   const { status } = job;
   if (status.is === "ended") return { sentence: status.verdict, effects: [] };
   const open = listInState(job, "open").map(nameWork).join(", ");
-  // Its last run may finish while autostart interrupts it.
+  // An interrupted job can still end, because its last run may finish while autostart interrupts it.
   const isFinished = (): boolean => listInState(job, "done").length === job.steps.length;
   if (status.is === "paused" && !(status.rule === INTERRUPTED_RULE && isFinished())) {
     const rest = open && ` Still running: ${open}.`;
@@ -80,11 +80,11 @@ export function decideJob(
   };
 }
 
-/** After a step could not begin, or its command is overdue. */
+/** Decides what the job does when a step could not begin, or its command is overdue. */
 export function decideBlocker(kinds: readonly PolicyKind[], job: Job, index: number, blocker: Blocker): JobEffect[] {
   const step = job.steps[index];
   if (job.status.is !== "running" || !step || step.state === "skipped") return [];
-  // Other work came first while the job rested: the next turn says so.
+  // Other work took the cluster while the job waited for a window. The job's next turn reports that.
   if (blocker.rule === "run-open" && isResting(job, step.kind === "run" ? step.cluster : "")) return [];
   return [append(selectPolicy(kinds, job).block(job, step, blocker))];
 }
@@ -96,13 +96,13 @@ function decideOverdue(job: Job, { kinds, wallMs, countWatchedMs }: Situation): 
   return command ? decideBlocker(kinds, job, command.step, explainOverdue(command)) : [];
 }
 
-/** What a new leader does first: a job that had no leader for long does not simply go on. */
+/** Makes a new leader's first decision about a job. A job that had no leader for a long time does not simply go on. */
 export function decideTakeover(job: Job, { kinds, wallMs, findOpenRun }: Situation): JobEffect[] {
   const commands = listOpenCommands(job);
   const withdrawals = commands.filter(({ last }) => last).map(withdrawCommand);
   const withdrawn = withdrawals.map(append);
   const times = job.steps.filter(isRun).map(({ cluster, work }) => {
-    // A person has resumed the job since that run began, so a clock that was ahead then is no news.
+    // If a person has resumed the job since that run began, a clock that was ahead during the run no longer matters.
     const isResumedSince = work?.status.is === "ended" && job.runsBeforeResume && !beganAfterResume(work, job);
     if (isResumedSince && work.lastAtMs > wallMs) return 0;
     const open = work?.status.is === "ended" ? null : findOpenRun(cluster);
@@ -120,7 +120,7 @@ export function decideTakeover(job: Job, { kinds, wallMs, findOpenRun }: Situati
   return [...withdrawn, ...selectPolicy(kinds, job).answerGap(afterWithdrawals, reason).map(append)];
 }
 
-/** No other step begins until a person has decided. */
+/** Pauses the job after a step has failed, so that no other step begins until a person has decided. Aborts it if `onPause` says so. */
 function pauseAfterFailure(job: Job, step: JobStep, ahead: readonly JobStep[]): JobDecision {
   const left = [
     ...new Set(ahead.flatMap((one) => (one.batch && !one.opens ? [] : (one.batch ?? nameSubject(one))))),

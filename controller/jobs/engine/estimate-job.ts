@@ -1,4 +1,4 @@
-/** How long a job takes: its steps, each by its own history, played through as the job would begin them. Pure. */
+/** Estimates how long a job takes. Each step is timed by its own history, and scheduled as the job would begin it. Pure. */
 
 import { isHostAction, isQuestion } from "../../../shared/config/patching.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -35,12 +35,12 @@ export interface JobHistory {
 }
 
 interface TimedStep extends Timing {
-  /** Counted from its beginning: when the outage of its cluster begins or ends. */
+  /** When the outage of the step's cluster begins and ends, counted from the beginning of the step. */
   readonly fromMs?: number | null;
   readonly untilMs?: number | null;
 }
 
-/** Adds the estimate, and to each step its share of it. The id stays. */
+/** Adds the estimate to a planned job, and to each step its expected duration. The id of the plan does not change. */
 export function estimateJob(
   kind: JobKind,
   planned: PlannedJob,
@@ -94,7 +94,7 @@ const delay = ({ ms, unmeasured, fromMs = null, untilMs = null }: TimedStep, byM
   untilMs: untilMs === null ? null : untilMs + byMs,
 });
 
-/** The plan of a cluster stands for all its runs in the job. */
+/** Times each of a cluster's runs in the job, from the one plan that stands for all of them. */
 function timeRuns(
   plan: Plan,
   steps: readonly RunStep[],
@@ -114,13 +114,13 @@ function timeRuns(
   });
 }
 
-/** What follows the outage keeps its time. */
+/** Replaces the time of a start's own phases by `ownMs`. What follows the outage keeps its duration. */
 function replaceStart(planned: TimedStep, timed: readonly TimedPhase[], ownMs: number): TimedStep {
   const whole = sumTimings([{ ms: ownMs, unmeasured: [] }, ...timed.filter(({ phase }) => !isOwnPhase(phase))]);
   return { ...whole, untilMs: Math.max(0, whole.ms - planned.ms + (planned.untilMs ?? planned.ms)) };
 }
 
-/** For each step, the phases that its run will have. */
+/** Divides the phases of a plan among the steps: returns for each step the phases that its run will have. */
 function sharePhases(definition: Definition, timed: readonly TimedPhase[], steps: readonly RunStep[]): TimedPhase[][] {
   const {
     rollCall = [],
@@ -159,7 +159,7 @@ const isAfterTask = ({ phase }: TimedPhase): boolean => phase.kind === "task" &&
 const countDrained = (definition: Definition, turn: readonly TimedPhase[]): number =>
   turn.findLastIndex((one) => (one.phase.kind === "task" ? !isAfterTask(one) : takesDown(definition, one.phase))) + 1;
 
-/** Earlier drains and returns tell more than the phases of a roll, which may have other commands. */
+/** Times a drain or a return. Earlier drains and returns are preferred to the phases of a roll, which may have other commands. */
 function timeHalf(plan: Plan, { verb, nodes = [] }: RunStep, timed: readonly TimedPhase[], findTime: FindTime): Timing {
   const { own = [], added = [] } = Object.groupBy(timed, ({ phase }) => (isOwnPhase(phase) ? "own" : "added"));
   const isIdle = plan.phases.length === 0;
@@ -170,8 +170,8 @@ function timeHalf(plan: Plan, { verb, nodes = [] }: RunStep, timed: readonly Tim
 }
 
 /**
- * Null unless the job is running on time, and all that is ahead was measured: earlier, or on its first hosts.
- * `findRunLeft`: the time left of an open run.
+ * Estimates the time that a job has left. Null unless it is running on time, and every remaining step was measured, in earlier jobs or on
+ * this job's first hosts. `findRunLeft` returns the time left of an open run.
  */
 export function estimateJobLeft(
   kind: JobKind,
@@ -186,7 +186,7 @@ export function estimateJobLeft(
   const durations = job.steps.map((step) => {
     if (isResolved(step)) return 0;
     const seenMs = soFar.get(nameKind(step));
-    // This month's patch may be larger than the last.
+    // For a patch, this job's own times come first: it may install more than the last one did.
     const usualMs = (step.verb === "patch" ? (seenMs ?? step.expectedMs) : (step.expectedMs ?? seenMs)) ?? null;
     if (step.state === "ahead" || !step.work) return usualMs;
     if (step.work.status.is !== "running") return null;

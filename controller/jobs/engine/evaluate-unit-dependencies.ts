@@ -1,4 +1,4 @@
-/** A job may stop a node that takes others down with it, if an earlier step has stopped those. Pure. */
+/** Refuses a job that stops a node whose unit takes other nodes down with it, unless an earlier step has stopped those. Pure. */
 import { refuseDependentUnits } from "../../cluster/plan/checks/dependent-units.ts";
 import type { UnitDependency } from "../../cluster/plan/plan-types.ts";
 import { isPlannedRun, type PlannedStep } from "../../store/jobs/job-events.ts";
@@ -31,7 +31,7 @@ function isStoppedBefore(steps: readonly PlannedStep[], step: PlannedStep, { clu
   for (const index of earlier) {
     const one = steps[index];
     if (one?.cluster === cluster && actsOn(one, node)) return one.verb === "stop" || one.verb === "drain";
-    // Each batch leaves its clusters whole.
+    // Other batches are not searched further, because each batch brings back the nodes that it has stopped.
     if (one && one.batch === step.batch) for (const next of one.after) earlier.add(next);
   }
   return false;

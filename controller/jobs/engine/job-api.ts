@@ -11,27 +11,27 @@ import type { PlannedJob } from "./planned-job.ts";
 
 /** Plans, starts and reads jobs, and accepts operator requests for them. */
 export interface JobApi {
-  /** The open jobs, the last that have ended, and those of unfinished jobs, newest first. */
+  /** Lists the open jobs, those that ended last, and those whose work is unfinished, newest first. */
   all(): readonly Job[];
-  /** Only among `all`. */
+  /** Finds a job among those that `all` lists. */
   find(id: string): Job | undefined;
-  /** Any job; an old one is read from the journal. To follow one, call it again at each `onChange`. Throws not-found. */
+  /** Reads any job, an old one from the journal. To follow a job, call this again at each `onChange`. Throws not-found. */
   read(id: string): Promise<Job>;
-  /** The open jobs of a cluster, or of all, and its newest ones. Newest first. Old ones lack their runs. */
+  /** Lists the open and the newest jobs of a cluster, or of all clusters if null, newest first. Old jobs lack their runs. */
   list(cluster: string | null): Promise<readonly Job[]>;
-  /** By host: how a job has last switched it, however long ago. */
+  /** Returns for each host how a job last switched its power, however long ago. */
   listSwitches(): ReadonlyMap<string, PowerSwitch>;
   /** Whether the run of this step is being planned now. */
   isBeginning(step: ParentJob): boolean;
-  /** Why such a step is being planned again; empty at its first attempt. */
+  /** Says why the last attempt to begin this step was refused, while it is planned again. Empty during the first attempt. */
   whyRefused(step: ParentJob): string;
-  /** Why a part of this job that is still to be done fits no maintenance window. */
+  /** Returns a refusal if some remaining part of this job fits no maintenance window. */
   refuseUnfitWindows?(job: Job): Refusal | undefined;
   /** The open job with an unfinished step of this cluster. */
   findOccupant(cluster: string): Occupant | null;
   /** Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, not-found. */
   plan(clusters: readonly string[], verb: Verb, options: PlanOptions): Promise<PlannedJob>;
-  /** `job` is null if a plan is refused. Throws run-open, in-order, plan-changed, and the errors of `plan`. */
+  /** Plans and creates a job. `job` is null if a plan is refused. Throws run-open, in-order, plan-changed, and the errors of `plan`. */
   start(request: StartJobRequest): Promise<{ readonly job: Job | null; readonly plan: PlannedJob }>;
   request(id: string, ask: OperatorJobRequest): Promise<Job>;
 }

@@ -1,4 +1,7 @@
-/** Carries out the decisions of the open jobs: writes their events and begins their steps. All state is in the journal, so any leader can continue. */
+/**
+ * Carries out the decisions of the open jobs: writes their events and begins their steps. One pass over all open jobs is called a turn. All
+ * state is in the journal, so any leader can continue.
+ */
 
 import type { Logger } from "../../../shared/log.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
@@ -15,7 +18,7 @@ import { type OperatorJobRequest, validateJobRequest } from "./job-request.ts";
 import { type Decide, type PolicyKind, selectPolicy } from "./policy.ts";
 import type { StepRunner } from "./step-runner.ts";
 
-/** A command that was not sent this soon after its checks is resolved, and checked again. */
+/** A command must be sent within this time of its checks. Otherwise it is resolved, so that it never starts, and is checked again. */
 const SEND_WITHIN_MS = 10_000;
 
 export interface JobExecutorDependencies extends AttemptClocks {
@@ -24,7 +27,7 @@ export interface JobExecutorDependencies extends AttemptClocks {
   readonly jobRegistry: JobRegistry;
   readonly executors: Pick<ExecutorRegistry, "of">;
   readonly steps: Pick<StepRunner, "attempt" | "follow" | "close">;
-  /** What speaks against a power-off of its hosts. Never rejects. */
+  /** Finds the blockers of a power-off of the job's hosts. Never rejects. */
   readonly checkHosts: (job: Job) => Promise<Parameters<typeof addPowerVerdict>[2]>;
   /** False as soon as this controller may not start anything any more. */
   readonly mayIssue: () => boolean;
@@ -37,11 +40,13 @@ export class JobExecutor {
   readonly #jobs: JobRegistry;
   /** The steps that are being checked and planned now, with why their last attempt was refused. */
   readonly #beginning = new Map<string, string>();
-  /** The key is a job's list of batches, which stays the same object for as long as the job is kept. */
+  /**
+   * Returns why each step of a job last waited. The key is the job's list of batches, which stays the same object while the job is kept.
+   */
   readonly #causesOf = memoizeLast((_: Job["batches"]) => new Map<number, string>());
   /** The jobs whose hosts are being checked for their verdicts. */
   readonly #concluding = new Set<string>();
-  /** One turn at a time, so that nothing is decided twice. */
+  /** The end of the queue of turns. They run one at a time, so that nothing is decided twice. */
   #turning: Promise<unknown> = Promise.resolve();
 
   constructor(dependencies: JobExecutorDependencies) {
@@ -52,7 +57,7 @@ export class JobExecutor {
   whyRefused = (of: ParentJob): string => this.#beginning.get(keyOf(of)) ?? "";
   isBeginning = (of: ParentJob): boolean => this.#beginning.has(keyOf(of));
 
-  /** Resolves when the request is in the journal. Throws not-found, wrong-run-state. */
+  /** Applies an operator's request to a job, and resolves when it is in the journal. Throws not-found, wrong-run-state. */
   async request(id: string, request: OperatorJobRequest): Promise<Job> {
     const known = this.#jobs.find(id) ?? (await this.#jobs.read(id));
     return await this.#inTurn(async () => {
@@ -62,12 +67,12 @@ export class JobExecutor {
     });
   }
 
-  /** Call it before runs are taken over. */
+  /** Takes over the open jobs when this controller begins to lead. Call it before runs are taken over. */
   async takeOver(): Promise<void> {
     for (const job of this.#jobs.openJobs) await this.#carryOut(job, decideTakeover);
   }
 
-  /** Decides again. Call it when a run has ended, a step did not begin, or the lease is valid again. */
+  /** Queues a turn, which decides every open job again. Call it when a run has ended, a step did not begin, or the lease is valid again. */
   turn(): void {
     this.#inTurn(async () => {
       for (const job of this.#jobs.openJobs) {
@@ -112,7 +117,7 @@ export class JobExecutor {
     }
   }
 
-  /** Other jobs go on while the hosts are checked. If this one changes meanwhile, the next turn decides again. */
+  /** Checks the job's hosts, then records its end. Other jobs go on meanwhile. If this job changes, the next turn decides again. */
   #conclude(job: Job, end: JobEnd): void {
     const { checkHosts, mayIssue, signal, log } = this.#dependencies;
     if (this.#concluding.has(job.id)) return;
@@ -152,7 +157,8 @@ export class JobExecutor {
       recordWait,
     })
       .then(async (blocker) => {
-        // A stopping controller cannot probe any more, which says nothing about the step. A new reason to wait is for the next turn to record.
+        // A stopping controller cannot probe any more, which says nothing about the step. If the step has a new reason to wait, the next
+        // turn records it.
         if (!blocker || signal.aborted || this.#jobs.findWaitReason(of) !== null) return;
         await this.#inTurn(() => this.#carryOut(job, (current) => decideBlocker(kinds, current, index, blocker)));
       })
@@ -180,7 +186,7 @@ export class JobExecutor {
     return attempt;
   }
 
-  /** Only whoever has just issued a command sends it. All others are resolved. */
+  /** Follows the job's open commands. Only the caller that has just issued a command may send it; all other commands are only resolved. */
   #followCommands(job: Job, maySend: (step: number) => boolean = () => false): void {
     const { steps, mayIssue } = this.#dependencies;
     const record = (end: JobEventBody) =>
@@ -192,7 +198,7 @@ export class JobExecutor {
       steps.follow(job, command, () => mayIssue() && maySend(command.step), record);
   }
 
-  /** A job that is forgotten has ended, whatever was last seen of it. */
+  /** Returns the job's present state. A job that is no longer in memory has ended, whatever was last seen of it. */
   #reread(job: Job): Job {
     const ended = { is: "ended", how: "aborted", verdict: "", atMs: job.lastAtMs } as const;
     return this.#jobs.find(job.id) ?? (job.status.is === "ended" ? job : { ...job, status: ended });

@@ -1,4 +1,4 @@
-/** The jobs of the journal, and which run or job has a cluster. A job that ended long ago is read from its log. Changes nothing. */
+/** Looks up jobs, and which run or job occupies a cluster. A job that ended long ago is read from its log. Changes nothing. */
 
 import type { Clock } from "../../../shared/clock.ts";
 import { findNode } from "../../../shared/cluster/cluster.ts";
@@ -45,13 +45,13 @@ export interface JobRegistryDependencies {
   readonly clusters: Pick<ClusterRegistry, "known">;
   readonly observations: ObservationStore;
   readonly clock: Pick<Clock, "now" | "wall">;
-  /** Null or left out where there are no members. */
+  /** The fleet's members. Null or left out if the installation has none. */
   readonly fleet?: Pick<FleetIdentity, "members"> | null;
 }
 
 export class JobRegistry implements OpenWork {
   readonly #dependencies: JobRegistryDependencies;
-  /** A screen asks for the same job several times. */
+  /** The old job that was read last. It is kept because a screen asks for the same job several times. */
   #lastRead: Job | undefined;
   readonly #watchedSinceMs = new WeakMap<HostCommand, number>();
 
@@ -69,16 +69,16 @@ export class JobRegistry implements OpenWork {
 
   findOpenRun = (cluster: string): Run | null => findOpenRun(this.#dependencies.store.state, cluster);
 
-  /** The open jobs, the last that have ended, and those of unfinished jobs, newest first. */
+  /** Lists the open jobs, those that ended last, and those whose work is unfinished, newest first. */
   all = (): readonly Job[] =>
     [...this.#index.open.values(), ...this.#index.ended.values()].sort(
       (a, b) => readJobNumber(b.id) - readJobNumber(a.id),
     );
 
-  /** Only among `all`. */
+  /** Finds a job among those that `all` lists. */
   find = (id: string): Job | undefined => findJob(this.#index, id);
 
-  /** Any job, with its runs. Throws not-found, bus-away. */
+  /** Reads any job, with its runs. Throws not-found, bus-away. */
   async read(id: string): Promise<Job> {
     const known = this.find(id) ?? (this.#lastRead?.id === id ? this.#lastRead : undefined);
     if (known) return known;
@@ -94,7 +94,7 @@ export class JobRegistry implements OpenWork {
     return job;
   }
 
-  /** The open jobs of a cluster, or of all, and its newest ones. Newest first. Those that are read from the journal lack their runs. */
+  /** Lists the open and the newest jobs of a cluster, or of all if null, newest first. Jobs read from the journal lack their runs. */
   async list(cluster: string | null): Promise<Job[]> {
     const { newest, newestOf } = this.#index;
     const open = this.openJobs.filter(({ clusters }) => cluster === null || clusters.includes(cluster));
@@ -117,7 +117,7 @@ export class JobRegistry implements OpenWork {
 
   listSwitches = (): ReturnType<typeof listSwitches> => listSwitches(this.#index, this.openJobs);
 
-  /** Those that a job has run a command on, or powered. */
+  /** Lists the hosts on which a job has run a command, or whose power a job has switched. */
   listTracedHosts = (): string[] => [
     ...new Set([
       ...this.#index.hosts.keys(),
@@ -200,7 +200,7 @@ export class JobRegistry implements OpenWork {
     return job ? selectPolicy(this.#dependencies.kinds, job).findWaitReason(job, step, this.readSituation()) : null;
   }
 
-  /** Right before a run is journalled, because planning takes time. Throws wrong-run-state. */
+  /** Throws wrong-run-state if the step must no longer begin. Call it right before a run is journalled, because planning takes time. */
   mustStillWant(step: ParentJob): void {
     const why = this.wants(step)
       ? this.findWaitReason(step)

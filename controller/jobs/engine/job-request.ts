@@ -7,14 +7,14 @@ import { endJob, listInState, mayCutPower, nameSubject } from "../../store/jobs/
 import { type PolicyKind, selectPolicy } from "./policy.ts";
 
 export type OperatorJobRequest =
-  /** `rule`: Muster itself pauses the job. */
+  /** `rule` is set if Muster itself pauses the job. */
   | { readonly do: "pause"; readonly who: string; readonly reason: string; readonly rule?: JobPauseRule }
   | { readonly do: "resume"; readonly who: string; readonly reason?: string }
   | { readonly do: "retry"; readonly who: string; readonly cluster: string }
   | { readonly do: "skip" | "hard-off"; readonly who: string; readonly cluster: string; readonly reason: string }
   | { readonly do: "abort"; readonly who: string; readonly reason: string };
 
-/** Null if there is nothing to do. Throws wrong-run-state, not-found. */
+/** Returns the event that carries out the request, or null if there is nothing to do. Throws wrong-run-state, not-found. */
 export function validateJobRequest(
   kinds: readonly PolicyKind[],
   job: Job,

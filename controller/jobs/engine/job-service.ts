@@ -30,7 +30,7 @@ export interface JobServiceDependencies {
   readonly clock: Pick<Clock, "wall">;
   /** Throws MusterError("not-leader"). */
   readonly mustLead: () => void;
-  /** Null if no cluster needs a second person. Throws approval-needed, own-approval, approval-over. */
+  /** Returns the request's approval, or null if no cluster needs a second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartJobRequest) => GivenApproval | null;
 }
 
@@ -71,7 +71,7 @@ export class JobService implements JobApi {
     return started;
   }
 
-  /** Throws not-found, run-open, in-order. A job with a deadline waits for its clusters instead. */
+  /** Checks that the job's clusters are free for it. A job with a deadline waits for them instead. Throws not-found, run-open, in-order. */
   mustAdmit({ clusters: names, verb, options }: JobScope): void {
     const { jobRegistry, clusters } = this.#dependencies;
     jobRegistry.mustAdmitUndo(options.undo);
@@ -79,7 +79,7 @@ export class JobService implements JobApi {
       jobRegistry.mustAdmitJob(clusters.get(name).cluster.name, verb);
   }
 
-  /** What the same request has started before. Its plan has been carried out: only its steps are still known. */
+  /** Finds the job that a request with the same key has created before. Of its plan, only the steps are still known. */
   async #findCreated({ key = "" }: StartJobRequest): Promise<RequestedBefore<StartedJob> | null> {
     this.#dependencies.mustLead();
     const id = this.#dependencies.jobRegistry.findIdByKey(key);
@@ -132,7 +132,7 @@ export class JobService implements JobApi {
     return { job: await this.read(id), plan };
   }
 
-  /** A request that is sent again must not cause a second outage. Throws in-order. */
+  /** Throws in-order if a job with this verb already waits for a window there: a repeated request must not cause a second outage. */
   #mustNotWaitTwice({ verb, clusters, options: { hosts } }: JobScope): void {
     const overlaps = (job: Job) =>
       hosts?.length
@@ -147,7 +147,7 @@ export class JobService implements JobApi {
   }
 }
 
-/** Throws needs-cycle, bad-input, and planning errors. */
+/** Has the job's kind plan it, then adds tasks, windows and the estimate. Throws needs-cycle, bad-input, and planning errors. */
 export async function planJob(context: JobContext, scope: JobScope): Promise<PlannedJob> {
   const { kinds, jobRegistry, runs, clusters } = context;
   const kind = getKind(kinds, scope);

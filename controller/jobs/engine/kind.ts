@@ -31,7 +31,7 @@ import type { Services, UpsSetup } from "./services.ts";
 
 /** What the plans and steps of jobs work with. */
 export interface JobContext {
-  /** Of this controller: by default its host's. */
+  /** The name of this controller, which by default is that of its host. */
   readonly name: string;
   readonly kinds: readonly JobKind[];
   readonly clusters: ClusterRegistry;
@@ -54,14 +54,14 @@ export interface JobContext {
 export interface JobKind extends AdvisedKind, PolicyKind {
   /** Probes the clusters and puts the steps in sequence. The engine adds tasks, windows and estimates. Changes nothing. */
   readonly plan: (context: JobContext, scope: JobScope) => Promise<PlannedJob>;
-  /** How many batches may be under way at once. `hasSolitary`: one of them must run alone. Default: any number. */
+  /** How many batches may be under way at once. `hasSolitary` says that one of them must run alone. The default is any number. */
   readonly countBatchesAtOnce?: (options: PlanOptions, hasSolitary: boolean) => number;
   readonly runSteps?: RunStepHooks;
-  /** Missing if all its steps are runs. */
+  /** Carries out the steps on hosts. Missing if all steps of this kind are runs. */
   readonly hostSteps?: HostStepHandler;
-  /** What a person can do about a pause. The advice ranks them. */
+  /** Lists what a person can do about a pause. The advice ranks these choices. */
   readonly listChoices: (job: Job, pause: JobPause) => Choice[];
-  /** Which ends are sent to the receivers of notifications. Default: those of its runs. */
+  /** Selects whose end is sent as a notification: that of each run (the default), that of the job, or both. */
   readonly selectNotices?: (job: Job) => "runs" | "job" | "both";
   readonly createServices?: (context: ServiceContext) => Partial<Services>;
 }
@@ -81,7 +81,7 @@ export type StartStepRun = (change?: (options: PlanOptions) => PlanOptions) => P
 export interface HostStepHandler {
   /** Checks a step, and returns the event that begins it. Throws run-open, in-order, and planning errors. */
   readonly attempt: (context: JobContext, job: Job, step: CommandStep | PowerStep) => Promise<Attempt>;
-  /** Follows an issued command to the event that ends it; null if the signal aborts. It is sent only while `maySend`. */
+  /** Follows an issued command, and returns the event that ends it, or null if the signal aborts. Sends it only while `maySend`. */
   readonly follow: (
     context: JobContext,
     delivery: CommandDelivery,

@@ -19,14 +19,14 @@ export interface PlannedJob {
   readonly warnings: readonly string[];
   /** A window is closed now, so some step would wait. */
   readonly waitsForWindow?: boolean;
-  /** Missing with a deadline, which has its forecast, and in a plan made from files. */
+  /** The expected duration. Missing in a job with a deadline, which has a forecast instead, and in a plan made from files. */
   readonly estimate?: Estimate;
-  /** With a deadline: what is shown of it, and what the job records. */
+  /** Only a job with a deadline has these two: `forecast` is shown to the user, and `deadline` is recorded with the job. */
   readonly forecast?: Forecast;
   readonly deadline?: Omit<Deadline, "atMs">;
 }
 
-/** The id of a planned job, from all that decides what it does. */
+/** Computes the id of a planned job from everything that decides what the job does. */
 export const digestPlan = (...decisive: readonly unknown[]): string =>
   hash("sha256", JSON.stringify(decisive)).slice(0, 8);
 
@@ -35,12 +35,13 @@ export interface Forecast {
   readonly verdict: "fits" | "does-not-fit" | "unknown";
   readonly expectedMs: number | null;
   readonly sentence: string;
-  /** One that is not `taken` is taken if the cluster's turn shows that it is needed. */
+  /** A shortcut that is not `taken` may still be taken, if it proves necessary when its cluster's run begins. */
   readonly shortcuts: { cluster: string; name: string; cost: string; taken: boolean }[];
+  /** The clusters that cannot begin now, and why. */
   readonly held: { cluster: string; reason: string }[];
 }
 
-/** A task that is limited to some of the job's clusters leaves the others out. */
+/** Copies the planned tasks into the steps. A task that is limited to some of the job's clusters does not refuse the others' plans. */
 export function pinTasks(planned: PlannedJob, options: PlanOptions): PlannedJob {
   if (!hasTasks(options)) return planned;
   const byCluster = new Map(planned.plans.map(({ cluster, tasks = [] }) => [cluster, tasks]));

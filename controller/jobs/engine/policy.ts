@@ -1,4 +1,4 @@
-/** What may differ from one job to another, and how a job behaves that asks for nothing special. Pure. */
+/** Defines a job's policy, which is the behaviour that differs from one job to another, and the default policy. Pure. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -43,17 +43,17 @@ export interface Situation extends OpenWork {
   readonly past: PastJobs;
   /** Whether the step is being checked and planned, which is not in the journal. */
   readonly isBeginning: (step: ParentJob) => boolean;
-  /** By a name in the journal. Null where there are no members. */
+  /** Looks up a member's rights by the name that the journal records. Null if the installation has no members. */
   readonly rightsOf: ((who: string) => Rights | null) | null;
   readonly findLastRun: (cluster: string) => RunSummary | null;
-  /** `running` also if the node runs only in part. */
+  /** Returns a node's observed state. A node that runs only in part counts as `running`. */
   readonly observeNode: (cluster: string, node: string) => "running" | "stopped" | "unknown";
-  /** By the UPS. Its stop may then have less time than the deadline says. */
+  /** Whether the UPS has forced a shutdown. Its stop may then have less time than the deadline says. */
   readonly isShutdownForced: boolean;
   readonly isStoppedOnPurpose: (cluster: string) => boolean;
   /** Why autostart's job for this cluster must not go on; null if it may. */
   readonly findAutostartChange: (cluster: string) => string | null;
-  /** Undefined if its agent has not been heard. */
+  /** Returns the host's boot id, or undefined if its agent has not been heard. */
   readonly findBoot: (host: string) => string | undefined;
   readonly findPresence: (host: string) => ReturnType<typeof agentPresence>["is"];
 }
@@ -61,25 +61,25 @@ export interface Situation extends OpenWork {
 export type Decide = (job: Job, situation: Situation) => readonly JobEffect[];
 
 export interface Policy {
-  /** Made at each turn, before steps begin. */
+  /** The decisions that are made at each turn of the executor, before steps begin. */
   readonly decisions: readonly Decide[];
-  /** Whether it goes on after a step has failed, and plans a refused run again at every turn. */
+  /** Whether the job goes on after a step has failed, and plans a refused run again at every turn. */
   readonly persists: boolean;
-  /** Otherwise: after how many refusals in a row a step is blocked. `rule`: of the last one. */
+  /** After how many refusals in a row a step is blocked, given the rule of the last one. Not used for runs if the job `persists`. */
   readonly countTries: (rule: JobPauseRule) => number;
-  /** Of the steps that are due, those that begin now. */
+  /** Selects, among the steps that are due, those that begin now. */
   readonly admit: (job: Job, due: readonly JobStep[], isBeginning: (step: number) => boolean) => readonly JobStep[];
   /** Why a step must not begin after all; null if it may. Asked again after its checks, which take time. */
   readonly findWaitReason: (job: Job, step: number, situation: Situation) => string | null;
   readonly block: (job: Job, step: JobStep, blocker: Blocker) => JobEventBody;
-  /** After a long time without a leader. */
+  /** Returns the events to record when the job has had no leader for a long time. */
   readonly answerGap: (job: Job, reason: string) => JobEventBody[];
-  /** What a person leaves out by naming a cluster or host. Throws wrong-run-state, not-found. */
+  /** Returns the steps that are skipped when a person names a cluster or host. Throws wrong-run-state, not-found. */
   readonly skip: (job: Job, name: string) => { readonly step: number; readonly also?: readonly number[] };
   readonly describeProgress: (job: Job) => string[];
-  /** Follows "Aborted by NAME". */
+  /** Returns the text that follows "Aborted by NAME" in the verdict. */
   readonly describeAbort: (job: Job) => string;
-  /** Once no step is left. */
+  /** Returns how the job ends, once no step is left. */
   readonly conclude: (job: Job) => readonly [how: "done" | "failed", verdict: string];
 }
 
@@ -117,7 +117,7 @@ export function describeOpen(job: Job): string {
   return open.length > 0 ? `; still running: ${open.join(", ")}` : "";
 }
 
-/** The first step of a cluster that is neither done nor in progress. A host's may be in progress. */
+/** Finds the first step of the named cluster or host that can be skipped. An open step on a host can be, but an open run cannot. */
 function skipNext({ id, steps }: Job, name: string): { step: number } {
   const own = steps.filter((step) => nameSubject(step) === name);
   if (own.length === 0) throw new MusterError("not-found", `${id} has no step of ${name}`);
@@ -129,7 +129,7 @@ function skipNext({ id, steps }: Job, name: string): { step: number } {
 function conclude(job: Job): ReturnType<Policy["conclude"]> {
   const broken = listInState(job, "broken");
   const parts = Object.entries({
-    // The account of the hosts follows the verdict.
+    // Only runs are listed, because the hosts are reported after the verdict.
     "done in order": listInState(job, "done").filter(isRun),
     skipped: listInState(job, "skipped"),
     "not done": broken,

@@ -9,22 +9,25 @@ import { listLeftOut } from "../../store/jobs/job-tasks.ts";
 import { refuse } from "./begin-step.ts";
 import type { JobContext } from "./kind.ts";
 
-/** No probe reaches such a node, and it may run again. */
+/** Refuses a command on a host if a node of its batch has left the cluster file. No probe reaches such a node, and it may run again. */
 export function refuseUncheckedHost(context: JobContext, job: Job, step: CommandStep): Refusal[] {
   const runs = job.steps.filter(isRun).filter(({ batch }) => batch === step.batch);
   const removed = new Set(runs.flatMap((run) => listRemovedNodes(context, job, run)));
-  // A resume may stop nothing, and then has no node on record as stopped by it.
+  // A resumed job may have stopped no node itself, so a host that has no declared node left is refused too.
   if (removed.size === 0 && runs.length > 0 && context.clusters.listOn(step.host).length === 0) removed.add(step.host);
   return refuseRemoved([...removed], "Muster cannot check what runs there");
 }
 
-/** Nobody has agreed to a start without such a node, which may cause a failover. */
+/** Refuses a start if a node that the job stopped has left the file. Nobody agreed to start without it, which may cause a failover. */
 export const refusePartialStart = (context: JobContext, job: Job, step: RunStep): Refusal[] =>
   refuseRemoved(listRemovedNodes(context, job, step), "the start would not bring back all that was stopped");
 
-/** The others would be changed, and a later start would bring such a node back without the change. */
+/**
+ * Refuses a run if a node that one of its tasks was planned for has left the cluster file. The other nodes would be changed, and a later
+ * start would bring that node back without the change.
+ */
 export function refusePartialChange({ clusters }: JobContext, job: Job, step: RunStep): Refusal[] {
-  // What is down comes back.
+  // A return is never refused for this, so that the nodes that are down come back.
   if (step.verb === "return") return [];
   const { cluster } = clusters.get(step.cluster);
   const leftOut = listLeftOut(job, cluster.name).map(({ node }) => node);

@@ -15,7 +15,7 @@ import type { JobContext, StartStepRun } from "./kind.ts";
 import { refusePartialChange, refusePartialStart } from "./removed-nodes.ts";
 import { listNewlyRunning } from "./windows.ts";
 
-/** Throws run-open, in-order, and planning errors. */
+/** Checks a step, and starts its run unless it is refused. Throws run-open, in-order, and planning errors. */
 export async function attemptRun(
   context: JobContext,
   starter: Pick<RunStarter, "start">,
@@ -27,7 +27,7 @@ export async function attemptRun(
     step.verb === "start" ? refusePartialStart(context, job, step) : refusePartialChange(context, job, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
   const afterWait = await recheckBatch(context, job, step);
-  // A stop that is repeated in the middle of an outage finds hosts that the batch itself has drained.
+  // A batch is not checked again in the middle of its outage: a repeated stop would find hosts that the batch itself has drained.
   const isMidway = job.steps.some(({ batch, state, asks }) => batch === step.batch && state === "done" && !asks);
   const opensBatch = afterWait.length === 0 && step.opens && !isMidway;
   const ofBatch = opensBatch && checkBatch ? await checkBatch(context, job, step) : afterWait;
@@ -46,7 +46,10 @@ export function selectStepOptions({ kinds, clusters }: JobContext, job: Job, ste
   return addTaskJob(getKind(kinds, job).selectRunOptions(job, cluster, step.nodes), job, step, cluster);
 }
 
-/** What the job's last run of the cluster has passed on. A run of somebody else may have restarted the servers since. */
+/**
+ * Returns what the job's last run of this cluster recorded about its turns. The server instances are dropped if a run outside this job came
+ * later, because it may have restarted them.
+ */
 function recallTurns({ runs }: JobContext, job: Job, cluster: string): RolloutMemory | undefined {
   const [last] = listRuns(job)
     .filter((run) => run.cluster === cluster && run.rollout)
@@ -68,7 +71,7 @@ function chooseOptions(context: JobContext, job: Job, step: RunStep): PlanOption
     options = extendStepOrigin(options, { outage: isRepeated ? "continues" : "begins" });
   }
   if (step.verb === "stop" && options.without.length > 0) {
-    // In the middle of an outage nobody is asked. The start leaves such a node out again.
+    // A left-out node that runs again is stopped too, as nobody is asked in the middle of an outage. The start leaves it out again.
     const unexpectedlyUp = listNewlyRunning(job, [clusters.get(cluster).cluster], jobRegistry.readSituation());
     options = { ...options, without: options.without.filter((node) => !unexpectedlyUp.includes(node)) };
   }
@@ -76,7 +79,7 @@ function chooseOptions(context: JobContext, job: Job, step: RunStep): PlanOption
   return { ...options, overrides: [...options.overrides, ...overrides] };
 }
 
-/** After a wait for a window, no cluster of a batch goes down if another one would be refused. */
+/** Plans a batch's runs again after a wait for a window, so that none of its clusters goes down if another would be refused. */
 async function recheckBatch(context: JobContext, job: Job, { index }: RunStep): Promise<Refusal[]> {
   const batch = waitsForWindows(job) && job.batches.find(({ steps }) => steps.includes(index));
   if (!batch || batch.steps.length === 1 || hasBegun(job, batch)) return [];

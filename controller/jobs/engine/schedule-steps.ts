@@ -1,4 +1,7 @@
-/** When each step of a job would begin, if each took a given time: by what it waits for, and by how many hosts may go at once. Pure. */
+/**
+ * Computes when each step of a job would begin, given the steps' durations, what each waits for, and how many batches may be under way at
+ * once. Pure.
+ */
 
 import type { Job, JobStep } from "../../store/jobs/job.ts";
 import type { JobKind } from "./kind.ts";

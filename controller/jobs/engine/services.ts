@@ -6,7 +6,7 @@ import type { AutostartStatus } from "../../health/autostart-status.ts";
 import { describeMissingUps, NO_UPS_STATE, type UpsReading } from "../../store/ups-state.ts";
 
 export interface UpsApi {
-  /** Also if none is configured. */
+  /** Describes the UPS. It also answers if none is configured. */
   describe(): Ups;
   /** Throws not-leader, ups-not-ready. */
   arm(who: string, reason: string): Promise<void>;
@@ -33,7 +33,7 @@ export interface UpsPort {
 
 export interface UpsSetup {
   readonly config: UpsConfig;
-  /** Default: a client of NUT. */
+  /** The connection to the UPS. The default is a client of NUT (Network UPS Tools). */
   readonly port?: UpsPort;
 }
 

@@ -1,4 +1,4 @@
-/** Hands each step to the code of its kind, and keeps one delivery going for each open command, also for those of an earlier leader. */
+/** Hands each step to the code of its kind of job, and follows each open command, also those that an earlier leader has issued. */
 
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
@@ -12,9 +12,9 @@ import type { Attempt } from "./begin-step.ts";
 import type { HostStepHandler, JobContext } from "./kind.ts";
 import { attemptRun } from "./run-step.ts";
 
-/** Lets those who watch a job receive its end before the controller's host goes down. */
+/** The wait before Muster's own host is powered off. It lets those who watch the job receive its end first. */
 const LAST_DELAY_MS = 1_000;
-/** From its intent: a last power-off that has not been sent by then never is. */
+/** The power-off of Muster's own host is sent within this time of being journalled, or never. */
 const LAST_WITHIN_MS = 15_000;
 
 const mayReachAgent = ({ action, status, last }: HostCommand): boolean =>
@@ -49,7 +49,7 @@ export class StepRunner {
     return hostSteps;
   }
 
-  /** Does nothing if the command is followed already. After a failure, the next call begins again. */
+  /** Follows a command, and records its end. Does nothing if it is followed already. After a failure, the next call begins again. */
   follow(job: Job, command: HostCommand, maySend: () => boolean, record: (end: JobEventBody) => Promise<void>): void {
     const { agents, realTime: clock, log, onLost } = this.#dependencies;
     const { id, host } = command;
@@ -71,7 +71,10 @@ export class StepRunner {
       });
   }
 
-  /** The job has ended: its agents start none of its commands any more, and may forget those that have ended. */
+  /**
+   * Closes a job that has ended: its agents start none of its commands any more, and may forget those that have ended. Unless the job was
+   * aborted, the power-off of Muster's own hosts is sent now.
+   */
   close(job: Job): void {
     const { agents, jobRegistry, log } = this.#dependencies;
     const { id, steps, status } = job;
@@ -91,7 +94,10 @@ export class StepRunner {
     }
   }
 
-  /** Only the process that issued it can send it, so it never fires after a restart. Its result goes to the log alone. */
+  /**
+   * Sends the power-off of a host that Muster depends on. Only the process that issued the command can send it, so it never fires after a
+   * restart. Its result is only logged.
+   */
   async #sendLast({ id, host, action, boot }: HostCommand): Promise<void> {
     const { agents, realTime: clock, log } = this.#dependencies;
     const sendByMs = this.#following.get(id)?.sendByMs ?? 0;

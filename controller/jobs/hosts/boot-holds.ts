@@ -1,4 +1,7 @@
-/** Keeps the units of stopped nodes from starting when Muster reboots their host or powers it off. Muster's next start of a node lifts its hold. */
+/**
+ * Keeps the units of stopped nodes from starting when Muster reboots their host or powers it off. Muster's next start of a node lifts its
+ * hold.
+ */
 
 import { nameBootHold } from "../../../shared/boot-holds.ts";
 import { type Cluster, type ClusterNode, listNodesOn } from "../../../shared/cluster/cluster.ts";
@@ -13,13 +16,16 @@ import { getKind } from "../../store/jobs/scope.ts";
 import { refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 
-/** The holds of one job, found by its batches, which stay the same object. Each request resolves to the reason of its failure. */
+/**
+ * Returns the pending and placed holds of one job. The key is the job's list of batches, which stays the same object. Each request resolves
+ * to the reason of its failure, or to null.
+ */
 const recallHolds = memoizeLast((_: Job["batches"]) => ({
   requests: new Map<string, Promise<string | null>>(),
   placed: new Set<string>(),
 }));
 
-/** By host: why a boot may start one of these nodes although Muster holds their units. Hosts that can hold them are missing. */
+/** Returns for each host why a hold would not keep these nodes from starting at boot. Hosts where a hold works are left out. */
 export async function findHoldBlockers(
   { agents }: JobContext,
   { name: cluster }: Cluster,
@@ -34,7 +40,7 @@ export async function findHoldBlockers(
   return new Map((await Promise.all(found)).filter(([, why]) => why !== ""));
 }
 
-/** Right before the step's command. Empty once the agents have confirmed all holds that were planned for it. */
+/** Places the holds planned for a step, right before its command. Returns no refusal once the agents have confirmed all of them. */
 export async function placeBootHolds(context: JobContext, job: Job, step: CommandStep | PowerStep): Promise<Refusal[]> {
   const placing = (step.holds ?? []).flatMap((name) => {
     const { cluster } = context.clusters.get(name);
@@ -48,7 +54,10 @@ export async function placeBootHolds(context: JobContext, job: Job, step: Comman
   return (await Promise.all(placing)).flat().map((message) => refuse(NOT_HELD, message, passesWhen));
 }
 
-/** A cluster that is down is held as a whole. Otherwise a power cut would start only the nodes that must come last. */
+/**
+ * Lists the nodes to hold for a step. A cluster that is down is held as a whole: otherwise, after a power cut, only the nodes that must
+ * come last would start.
+ */
 function listNodesToHold(
   { kinds, jobRegistry }: JobContext,
   job: Job,
@@ -69,7 +78,10 @@ function listNodesToHold(
   );
 }
 
-/** Resolves to the reason of a failure. The step's own host is always asked, and the others once for each stop. */
+/**
+ * Holds one node's unit, and resolves to the reason of a failure, or to null. The step's own host is always asked, and any other host once
+ * for each stop.
+ */
 function placeHold(
   { holds, clusters, observations }: JobContext,
   job: Job,

@@ -14,7 +14,7 @@ import { refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 import type { Policy } from "../engine/policy.ts";
 
-/** Right before every reboot of a patch, and before every power-on. */
+/** Returns the refusals of a boot of the step's host. Call it right before every reboot of a patch, and before every power-on. */
 export async function checkBootOrder(context: JobContext, job: Job, step: CommandStep | PowerStep): Promise<Refusal[]> {
   const checks = listUnheldClusters(context, step).map((cluster) =>
     step.kind === "power"
@@ -24,7 +24,7 @@ export async function checkBootOrder(context: JobContext, job: Job, step: Comman
   return (await Promise.all(checks)).flat();
 }
 
-/** Those with a node on the host that its boot may start. A host that is off has reported its holds before. */
+/** Lists the clusters with a node that a boot of this host may start. For a host that is off, the holds that it last reported count. */
 function listUnheldClusters({ clusters, holds }: JobContext, step: CommandStep | PowerStep): string[] {
   return clusters.all().flatMap(({ cluster }) => {
     const unheld = listNodesOn(cluster, step.host).filter(
@@ -46,7 +46,7 @@ async function refuseEarlyReboot(
   return refused.length > 0 ? refused : await askInterlock(context, job, step, cluster);
 }
 
-/** With an enabled unit, the reboot is a start of the host's nodes. */
+/** Checks a reboot during an outage against the start order: with an enabled unit, the reboot starts the host's nodes. */
 async function askInterlock(context: JobContext, job: Job, step: CommandStep, name: string): Promise<Refusal[]> {
   const { overrides, whileDown } = job.options;
   // A task holds the unit until Muster starts the node.
@@ -85,7 +85,10 @@ async function askInterlock(context: JobContext, job: Job, step: CommandStep, na
 
 const MEMBER_STATES: Readonly<Record<string, MemberState>> = { up: "up", stopped: "down", unknown: "unknown" };
 
-/** A stored plan may reboot hosts in no order and without a hold. That is safe only while the patch has enabled no unit. */
+/**
+ * Refuses a reboot that needs disabled units, if they are no longer seen disabled. A stored plan may reboot hosts in no order and without a
+ * hold, which is safe only while the patch has enabled no unit.
+ */
 async function refuseEnabledUnits(
   context: JobContext,
   { steps }: Job,
@@ -108,7 +111,10 @@ async function readUnitStates({ agents }: JobContext, cluster: string, host: str
   return facts?.bootUnits.flatMap((unit) => (unit.cluster === cluster ? unit.state : [])) ?? [];
 }
 
-/** Nodes that start at boot must reach what the start waits for. An agent may be back before its host's unit has begun. */
+/**
+ * Refuses a reboot until the nodes that have started at boot reach the state that a start would wait for. A stopped node with an enabled
+ * unit counts too, because an agent may be back before that unit has begun.
+ */
 async function checkGate(context: JobContext, job: Job, { cluster, hosts, until }: BootGate): Promise<Refusal[]> {
   const rebooted = new Set(
     job.steps.flatMap(({ verb, state, host }) => (verb === "reboot" && state === "done" ? host : [])),
@@ -126,7 +132,7 @@ async function checkGate(context: JobContext, job: Job, { cluster, hosts, until 
   return [refuse(STILL_STARTING, message, `it is ${until}, or stopped with its unit disabled`)];
 }
 
-/** Waits for the unsettled nodes on earlier hosts, if the product must start in order even at boot. */
+/** Refuses a power-on while a node on an earlier host is neither up nor stopped, if the product must start in order even at boot. */
 async function refuseEarlyPowerOn(
   { clusters, planner }: JobContext,
   job: Job,
@@ -148,7 +154,10 @@ async function refuseEarlyPowerOn(
   return starting.length > 0 ? [refuse(STILL_STARTING, starting.join("; "), "it is up, or stopped")] : [];
 }
 
-/** After a boot, the agent may answer before a unit starts its node. `probedMs`: when the probes of its nodes began. */
+/**
+ * Refuses a command on a host that may have just booted, because its agent may answer before a unit starts its node. `probedMs` is when the
+ * probes of the host's nodes began.
+ */
 export function refuseFreshBoot({ clusters, observations }: JobContext, host: string, probedMs: number): Refusal[] {
   const boots = clusters
     .all()
@@ -160,16 +169,16 @@ export function refuseFreshBoot({ clusters, observations }: JobContext, host: st
   return [refuse(STILL_STARTING, message, `they stay stopped for ${OWN_START_MS / 1_000} s`)];
 }
 
-/** What has begun to start by itself, as an enabled unit does, is given this time. */
+/** The time that a node is given to start by itself after a boot, as it does with an enabled unit. */
 export const OWN_START_MS = 20_000;
 
 /** The override by which a person says that no node of an outage starts at boot. */
 export const REBOOT_ORDER = "reboot-order";
 
-/** After a boot, agents reconnect and services start by themselves: that takes minutes rather than seconds. */
+/** How often a refused step is tried. After a boot, it takes minutes rather than seconds until agents reconnect and services start. */
 const MAX_TRIES_AFTER_BOOT = 36;
 
-/** The refusal that waits for a whole start: about 20 minutes. */
+/** The rule of a refusal that may last for a whole start. A step that it refuses is tried for about 20 minutes. */
 export const STILL_STARTING = "still-starting";
 
 const MAX_TRIES_FOR_START = 240;

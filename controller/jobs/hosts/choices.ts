@@ -1,4 +1,4 @@
-/** The choices of a pause at a step on a host, which each kind of job words for itself. Pure. */
+/** Lists what a person can do when a job pauses at a step on a host. Each kind of job supplies its own wording. Pure. */
 import { askFor, type Choice } from "../../cluster/run/base/choice.ts";
 import { findCommand, type Job, type JobStep } from "../../store/jobs/job.ts";
 

@@ -6,12 +6,12 @@ import type { JobContext } from "../engine/kind.ts";
 
 export interface UnsafeBoot {
   readonly cluster: string;
-  /** They are enabled, and Muster does not hold them. */
+  /** The units that are enabled, and that Muster does not hold. */
   readonly units: readonly (BootUnit & { readonly host: string })[];
   readonly risk: string;
 }
 
-/** Asks only these hosts, and only about the named clusters. A unit whose state cannot be read does not count. Never rejects. */
+/** Finds the unsafe units of the named clusters on these hosts. A unit whose state cannot be read does not count. Never rejects. */
 export async function findUnsafeBoots(
   { agents, clusters, holds }: JobContext,
   names: readonly string[],
@@ -21,7 +21,7 @@ export async function findUnsafeBoots(
     .flatMap((name) => clusters.known.get(name) ?? [])
     .filter(({ cluster }) => cluster.nodes.length > 1 && cluster.options.holdAutostart !== true)
     .filter(({ definition }) => adviseBootSetup(definition, []).risk !== "");
-  // The question starts a process on the host, so other hosts are spared.
+  // Asking starts a process on the host, so only the hosts of clusters at risk are asked.
   const asked = new Set(atRisk.flatMap(({ cluster }) => cluster.nodes.map(({ host }) => host)));
   const reading = hosts
     .filter((host) => asked.has(host))

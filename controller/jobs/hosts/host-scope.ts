@@ -12,7 +12,10 @@ import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { type Needs, sortDependentsFirst } from "../../cluster/related/needs.ts";
 import { type JobScope, listHosts, listNodesOn } from "../../store/jobs/scope.ts";
 
-/** Fills in `options.hosts`, and replaces `clusters` by all that have a node there: roles, approvals and locks apply to each. Throws bad-input, not-found. */
+/**
+ * Resolves the hosts of a request into `options.hosts`, and replaces `clusters` by all clusters that have a node there, because roles,
+ * approvals and locks apply to each of them. Throws bad-input, not-found.
+ */
 export function resolveHosts<T extends JobScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]): T {
   const { verb, options } = request;
   const known = fleet.map(({ cluster }) => cluster);
@@ -88,7 +91,7 @@ function findNodes(cluster: Cluster, typed: readonly string[]): Cluster["nodes"]
   return cluster.nodes.filter(({ name }) => names.has(name));
 }
 
-/** Dependents first. Throws needs-cycle. */
+/** Sorts clusters so that each comes before those that it needs. Throws needs-cycle. */
 export function sortClusters(clusters: readonly Cluster[], needs: Needs): Cluster[] {
   const byName = new Map(clusters.map((cluster) => [cluster.name, cluster]));
   return sortDependentsFirst([...byName.keys()], needs).flatMap((name) => byName.get(name) ?? []);

@@ -14,7 +14,7 @@ import { refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 import { digestPlan, type PlannedJob } from "../engine/planned-job.ts";
 
-/** For a drain of these hosts, or their reboot. */
+/** Refuses a drain or a reboot of these hosts if Muster's own controllers would lose their majority. */
 export function refuseOwnMajority(
   context: JobContext,
   hosts: readonly string[],
@@ -30,7 +30,10 @@ export function refuseOwnMajority(
   return refuseMajorityLoss(redundancy, hosts, drained, overrides);
 }
 
-/** A run keeps the cluster file that it began with, so it may still start a node that the present file lacks. */
+/**
+ * Refuses hosts on which an open run of a cluster outside the job has nodes. A run keeps the cluster file that it began with, so it may
+ * still start a node that the present file lacks.
+ */
 function refuseOpenRuns({ clusters, runs }: JobContext, scope: JobScope): Refusal[] {
   return clusters.all().flatMap(({ cluster: { name } }) => {
     const run = scope.clusters.includes(name) ? undefined : runs.openOf(name);
@@ -42,7 +45,7 @@ function refuseOpenRuns({ clusters, runs }: JobContext, scope: JobScope): Refusa
 
 export type HostsDraft = Pick<PlannedJob, "steps" | "plans" | "warnings">;
 
-/** What forbids taking these hosts down, whatever their clusters say. `ofControlHosts`: the refusals for Muster's own majority. */
+/** Lists what forbids taking these hosts down, apart from their clusters' plans. `ofControlHosts` comes from `refuseOwnMajority`. */
 export const refuseHostsDown = (
   context: JobContext,
   scope: JobScope,
@@ -53,7 +56,7 @@ export const refuseHostsDown = (
   ...refuseOpenRuns(context, scope),
 ];
 
-/** Gives the draft its id and the common warnings. `ofHosts` refuse the plan of every cluster. */
+/** Gives the draft its id and the common warnings. The refusals in `ofHosts` are added to the plan of every cluster. */
 export function finishHostsPlan(
   { clusters }: JobContext,
   scope: JobScope,

@@ -1,4 +1,4 @@
-/** Finds what still speaks against a power-off after a stop or a drain. Changes nothing. */
+/** Finds the blockers of a power-off that remain after a stop or a drain. Changes nothing. */
 
 import { takesHosts } from "../../../shared/verbs.ts";
 import {
@@ -16,7 +16,7 @@ import { listHostPower } from "../../store/jobs/steps.ts";
 import type { JobContext } from "../engine/kind.ts";
 import { findUnsafeBoots } from "./enabled-units.ts";
 
-/** The battery is running out, or the power-off of Muster's own host waits for the verdict. */
+/** The time limit of the check when the battery is running out, or when the power-off of Muster's own host waits for the verdict. */
 const HURRIED_CHECK_MS = 4_000;
 
 /** Checks the hosts after the last step of a stop or a drain. A host that was shut down was checked right before its shutdown. */

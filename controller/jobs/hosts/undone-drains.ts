@@ -4,10 +4,10 @@ import { beganAfterResume, isRun, type Job, type RunStep } from "../../store/job
 import type { JobEventBody } from "../../store/jobs/job-events.ts";
 import { append, type JobEffect, pauseAt, type Situation } from "../engine/policy.ts";
 
-/** Whatever starts a node more often than this before one step needs a person. */
+/** How often a stop or drain is repeated for one step. If something starts a node more often than this, a person is needed. */
 export const MAX_REPEATS = 2;
 
-/** `isGuarded`: whether a finished drain is checked here. */
+/** Repeats each finished drain whose nodes may run again, or pauses after `MAX_REPEATS`. `isGuarded` selects the drains to check. */
 export function repeatUndoneDrains(
   job: Job,
   { findLastRun, observeNode }: Situation,

@@ -34,7 +34,7 @@ function findUnplannedNode(
   return undefined;
 }
 
-/** A job that leaves its hosts drained is also checked at its end, which is taken as leave to reboot. */
+/** Lists the steps whose hosts are checked now. A drain is also checked at its end, which people take as permission to reboot. */
 function listGuardedSteps(job: Job): JobStep[] {
   if (leavesDown(job.verb) && job.steps.every(({ state }) => state === "done")) return job.steps.slice(-1);
   return listDue(job).filter((step) => isVerbAmong(step.verb, ["drain", "patch", "reboot"]));

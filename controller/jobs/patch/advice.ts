@@ -84,7 +84,7 @@ export function continuePatch(fleet: FleetState, job: Job): Stage[] {
       leader: null,
     },
   };
-  // A patch would leave such a cluster stopped.
+  // These clusters may need a start first, because a patch leaves a stopped cluster stopped.
   const rolling = clusters.filter(
     (now) => !stopped.includes(now) && listSteps(job, now, "drain").some(({ work }) => !work?.foundStopped),
   );
@@ -96,12 +96,15 @@ export function continuePatch(fleet: FleetState, job: Job): Stage[] {
   return [
     ...addStarts(patch, rolling, jobId, isUnexpectedlyDown),
     ...rolling.flatMap((now) => listRepairs(now, options, jobId)),
-    // Their hosts may not reboot without a start or an override.
+    // The hosts of a stopped cluster may not reboot without a start or an override.
     ...(stopped.length > 0 && options.reboot !== "never" ? addStarts(patch, stopped, jobId, true) : []),
   ];
 }
 
-/** Somebody has stopped it, and the patch has never found it running. Tasks run only on a running cluster. */
+/**
+ * Whether somebody has stopped the cluster, and the patch has never found it running. False if the patch has tasks, which run only on a
+ * running cluster.
+ */
 function isLeftStopped(job: Job, now: ClusterNow): boolean {
   const drains = listSteps(job, now, "drain");
   if (drains.length === 0 || !now.clusterRecord.isStoppedOnPurpose || hasTasks(job.options)) return false;
@@ -109,7 +112,10 @@ function isLeftStopped(job: Job, now: ClusterNow): boolean {
   return isDown && drains.every(({ work }) => !work || work.foundStopped);
 }
 
-/** The last resort where a node runs beside a half changed one on its host, without which it may be impossible to drain. */
+/**
+ * Lists the starts that repair half-changed nodes, if another node runs on one of their hosts. This is the last resort: without the
+ * half-changed node, that host may be impossible to drain.
+ */
 function listRepairs(now: ClusterNow, options: PlanOptions, jobId: string): Stage[] {
   const tasks = listHalfDoneTasks(now, jobId);
   const hosts = now.nodes.flatMap(({ node, host }) => (tasks.taskNodes?.includes(node) ? host : []));

@@ -16,7 +16,7 @@ export function listPatchChoices(job: Job, pause: JobPause): Choice[] {
   return listHostChoices(job, step, step && maySkip(step) ? { skip: { follows: describeSkip(step) } } : {});
 }
 
-/** A host whose command still runs can be left drained only if it forms a batch by itself. */
+/** Whether the step's host can be skipped. A host whose command still runs can be left drained only if it forms a batch by itself. */
 function maySkip(step: JobStep): boolean {
   const blocksOtherHosts = hasOpenCommand(step) && !step.asks && step.batch !== step.host;
   return Boolean(step.host) && !blocksOtherHosts;

@@ -23,16 +23,19 @@ import { inspectHost } from "./inspect-host.ts";
 import { selectPatchRunOptions } from "./patch-scope.ts";
 import { repeatStops } from "./policy.ts";
 
-/** Other hosts may answer long after the one that gets the command. */
+/** If the probes took longer than this, the command's host is probed again: other hosts may have answered long after it. */
 const PROBE_AGAIN_AFTER_MS = 1_000;
 
 type RunningNode = Awaited<ReturnType<typeof findRunningNodes>>[number];
 
-/** Throws run-open, in-order, and planning errors. */
+/**
+ * Checks a command on a host, and returns its refusals, or the event that issues it or repeats a stop. Throws run-open, in-order, and
+ * planning errors.
+ */
 export async function attemptCommand(context: JobContext, job: Job, step: CommandStep): Promise<Attempt> {
   const { verb: action, host, index } = step;
   await awaitStagger(context, job, step);
-  // Before the probes: the agent refuses the command if it has rebooted since.
+  // The boot id is read before the probes, so the agent refuses the command if its host has rebooted since.
   const { agent, refused } = await inspectHost(context.agents, host, [action]);
   refused.push(...refuseUnreadClusters(context.clusters, job.options.overrides));
   if (action === "reboot") refused.push(...refuseOwnMajority(context, [host], job.options));
@@ -52,7 +55,7 @@ export async function attemptCommand(context: JobContext, job: Job, step: Comman
     };
   const ofRemoved = isQuestion(action) ? [] : refuseUncheckedHost(context, job, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
-  // Before the probes, so that no unit can start after them.
+  // The holds are placed before the probes, so that no unit can start after them.
   const ofHolds = await placeBootHolds(context, job, step);
   const probedMs = context.clock.now();
   const running = isQuestion(action) ? [] : await findRunningNodes(context, job, step);
@@ -66,7 +69,7 @@ export async function attemptCommand(context: JobContext, job: Job, step: Comman
     const message = running
       .map(({ cluster, node, isNow }) => `${node} of ${cluster} is ${isNow}, not stopped`)
       .join("; ");
-    // An unknown node may be up, and need the one that is: its stop is repeated too, and comes first.
+    // A node that cannot be seen may be up, and need a node that is seen running. So its stop is repeated too, and comes first.
     const again = running.some(({ isUnseen }) => !isUnseen) ? running.map(({ cluster }) => cluster) : [];
     const event = repeatStops(job, step, again, message);
     return event
@@ -93,8 +96,8 @@ async function awaitStagger({ clock, signal }: JobContext, { steps }: Job, step:
 }
 
 /**
- * Of every cluster that is on the host now, planned or not. Where the order of a start matters, the whole of a stopped
- * cluster counts: two nodes that have started at boot might elect the wrong leader.
+ * Finds the nodes that are not seen stopped, in every cluster that is on the host now, planned or not. Where the order of a start matters,
+ * all nodes of a stopped cluster count: two nodes that have started at boot might elect the wrong leader.
  */
 async function findRunningNodes({ clusters, planner, jobRegistry }: JobContext, job: Job, step: CommandStep) {
   const { host } = step;
@@ -125,7 +128,10 @@ async function findRunningNodes({ clusters, planner, jobRegistry }: JobContext, 
   return (await Promise.all(found)).flat();
 }
 
-/** Probes only this host, so a state that needs other nodes is unknown, and says nothing new. */
+/**
+ * Finds the nodes that are seen running on this host. No other host is probed, so a state that needs other nodes is unknown, and is
+ * ignored.
+ */
 async function findStartedNodes({ clusters, planner }: JobContext, host: string): Promise<RunningNode[]> {
   const known = clusters.listOn(host).filter((name) => clusters.known.has(name));
   const found = known.map(async (cluster) =>
@@ -136,7 +142,10 @@ async function findStartedNodes({ clusters, planner }: JobContext, host: string)
   return (await Promise.all(found)).flat();
 }
 
-/** Undefined for all. The other hosts of a wave may be rebooting, and each is checked before its own command. */
+/**
+ * Lists the hosts to probe before a command; undefined means all. The other hosts of the same wave are left out: they may be rebooting, and
+ * each is checked before its own command.
+ */
 function listObservedHosts(job: Job, step: CommandStep, { nodes }: Cluster, isWhole: boolean): string[] | undefined {
   if (step.wave === undefined) return undefined;
   if (!isWhole) return [step.host];
@@ -147,12 +156,12 @@ function listObservedHosts(job: Job, step: CommandStep, { nodes }: Cluster, isWh
   return nodes.flatMap(({ host }) => (host === step.host || !others.has(host) ? host : []));
 }
 
-/** Whether exactly the hosts before this one run. An outage of one cluster takes them in the order of its start. */
+/** Whether nodes run on exactly the hosts that come before this step. An outage of one cluster takes its hosts in their start order. */
 function hasStartedInOrder(job: Job, step: CommandStep, nodes: readonly PlannedNode[]): boolean {
   const steps = job.steps.filter(({ batch }) => batch === step.batch);
   const lastOf = new Map(steps.flatMap((one) => (one.kind === "command" ? [[one.host, one.index] as const] : [])));
   if (steps.filter(({ verb }) => verb === "start").length !== 1) return false;
-  // A resume that stops nothing follows the hosts that are done.
+  // If a resumed patch stops nothing, a host without a command is done, and counts as earlier (-1).
   const others = steps.some(({ verb }) => verb === "stop") ? undefined : -1;
   return nodes.every(({ host, isNow }) => {
     const last = lastOf.get(host) ?? others;
@@ -160,7 +169,10 @@ function hasStartedInOrder(job: Job, step: CommandStep, nodes: readonly PlannedN
   });
 }
 
-/** Only a new boot id proves a reboot. `maySend` false: the command is only settled, so that it never starts on old observations. Null if the signal aborts. */
+/**
+ * Sends a command, and returns the event that ends it, or null if the signal aborts. Only a new boot id proves a reboot. If `maySend` is
+ * false, the command is only resolved, so that it never starts on old observations.
+ */
 export async function followHostCommand(
   delivery: CommandDelivery,
   { id, step, action, boot }: HostCommand,

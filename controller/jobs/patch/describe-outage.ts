@@ -16,7 +16,7 @@ interface OutageLines {
   readonly notes: readonly string[];
 }
 
-/** By cluster. */
+/** Returns the warnings and notes for each cluster that has an outage. */
 export function describeOutages(
   layout: PatchLayout,
   steps: readonly PlannedStep[],
@@ -62,7 +62,7 @@ function warnOfOutage(
   return canary || soakMs > 0 ? [outage, `NO CANARY and no soak for ${cluster.name}: ${untried}`] : [outage];
 }
 
-/** What a reboot does to the cluster's nodes. Empty if no host reboots. */
+/** Says whether a reboot may start the cluster's nodes. Empty if no host reboots. */
 export function describeHolds(one: PatchedCluster): string[] {
   const { cluster, unheld } = one;
   if (!unheld) return [];
@@ -92,7 +92,7 @@ function describeReboots(
   ];
 }
 
-/** The hosts that take this command side by side. */
+/** Groups the hosts that run this command at the same time. */
 function groupByWave(steps: readonly PlannedCommand[], verb: StepVerb): string[][] {
   const own = steps.filter((step) => step.verb === verb);
   const waves = Map.groupBy(own, ({ wave, host }) => wave ?? host);

@@ -1,4 +1,7 @@
-/** Arranges the hosts that are down together in waves, and keeps the order of a start for reboots without a hold. Pure. */
+/**
+ * Arranges hosts that are down together in waves, which are groups that run their commands at the same time. Reboots without a hold keep
+ * the order of a start. Pure.
+ */
 
 import { isAuxiliary, issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan, PlannedPhase } from "../../cluster/plan/plan-types.ts";
@@ -7,7 +10,7 @@ import type { BootGate, PlannedCommand, PlannedRun, PlannedStep } from "../../st
 export type ChainedStep = Omit<PlannedRun, "after"> | Omit<PlannedCommand, "after">;
 /** The steps of one host, in sequence. */
 type Chain = readonly ChainedStep[];
-/** Its chains run side by side, after the wave before has ended. */
+/** Chains that run side by side, after the previous wave has ended. */
 export type Wave = readonly Chain[];
 
 /** A host's place in the start of one cluster. Hosts of the same rank start together. */
@@ -17,18 +20,18 @@ export interface BootTier {
   readonly gates: readonly BootGate[];
 }
 
-/** Of a host without a node of that cluster. */
+/** The tier of a host that has no node of the cluster, and so may boot at any time. */
 export const ANY_TIME: BootTier = { rank: -1, staggerMs: 0, gates: [] };
 
 export interface OutageHost {
   readonly chain: Chain;
-  /** One for each cluster whose nodes may start at boot. Undefined where its place is unknown. */
+  /** The host's tier in each cluster whose nodes may start at boot. An entry is undefined if the host's place is unknown. */
   readonly tiers: readonly (BootTier | undefined)[];
-  /** Muster runs there, or a node of a cluster that keeps serving. */
+  /** Whether the host needs a wave of its own, because it runs Muster or a node of a cluster that keeps serving. */
   readonly isAlone: boolean;
 }
 
-/** By host. */
+/** Returns each host's place in the start phases of a plan. */
 export function listBootTiers({ cluster, phases, nodes }: Plan): Map<string, BootTier> {
   const hostOf = new Map(nodes.map(({ node, host }) => [node, host]));
   const listHosts = ({ nodes, already }: PlannedPhase): string[] =>
@@ -48,7 +51,7 @@ export function listBootTiers({ cluster, phases, nodes }: Plan): Map<string, Boo
   return tiers;
 }
 
-/** `hosts`: in the order of their start. */
+/** Arranges an outage in waves: the canary, then the patches, then the other commands by tier. `hosts` are in their start order. */
 export function arrangeOutage(hosts: readonly OutageHost[], hasCanary: boolean): Wave[] {
   const marked = hosts.map((host, i) => ({
     ...host,
@@ -66,7 +69,7 @@ export function arrangeOutage(hosts: readonly OutageHost[], hasCanary: boolean):
 const markCanaryCommand = (step: ChainedStep): ChainedStep =>
   step.verb === "patch" || step.verb === "reboot" ? { ...step, triesOneFirst: true } : step;
 
-/** The host's reboot waits for what the start of its nodes would wait for. */
+/** Makes the host's reboot wait for whatever the start of its nodes would wait for. */
 export function addBootGates({ chain, tiers }: OutageHost): Chain {
   const own = tiers.flatMap((tier) => tier ?? []);
   const staggerMs = Math.max(0, ...own.map((tier) => tier.staggerMs));
@@ -75,7 +78,7 @@ export function addBootGates({ chain, tiers }: OutageHost): Chain {
   return chain.map((step) => (step.verb === "reboot" ? { ...step, ...waits } : step));
 }
 
-/** Only neighbours share a tier, so the hosts keep the sequence that they have one at a time. */
+/** Groups hosts by tier. Only adjacent hosts share a group, so they keep the sequence that they would have one at a time. */
 function splitByTier(hosts: readonly OutageHost[]): OutageHost[][] {
   const tiers: OutageHost[][] = [];
   for (const host of hosts) {
@@ -87,13 +90,13 @@ function splitByTier(hosts: readonly OutageHost[]): OutageHost[][] {
   return tiers;
 }
 
-/** One wave for those that may go together, and then one for each of the others. */
+/** Returns one wave for the hosts that may go together, and then one for each of the others. */
 export function separateLoneHosts(hosts: readonly Pick<OutageHost, "chain" | "isAlone">[]): Wave[] {
   const { together = [], alone = [] } = Object.groupBy(hosts, ({ isAlone }) => (isAlone ? "alone" : "together"));
   return [together.map(({ chain }) => chain), ...alone.map(({ chain }) => [chain])];
 }
 
-/** `after` counts from the first of the steps. At most `lanes` chains of a wave run at once. */
+/** Turns waves into steps, whose `after` indexes count from the first step returned. At most `lanes` chains of a wave run at once. */
 export function linkWaves(waves: readonly Wave[], lanes: number): PlannedStep[] {
   const steps: PlannedStep[] = [];
   let before: number[] = [];

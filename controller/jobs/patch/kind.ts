@@ -1,4 +1,4 @@
-/** A patch of hosts: it takes their nodes down, runs the site's commands and a reboot, and brings the nodes back. */
+/** The kind of job that patches hosts: it takes their nodes down, runs the site's commands and a reboot, and brings the nodes back. */
 import type { JobKind } from "../engine/kind.ts";
 import { resolveHosts } from "../hosts/host-scope.ts";
 import { explainUnplannedNode } from "../hosts/unplanned-nodes.ts";
@@ -32,6 +32,6 @@ export const PATCH: JobKind = {
   previewRun: previewPatchRun,
   listResumes: (fleet, _, job) => continuePatch(fleet, job),
   explainOutdated: explainUnplannedNode,
-  // Otherwise each host would be told twice.
+  // Only the job's end is notified. With the ends of its runs, each host would be reported twice.
   selectNotices: () => "job",
 };

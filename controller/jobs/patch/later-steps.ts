@@ -11,7 +11,10 @@ import { refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 import { selectPatchRunOptions } from "./patch-scope.ts";
 
-/** A host whose nodes are down already goes first. Its drain changes nothing, so the rules of its return can be evaluated now. */
+/**
+ * Returns the refusals of the first host's return, if its nodes are down already. Such a host goes first, and its drain changes nothing, so
+ * the rules of its return can be evaluated now.
+ */
 export async function refuseFirstReturn(
   { planner }: JobContext,
   scope: JobScope,
@@ -26,7 +29,10 @@ export async function refuseFirstReturn(
   return (await planner.plan(cluster.name, "return", options, new Set(scope.clusters))).refused;
 }
 
-/** The start after an outage is planned by itself, when no node is left that could name the leader. */
+/**
+ * Refuses an outage that leaves out a running node that could lead. The start after an outage is planned separately, when no node is left
+ * that could name the leader.
+ */
 export function refuseLeftOutLeader(definition: Definition, { nodes, spared = [] }: Plan): Refusal[] {
   return Object.entries(startsLeaderFirst(definition) ? definition.bindings : {}).flatMap(([name, { among }]) =>
     nodes

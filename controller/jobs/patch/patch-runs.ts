@@ -8,7 +8,7 @@ import { inspectHost } from "./inspect-host.ts";
 import { repeatStops } from "./policy.ts";
 import { ACTIONS_FOR } from "./sequence-patch.ts";
 
-/** Nothing is stopped for a host that could not be patched, or drained only in part. */
+/** Checks a batch before its first run, so that nothing is stopped for a host that could not be patched, or only partly drained. */
 export async function checkPatchBatch(context: JobContext, job: Job, first: RunStep): Promise<Refusal[]> {
   const { agents, planner, jobRegistry } = context;
 
@@ -30,7 +30,7 @@ export async function checkPatchBatch(context: JobContext, job: Job, first: RunS
   return (await Promise.all(checks)).flat();
 }
 
-/** A package or a boot may have started a node during an outage. */
+/** Handles a run's refusals. If a package or a boot has started a node during an outage, the stop is repeated, or its refusal explained. */
 export function reviewPatchRefusals(job: Job, step: RunStep, refused: readonly Refusal[]): Attempt {
   const [first] = refused;
   if (first && step.verb === "stop" && job.steps.some(({ batch, repeats }) => batch === step.batch && repeats > 0)) {

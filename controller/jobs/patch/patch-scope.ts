@@ -6,8 +6,8 @@ import { type JobScope, listNodesOn } from "../../store/jobs/scope.ts";
 import { selectHostRunOptions } from "../hosts/host-scope.ts";
 
 /**
- * The clusters whose present state refuses nothing that needs them, because the job stops or starts them first. A resumed patch also returns
- * the hosts that it has left drained.
+ * Lists the clusters whose present state refuses no other cluster's plan, because the job stops or starts them first. In a resumed patch
+ * these are all of its clusters, because it also returns the hosts that it has left drained.
  */
 export const listHandledClusters = ({ clusters, options }: JobScope): readonly string[] =>
   options.resumes ? clusters : (options.outage ?? []);

@@ -37,7 +37,7 @@ import { listFinishedCommands } from "./patch-progress.ts";
 import { listHandledClusters, listOutageHosts, selectPatchRunOptions } from "./patch-scope.ts";
 import { ACTIONS_FOR, type PatchedCluster, QUESTIONS_FOR, sequencePatch } from "./sequence-patch.ts";
 
-/** `scope` is resolved. Throws needs-cycle, and planning errors. */
+/** Plans a patch. `scope` must have passed through `resolveHosts`. Throws needs-cycle, and planning errors. */
 export async function planPatch(context: JobContext, scope: JobScope): Promise<PlannedJob> {
   const { options } = scope;
   const { hosts = [], reboot, overrides } = options;
@@ -69,10 +69,10 @@ async function draftPatch(context: JobContext, scope: JobScope): Promise<HostsDr
   const byHost = new Map(inspected.map((one) => [one.host, one]));
   const findArgv = (host: string, verb: StepVerb) =>
     byHost.get(host)?.agent?.hostCommands.find(({ action }) => action === verb)?.argv;
-  // A task must also reach a host without updates.
+  // With tasks, no host is asked whether it has updates: a task must also reach a host that has none.
   const isAsked = (host: string): boolean => !hasTasks(scope.options) && Boolean(findArgv(host, "has-updates")?.length);
   const { finished, begun } = readProgress(context, scope);
-  // The later turns count on these nodes being back, and having passed their trial.
+  // These hosts are patched even without updates: later turns count on their nodes being back, and having passed their trial.
   const awaited = previews.flatMap(({ mode, hostsDown = [], hostsOnTrial = [] }) =>
     mode === "roll" ? [...hostsDown, ...hostsOnTrial] : [],
   );
@@ -111,7 +111,7 @@ async function draftPatch(context: JobContext, scope: JobScope): Promise<HostsDr
   return { steps, plans, warnings };
 }
 
-/** What the earlier jobs of a resumed patch have done. A host that they have begun must be finished, with or without updates. */
+/** Reads what the earlier jobs of a resumed patch have done. A host that they have begun must be finished, with or without updates. */
 function readProgress(
   { jobRegistry, clusters, readClusterRecord }: JobContext,
   scope: JobScope,
@@ -129,7 +129,10 @@ function readProgress(
   };
 }
 
-/** Another stop would leave the next host to start its nodes alone. `hosts`: those that are left. */
+/**
+ * Whether the finished hosts have started their nodes at boot, while the nodes on the remaining `hosts` are stopped. Another stop would
+ * then leave the next host to start its nodes alone.
+ */
 function isHalfBooted(
   { nodes, without }: Plan,
   hosts: readonly string[],
@@ -151,7 +154,7 @@ const listHostsOf = (cluster: Cluster, phases: readonly PlannedPhase[]): string[
   ),
 ];
 
-/** Finds the turns of `--by-group`. Their hosts may carry nothing else, because nobody has said that it can go down together too. */
+/** Finds the hosts of each turn of `--by-group`. They must carry no other node, as nobody has said that it can go down with the group. */
 function findGroups(previews: readonly (PatchedCluster & { readonly plan: Plan })[]): {
   groups: Map<string, string[]>;
   refused: Refusal[];
@@ -184,7 +187,7 @@ const WARNINGS = {
     `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the job continues if both start at boot.`,
 };
 
-/** The plan that stands for all runs of a cluster: its roll or its restart. Each run is planned again in its turn. */
+/** Makes the one plan that stands for all runs of a cluster: its roll or its restart. Each run is planned again when it begins. */
 async function previewCluster(
   context: JobContext,
   { cluster, definition }: KnownCluster,
@@ -274,7 +277,7 @@ async function previewCluster(
 const moveSoaks = (known: KnownCluster, { rollout, baseline }: Plan, phases: Plan["phases"]): Plan["phases"] =>
   addSoaks({ ...known, baseline, readObservation: noObservations }, phases, rollout?.soakMs ?? 0, []);
 
-/** In the order of the hosts, which other clusters may have changed. */
+/** Sorts a roll's phases into the order in which the job drains the hosts, which other clusters may have changed. */
 function sortPhases({ cluster, phases }: Plan, steps: readonly PlannedStep[]): PlannedPhase[] {
   const drained = steps.flatMap((step) =>
     step.cluster === cluster && step.verb === "drain" ? (step.nodes ?? []) : [],

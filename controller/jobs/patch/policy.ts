@@ -29,7 +29,7 @@ export const PATCH_POLICY: Policy = {
   conclude: (job) => [listInState(job, "broken").length > 0 ? "failed" : "done", summarizePatch(job)],
 };
 
-/** Once all nodes of a host are drained, the check before each command takes over. */
+/** Repeats undone drains on hosts that still have a drain ahead. Once a host is fully drained, the check before each command does that. */
 function repeatDrainsOfOpenHosts(job: Job, situation: Situation): JobEffect[] {
   const open = new Set(
     job.steps.flatMap(({ verb, state, host }) => (verb === "drain" && state === "ahead" ? host : [])),
@@ -37,7 +37,7 @@ function repeatDrainsOfOpenHosts(job: Job, situation: Situation): JobEffect[] {
   return repeatUndoneDrains(job, situation, ({ host }) => open.has(host));
 }
 
-/** No further host begins while a run waits for a person. */
+/** Selects the due steps whose batch is under way or may begin. No further batch begins while a run waits for a person. */
 function admitBatches(
   { steps, options }: Job,
   due: readonly JobStep[],
@@ -62,7 +62,10 @@ function admitBatches(
 export const countBatchesAtOnce = ({ parallel = HOSTS_AT_ONCE }: PlanOptions, hasSolitary: boolean): number =>
   hasSolitary ? 1 : parallel;
 
-/** Admits the commands of a batch: a canary goes alone, staggered reboots are checked one by one, and no stop is repeated under a running command. */
+/**
+ * Selects the due steps that may begin within their batches: a canary goes alone, staggered reboots are checked one by one, and no stop is
+ * repeated while a command runs.
+ */
 function admitCommands({ steps }: Job, due: readonly JobStep[], isBeginning: (step: number) => boolean): JobStep[] {
   const nameKind = ({ batch, verb }: JobStep): string => `${batch} ${verb}`;
   const findKinds = (matches: (step: JobStep) => boolean) => new Set(steps.filter(matches).map(nameKind));
@@ -80,14 +83,14 @@ function admitCommands({ steps }: Job, due: readonly JobStep[], isBeginning: (st
   });
 }
 
-/** Another host of its wave may have found a running node while this one was checked. */
+/** Says why a command must wait for a repeated stop. Another host of its wave may have found a running node while this one was checked. */
 function findRepeatedStop(job: Job, index: number): string | null {
   const step = job.steps[index];
   if (step?.kind !== "command" || step.wave === undefined) return null;
   return listDue(job).includes(step) ? null : "its nodes are stopped again first";
 }
 
-/** "2 of 3 hosts patched, 1 rebooted; skipped: db-3", without the full stop. */
+/** Returns a summary such as "2 of 3 hosts patched, 1 rebooted; skipped: db-3", without a full stop. */
 function summarizePatch(job: Job): string {
   const { steps, options } = job;
   const namePlace = (step: JobStep) => step.host ?? nameSubject(step);
@@ -126,8 +129,8 @@ function describeHolds({ steps }: Job): string {
 }
 
 /**
- * A host that was not begun is left alone. One that is drained is returned without further commands, unless one of them
- * may still be running, or only its return is left: then it stays drained.
+ * Selects the steps to skip for a host. A host that was not begun is left alone. A drained host is returned without further commands. It
+ * stays drained, however, if one of its commands may still be running, or only its return is left.
  */
 function skipHost({ id, steps, status }: Job, host: string): { step: number; also: number[] } {
   const { own = [], questions = [] } = Object.groupBy(
@@ -151,7 +154,10 @@ function skipHost({ id, steps, status }: Job, host: string): { step: number; als
   return { step: first.index, also: also.map(({ index }) => index) };
 }
 
-/** A node that a person has skipped at its task takes its host out of the patch. If the task has left it down, it stays drained. */
+/**
+ * Skips the remaining steps of a host if a person has skipped one of its nodes at a task. If the task has left that node down, the host
+ * stays drained.
+ */
 function skipLeftOutHosts(job: Job): JobEffect[] {
   const leftOut = job.status.is === "running" && hasTasks(job.options) ? listLeftOut(job) : [];
   for (const { host, who, reason } of leftOut) {
@@ -168,7 +174,10 @@ const returnsNoNode = (job: Job, { cluster, nodes = [] }: RunStep): boolean =>
 
 const isLeftOut = ({ state }: JobStep): boolean => state === "skipped" || state === "unneeded";
 
-/** Stops nodes again that a package or a boot has started. Null if this batch has not stopped these clusters, or has done so often enough. */
+/**
+ * Returns the event that repeats the stop of nodes that a package or a boot has started. Null if this batch has not stopped these clusters,
+ * or has done so often enough.
+ */
 export function repeatStops(job: Job, step: JobStep, clusters: readonly string[], reason: string): JobEventBody | null {
   const anew = job.steps.filter(isRun).flatMap(({ batch, cluster, verb, host, work }) => {
     const stops = verb === "stop" || (verb === "drain" && (host === step.host || job.options.byGroup));

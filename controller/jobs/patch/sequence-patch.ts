@@ -21,23 +21,23 @@ export interface PatchedCluster {
   readonly cluster: Cluster;
   /** `outage`: stop, patch, start. `stopped`: it is down already, and stays so. */
   readonly mode: "roll" | "outage" | "stopped";
-  /** In the order of its roll, or else of its start. */
+  /** The cluster's hosts, in the order of its roll, or else of its start. */
   readonly hosts: readonly string[];
   readonly leaderHost: string | null;
-  /** Those of the nodes with an open trial. */
+  /** The hosts of the nodes with an open trial. */
   readonly hostsOnTrial?: readonly string[];
-  /** Those of stopped nodes, without which the cluster may not spare another. */
+  /** The hosts of stopped nodes. Until these are back, the cluster may be unable to spare another host. */
   readonly hostsDown?: readonly string[];
-  /** Its roll warns of an effect on clients, so a second change of leader costs more than elsewhere. */
+  /** Whether its roll warns of an effect on clients. A second change of leader then costs more than in other clusters. */
   readonly isNoticed: boolean;
-  /** Of an outage: each host's place in the start. */
+  /** In an outage, each host's place in the start. */
   readonly tiers?: ReadonlyMap<string, BootTier>;
   readonly hasCanary?: boolean;
-  /** Of a resumed outage: the hosts that are done have started their nodes at boot, and the others must follow them. */
+  /** In a resumed outage, whether the finished hosts have started their nodes at boot, so that the others must follow them. */
   readonly isHalfBooted?: boolean;
   /** By host: why its units cannot be held through a reboot. Missing if no host reboots. */
   readonly unheld?: ReadonlyMap<string, string> | undefined;
-  /** Of an outage: a person says that no node starts at boot. */
+  /** In an outage, whether a person has said that no node starts at boot. */
   readonly isUnordered?: boolean;
 }
 
@@ -46,15 +46,15 @@ export interface PatchLayout {
   readonly clusters: readonly PatchedCluster[];
   readonly needs: Needs;
   readonly reboot: RebootPolicy;
-  /** Those of controllers and of NATS. */
+  /** The hosts that run a controller or NATS. */
   readonly controlHosts: ReadonlySet<string>;
-  /** Those that can say whether they have updates. */
+  /** The hosts that are first asked whether they have updates. */
   readonly askedHosts?: ReadonlySet<string>;
-  /** By name: hosts that are drained and returned together. */
+  /** The groups of hosts that are drained and returned together, by name. */
   readonly groups?: ReadonlyMap<string, readonly string[]>;
   /** At most so many hosts of a group or an outage run their commands at once. */
   readonly parallel?: number | undefined;
-  /** The hosts are only drained and returned. */
+  /** Whether the job undoes tasks. The hosts are then only drained and returned. */
   readonly isUndo?: boolean;
   /** The hosts that this patch had begun before it was resumed. They may be down, so they go first. */
   readonly begunHosts?: ReadonlySet<string>;
@@ -68,14 +68,14 @@ export const ACTIONS_FOR: Readonly<Record<RebootPolicy, readonly PlannedCommand[
   never: ["patch"],
 };
 
-/** A host that answers no to all of them is left alone. */
+/** The commands that ask a host whether it needs any work, by reboot policy. A host that answers no to all of them is left alone. */
 export const QUESTIONS_FOR: Readonly<Record<RebootPolicy, readonly PlannedCommand["verb"][]>> = {
   always: [],
   "if-needed": ["has-updates", "reboot-needed"],
   never: ["has-updates"],
 };
 
-/** The steps of a batch form a chain. A batch waits for earlier ones of the same cluster, or of one related by `needs`. */
+/** Returns a patch's steps, chained within each batch. A batch waits for earlier ones of the same cluster, or of one related by `needs`. */
 export function sequencePatch(layout: PatchLayout): PlannedStep[] {
   const steps: PlannedStep[] = [];
   const lastOf = new Map<string, number>();
@@ -115,7 +115,7 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
   return steps;
 }
 
-/** `steps`: the drain, the commands of each host, and the return. */
+/** Arranges the steps of a group of hosts in waves: the drain, the commands of each host, and the return. */
 function arrangeGroup({ controlHosts }: PatchLayout, steps: readonly ChainedStep[]): Wave[] {
   const {
     drain = [],
@@ -127,7 +127,7 @@ function arrangeGroup({ controlHosts }: PatchLayout, steps: readonly ChainedStep
   return [[drain], ...waves, [returns]];
 }
 
-/** One host after the other, unless it is an outage with `parallel`. `chains`: by host. */
+/** Arranges hosts one after the other, except in an outage with `parallel`. `chains` has the steps of each host. */
 function arrangeHosts(
   { clusters, controlHosts, parallel = 1 }: PatchLayout,
   stopped: readonly string[],
@@ -147,14 +147,20 @@ function arrangeHosts(
   );
 }
 
-/** Whether no boot starts any of its nodes. */
+/** Whether the cluster's units can be held on all hosts, so that no boot starts any of its nodes. */
 export const isHeld = ({ unheld }: PatchedCluster): boolean => unheld?.size === 0;
 
-/** A cluster that is down is held on all hosts or on none: the nodes that come last must not start without the others. */
+/**
+ * Whether the cluster's units are held on this host. A cluster that is down is held on all hosts or on none: the nodes that come last must
+ * not start without the others.
+ */
 const isHeldOn = (one: PatchedCluster, host: string): boolean =>
   one.mode === "roll" ? one.unheld?.has(host) === false : isHeld(one);
 
-/** Returns their indexes. They are asked in the host's turn, which may be days after the plan, and need no room in a window. */
+/**
+ * Appends the steps that ask a host whether it needs any work, and returns their indexes. They run in the host's turn, which may be days
+ * after the plan, and need no room in a window.
+ */
 function addQuestions(steps: PlannedStep[], layout: PatchLayout, host: string, after: readonly number[]): number[] {
   const about = { ...NO_CLUSTER, host, batch: `checks of ${host}`, asks: true };
   return (layout.askedHosts?.has(host) ? QUESTIONS_FOR[layout.reboot] : []).map(
@@ -211,14 +217,14 @@ function listBatches(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a
     const group = groups.find((members) => members.some((one) => onHost.get(host)?.includes(one)));
     const [batch, together] = layout.groups?.entries().find(([, some]) => some.includes(host)) ?? [host, [host]];
     if (!group) return together[0] === host ? [{ batch, hosts: together, stopped: [] }] : [];
-    // In the order of their start: a service that starts at boot then never runs before those that it must follow.
+    // The hosts go in their start order, so a service that starts at boot never runs before those that it must follow.
     const all = new Set(group.flatMap(({ hosts }) => hosts));
     if (sorted.findLast((one) => all.has(one)) !== host) return [];
     const stopped = sortClusters(
       group.map(({ cluster }) => cluster),
       layout.needs,
     ).map(({ name }) => name);
-    // Without reboots the hosts may go in any order, and a neighbour may spare no host before its stopped node is back.
+    // Without reboots any order is safe. Hosts with a stopped node of a rolling cluster go first: it may spare no other host until then.
     const urgent = layout.reboot === "never" ? [...all].filter((one) => hasNodeDown(onHost, one)) : [];
     const hosts = [...new Set([...urgent, ...all])].filter((one) => sorted.includes(one));
     return [{ batch: `outage of ${stopped.join(", ")}`, hosts, stopped }];
@@ -228,7 +234,10 @@ function listBatches(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a
 const hasNodeDown = (onHost: ClustersByHost, host: string): boolean =>
   onHost.get(host)?.some(({ mode, hostsDown }) => mode === "roll" && hostsDown?.includes(host)) ?? false;
 
-/** Hosts on trial go first, then those of stopped nodes. Leaders go last, and very last that of the cluster closest to the clients: it changes its leader only once. */
+/**
+ * Sorts the hosts. Those begun before a resume go first, then those on trial, then those of stopped nodes. Hosts of leaders go last, and
+ * very last that of the cluster closest to the clients, so that this cluster changes its leader only once.
+ */
 function sortHosts({ hosts, clusters, needs, begunHosts }: PatchLayout, onHost: ClustersByHost): string[] {
   const byNotice = clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)).map(({ cluster }) => cluster);
   const weights = new Map(sortClusters(byNotice, needs).map((cluster, i) => [cluster, clusters.length - i]));

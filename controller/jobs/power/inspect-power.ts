@@ -11,9 +11,9 @@ import type { JobContext } from "../engine/kind.ts";
 export interface InspectedHost {
   readonly host: string;
   readonly clusters: readonly string[];
-  /** Null if it is silent. */
+  /** What the host's agent says of itself, or null if it is silent. */
   readonly agent: DescribeResponse | null;
-  /** Null if it was not asked. */
+  /** What the host's power device reports, or null if it was not asked. */
   readonly device: PowerReading | null;
 }
 
@@ -32,7 +32,7 @@ export async function inspectPower(
 export const describeAgent = (agents: Agents, host: string): Promise<DescribeResponse | null> =>
   agents.describe(host).catch(() => null);
 
-/** Whether a controller or NATS runs there. Names match with or without their domain. */
+/** Whether a controller or NATS runs on the host. Names match with or without their domain. */
 export function isControlHost(
   { name, power, fleet }: JobContext,
   host: string,
@@ -47,12 +47,12 @@ export function isControlHost(
   );
 }
 
-/** Empty if it can. */
+/** Says why an agent cannot power off its host. Empty if it can. */
 export const whyCannotPowerOff = ({ hostCommands, version }: DescribeResponse): string =>
   hostCommands.find(({ action }) => action === "power-off")?.problem ??
   `its agent ${version} must be upgraded to power off`;
 
-/** What forbids `--power-off` on this host. `toBeStopped`: the clusters that the plan stops first. */
+/** Lists what forbids `--power-off` on this host. `toBeStopped` has the clusters that the plan stops first. */
 export async function refusePowerOff(
   context: JobContext,
   host: string,

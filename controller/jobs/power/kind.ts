@@ -1,4 +1,4 @@
-/** A stop or start of clusters that switches the power of their hosts, or that the UPS or autostart makes without a person. */
+/** The kind of job that stops or starts clusters and switches their hosts' power, or that the UPS or autostart creates by itself. */
 
 import { isVerbAmong } from "../../../shared/verbs.ts";
 import { isUnattendedRequest } from "../../cluster/plan/origin.ts";
@@ -54,7 +54,7 @@ async function planWithPower(context: JobContext, scope: JobScope, planCluster: 
   return await addPowerSteps(context, planned, options);
 }
 
-/** By controller: resolves when the next host may be switched on. */
+/** For each controller, a promise that resolves when the next host may be switched on. */
 const switching = new WeakMap<JobContext, Promise<unknown>>();
 
 function attemptSwitch(context: JobContext, job: Job, step: CommandStep | PowerStep): Promise<Attempt> {

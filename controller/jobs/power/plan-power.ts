@@ -1,4 +1,4 @@
-/** Adds the power of hosts to a planned stop or start, from what agents and power devices say now. Changes nothing. */
+/** Adds the steps that switch hosts off or on to a planned stop or start, from what agents and power devices say now. Changes nothing. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
@@ -33,10 +33,10 @@ import {
 import { type PoweredHost, sequencePowerOff, sequencePowerOn } from "./sequence-power.ts";
 import { holdsAutostart, holdsByDefault, refuseUnsafeBoots } from "./unsafe-boots.ts";
 
-/** Refusals of a start that no boot ends. The others are checked when the hosts are up. */
+/** The rules whose refusal of a start no boot can lift. The other rules are checked when the hosts are up. */
 const LASTING = ["no-procedure", "no-such-node", "no-selection", "definition-invalid", "host-drained", "needs-down"];
 
-/** Before a deadline, hosts get this long to say what starts at boot. They are asked beside the other checks. Real time. */
+/** In a job with a deadline, how long hosts get to say what starts at boot, in real time. The other checks run meanwhile. */
 const UNITS_WITHIN_MS = 2_000;
 const UNITS_UNREAD = "The hosts did not say in time whether a database starts at boot, so no unit is held.";
 
@@ -46,11 +46,11 @@ type HoldBlockers = ReadonlyMap<string, ReadonlyMap<string, string>>;
 interface Review {
   readonly step: PoweredHost;
   readonly refused: readonly Refusal[];
-  /** Follow the host's name. */
+  /** Each warning is printed after the host's name. */
   readonly warnings: readonly string[];
 }
 
-/** Throws bad-input, not-found. */
+/** Checks each host, and adds the steps that switch it, with their refusals and warnings. Throws bad-input, not-found. */
 export async function addPowerSteps(
   context: JobContext,
   planned: PlannedJob,
@@ -88,7 +88,7 @@ export async function addPowerSteps(
   return {
     ...planned,
     id: digestPlan(
-      // A host that answers late for once must not outdate a confirmed plan with a deadline.
+      // Boot ids and default holds are left out, so that one late answer from a host does not outdate a confirmed plan with a deadline.
       encodeSteps(steps).map((step) => ({ ...step, boot: undefined, ...(isByDefault && { holds: undefined }) })),
       plans.map(({ id }) => id),
     ),
@@ -141,7 +141,10 @@ async function planHolds(
   return new Map((await Promise.all(found)).flat());
 }
 
-/** Units are held on all hosts or on none. A stop with a deadline goes on without the hold. */
+/**
+ * Adds a note to the plan if its units can be held on all hosts, and otherwise a refusal, because they are held on all hosts or on none. A
+ * stop with a deadline gets only a warning, and goes on without the hold.
+ */
 function describeHold(plan: Plan, blockers: ReadonlyMap<string, string> | undefined, options: PlanOptions): Plan {
   if (!blockers) return plan;
   const held = `A boot starts no node of ${plan.cluster}: any unit is held until Muster starts the node.`;
@@ -172,7 +175,7 @@ async function listHosts(context: JobContext, { plans }: PlannedJob, options: Pl
   return hosts;
 }
 
-/** Those without a node. A start takes the ones that Muster has powered off. */
+/** Lists the hosts that run a controller or NATS but no node. For a start, these are the ones that Muster has powered off. */
 async function listControlHosts(context: JobContext, { powerOff }: PlanOptions): Promise<string[]> {
   const { jobRegistry, observations, clusters, agents, power } = context;
   const isBare = (host: string) => clusters.listOn(host).length === 0;
@@ -271,7 +274,10 @@ function reviewPowerOn(
   return { step, refused, warnings };
 }
 
-/** Hosts are powered on in the order of the start, so that enabled units keep it. A host that does not boot breaks that. */
+/**
+ * Returns the warning for a host that is on already. Hosts are powered on in their start order, so that enabled units keep it. A host that
+ * is on with a stopped node does not boot, which breaks that order.
+ */
 function describeHostOn({ clusters }: JobContext, { plans }: PlannedJob, host: string): string {
   const isAtRisk = ({ cluster, nodes }: Plan): boolean => {
     const { start } = clusters.known.get(cluster)?.definition.procedures ?? {};
@@ -294,7 +300,10 @@ const refuseUnapproved = ({ clusters }: JobContext, others: readonly string[], v
       refuse("host-shared", `${name} shares a host, and its ${verb} needs a second person`, `${name} is named too`),
     );
 
-/** A cluster that an earlier attempt has left stopped and partly off needs no stop, and could not be probed for one. */
+/**
+ * Returns the steps and plans of a stop with a power-off. A cluster that an earlier attempt has left stopped and partly off gets no stop:
+ * it needs none, and could not be probed for one.
+ */
 function planStops(
   { clusters }: JobContext,
   planned: PlannedJob,

@@ -1,4 +1,7 @@
-/** Decides from new observations whether a host is powered off or on now, and follows that to its end. Only the issuer sends or switches; a later leader only watches. */
+/**
+ * Decides from new observations whether to power a host off or on now, and follows that command to its end. Only the controller that issued
+ * a command sends it or switches the device; a later leader only watches.
+ */
 
 import { listOngoingWork } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
@@ -24,19 +27,19 @@ import { describeAgent, type InspectedHost, refusePowerOff, whyCannotPowerOff } 
 
 /** How long a person's decision to cut the power is valid, and how long the device may then take. */
 const HARD_OFF_MS = 120_000;
-/** A fence agent is a Python program, and BMCs allow few sessions. */
+/** The time between readings of a power device. A fence agent is a Python program, and BMCs allow few sessions. */
 const DEVICE_EVERY_MS = 3_000;
-/** Rounds in a row with a silent agent and no word from a device, after which a host stays unconfirmed. */
+/** After this many checks in a row with a silent agent and no answer from a device, a host's power-off ends as unconfirmed. */
 const SILENT_ROUNDS = 3;
-/** BMCs drop requests, above all right after a power cut. */
+/** How often a power-on is tried. BMCs drop requests, above all right after a power cut. */
 const SWITCH_TRIES = 3;
-/** Enough for an agent to write a file and reload systemd. Real time. */
+/** How long a stop with a deadline waits for its holds, in real time. It is enough for an agent to write a file and reload systemd. */
 const HURRIED_HOLD_MS = 2_000;
 
 const UNKNOWN: Ended = { outcome: "unknown", reason: "no result was received" };
 const WENT_OFF: Ended = { outcome: "unknown", reason: "the host was off before a result came, as is usual" };
 
-/** Throws run-open, in-order, not-leader. */
+/** Checks a power-off, and returns its refusals, or the event that issues it or ends the step. Throws run-open, in-order, not-leader. */
 export async function attemptPowerOff(context: JobContext, job: Job, step: PowerStep): Promise<Attempt> {
   const { agents, clusters, jobRegistry, power, clock } = context;
   const { devices } = power;
@@ -54,7 +57,7 @@ export async function attemptPowerOff(context: JobContext, job: Job, step: Power
       withinMs: HARD_OFF_MS,
       hasDevice: true,
     });
-  // Before the probes: the agent refuses the command if it has rebooted since.
+  // The boot id is read before the probes, so the agent refuses the command if its host has rebooted since.
   const agent = (await describeAgent(agents, host)) ?? (await describeAgent(agents, host));
   if (!agent) {
     const device = await devices.call(host, "status");
@@ -72,7 +75,7 @@ export async function attemptPowerOff(context: JobContext, job: Job, step: Power
   if (unfinished) return conclude(step, "failed", "on", `left on: Muster is still needed for ${unfinished.host}`);
   const refused = refuseUnreadClusters(clusters, job.options.overrides);
   if (refused.length > 0) return { refused };
-  // Before a deadline, a search that fails refuses nothing.
+  // Open commands are checked here too, because in a job with a deadline a failed search of the host refuses nothing.
   const [busy] = listOngoingWork({ host, unfinished: [], commands: agent.open.map(({ id }) => id) });
   if (busy) return refuseStep(busy.rule, `${busy.what} there`, "that command has ended");
   const here = clusters.listOn(host);
@@ -94,7 +97,7 @@ export async function attemptPowerOff(context: JobContext, job: Job, step: Power
   );
 }
 
-/** Before a deadline, a hold that fails or hangs refuses nothing. */
+/** Places the holds of a power-off. In a job with a deadline, a hold that fails or hangs refuses nothing. */
 async function holdForPowerOff(context: JobContext, job: Job, step: PowerStep): Promise<readonly Refusal[]> {
   const placing = placeBootHolds(context, job, step);
   if (!step.holds || !job.deadline) return await placing;
@@ -127,7 +130,7 @@ export async function attemptPowerOn(context: JobContext, job: Job, step: PowerS
   );
   if (repeated) return refuseStep(STILL_STARTING, `${repeated.host} is being powered on again`, "its agent answers");
   const isMissing = (name: string) => job.steps.filter(isPower).find((one) => one.host === name)?.known?.power !== "on";
-  // A person who skips that host has decided.
+  // Only a job with a deadline checks for a missing leader's host. In any other job, a person has decided to skip that host.
   const missing = job.options.withinMs === undefined ? undefined : step.leaderHosts?.find(isMissing);
   if (missing)
     return conclude(
@@ -180,7 +183,7 @@ function issueCommand(
 
 const pause = ({ clock, signal }: CommandDelivery, ms: number) => clock.sleep(ms, signal).catch(() => undefined);
 
-/** Null if the signal aborts. */
+/** Sends a shutdown or cuts the power, watches the host, and returns the event that ends the command. Null if the signal aborts. */
 export async function followPowerOff(
   delivery: CommandDelivery,
   devices: PowerDevices,
@@ -214,7 +217,7 @@ export async function followPowerOff(
   return null;
 }
 
-/** Null while it may still go off. */
+/** Returns the event that ends a power-off, or null while the host may still go off. */
 function evaluateShutdown(
   command: HostCommand,
   outcome: Outcome | null,
@@ -244,7 +247,10 @@ function evaluateShutdown(
   return end("done", "unconfirmed", `unconfirmed: it ${told} and is silent, but ${device.reason}`);
 }
 
-/** Waits for the end of the job, which aborts the signal, for as long as the command's checks are valid. */
+/**
+ * Delays the power-off of Muster's own host until the job ends, which aborts the signal. If the command's checks expire first, returns the
+ * event that withdraws it.
+ */
 export async function deferCommand(
   delivery: CommandDelivery,
   command: HostCommand,
@@ -254,7 +260,10 @@ export async function deferCommand(
   return delivery.signal.aborted ? null : withdrawCommand(command);
 }
 
-/** Null if the signal aborts. `command.boot`, if any, is the one that is shutting down. */
+/**
+ * Switches a host on, waits for its agent, and returns the event that ends the command. Null if the signal aborts. `command.boot`, if set,
+ * is the id of the boot that is shutting down.
+ */
 export async function followPowerOn(
   delivery: CommandDelivery,
   devices: PowerDevices,
@@ -285,7 +294,7 @@ export async function followPowerOn(
     if (!switched && clock.now() >= askAtMs) {
       const device = await devices.call(host, "status", () => !signal.aborted);
       askAtMs = clock.now() + DEVICE_EVERY_MS;
-      // Seen off, it may be switched on by a new command.
+      // A host that is seen off may be switched on by a new command.
       if (device.is === "off") return again("off", "off, confirmed by its power device");
     }
     await pause(delivery, TRY_AGAIN_MS);

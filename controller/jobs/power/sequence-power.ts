@@ -6,7 +6,10 @@ import { NO_CLUSTER, type PlannedStep, type PlannedSwitch } from "../../store/jo
 
 export type PoweredHost = Pick<PlannedSwitch, "host" | "clusters" | "argv" | "boot" | "last" | "leftOn" | "holds">;
 
-/** A host also waits for the clusters that its own need: their stops must still see their dependents stopped. */
+/**
+ * Adds each host's power-off after the stops of its clusters. It also waits for the stops of the clusters that those need, which must still
+ * see their dependents stopped.
+ */
 export function sequencePowerOff(
   stops: readonly PlannedStep[],
   hosts: readonly PoweredHost[],
@@ -23,8 +26,8 @@ export function sequencePowerOff(
 }
 
 /**
- * The hosts of one phase of a start boot together, once the agents of the phase before answer and the clusters that they need are up.
- * Services that start at boot then start in order too.
+ * Adds the power-ons before the starts. The hosts of one phase of a start boot together, once the agents of the previous phase answer and
+ * the needed clusters are up. Services that start at boot then start in order too.
  */
 export function sequencePowerOn(
   starts: readonly PlannedStep[],
@@ -67,7 +70,7 @@ export function sequencePowerOn(
 const listLeaderHosts = ({ bindings, nodes }: Plan): string[] =>
   nodes.filter(({ node }) => Object.values(bindings).some((bound) => bound.node === node)).map(({ host }) => host);
 
-/** Hosts by the first phase that starts a node there. Those in `first` go before the rest of their phase. */
+/** Groups hosts by the first phase that starts a node there. The hosts in `first` go before the rest of their phase. */
 function listTiers({ phases, nodes }: Plan, first: readonly string[]): string[][] {
   const hostOf = new Map(nodes.map(({ node, host }) => [node, host]));
   const left = new Set(hostOf.values());

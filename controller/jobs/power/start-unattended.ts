@@ -14,7 +14,7 @@ interface UnattendedRequest {
   readonly options: Omit<PlanOptions, "leader"> & { readonly withinMs: number; readonly leader?: string | null };
 }
 
-/** Throws plan-refused, and what creating a job throws. */
+/** Creates an unattended job. Throws plan-refused, and the errors of creating a job. */
 export async function startUnattended(jobs: JobApi, { options, ...request }: UnattendedRequest): Promise<Job> {
   const outage = options.origin?.outage;
   const { job, plan } = await jobs.start({

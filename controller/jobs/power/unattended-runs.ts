@@ -14,7 +14,10 @@ import { needsLeaderlessStop } from "./autostart/leaderless-stop.ts";
 /** How long a stop on battery waits for a power device, before it asks the agents again. Real time. */
 const DEVICE_WITHIN_MS = 10_000;
 
-/** Among the hosts of left-out nodes. A dead host's device may hang, so it is asked only if its answer could lift a refusal. */
+/**
+ * Lists the hosts of left-out nodes whose power device reports off. A dead host's device may hang, so it is asked only if its answer could
+ * lift a refusal.
+ */
 async function listHostsOff({ clusters, power, realTime }: JobContext, plan: Plan): Promise<string[]> {
   const { rules } = clusters.get(plan.cluster).definition;
   if (!plan.refused.some(({ rule }) => rules[rule]?.unlessOff)) return [];
@@ -29,7 +32,7 @@ async function listHostsOff({ clusters, power, realTime }: JobContext, plan: Pla
   return off;
 }
 
-/** A stop leaves silent nodes out. A start, and a stop on the way to one, never do: the silent node may hold the newest data. */
+/** Leaves silent nodes out of an unattended stop. A start, or a stop that prepares one, keeps them: they may have the newest data. */
 export function leaveOutSilentNodes(
   { jobRegistry }: JobContext,
   job: Job,
@@ -59,7 +62,7 @@ export async function startUnattendedRun(
   const isUpsStart = isByUps(job) && step.verb === "start";
   if (!isUpsStart || !needsLeaderlessStop(context.clusters.get(step.cluster).definition, plan, waitedMs))
     return { refused: plan.refused };
-  // Waiting would not help. The UPS stops those nodes, and asks for the start again.
+  // Waiting would not help. The UPS stops the nodes that run without a leader, and asks for the start again.
   const reason = "some of its nodes run without a leader";
   return { refused: [], event: { type: "order-gave-up", step: step.index, reason } };
 }

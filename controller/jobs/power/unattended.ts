@@ -1,4 +1,7 @@
-/** What an unattended job does in a person's place. It never repeats a command that has begun, skips a node or declares a host dead. Pure. */
+/**
+ * Decides in a person's place for an unattended job. It never repeats a command that has begun, never skips a node, and never declares a
+ * host dead. Pure.
+ */
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -19,20 +22,26 @@ import { append, type JobEffect, type Policy, type Situation } from "../engine/p
 
 /** A pause is checked again after this time. */
 const RESUME_AFTER_MS = 10_000;
-/** An agent may refuse for a passing reason, such as a busy systemd. Planning again at once would use up the runs. */
+/**
+ * The wait after a refused command before a new plan. An agent may refuse for a passing reason, such as a busy systemd, and planning again
+ * at once would use up `MAX_RUNS`.
+ */
 const REFUSAL_RESTS_MS = 30_000;
-/** Runs of one step. */
+/** The limit on the runs of one step. */
 const MAX_RUNS = 3;
 /** How often each host is powered on again. Mains power may fail several times, but a faulty host must not be cycled without end. */
 const MAX_POWER_REPEATS = 5;
-/** After a boot, an agent answers calls before its first heartbeat has arrived. */
+/** The time allowed for an agent's first heartbeat. After a boot, an agent answers calls before that has arrived. */
 export const FIRST_HEARTBEAT_MS = 30_000;
 
 export const UNATTENDED_POLICY: Partial<Policy> = {
   decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherJobs, cutWaitsShort, answerRuns, makeWay],
 };
 
-/** The nodes that autostart has chosen are right only for the cluster record of that moment. It chooses again once its job has ended. */
+/**
+ * The policy of autostart's jobs, which end when they are outdated: the chosen nodes are right only for the cluster record of that moment.
+ * Autostart chooses again once its job has ended.
+ */
 export const AUTOSTART_POLICY: Partial<Policy> = {
   decisions: [endIfOutdated, decideDeadline, answerRuns],
   findWaitReason: ({ clusters: [cluster = ""] }, _, { findAutostartChange }) => findAutostartChange(cluster),
@@ -51,7 +60,7 @@ function endIfOutdated(job: Job, { findAutostartChange, findOpenRun }: Situation
   return [{ do: "ask-run", run: run.id, request: { do: "abort", who: job.who, reason } }];
 }
 
-/** A person's stop may have waited in line before the start. What that person has stopped stays stopped. */
+/** Gives up the start of a cluster that a person has stopped since the job began. That stop may have waited in line before the start. */
 function giveUpIfStopped(job: Job, { findLastRun }: Situation): JobEffect[] {
   const { verb, status, steps } = job;
   const ahead = verb === "start" && status.is === "running" ? steps.filter(isRun) : [];
@@ -62,7 +71,10 @@ function giveUpIfStopped(job: Job, { findLastRun }: Situation): JobEffect[] {
   });
 }
 
-/** The power may fail again unnoticed during a start. Each step reads its device first, and switches only a host that is off. */
+/**
+ * Repeats the power-on of hosts that have fallen silent, because the power may fail again unnoticed during a start. Each step reads its
+ * device first, and switches only a host that is off.
+ */
 function powerOnAgain({ status, steps }: Job, { findPresence, findOpenRun, wallMs }: Situation): JobEffect[] {
   const ofPower = steps.filter(isPower).filter(({ verb }) => verb === "power-on");
   if (status.is !== "running") return [];
@@ -101,7 +113,7 @@ function abortOtherJobs({ id, verb, who, clusters, status }: Job, { openJobs }: 
     }));
 }
 
-/** Its own runs that have paused, and other runs that are in its way. */
+/** Deals with the job's own paused runs, and aborts other runs that are in its way. */
 function answerRuns(job: Job, situation: Situation): JobEffect[] {
   const { id, verb, who, status, steps } = job;
   return (status.is === "running" ? steps.filter(isRun) : []).flatMap((step): JobEffect[] => {
@@ -114,7 +126,10 @@ function answerRuns(job: Job, situation: Situation): JobEffect[] {
   });
 }
 
-/** A new plan would repeat a command whose goal was not seen, or that has none. While there is one, the run checks again, or retries what was refused. */
+/**
+ * Deals with a paused run by planning it again, unless the new plan would repeat a command whose goal was not seen, or that has no goal. In
+ * that case the run is resumed to check again, or retries the command that was refused.
+ */
 function answerPause(job: Job, { index, runs, cluster }: RunStep, run: Run, situation: Situation): JobEffect[] {
   const { id, status } = run;
   const definition = situation.clusters.get(cluster)?.definition;
@@ -124,7 +139,7 @@ function answerPause(job: Job, { index, runs, cluster }: RunStep, run: Run, situ
   const unproven = listUnproven(run, dropped, situation.wallMs);
   const wouldRepeat = unproven.some((node) => !silent.includes(node));
   const leftOut = unproven.length > 0 && { without: unproven };
-  // The step is ahead again then, and the next turn aborts the run.
+  // This event makes the step `ahead` again, and the job's next turn aborts the run.
   if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs.length < MAX_RUNS)
     return [append({ type: "order-repeated", step: index, anew: [id], reason: status.reason, ...leftOut })];
   const { node } = status;
@@ -147,7 +162,7 @@ function listUnproven({ phases, status, issued }: Run, dropped: readonly string[
   return phases.flatMap(({ plan, steps }, index) => {
     const isUnproven = (node: string, step: Step): boolean => {
       if (step.is !== "ended") return plan.until === null && step.is === "seen" && step.command !== null;
-      // A refused command has never begun. Those for its earlier values have.
+      // A refused command has never begun. But if it runs once for each of several values, those for the earlier values have.
       if (step.ended.outcome === "refused" && !step.item)
         return Math.abs(wallMs - (issued.get(node)?.atMs ?? wallMs)) < REFUSAL_RESTS_MS;
       if (plan.until === null) return true;
@@ -162,7 +177,7 @@ function listUnproven({ phases, status, issued }: Run, dropped: readonly string[
   });
 }
 
-/** Those that a new plan, which takes every shortcut, would leave out. */
+/** Lists the phases that a new plan, which takes every shortcut, would leave out. */
 function listDroppedPhases({ verb, deadline }: Job, { cluster }: Run, definition: Definition): string[] {
   const procedure = definition.procedures[verb];
   const shortened = { ...cluster.options, ...mergeFlags(deadline?.clusters[cluster.name]?.shortcuts ?? []) };
@@ -171,7 +186,7 @@ function listDroppedPhases({ verb, deadline }: Job, { cluster }: Run, definition
   return phases.flatMap(({ phase }) => (kept.includes(phase) ? [] : phase));
 }
 
-/** Whether a run that occupies a cluster is aborted. */
+/** Whether the job aborts a run that occupies one of its clusters. */
 function mustYield(
   { status, plan, parentJob, approval }: Run,
   { verb, approval: own }: Job,

@@ -1,4 +1,4 @@
-/** What a power-off does about units that would start a cluster in no order: it is refused, or holds them if it has a deadline. */
+/** Handles units that would start a cluster in no order at boot. A power-off is refused for them, or holds them if it has a deadline. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { BOOT_UNSAFE } from "../../cluster/plan/hosts-down/host-power.ts";
@@ -9,7 +9,7 @@ import type { JobContext } from "../engine/kind.ts";
 import { findUnsafeBoots } from "../hosts/enabled-units.ts";
 import type { PoweredHost } from "./sequence-power.ts";
 
-/** Returns the refusals by cluster. A stop with a deadline gets none. */
+/** Returns a refusal for each cluster that enabled units would start at the next boot. A stop with a deadline gets none. */
 export async function refuseUnsafeBoots(
   context: JobContext,
   steps: readonly PoweredHost[],

@@ -52,12 +52,12 @@ import { chooseLeaderlessStop } from "./leaderless-stop.ts";
 const TURN_MS = 1_000;
 /** A node is evaluated when an observation of it changes, and after this time, because observations age. */
 const EVALUATE_AGAIN_MS = 10_000;
-/** A refused plan is made again when a node changes. A mounted volume changes none, so also after this time, doubled up to the longest. */
+/** A refused plan is made again when a node changes, and after this time (doubled each try), as mounting a volume changes no node. */
 const PLAN_AGAIN_MS = 2_000;
 const LONGEST_PLAN_AGAIN_MS = 60_000;
-/** After this a job gives up a start that is refused or paused, and the cluster is free for a person. A running start goes on. */
+/** After this time a job gives up a refused or paused start, which frees the cluster for a person. A running start goes on. */
 const START_WITHIN_MS = 30_000;
-/** Starts in a row that only put servers back into a proxy. After them, the alarm for the debt stays. */
+/** The limit on starts in a row that only put servers back into a proxy. After that, the alarm about those servers stays. */
 const MAX_PROXY_RETRIES = 3;
 
 interface AutostartDependencies extends NodeAssignmentDependencies {
@@ -78,10 +78,10 @@ interface AutostartDependencies extends NodeAssignmentDependencies {
 }
 
 interface NodeState extends Pick<NodeView, "boot" | "isNow"> {
-  /** What it was evaluated from, and when. */
+  /** The inputs from which the state was evaluated, and when that was. */
   readonly inputs: string;
   readonly atMs: number;
-  /** When it was first seen so, and when it was observed last. */
+  /** When the node was first seen in this state, and when it was last observed. */
   readonly firstMs: number;
   readonly observedMs: number;
 }
@@ -96,7 +96,7 @@ interface NextRun {
 /** What only this controller knows of a cluster. The next leader finds it out again. Times are monotonic. */
 interface Memory {
   readonly states: Map<string, NodeState>;
-  /** The last refused plan. `nodeStates`: the states of the nodes then. */
+  /** The last refused plan. `nodes` counts the nodes that it included, and `nodeStates` has the states of all nodes at that time. */
   refusal: {
     readonly refused: readonly Refusal[];
     readonly isStopAhead: boolean;
@@ -107,7 +107,7 @@ interface Memory {
   } | null;
   stuckSinceMs: number | null;
   probedAtMs: number;
-  /** Starts that had no node to bring back, since the last one that had. */
+  /** The number of starts in a row that had no node to bring back. */
   idleStarts: number;
   /** The start that is being planned or whose job is being created. */
   attempt: { readonly without: readonly string[]; isCreatingJob: boolean } | null;
@@ -162,7 +162,7 @@ export class AutostartExecutor implements AutostartApi {
     memory.stuckSinceMs = isStuck ? (memory.stuckSinceMs ?? clock.now()) : null;
     if (!start) memory.refusal = null;
     if (view.run?.status.is === "running" && !view.run.isUnattended) memory.idleStarts = 0;
-    // Sentences also differ in ages.
+    // The sentence of a refusal contains ages, which keep changing, so only its rules are compared.
     const said = JSON.stringify([
       state,
       due,
@@ -195,7 +195,7 @@ export class AutostartExecutor implements AutostartApi {
     else await jobs.request(step.id, { do: "pause", who, reason: step.reason, rule: INTERRUPTED_RULE });
   }
 
-  /** A job keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
+  /** Plans a start, and creates its job only if the plan passes, because a job keeps people from the cluster. Never rejects. */
   async #start(name: string, start: StartRequest, nodeStates: string): Promise<void> {
     const { clock, clusters } = this.#dependencies;
     const memory = this.#remember(name);
@@ -222,7 +222,7 @@ export class AutostartExecutor implements AutostartApi {
     memory.attempt = null;
   }
 
-  /** The next run on the way to this start. */
+  /** Plans the next run towards this start: the start itself, or first a stop of the nodes that run without a leader. */
   async #plan(name: string, start: StartRequest): Promise<NextRun> {
     const { planner, clusters, readClusterRecord, store } = this.#dependencies;
     const recorded = { ...clusters.get(name), clusterRecord: readClusterRecord(name) };
@@ -248,7 +248,7 @@ export class AutostartExecutor implements AutostartApi {
     return { verb: "start", options: { ...plain, overrides }, refused, isStopAhead };
   }
 
-  /** Only if the same is decided on what the plan has just observed. */
+  /** Creates the job, but only if autostart still decides on the same start after what the plan has just observed. */
   async #startJob(name: string, planned: StartRequest, verb: "stop" | "start", options: PlanOptions): Promise<void> {
     const { clusters, leadership, store, jobs } = this.#dependencies;
     const known = clusters.get(name);

@@ -7,20 +7,23 @@ import type { BootRecord, DesiredState } from "../../../store/desired-state/desi
 import type { Job } from "../../../store/jobs/job.ts";
 
 export interface NodeView extends Pick<PlannedNode, "node" | "host" | "isNow"> {
-  /** Those of its roles that every cluster must have. */
+  /** The node's roles that every cluster of its product must have. */
   readonly roles: readonly string[];
-  /** Null unless its agent is heard. `isNow` rests on observations of this boot alone. */
+  /** The host's boot id, or null unless its agent is heard. `isNow` is based only on observations of this boot. */
   readonly boot: string | null;
-  /** Its host is drained, and no job has released it; or it is down and has a `hold`. `isReturning`: the host's return has begun. */
+  /**
+   * Whether the node's host is drained and no job has released the node, or the node is down and an unfinished change forbids its start.
+   */
   readonly isDrained: boolean;
+  /** Whether the return of the node's host has begun. */
   readonly isReturning: boolean;
-  /** Its host is silent, and the cluster has run on without it. Never set where a silent host may have the newest data. */
+  /** Whether its host is silent, and the cluster has run on without it. Never set where a silent host may have the newest data. */
   readonly isSpared?: boolean;
   /** The unfinished change that forbids its start. */
   readonly hold?: Unfinished;
-  /** `personsJob` could give it up. */
+  /** Whether `personsJob` could release the node, so that autostart may start it. */
   readonly isReleasable: boolean;
-  /** Since it was first seen in this state: until now, and until its newest observation. */
+  /** How long the node has been in this state: `sinceMs` counts until now, and `seenForMs` until its newest observation. */
   readonly sinceMs: number;
   readonly seenForMs: number;
 }
@@ -35,25 +38,25 @@ export interface AutostartView {
   readonly ranWithout: readonly string[];
   /** The open or last run. */
   readonly run: RunSummary | null;
-  /** That run has switched something off, such as a leaf's attachment, and not restored it. */
+  /** Whether `run` has switched something off, such as a leaf's attachment, and not restored it. */
   readonly hasDebts: boolean;
-  /** A server is still drained in a proxy whose host answers, and a start could try to put it back. */
+  /** Whether a server is still drained in a proxy whose host answers, so that a start could try to put it back. */
   readonly owesProxy: boolean;
-  /** The open job that has the cluster. */
+  /** The open job that occupies the cluster. `isOwn` says that it is a running job of autostart. */
   readonly job: { readonly id: string; readonly isOwn: boolean } | null;
   /** A person's open job that would give way after a reboot. */
   readonly personsJob: Job | null;
-  /** What the UPS makes a start wait for. */
+  /** What the UPS makes a start wait for, or null if nothing. */
   readonly power: string | null;
   /** The UPS is stopping the site, or has stopped it. */
   readonly isPowerFailing: boolean;
   /** The last run that agents report but the journal lost. It may have been a stop. Null once the boot record has been reset. */
   readonly lostRun: number | null;
-  /** The clusters that it needs, and that a run or autostart is still bringing up. */
+  /** The clusters that this one needs, and that a run or autostart is still bringing up. */
   readonly awaited: readonly string[];
-  /** Of the last plan for these nodes. */
+  /** The refusals of the last plan to start these nodes. */
   readonly refused: readonly Refusal[];
-  /** If that refusal lasts, autostart goes on by itself, with a stop of the nodes that run without a leader. */
+  /** Whether autostart will stop the nodes that run without a leader if the refusal lasts, and so go on by itself. */
   readonly isStopAhead?: boolean;
   /** For how long the start has been refused, or has waited for silent hosts. */
   readonly stuckForMs: number;

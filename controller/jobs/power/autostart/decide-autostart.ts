@@ -1,6 +1,6 @@
 /**
- * Decides for one cluster what is recorded about its nodes, and whether those whose hosts have rebooted are started now. It knows no rule
- * of a start: those are the plan's. Pure.
+ * Decides for one cluster what is recorded about its nodes, and whether those whose hosts have rebooted are started now. The rules of a
+ * start are left to the plan. Pure.
  */
 import { formatPreview, formatVerb } from "../../../../shared/advice/format-request.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
@@ -29,14 +29,14 @@ export const STOPPED_FOR_MS = 5_000;
 
 /** Hosts boot at different speeds, and probes fail right after a boot: no person is asked before this. */
 const PATIENCE_MS = 30_000;
-/** Starts of a node in one boot, and boots in a row after which it is started. */
+/** The limits on the starts of a node within one boot, and on the boots in a row after which it is started. */
 const MAX_STARTS = 3;
 const MAX_BOOTS = 5;
-/** Tries in one boot, with those that ended before the node's turn. Each writes to the journal, and delays the alarm. */
+/** The limit on tries in one boot, including those that ended before the node's turn. Each writes to the journal, and delays the alarm. */
 const MAX_TRIES = 10;
 /** A node that has been up for so long is not on a host that keeps rebooting. */
 const STABLE_AFTER_MS = 600_000;
-/** Times the number of failed starts. */
+/** The wait between tries. It is multiplied by the number of failed starts. */
 const BETWEEN_TRIES_MS = 30_000;
 
 export interface StartRequest {
@@ -52,11 +52,11 @@ export interface AutostartDecision extends AutostartStatus {
   readonly interruption?: Interruption;
 }
 
-/** Whether the record names each node that the run may take down. */
+/** Whether the desired state records each node that the run may take down. */
 export const recordsItsNodes = ({ verb, parentJob }: RunSummary): boolean =>
   isVerbAmong(verb, ["start", "restart", "roll"]) || (parentJob !== null && isRollHalf(verb));
 
-/** Null if the record is up to date. */
+/** Returns the event that updates the record of which nodes run, or null if that record is up to date. */
 export function decideRecord(view: AutostartView): BootEventBody | null {
   const { record, nodes, run } = view;
   if (view.lostRun !== null) return { type: "nodes-forgotten", lostRun: view.lostRun };
@@ -93,7 +93,10 @@ export function decideRecord(view: AutostartView): BootEventBody | null {
   };
 }
 
-/** The stopped nodes that nobody means to start, and that the cluster now runs without. A start after the next reboot needs that proof. */
+/**
+ * Lists the stopped nodes that nobody means to start, and that the cluster now runs without. A start after the next reboot needs that on
+ * record.
+ */
 function listUnrecordedAbsences({ nodes, intents, ranWithout, run }: AutostartView): string[] {
   const steady = nodes.filter(({ seenForMs }) => seenForMs >= STOPPED_FOR_MS);
   if ((run !== null && run.status.is !== "ended") || lacksRunningRole(nodes, steady)) return [];
@@ -110,8 +113,9 @@ function lacksRunningRole(nodes: readonly NodeView[], counted = nodes): boolean 
 }
 
 /**
- * The hosts to probe now. A node has stopped there without a reboot, and only a later observation shows that the host stays. Or a run has
- * just brought it up, and it would not be started after a reboot until the next heartbeat shows that.
+ * Lists the hosts to probe now, for one of two reasons. A node has stopped there without a reboot, and only a later observation shows that
+ * the host is not shutting down. Or a run has just brought a node up, which would not be started after a reboot until the next heartbeat
+ * shows it up.
  */
 export function listDoubtedHosts({ record, nodes, run, wallMs }: AutostartView): string[] {
   const hasEnded = run?.status.is === "ended" && Math.abs(wallMs - run.status.atMs) < STOPPED_FOR_MS;
@@ -126,7 +130,7 @@ export function listDoubtedHosts({ record, nodes, run, wallMs }: AutostartView):
 /** A node that should be running. */
 type DesiredUpNode = NodeView & { readonly known: DesiredNode };
 
-/** What a decision says, with the defaults left out. `waitsFor` stands for a state and a sentence. */
+/** A decision without its default fields. `waitsFor` is short for the state `waiting` and a sentence that names what is awaited. */
 type Finding = Partial<AutostartDecision> &
   ({ readonly waitsFor: string } | Pick<AutostartDecision, "state" | "sentence">);
 
@@ -154,7 +158,7 @@ export function decideAutostart(view: AutostartView): AutostartDecision {
   return { ...defaults, state: "waiting", sentence: `Muster will start ${names}, and waits for ${waitsFor}`, ...rest };
 }
 
-/** Whether nothing is to be started, or the cluster is not free for it. */
+/** Returns a finding if nothing is to be started, or the cluster is not free for a start. Otherwise returns null. */
 function findOtherWork(
   view: AutostartView,
   desiredUp: readonly DesiredUpNode[],
@@ -163,7 +167,7 @@ function findOtherWork(
 ): Finding | null {
   const { run, job, record } = view;
   const open = run?.status.is === "ended" ? null : run;
-  // The next job aborts it.
+  // A paused run that an unattended job has left behind. The next job aborts it.
   const isLeftOver = open?.isUnattended && open.status.is === "paused" && !isCausedBy(open.status, "person");
   if (job?.isOwn && open?.verb === "stop" && open.status.is === "running")
     return {
@@ -174,7 +178,7 @@ function findOtherWork(
   const isAboutToStart = job?.isOwn && (!open || isLeftOver);
   if (isStarting || isAboutToStart)
     return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? job?.id}` };
-  // Its nodes may have come up after all. One more start then finishes the phases that are left.
+  // The nodes of that run may have come up after all. One more start then finishes the phases that are left.
   const mustFinish = isLeftOver && record.tried?.due.length && desiredUp.every(({ isNow }) => isNow === "up");
   const mustRestore = (isInterrupted(view) || isProxyRetryDue(view)) && view.nodes.every(({ isNow }) => isNow === "up");
   const interruption = decideInterruption(
@@ -200,7 +204,10 @@ function isInterrupted({ run, hasDebts, intents, record }: AutostartView): boole
   return Boolean(isOwnStart) && run?.status.is === "ended" && run.status.how === "aborted";
 }
 
-/** A start waits for no proxy, and after a blackout the proxy's host may be the last to boot. */
+/**
+ * Whether to start again, only to put servers back into a proxy. A start waits for no proxy, and after a blackout the proxy's host may be
+ * the last to boot.
+ */
 function isProxyRetryDue({ owesProxy, run, wallMs, nodes, personsJob }: AutostartView): boolean {
   if (!owesProxy || run?.status.is !== "ended" || !isVerbAmong(run.verb, ["start", "restart", "return"])) return false;
   const wasRestricted = run.isManual || run.unverified;
@@ -295,7 +302,7 @@ function chooseNodes(
   };
 }
 
-/** The requirements that a start relaxes for nodes that are meant to stay down. The definition limits how many may be missing. */
+/** Lists the requirements that a start overrides for nodes that are meant to stay down. The definition limits how many may be missing. */
 export function listAllowances(
   { record, nodes }: AutostartView,
   { requirements }: Definition,
@@ -320,7 +327,7 @@ const isServing = ({ nodes }: AutostartView, desiredUp: readonly DesiredUpNode[]
   nodes.some(({ isNow }) => isNow === "up") ||
   desiredUp.some(({ isNow, boot, known }) => isNow === "partial" && boot === known.boot);
 
-/** Null if the node may be tried once more. */
+/** Says why autostart no longer tries to start the node, or returns null if it may try once more. */
 function explainLimit({ node, host, boot, known }: DesiredUpNode, wallMs: number, maxTries = MAX_TRIES): string | null {
   const { count, starts, boots } = countTry(known.tries, boot ?? "", wallMs);
   if (starts === 0 && boots >= MAX_BOOTS)

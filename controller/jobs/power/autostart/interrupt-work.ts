@@ -1,6 +1,6 @@
 /**
- * Decides when a person's roll, restart, start, drain or patch gives way to autostart, because hosts have rebooted under it. Its job is
- * paused, its run is aborted, and the nodes that they had stopped are owed a start. A stop and a manual run never give way. Pure.
+ * Decides when a person's roll, restart, start, drain or patch gives way to autostart, because hosts have rebooted during it. The job is
+ * paused, the run is aborted, and autostart must start the nodes that they had stopped. A stop and a manual run never give way. Pure.
  */
 
 import { isUnattendedRequest } from "../../../cluster/plan/origin.ts";
@@ -22,7 +22,10 @@ export type Interruption =
 export const mayYield = ({ verb, options }: Job): boolean =>
   YIELDING_VERBS.includes(verb) && !isUnattendedRequest(options);
 
-/** Whether the job could give up a node on this host. Not while its reboot is open or has failed, or after a person's finished drain. */
+/**
+ * Whether the job could release a node on this host to autostart. It cannot while its reboot of the host is open or has failed, or after a
+ * person's finished drain.
+ */
 export function mayRelease(job: Job, cluster: string, host: string, drain: DrainedHost | undefined): boolean {
   const isDrainedByOther = drain && drain.by !== job.id;
   if (isDrainedByOther) return false;
@@ -34,7 +37,10 @@ export function mayRelease(job: Job, cluster: string, host: string, drain: Drain
   });
 }
 
-/** The next step towards a free cluster. Null if it is free, or the work goes on. `due`: the rebooted nodes that no run or job has stopped. */
+/**
+ * Returns the next step that frees the cluster for autostart, or null if it is free or the person's work goes on. `due` has the rebooted
+ * nodes that no run or job has stopped.
+ */
 export function decideInterruption(view: AutostartView, due: readonly NodeView[]): Interruption | null {
   const { personsJob: job, intents, nodes } = view;
   const run = view.run?.status.is === "ended" ? null : view.run;
@@ -61,21 +67,21 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
   const reason = `${listed([...new Set(cause.map(({ host }) => host))])} rebooted, and autostart starts ${view.cluster}`;
   if (job?.status.is === "running") return { do: "pause-job", id: job.id, reason: `${reason}; resume when it is up` };
   if (run) return run.status.is === "aborting" ? null : { do: "abort-run", id: run.id, reason };
-  // A drained node that has come up since its release is owed nothing.
+  // A drained node that has come up since its release needs no start.
   const owed = stoppedByWork.filter(
     ({ node, isNow }) => isNow !== "up" || readIntent(intents, node).stoppedBy !== undefined,
   );
   return job && owed.length > 0 ? { do: "release", id: job.id, nodes: owed } : null;
 }
 
-/** It runs although its host counts as drained, and no start can do without it. */
+/** Whether a node on a drained host runs in part, and has a role that no undrained node has, so that no start can do without it. */
 const isLastOfRole = ({ isNow, roles }: NodeView, nodes: readonly NodeView[]): boolean =>
   isNow === "partial" && roles.some((role) => nodes.every((other) => other.isDrained || !other.roles.includes(role)));
 
 const isStayingDown = ({ isNow, sinceMs }: NodeView): boolean =>
   isNow === "stopped" || (isNow !== "up" && sinceMs >= OWN_START_MS);
 
-/** The rebooted nodes for whose sake the work gives way. */
+/** Returns the rebooted nodes that make the person's work give way. Empty if the work goes on. */
 function findCause(
   view: AutostartView,
   run: RunSummary | null,

@@ -1,13 +1,13 @@
 /**
- * Decides whether autostart or the UPS first stops the nodes that have run on without a leader. If the others were started around them, their store
- * would regain its majority, and an older copy could be elected. Pure.
+ * Decides whether autostart or the UPS first stops the nodes that have run on without a leader. If the other nodes were started around
+ * them, the store that elects the leader would regain its majority, and an older copy could be elected. Pure.
  */
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import type { Plan, PlanOptions } from "../../../cluster/plan/plan-types.ts";
 import { LEADERLESS } from "../../../cluster/plan/run-options.ts";
 import type { AutostartView } from "./autostart-view.ts";
 
-/** A store that has its majority answers again within this time. */
+/** How long the start must have been refused. A store that has its majority answers again within this time. */
 const REFUSED_FOR_MS = 10_000;
 
 /** Whether only nodes that run without a leader keep this start from beginning, and have done so for long enough. */
@@ -23,7 +23,10 @@ export function needsLeaderlessStop(
   return refusedForMs >= REFUSED_FOR_MS && rules.length > 0 && rules.every((rule) => rule === "out-of-order");
 }
 
-/** The options of that stop. Null unless the start would pass after it, and would bring back every node that it stops. */
+/**
+ * Returns the options for stopping the nodes that run without a leader. Null unless the start would pass after that stop, and would bring
+ * back every node that it stops.
+ */
 export function chooseLeaderlessStop(
   { record, nodes, stuckForMs }: AutostartView,
   definition: Definition,

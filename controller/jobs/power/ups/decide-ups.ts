@@ -14,13 +14,13 @@ import { FIRST_HEARTBEAT_MS } from "../unattended.ts";
 import { type Battery, findRuntimeLeft, findStartBlocker, findStopReason, isMainsBack } from "./evaluate-battery.ts";
 import type { ClusterView, Site } from "./ups-site.ts";
 
-/** A second job takes what the first did not reach: a battery often outlasts its estimate. */
+/** How many stop jobs may reach their deadline. A second takes what the first did not reach, as a battery often outlasts its estimate. */
 const MAX_DEADLINES = 2;
-/** Also those that ended early, as at a takeover by a controller whose clock is behind. */
+/** The limit on all stop jobs, including those that ended early, as at a takeover by a controller whose clock is behind. */
 const MAX_STOP_ORDERS = 5;
-/** The deadline if neither the runtime nor the duration is known. */
+/** The deadline of a stop if neither the battery's runtime nor the stop's duration is known. */
 export const BLIND_STOP_MS = 600_000;
-/** Even with an empty battery, trying is better than giving up. */
+/** The shortest deadline of a stop. Even with an empty battery, trying is better than giving up. */
 const SHORTEST_STOP_MS = 30_000;
 /** How long a start waits for hosts, agents and needed clusters. */
 const START_WITHIN_MS = 3_600_000;
@@ -38,12 +38,12 @@ export type UpsAction =
       readonly without: readonly string[];
       readonly overrides: readonly string[];
       readonly withinMs: number;
-      /** Of a stop that only clears the way for the start. No host is powered off. */
+      /** The cluster's last leader. Set only for a stop that clears the way for the start, and powers off no host. */
       readonly lastLeader?: string;
       readonly reason: string;
     };
 
-/** Null: nothing is to be done now. */
+/** Returns the next action, or null if nothing is to be done now. */
 export function decideUps(site: Site): UpsAction | null {
   const { state, power, clusters } = site;
   const { outage } = state;
@@ -76,7 +76,7 @@ function isStopCurrent({ state: { outage }, clusters }: Site): boolean {
 const recordStop = (site: Site, reason: string): UpsAction =>
   append({ type: "ups-stop-decided", reason, clusters: listUnrecorded(site), afterJob: readNumber(site.jobs[0]) });
 
-/** An earlier record stays: by now the UPS itself may have stopped some of the nodes. */
+/** Lists the clusters that the outage must still record. An earlier record stays: by now the UPS may have stopped some of the nodes. */
 function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
   return clusters.filter(needsStop).flatMap((view) => {
     const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
@@ -96,7 +96,7 @@ function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
   });
 }
 
-/** A person has stopped the cluster. Some nodes have started since, as at a boot, and none of them serves. */
+/** Whether a person has stopped the cluster, and only some nodes have started since, as at a boot, none of which serves. */
 function hasOnlyUnexpectedNodes({ nodes, runs, intent }: ClusterView): boolean {
   const last = runs.find((run) => isWhole(run) && !(run.byUps && run.verb === "stop"));
   const states = nodes.map(({ isNow }) => isNow);
@@ -115,13 +115,13 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
   if (earlier) return abort(earlier, outage.reason);
   if (open.length > 0) return null;
   const made = site.jobs.filter((one) => isOfPhase(one, outage));
-  // A stop that has failed is planned again only as the last chance, not at each flap.
+  // A stop that has failed is planned again only in a forced shutdown, not each time the power comes and goes.
   const isLastChance = made.length === 0 && power.reading?.source === "forced";
   const isStuck = ({ runs: [last] }: ClusterView) =>
     last?.byUps &&
     last.verb === "stop" &&
     last.startedAtMs >= outage.sinceMs &&
-    // Hosts have been powered on since, so what made it fail may be gone.
+    // If hosts have been powered on since, the cause of the stop's failure may be gone.
     !site.jobs.some((one) => isByUps(one) && one.verb === "start" && readNumber(one) > readNumber(last.parentJob)) &&
     last.status.is !== "running" &&
     !(last.status.is === "paused" && isCausedBy(last.status, "controller")) &&
@@ -178,7 +178,7 @@ function accountForStop(clusters: readonly ClusterView[], outage: Outage): UpsEv
   };
 }
 
-/** In a forced shutdown it is shorter than the HOSTSYNC that doctor asks for. */
+/** Returns the time that a stop gets. In a forced shutdown it is shorter than the HOSTSYNC setting of NUT that `muster doctor` asks for. */
 function chooseDeadline({ config, power, stopMs }: Battery): number {
   const leftMs = findRuntimeLeft(power);
   const blindMs = power.reading?.source === "forced" ? BLIND_STOP_MS : (leftMs ?? BLIND_STOP_MS);
@@ -187,14 +187,14 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 }
 
 function continueStart(site: Site, outage: Outage): UpsAction | null {
-  // By its runs: a job also lists the clusters that only share a host which it powers on.
+  // Requested starts are counted by run steps, because a job also lists clusters that only share a host which it powers on.
   const { start: made = [], stop: stops = [] } = Object.groupBy(
     site.jobs.filter((one) => isOfPhase(one, outage)),
     ({ verb }) => verb,
   );
   if (listOpenUpsJobs(stops).length > 0) return null;
   const aborted = new Set([...made, ...stops].flatMap((one) => (hasEnded(one, "aborted") ? one.clusters : [])));
-  // A start that could not begin before such a stop is requested again, unless a person has aborted either.
+  // A start that could not begin before a stop of leaderless nodes is requested again, unless a person has aborted either job.
   const lastStop = readNumber(stops.find((one) => hasEnded(one, "done")));
   const starts = made.flatMap((one) =>
     one.steps
@@ -222,7 +222,10 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   return owed.some(awaitsHeartbeat) ? null : append(accountForStart(site, outage));
 }
 
-/** `without` names nodes of one cluster, which therefore gets its own job, before those of the clusters that need it. */
+/**
+ * Chooses the clusters of the next start job. `without` can name nodes of only one cluster, so such a cluster gets its own job, before the
+ * clusters that need it.
+ */
 function chooseNextStart(left: readonly OwedCluster[]): OwedCluster[] {
   const partial = left.filter(({ without }) => without.length > 0);
   const ready = left.filter(({ needs = [] }) => !partial.some(({ name }) => needs.includes(name)));
@@ -235,7 +238,7 @@ function accountForStart(site: Site, outage: Outage): UpsEventBody {
   const groups = Object.groupBy(owed, ({ runs, nodes, without }) => {
     const last = runs.find(isWhole);
     if (!isDone(last, "start") || readNumber(last?.parentJob) <= outage.afterJob) return "failed";
-    // It may have lost its power again while other clusters were waited for.
+    // The cluster may have lost its power again while other clusters were waited for.
     const missing = nodes.filter(({ node, isNow }) => isNow !== "up" && !without.includes(node));
     if (missing.length === 0) return "started";
     return missing.every(({ isNow }) => isNow === "unknown") ? "unknown" : "failed";
@@ -266,13 +269,16 @@ function accountForStart(site: Site, outage: Outage): UpsEventBody {
   };
 }
 
-/** Its start has just seen every node up. One whose agent has not reported yet would be called unseen. */
+/** Whether to wait for the first heartbeats after a start that has just seen every node up. Otherwise a node would be called unseen. */
 function awaitsHeartbeat({ runs, sinceRunMs, nodes, without }: OwedCluster): boolean {
   if (!isDone(runs[0], "start") || sinceRunMs >= FIRST_HEARTBEAT_MS) return false;
   return nodes.some(({ node, isNow }) => isNow === "unknown" && !without.includes(node));
 }
 
-/** Once, for nodes that the stop could not reach, and that now refuse the start. The definition refuses it while any node takes writes. */
+/**
+ * Stops the nodes that the outage's stop could not reach, and that now block the start. This is tried once. The definition refuses this
+ * stop while any node takes writes.
+ */
 function stopSurvivors(
   { name, nodes, runs, lastLeader, without }: OwedCluster,
   stops: readonly Job[],
@@ -286,7 +292,7 @@ function stopSurvivors(
   return { do: "stop", clusters: [name], without, overrides: [], withinMs: BLIND_STOP_MS, lastLeader, reason };
 }
 
-/** A node that stays down, and without which a start would fail over, have nothing to do, or only wait for its deadline. */
+/** Finds a node that stays down, and without which a start would fail over, have nothing to do, or only wait for its deadline. */
 function findLackingNode({ nodes, without }: OwedCluster): string | undefined {
   const down = nodes.filter(({ node, isNow }) => isNow !== "up" && without.includes(node));
   const areAllBlocked = nodes.every(({ startBlocker }) => startBlocker);
@@ -303,7 +309,7 @@ function abandonOutage(site: Site): UpsAction | null {
   return append({ type: "ups-outage-ended", verdict, started: [], failed: [...failed] });
 }
 
-/** The clusters that are started when power is back: also those that the battery did not last for. */
+/** Lists the clusters to start when power is back, including those that the battery did not last long enough to stop. */
 export function listOwed({ state, clusters }: Site): OwedCluster[] {
   return clusters.flatMap((view) => {
     const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
@@ -333,18 +339,18 @@ export function listUnstarted({ state: { last }, clusters }: Site): ClusterView[
     .filter(({ nodes }) => clusterState(nodes.filter(({ isDrained }) => !isDrained)) !== "up");
 }
 
-/** A person has stopped or started it since. */
+/** Whether a run that is not the UPS's has stopped, started or restarted the cluster since the outage recorded it. */
 const isTakenOver = ({ runs }: ClusterView, { afterRun }: StoppedCluster): boolean =>
   runs.some((run) => readNumber(run) > afterRun && !run.byUps && isWhole(run));
 
-/** Some node runs, or is about to. */
+/** Whether some node of the cluster runs, or is about to. */
 const isActive = ({ nodes, runs: [last], intent }: ClusterView): boolean =>
   nodes.some(({ isNow }) => isNow !== "stopped" && isNow !== "unknown") ||
   intent === "start" ||
   intent === "restart" ||
   (last?.status.is === "running" && last.verb !== "stop" && last.verb !== "drain");
 
-/** Hosts that are silent after a finished stop may be off. */
+/** Whether the cluster may still run. Silent hosts do not count after a finished stop, because they may be off. */
 const needsStop = (view: ClusterView): boolean =>
   isActive(view) || (clusterState(view.nodes) !== "stopped" && !isDone(view.runs.find(isWhole), "stop"));
 
