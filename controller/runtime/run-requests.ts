@@ -37,7 +37,7 @@ export interface StartRunRequest {
   readonly approval?: GivenApproval;
 }
 
-export interface StartJobRequest extends Omit<StartRunRequest, "cluster" | "order"> {
+export interface StartJobRequest extends Omit<StartRunRequest, "cluster" | "parentJob"> {
   readonly clusters: readonly string[];
 }
 
