@@ -20,6 +20,7 @@ export function listRebootedHosts({ phases }: Plan, { cluster, definition }: Kno
   return [...new Set(nodes.flatMap((node) => findNode(cluster, node)?.host ?? []))];
 }
 
+/** Lists the clusters, other than the one named `own`, that have a node on one of the hosts. */
 export const listOthersOn = (hosts: readonly string[], own: string, fleet: readonly Known[]): Cluster[] =>
   fleet.flatMap(({ cluster }) =>
     cluster.name !== own && cluster.nodes.some(({ host }) => hosts.includes(host)) ? [cluster] : [],
@@ -38,25 +39,34 @@ export function listRebootNeighbours(
   fleet: readonly Known[],
 ): Cluster[] {
   if (isRollHalf(verb) && isHostStep(options)) return [];
-  const neighbours = fleet.flatMap(({ cluster, definition }) => {
-    if (!clusters.includes(cluster.name) || !Object.keys(definition.actions).some((name) => isReboot(definition, name)))
-      return [];
-    // A job that powers off holds the units itself, so the definition need not know that option.
-    const { holdAutostart: _, ...set } = options.set ?? {};
-    const flags = withRunOptions(cluster, definition, options.powerOff ? set : options.set).options;
-    const procedure = definition.procedures[verb];
-    const parts =
-      procedure && "parts" in procedure ? procedure.parts.map((part) => definition.procedures[part]) : [procedure];
-    const { nodes = [], without } = resolvePlanOptions(cluster, definition, options);
-    const hosts = parts.flatMap((part) => {
-      if (!part || !("phases" in part)) return [];
-      const phases = part.phases.filter((phase) => isEnabledHere(definition, phase, flags));
-      if (!phases.some((phase) => [phase.do, phase.before, phase.after].some((name) => isReboot(definition, name))))
-        return [];
-      const isChosen = (name: string): boolean => !part.each || nodes.length === 0 || nodes.includes(name);
-      return cluster.nodes.flatMap(({ name, host }) => (isChosen(name) && !without.includes(name) ? [host] : []));
-    });
-    return listOthersOn(hosts, cluster.name, fleet);
+  const neighbours = fleet.flatMap((known) => {
+    const { name } = known.cluster;
+    if (!clusters.includes(name) || !hasRebootAction(known.definition)) return [];
+    return listOthersOn(listHostsThatMayReboot(known, verb, options), name, fleet);
   });
   return [...new Set(neighbours)];
+}
+
+const hasRebootAction = (definition: Definition): boolean =>
+  Object.keys(definition.actions).some((name) => isReboot(definition, name));
+
+/** Lists the hosts of all nodes that a request includes, if its procedure has an enabled phase that reboots. Hosts may be repeated. */
+function listHostsThatMayReboot({ cluster, definition }: Known, verb: Verb, options: PlanOptions): string[] {
+  // A job that powers off holds the units itself, so the definition need not know the option `holdAutostart`.
+  const { holdAutostart: _, ...setWithoutHold } = options.set ?? {};
+  const flags = withRunOptions(cluster, definition, options.powerOff ? setWithoutHold : options.set).options;
+  const procedure = definition.procedures[verb];
+  // A procedure either has phases of its own, or consists of other procedures.
+  const parts =
+    procedure && "parts" in procedure ? procedure.parts.map((part) => definition.procedures[part]) : [procedure];
+  const { nodes = [], without } = resolvePlanOptions(cluster, definition, options);
+  return parts.flatMap((part) => {
+    if (!part || !("phases" in part)) return [];
+    const phases = part.phases.filter((phase) => isEnabledHere(definition, phase, flags));
+    const actions = phases.flatMap((phase) => [phase.do, phase.before, phase.after]);
+    if (!actions.some((name) => isReboot(definition, name))) return [];
+    // Only a roll, which has `each`, can be limited to chosen nodes.
+    const isChosen = (name: string): boolean => !part.each || nodes.length === 0 || nodes.includes(name);
+    return cluster.nodes.flatMap(({ name, host }) => (isChosen(name) && !without.includes(name) ? [host] : []));
+  });
 }

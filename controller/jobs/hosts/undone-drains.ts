@@ -17,21 +17,25 @@ export function repeatUndoneDrains(
   const events = drains.flatMap((step): JobEventBody | JobEventBody[] => {
     const { state, cluster, nodes = [], work, index, repeats } = step;
     if (state !== "done" || !work || !isGuarded(step)) return [];
-    const last = findLastRun(cluster);
-    const other = last && last.parentJob?.id !== job.id ? last : null;
-    const isProofOld = other !== null || !beganAfterResume(work, job);
+    const lastRun = findLastRun(cluster);
+    const foreignRun = lastRun && lastRun.parentJob?.id !== job.id ? lastRun : null;
+    // After a run from outside this job, or after a resume, the drain's result is not trusted: each node must be seen stopped again.
+    const mustSeeStopped = foreignRun !== null || !beganAfterResume(work, job);
     const unexpectedlyUp = nodes.filter((node) => {
-      const seen = observeNode(cluster, node);
-      return (other || !work.unverified?.includes(node)) && (isProofOld ? seen !== "stopped" : seen === "running");
+      const observed = observeNode(cluster, node);
+      // A node that the drain itself never saw stopped counts only if a run from outside this job has acted since.
+      if (!foreignRun && work.unverified?.includes(node)) return false;
+      return mustSeeStopped ? observed !== "stopped" : observed === "running";
     });
     if (unexpectedlyUp.length === 0) return [];
-    const reason = other
-      ? `${other.id} may have started ${listed(unexpectedlyUp)} since the drain`
+    const reason = foreignRun
+      ? `${foreignRun.id} may have started ${listed(unexpectedlyUp)} since the drain`
       : `no longer seen stopped since the drain: ${listed(unexpectedlyUp)}`;
     if (repeats < MAX_REPEATS) return { type: "order-repeated", step: index, anew: [work.id], reason };
     const why = `${reason}, although the drain was repeated. Make sure that nothing else starts nodes there, then resume`;
     return pauseAt(job, step, { rule: "cluster-changed", why });
   });
+  // If any drain calls for a pause, none is repeated.
   const pause = events.find(({ type }) => type !== "order-repeated");
   return (pause ? [pause] : events).map(append);
 }

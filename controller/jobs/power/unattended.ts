@@ -26,7 +26,7 @@ const RESUME_AFTER_MS = 10_000;
  * The wait after a refused command before a new plan. An agent may refuse for a passing reason, such as a busy systemd, and planning again
  * at once would use up `MAX_RUNS`.
  */
-const REFUSAL_RESTS_MS = 30_000;
+const WAIT_AFTER_REFUSAL_MS = 30_000;
 /** The limit on the runs of one step. */
 const MAX_RUNS = 3;
 /** How often each host is powered on again. Mains power may fail several times, but a faulty host must not be cycled without end. */
@@ -35,7 +35,7 @@ const MAX_POWER_REPEATS = 5;
 export const FIRST_HEARTBEAT_MS = 30_000;
 
 export const UNATTENDED_POLICY: Partial<Policy> = {
-  decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherJobs, cutWaitsShort, answerRuns, makeWay],
+  decisions: [giveUpIfStopped, powerOnAgain, decideDeadline, abortOtherJobs, cutWaitsShort, handleRuns, makeWay],
 };
 
 /**
@@ -43,11 +43,12 @@ export const UNATTENDED_POLICY: Partial<Policy> = {
  * Autostart chooses again once its job has ended.
  */
 export const AUTOSTART_POLICY: Partial<Policy> = {
-  decisions: [endIfOutdated, decideDeadline, answerRuns],
+  decisions: [endIfOutdated, decideDeadline, handleRuns],
   findWaitReason: ({ clusters: [cluster = ""] }, _, { findAutostartChange }) => findAutostartChange(cluster),
   answerGap: (job, reason) => [endJob(job, "failed", `Given up, because ${reason}`)],
 };
 
+/** Ends a job of autostart once its choice of nodes is outdated. A run that a person has paused is left alone. */
 function endIfOutdated(job: Job, { findAutostartChange, findOpenRun }: Situation): JobEffect[] {
   const [cluster = ""] = job.clusters;
   const isOver = job.status.is !== "running" || job.steps.every(({ state }) => state !== "ahead" && state !== "open");
@@ -76,17 +77,17 @@ function giveUpIfStopped(job: Job, { findLastRun }: Situation): JobEffect[] {
  * device first, and switches only a host that is off.
  */
 function powerOnAgain({ status, steps }: Job, { findPresence, findOpenRun, wallMs }: Situation): JobEffect[] {
-  const ofPower = steps.filter(isPower).filter(({ verb }) => verb === "power-on");
+  const powerOnSteps = steps.filter(isPower).filter(({ verb }) => verb === "power-on");
   if (status.is !== "running") return [];
   // A later host is switched on only once the earlier ones are seen.
   const awaitsPower = (cluster: string): boolean =>
-    ofPower.some(({ state, clusters }) => state === "ahead" && clusters.includes(cluster));
+    powerOnSteps.some(({ state, clusters }) => state === "ahead" && clusters.includes(cluster));
   const isBlocked = ({ state, waiting, cluster }: RunStep): boolean =>
     state === "ahead"
       ? waiting !== null || awaitsPower(cluster)
       : state === "open" && findOpenRun(cluster)?.status.is === "paused";
   const blocked = steps.filter(isRun).filter(isBlocked);
-  const silent = ofPower.filter(({ state, work, host, clusters, repeats }) => {
+  const silent = powerOnSteps.filter(({ state, work, host, clusters, repeats }) => {
     const endedMs = state === "done" && work?.status.is === "ended" ? work.status.atMs : wallMs;
     const isLost = Math.abs(wallMs - endedMs) >= FIRST_HEARTBEAT_MS && findPresence(host) === "silent";
     return isLost && repeats < MAX_POWER_REPEATS && blocked.some(({ cluster }) => clusters.includes(cluster));
@@ -97,9 +98,11 @@ function powerOnAgain({ status, steps }: Job, { findPresence, findOpenRun, wallM
   return [append({ type: "order-repeated", step: silent[0].index, anew, reason })];
 }
 
+/** Makes an unattended stop abort the other jobs on its clusters, except those that only wait for a window and certain other stops. */
 function abortOtherJobs({ id, verb, who, clusters, status }: Job, { openJobs }: Situation): JobEffect[] {
   if (verb !== "stop" || status.is !== "running") return [];
-  // A later stop waits in line, and keeps its clusters down when the power is back.
+  // Another unattended stop is spared. So is a later stop with a deadline: it waits in line, and keeps its clusters down
+  // when the power is back.
   const isSpared = (other: Job): boolean =>
     other.verb === "stop" &&
     Boolean(isUnattendedRequest(other.options) || (other.deadline && readJobNumber(other.id) > readJobNumber(id)));
@@ -114,11 +117,11 @@ function abortOtherJobs({ id, verb, who, clusters, status }: Job, { openJobs }: 
 }
 
 /** Deals with the job's own paused runs, and aborts other runs that are in its way. */
-function answerRuns(job: Job, situation: Situation): JobEffect[] {
+function handleRuns(job: Job, situation: Situation): JobEffect[] {
   const { id, verb, who, status, steps } = job;
   return (status.is === "running" ? steps.filter(isRun) : []).flatMap((step): JobEffect[] => {
     const run = situation.findOpenRun(step.cluster);
-    if (run && step.state === "open") return answerPause(job, step, run, situation);
+    if (run && step.state === "open") return handlePausedRun(job, step, run, situation);
     if (!run || step.state !== "ahead" || !mustYield(run, job, situation)) return [];
     return [
       { do: "ask-run", run: run.id, request: { do: "abort", who, reason: `${id} must ${verb} ${step.cluster}` } },
@@ -130,50 +133,57 @@ function answerRuns(job: Job, situation: Situation): JobEffect[] {
  * Deals with a paused run by planning it again, unless the new plan would repeat a command whose goal was not seen, or that has no goal. In
  * that case the run is resumed to check again, or retries the command that was refused.
  */
-function answerPause(job: Job, { index, runs, cluster }: RunStep, run: Run, situation: Situation): JobEffect[] {
+function handlePausedRun(job: Job, { index, runs, cluster }: RunStep, run: Run, situation: Situation): JobEffect[] {
   const { id, status } = run;
   const definition = situation.clusters.get(cluster)?.definition;
   if (status.is !== "paused" || isCausedBy(status, "person") || !definition) return [];
   const silent = job.verb === "stop" ? listSilentNodes(situation, cluster, true) : [];
   const dropped = listDroppedPhases(job, run, definition);
-  const unproven = listUnproven(run, dropped, situation.wallMs);
-  const wouldRepeat = unproven.some((node) => !silent.includes(node));
-  const leftOut = unproven.length > 0 && { without: unproven };
+  const atRisk = listNodesAtRiskOfRepeat(run, dropped, situation.wallMs);
+  // A stop can plan again without its silent nodes, so their commands would not be repeated.
+  const wouldRepeat = atRisk.some((node) => !silent.includes(node));
+  const leftOut = atRisk.length > 0 && { without: atRisk };
+  const isBetweenCommands = currentPhase(run) && run.open.size === 0;
+  const mayPlanAgain = isBetweenCommands && !wouldRepeat && runs.length < MAX_RUNS;
   // This event makes the step `ahead` again, and the job's next turn aborts the run.
-  if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs.length < MAX_RUNS)
+  if (mayPlanAgain)
     return [append({ type: "order-repeated", step: index, anew: [id], reason: status.reason, ...leftOut })];
   const { node } = status;
   const step = currentPhase(run)?.phase.steps.get(node ?? "");
-  if (status.rule === "command-refused" && node !== null && step?.is === "ended" && step.ended.outcome === "refused") {
-    const restedMs = Math.abs(situation.wallMs - (run.issued.get(node)?.atMs ?? status.atMs));
-    if (restedMs < RESUME_AFTER_MS * step.attempt) return [];
+  const wasRefused = step?.is === "ended" && step.ended.outcome === "refused";
+  if (status.rule === "command-refused" && node !== null && wasRefused) {
+    const sinceCommandMs = Math.abs(situation.wallMs - (run.issued.get(node)?.atMs ?? status.atMs));
+    if (sinceCommandMs < RESUME_AFTER_MS * step.attempt) return [];
     return [{ do: "ask-run", run: id, request: { do: "retry", who: job.who, node } }];
   }
   const accept = status.rule === "roles-changed" ? [status.rule] : [];
-  // Which copy starts first is a person's decision.
+  // Only a stop accepts that the roles have changed, because a person must decide which copy starts first.
   if (accept.length > 0 && run.plan.verb !== "stop") return [];
   if (Math.abs(situation.wallMs - status.atMs) < RESUME_AFTER_MS * run.pauses) return [];
   return [{ do: "ask-run", run: id, request: { do: "resume", who: job.who, accept } }];
 }
 
-/** The nodes on which a new plan might run a command on top of what an earlier one did. */
-function listUnproven({ phases, status, issued }: Run, dropped: readonly string[], wallMs: number): string[] {
+/** Lists the nodes on which a new plan might repeat a command of this run. The phases in `dropped` do not count: a new plan lacks them. */
+function listNodesAtRiskOfRepeat(
+  { phases, status, issued }: Run,
+  dropped: readonly string[],
+  wallMs: number,
+): string[] {
   const rebooted = status.is === "paused" && status.rule === "host-rebooted" ? status.node : null;
   return phases.flatMap(({ plan, steps }, index) => {
-    const isUnproven = (node: string, step: Step): boolean => {
+    const isAtRisk = (node: string, step: Step): boolean => {
+      // If a phase has no goal, a new plan cannot see that its command has already run.
       if (step.is !== "ended") return plan.until === null && step.is === "seen" && step.command !== null;
       // A refused command has never begun. But if it runs once for each of several values, those for the earlier values have.
       if (step.ended.outcome === "refused" && !step.item)
-        return Math.abs(wallMs - (issued.get(node)?.atMs ?? wallMs)) < REFUSAL_RESTS_MS;
+        return Math.abs(wallMs - (issued.get(node)?.atMs ?? wallMs)) < WAIT_AFTER_REFUSAL_MS;
       if (plan.until === null) return true;
       const isSeenLater = phases
         .slice(index + 1)
         .some((later) => later.plan.until === plan.until && later.steps.get(node)?.is === "seen");
       return node !== rebooted && !isSeenLater;
     };
-    return dropped.includes(plan.name)
-      ? []
-      : [...steps].flatMap(([node, step]) => (isUnproven(node, step) ? node : []));
+    return dropped.includes(plan.name) ? [] : [...steps].flatMap(([node, step]) => (isAtRisk(node, step) ? node : []));
   });
 }
 
@@ -189,14 +199,17 @@ function listDroppedPhases({ verb, deadline }: Job, { cluster }: Run, definition
 /** Whether the job aborts a run that occupies one of its clusters. */
 function mustYield(
   { status, plan, parentJob, approval }: Run,
-  { verb, approval: own }: Job,
+  { verb, approval: jobApproval }: Job,
   { openJobs }: Situation,
 ): boolean {
-  const isUnattended =
+  const isRunUnattended =
     isStanding(approval) || openJobs.some(({ id, options }) => id === parentJob?.id && isUnattendedRequest(options));
-  if (own?.is === "autostart" && !isUnattended) return false;
-  // An unattended stop lets a person's stop go on, and the loss of power then pauses that.
-  if (status.is === "paused")
-    return verb === "stop" || ((isUnattended || plan.verb === "stop") && !isCausedBy(status, "person"));
+  // Autostart never aborts a person's run.
+  if (jobApproval?.is === "autostart" && !isRunUnattended) return false;
+  if (status.is === "paused") {
+    if (verb === "stop") return true;
+    // An unattended stop lets a person's stop go on, and the loss of power then pauses that run. So a start aborts a paused stop too.
+    return (isRunUnattended || plan.verb === "stop") && !isCausedBy(status, "person");
+  }
   return status.is === "running" && verb === "stop" && plan.verb !== "stop";
 }

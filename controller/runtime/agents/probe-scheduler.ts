@@ -33,6 +33,7 @@ export const IDLE_HEARTBEAT_MS = 30_000;
 interface WantedProbes {
   readonly node: string;
   readonly probes: readonly string[];
+  /** Only observations that carry at least this token count as answers. */
   readonly watermark: number;
   /** The probes must run once more at this monotonic time, even if nothing changes. */
   readonly confirmAtMs?: number;
@@ -112,13 +113,13 @@ export class ProbeScheduler {
       };
       if (!node) continue;
       const isConfirmedSoon = confirmAtMs !== undefined && Math.abs(confirmAtMs - clock.now()) < CONFIRMED_SOON_MS;
-      const waits = !isConfirmedSoon && probes.every(isAnsweredOrSlow);
+      const shouldBeginWatch = !isConfirmedSoon && probes.every(isAnsweredOrSlow);
       for (const probe of probes) {
         const declared = definition.probes[probe];
         if (!declared || isIntrusive(declared)) continue;
         // Probes that are not awaited are polled instead, except in a large cluster: polling thousands of hosts costs too much.
         if (awaited && !awaited.includes(probe) && !isLarge(cluster)) continue;
-        if (waits || this.#watches.findState(cluster.name, node, probe) !== "none")
+        if (shouldBeginWatch || this.#watches.findState(cluster.name, node, probe) !== "none")
           watched.set(node, (watched.get(node) ?? new Set<string>()).add(probe));
       }
       token = Math.max(token, watermark);
@@ -144,18 +145,18 @@ export class ProbeScheduler {
       const declared = findNode(cluster, node);
       if (!declared) continue;
       const { host } = declared;
-      const open = new Map<string, string>();
+      const dueKeyByProbe = new Map<string, string>();
       for (const probe of probes) {
         const isWatched = this.#watches.findState(cluster.name, declared, probe) === "accepted";
         const everyMs = definition.probes[probe]?.every ?? 0;
         const key = observationKey(cluster.name, node, probe);
-        const waitMs = this.#isLost(key, host) ? 0 : this.#dueIn(key, one, everyMs, isWatched);
-        if (waitMs <= 0) open.set(probe, key);
+        const waitMs = this.#hasAgentRestarted(key, host) ? 0 : this.#dueIn(key, one, everyMs, isWatched);
+        if (waitMs <= 0) dueKeyByProbe.set(probe, key);
         else nextMs = Math.min(nextMs, waitMs);
       }
-      if (open.size === 0) continue;
-      for (const key of open.values()) this.#mark(key, watermark, host);
-      due.set(host, [...(due.get(host) ?? []), { node, probes: [...open.keys()], watermark }]);
+      if (dueKeyByProbe.size === 0) continue;
+      for (const key of dueKeyByProbe.values()) this.#recordRequest(key, watermark, host);
+      due.set(host, [...(due.get(host) ?? []), { node, probes: [...dueKeyByProbe.keys()], watermark }]);
     }
     const sendAll = async (): Promise<void> => {
       for (const [i, [host, looks]] of [...due].entries()) {
@@ -202,37 +203,44 @@ export class ProbeScheduler {
       this.silent.set(host, reason);
       if (isPastDeadline(error)) this.late.add(host);
       else this.late.delete(host);
-      for (const { node, probes } of looks) for (const probe of probes) this.#failed(cluster.name, node, probe);
+      for (const { node, probes } of looks)
+        for (const probe of probes) this.#recordFailedCall(cluster.name, node, probe);
     }
   }
 
+  /** Returns the milliseconds until a probe must be requested. Zero or less means that it is due now. */
   #dueIn(key: string, { watermark, confirmAtMs }: WantedProbes, everyMs: number, isWatched: boolean): number {
     const { clock, observations, speed } = this.#dependencies;
     const requested = this.#requested.get(key);
     if (!requested || requested.watermark < watermark) return 0;
     const answered = observationId(observations, key) !== requested.before;
+    // A request without an answer is repeated only once it counts as lost.
     if (!answered) return requested.at + Math.max(PROBE_LOST_MS, PROBE_LOST_MS * Math.min(speed, 5)) - clock.now();
     const intervalMs = Math.max(PROBE_AGAIN_MS, PROBE_AGAIN_FLOOR_MS * speed, everyMs);
     const heardMs = Math.max(requested.at, observations.observations.get(key)?.receivedAt ?? 0);
+    // A watched probe is due when its reports stop coming. Any other probe is polled at the interval.
     const dueMs = isWatched ? heardMs + intervalMs * MISSED_REPORTS : requested.at + intervalMs;
-    const confirms = speed === 1 && confirmAtMs !== undefined && heardMs <= confirmAtMs && requested.at < confirmAtMs;
-    return (confirms ? Math.min(dueMs, confirmAtMs) : dueMs) - clock.now();
+    // A confirming probe is still needed if neither the last request nor the last report came after its time.
+    const isUnconfirmed = confirmAtMs !== undefined && heardMs <= confirmAtMs && requested.at < confirmAtMs;
+    const mustConfirm = speed === 1 && isUnconfirmed;
+    return (mustConfirm ? Math.min(dueMs, confirmAtMs) : dueMs) - clock.now();
   }
 
   /** Notes that the call did not arrive: the probe may be sent again after the usual interval, without waiting for an answer. */
-  #failed(cluster: string, node: string, probe: string): void {
+  #recordFailedCall(cluster: string, node: string, probe: string): void {
     const key = observationKey(cluster, node, probe);
     const requested = this.#requested.get(key);
+    // No observation has this id, so `#dueIn` treats the request as answered.
     if (requested) this.#requested.set(key, { ...requested, before: "not asked" });
   }
 
   /** Whether the agent has restarted since the probe was requested. It knows nothing of the requests to its earlier instance. */
-  #isLost(key: string, host: string): boolean {
+  #hasAgentRestarted(key: string, host: string): boolean {
     const instance = this.#requested.get(key)?.instance;
     return instance !== undefined && instance !== findInstance(this.#dependencies.observations, host);
   }
 
-  #mark(key: string, watermark: number, host: string): void {
+  #recordRequest(key: string, watermark: number, host: string): void {
     this.#requested.set(key, {
       watermark,
       instance: findInstance(this.#dependencies.observations, host),
@@ -251,7 +259,7 @@ function observationId(observations: ObservationStore, key: string): string {
   return observation ? `${observation.start}:${observation.sequence}` : "";
 }
 
-// Keeps the agents' watches equal to what runs wait for: starts, renews and ends them. A watch only makes observations arrive sooner, so
+// AgentWatches starts, renews and ends watches, so that they match what runs wait for. A watch only makes observations arrive sooner, so
 // a failed call is harmless: that host is polled, as an older agent is.
 
 /** How long a watch lasts without renewal, such as after the controller has become unavailable. */

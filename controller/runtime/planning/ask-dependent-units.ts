@@ -20,7 +20,7 @@ import type { Agents } from "../agents/agents.ts";
 import { Turns } from "../agents/turns.ts";
 import { needsAmong } from "./related-clusters.ts";
 
-/** Each call occupies a connection. */
+/** The number of hosts that are asked at once is limited, because each call occupies a connection. */
 const HOSTS_AT_ONCE = 128;
 const ERROR_CHARACTERS = 200;
 
@@ -54,30 +54,18 @@ export async function addDependentUnits(
 ): Promise<Plan> {
   if (isHurried(options)) return plan;
   const { known } = sources.clusters;
-  const stopped = listStoppedNodes(definition, plan);
-  const silent = new Set(
-    plan.nodes.flatMap(({ node, isNow }) => (isNow === "unknown" && plan.refused.length > 0 ? node : [])),
-  );
-  const own = cluster.nodes.filter(
-    ({ name, roles }) => stopped.has(name) && !silent.has(name) && listStoppedUnits(definition, roles).length > 0,
-  );
-  const countNodes = (host: string): number =>
-    sources.clusters
-      .listOn(host)
-      .flatMap((name) => known.get(name) ?? [])
-      .flatMap((one) => listNodesOn(one.cluster, host)).length;
-  const hosts = [...new Set(own.map(({ host }) => host))].filter((host) => countNodes(host) > 1);
+  const hosts = listHostsToAsk(sources, { cluster, definition }, plan);
   if (hosts.length === 0) return plan;
-  const turns = new Turns(HOSTS_AT_ONCE);
+  const callLimiter = new Turns(HOSTS_AT_ONCE);
   const answers = await Promise.all(
-    hosts.map(async (host) => ({ host, ...(await turns.take(() => askDependentNodes(sources.agents, host))) })),
+    hosts.map(async (host) => ({ host, ...(await callLimiter.take(() => askDependentNodes(sources.agents, host))) })),
   );
   const needs = needsAmong(known);
   const reported = answers.flatMap(({ host, found }) =>
     found.flatMap((one): UnitDependency[] => {
       const other = known.get(one.cluster)?.cluster;
-      // An agent may still know a node that has left its cluster file.
       if (!one.isActive || one.stoppedCluster !== cluster.name || !other) return [];
+      // An agent may still know a node that has left its cluster file.
       if (findNode(other, one.node)?.host !== host || findNode(cluster, one.stoppedNode)?.host !== host) return [];
       const isDeclared = allNeedsOf(needs, other.name).has(cluster.name);
       const { stoppedNode, node } = one;
@@ -93,6 +81,28 @@ export async function addDependentUnits(
   const warned = { ...plan, warnings: [...plan.warnings, ...unchecked] };
   if (found.length === 0) return warned;
   return isOfJob ? { ...warned, unitDependencies: found } : refuseDependentUnits(warned, found, options.overrides);
+}
+
+/** Lists the hosts on which the plan stops a unit, and which have another node that could depend on that unit. */
+function listHostsToAsk(
+  { clusters }: Sources,
+  { cluster, definition }: Pick<KnownCluster, "cluster" | "definition">,
+  plan: Plan,
+): string[] {
+  const stopped = listStoppedNodes(definition, plan);
+  // If the plan is refused anyway, no host is asked for the sake of a node whose state is unknown.
+  const ignored = new Set(
+    plan.nodes.flatMap(({ node, isNow }) => (isNow === "unknown" && plan.refused.length > 0 ? node : [])),
+  );
+  const nodesWithUnits = cluster.nodes.filter(
+    ({ name, roles }) => stopped.has(name) && !ignored.has(name) && listStoppedUnits(definition, roles).length > 0,
+  );
+  const countNodes = (host: string): number =>
+    clusters
+      .listOn(host)
+      .flatMap((name) => clusters.known.get(name) ?? [])
+      .flatMap((one) => listNodesOn(one.cluster, host)).length;
+  return [...new Set(nodesWithUnits.map(({ host }) => host))].filter((host) => countNodes(host) > 1);
 }
 
 /**

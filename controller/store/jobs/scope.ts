@@ -74,18 +74,21 @@ export function mustFitJob(request: JobScope, fleet: readonly { readonly cluster
       "bad-input",
       "--manual and --step are for a run of one cluster, without power, a deadline or a window: run the clusters one by one",
     );
-  if ((options.powerOff && !isHonoured("powerOff", verb)) || (options.powerOn && !isHonoured("powerOn", verb)))
+  const isPowerOffMisplaced = options.powerOff && !isHonoured("powerOff", verb);
+  const isPowerOnMisplaced = options.powerOn && !isHonoured("powerOn", verb);
+  if (isPowerOffMisplaced || isPowerOnMisplaced)
     throw new MusterError("bad-input", `--power-off is for stop and --power-on for start; this is a ${verb}`);
   if (options.byGroup && !isHonoured("byGroup", verb))
     throw new MusterError("bad-input", `--by-group is for a roll or a patch; this is a ${verb}`);
-  const unnamed =
+  const omittedCluster =
     options.wholeSite &&
     switchesPower(options) &&
     fleet.find(({ cluster }) => !request.clusters.includes(cluster.name));
-  if (unnamed)
-    throw new MusterError("bad-input", `the whole site includes ${unnamed.cluster.name}: ask again with --all`);
+  if (omittedCluster)
+    throw new MusterError("bad-input", `the whole site includes ${omittedCluster.cluster.name}: ask again with --all`);
   if (options.keepOn?.length && !options.powerOff) throw new MusterError("bad-input", "--keep-on needs --power-off");
-  if ((options.byTask || options.undo) && !changesHosts(verb) && request.clusters.length > 1)
+  const needsSingleCluster = (options.byTask || options.undo) && !changesHosts(verb);
+  if (needsSingleCluster && request.clusters.length > 1)
     throw new MusterError("bad-input", "--by-task and --undo are for one cluster at a time");
   validateDeadline(verb, options);
 }
@@ -108,7 +111,8 @@ const ONLY_A_JOB: Partial<Record<JobNeed, string>> = {
 };
 
 /**
- * Throws bad-input if the options do not fit a single run. A verb for hosts passes, because a definition may have a procedure of that name.
+ * Throws bad-input if the options do not fit a single run. It accepts a verb for hosts, such as drain, because a definition may have
+ * a procedure of that name.
  */
 export function mustFitRun(verb: Verb, options: PlanOptions): void {
   const need = findJobNeed({ ...options, verb, hasDeadline: hasDeadline(options) });
@@ -125,16 +129,21 @@ export function mustFitRun(verb: Verb, options: PlanOptions): void {
 function mustFitVerb(verb: Verb, options: PlanOptions): void {
   const { hosts, reboot, outage, parallel } = options;
   validateTaskOptions(verb, options);
-  const [lacking] = listLackingFlags(verb, options);
+  const [unsupportedFlag] = listLackingFlags(verb, options);
+  const isJobStep = isHostStep(options) || isRestartStep(options);
   // The steps of a job carry its options, and a stop with a deadline goes ahead with a warning.
-  if (lacking && !isHostStep(options) && !isRestartStep(options) && !options.resumes && !isHurried(options))
-    throw new MusterError("bad-input", `${lacking} has no effect on a ${verb}, so nothing was done; leave it out`);
+  const toleratesUnsupportedFlag = isJobStep || options.resumes || isHurried(options);
+  if (unsupportedFlag && !toleratesUnsupportedFlag)
+    throw new MusterError(
+      "bad-input",
+      `${unsupportedFlag} has no effect on a ${verb}, so nothing was done; leave it out`,
+    );
   if (options.keepOn?.length && !isHonoured("keepOn", verb))
     throw new MusterError("bad-input", "--keep-on needs --power-off");
-  const isForPatch = Boolean(reboot || outage?.length) && !isHonoured("reboot", verb);
-  if (isForPatch || (hosts?.length && !isHonoured("hosts", verb)))
+  const hasMisplacedPatchOption = Boolean(reboot || outage?.length) && !isHonoured("reboot", verb);
+  if (hasMisplacedPatchOption || (hosts?.length && !isHonoured("hosts", verb)))
     throw new MusterError("bad-input", `the options hosts, reboot and outage are for patch, not for ${verb}`);
-  if (parallel && !isHonoured("parallel", verb) && !isHostStep(options) && !isRestartStep(options))
+  if (parallel && !isHonoured("parallel", verb) && !isJobStep)
     throw new MusterError("bad-input", `--parallel is for patch and restart, not for ${verb}`);
 }
 
@@ -148,8 +157,9 @@ export function omitPower(
 ): PlanOptions {
   if (!powerOff) return options;
   const { holdAutostart, ...set } = options.set ?? {};
-  const isOfJob = holdAutostart !== undefined && !(cluster && "holdAutostart" in cluster.options);
-  return extendStepOrigin({ ...options, ...(isOfJob && { set }) }, { warnsOfBoot: true });
+  // `holdAutostart` is passed on to the run only if the cluster has an option of that name.
+  const isHoldForJobOnly = holdAutostart !== undefined && !(cluster && "holdAutostart" in cluster.options);
+  return extendStepOrigin({ ...options, ...(isHoldForJobOnly && { set }) }, { warnsOfBoot: true });
 }
 
 /** Lists the named clusters, and all clusters that share a host with them. The hosts in `spared` do not count. */

@@ -45,22 +45,28 @@ export function omitStoppedInTurn(
   found: readonly UnitDependency[],
   takesWholeHosts: boolean,
 ): UnitDependency[] {
-  const byStopped = Map.groupBy(found, ({ stoppedNode }) => stoppedNode);
-  const unprepared = new Set<UnitDependency>();
+  const byStoppedNode = Map.groupBy(found, ({ stoppedNode }) => stoppedNode);
+  const harmful = new Set<UnitDependency>();
+  // The loop simulates the plan, and `down` holds the nodes that are stopped at each point.
   const down = new Set<string>();
   const stop = (node: string): void => {
     down.add(node);
-    for (const one of byStopped.get(node) ?? [])
-      if (one.cluster !== plan.cluster || !down.has(one.node)) unprepared.add(one);
+    for (const dependent of byStoppedNode.get(node) ?? []) {
+      const isAlreadyDown = dependent.cluster === plan.cluster && down.has(dependent.node);
+      if (!isAlreadyDown) harmful.add(dependent);
+    }
   };
   for (const phase of plan.phases) {
-    const starts = !takesWholeHosts && runsAction(phase) && isStartAction(definition, phase.action, phase.until);
+    const startsNodes = !takesWholeHosts && runsAction(phase) && isStartAction(definition, phase.action, phase.until);
     if (stopsUnit(definition, phase)) {
-      for (const node of phase.mode === "parallel" ? phase.nodes : []) down.add(node);
+      // The nodes of a parallel phase stop together, so dependencies among them do no harm.
+      if (phase.mode === "parallel") for (const node of phase.nodes) down.add(node);
       for (const node of phase.nodes) stop(node);
-    } else for (const node of starts ? phase.nodes : []) down.delete(node);
+    } else if (startsNodes) {
+      for (const node of phase.nodes) down.delete(node);
+    }
   }
-  return [...unprepared];
+  return [...harmful];
 }
 
 /** Adds a refusal to the plan for each cluster that would lose nodes. */
@@ -70,10 +76,10 @@ export function refuseDependentUnits(plan: Plan, found: readonly UnitDependency[
     ([cluster, [first, ...more]]): Refusal[] => {
       if (!first) return [];
       const likewise = more.length > 0 ? `. The same holds for ${more.length} more of its nodes` : "";
-      const removed =
+      const removeAdvice =
         "that dependency is removed from the unit (Wants= with After= keeps the order of a boot), and systemctl daemon-reload has run there";
-      const declared = first.isDeclared ? "" : `${cluster} has needs: [${plan.cluster}] in its file, and `;
-      const together =
+      const needsAdvice = first.isDeclared ? "" : `${cluster} has needs: [${plan.cluster}] in its file, and `;
+      const jointCommand =
         plan.verb === "stop" || plan.verb === "restart"
           ? formatVerb(plan.verb, [cluster, plan.cluster])
           : `${formatVerb("drain", [], { hosts: [first.host] })}, or a patch`;
@@ -83,8 +89,8 @@ export function refuseDependentUnits(plan: Plan, found: readonly UnitDependency[
           message: `the stop of ${first.stoppedNode} would also stop ${first.node} of ${cluster}, because on ${first.host} ${first.because}${likewise}`,
           passesWhen:
             cluster === plan.cluster
-              ? removed
-              : `${removed}; or ${declared}the job stops those nodes first: ${together}`,
+              ? removeAdvice
+              : `${removeAdvice}; or ${needsAdvice}the job stops those nodes first: ${jointCommand}`,
           override: `${DEPENDENT_UNIT}:${cluster}`,
           risk: `stops nodes of ${cluster} without its checks or a hand-over, and may leave them stopped`,
         },

@@ -1,6 +1,6 @@
 /**
- * Refusals caused by requirements: each requirement of a step must hold before the first command, and no gate may need
- * more nodes than are left.
+ * Refuses a plan whose requirements are not met. A phase uses requirements in two ways. A guard (`requires`) must hold before each command,
+ * so the plan checks it in advance. A gate (`enough`) ends the phase, so it must not need more nodes than are left.
  */
 
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
@@ -35,35 +35,43 @@ export function requirementRefusals(
   boundNodes: BoundNodes,
 ): Refusal[] {
   const gates = new Set(phases.flatMap((phase) => phase.enough ?? []));
-  const counted = [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
-  const returns = findReturns(request, snapshot, phases);
+  const gateRefusals = [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
+  const returnPhases = findReturnPhases(request, snapshot, phases);
   const { undo, resumes } = request.options;
+  // An undo or a resume may itself bring about what the phase at `index` requires.
   const mayRepair = (name: string, index: number): boolean => {
-    if (returns.size > 0) return Boolean(undo || resumes);
+    if (returnPhases.size > 0) return Boolean(undo || resumes);
     // If no node is brought back, a condition that only later phases wait for will be as it is now.
     const { show } = request.definition.requirements[name] ?? {};
     return Boolean(undo) && (request.verb !== "roll" || phases.findIndex(({ until }) => until === show) < index);
   };
-  const guards = phases.flatMap((phase, index) =>
+  const guardRefusals = phases.flatMap((phase, index) =>
     (phase.requires ?? [])
-      .filter((name) => !isReachedByRun(request.definition, name) && !request.definition.requirements[name]?.crossedIf)
-      // A stop that continues an earlier one leaves this requirement to the run, which asks a person at the same point as before.
-      .filter(
-        (name) =>
-          !(
-            phase.part === "stop" &&
-            request.clusterRecord.isStoppedOnPurpose &&
-            isBrokenByStop(request.definition, name)
-          ),
-      )
+      .filter((name) => !isLeftToRun(request, phase, name))
       .flatMap((name) => {
         const isRepair = mayRepair(name, index);
-        const step = { phase, boundNodes, isRepair, isBack: (node: string) => (returns.get(node) ?? index) < index };
+        const step = {
+          phase,
+          boundNodes,
+          isRepair,
+          isBack: (node: string) => (returnPhases.get(node) ?? index) < index,
+        };
         return phase.nodes.flatMap((node) => guardRefusal(request, snapshot, name, node, step));
       }),
   );
-  const once = new Map([...counted, ...guards].map((refusal) => [`${refusal.rule} ${refusal.message}`, refusal]));
-  return offerOtherNodes(request, [...once.values()]);
+  const distinct = new Map(
+    [...gateRefusals, ...guardRefusals].map((refusal) => [`${refusal.rule} ${refusal.message}`, refusal]),
+  );
+  return offerOtherNodes(request, [...distinct.values()]);
+}
+
+/** Whether a guard is checked only by the run, and not in advance by the plan. */
+function isLeftToRun({ definition, clusterRecord }: PlanRequest, phase: PlannedPhase, name: string): boolean {
+  // `crossedIf` marks a minimum that the stop of a whole cluster must go below.
+  if (isReachedByRun(definition, name) || definition.requirements[name]?.crossedIf) return true;
+  // A stop that continues an earlier one leaves this requirement to the run, which asks a person at the same point as before.
+  const continuesStop = phase.part === "stop" && clusterRecord.isStoppedOnPurpose;
+  return Boolean(continuesStop) && isBrokenByStop(definition, name);
 }
 
 /** Adds advice to a roll's permanent refusals: the nodes that the cluster can spare can still be rolled. */
@@ -98,7 +106,7 @@ export function refuseGatesOfLeftOutPhases(request: PlanRequest, boundNodes: Bou
 }
 
 /** Maps each node that is stopped or unhealthy now to the index of the last phase of the turn that brings it back. */
-function findReturns(
+function findReturnPhases(
   { verb }: PlanRequest,
   snapshot: ClusterSnapshot,
   phases: readonly PlannedPhase[],
@@ -124,13 +132,17 @@ interface GuardedStep {
 function gateRefusal(request: PlanRequest, name: string, boundNodes: BoundNodes): Refusal[] {
   const requirement = request.definition.requirements[name];
   if (!requirement) return [];
-  const question = { ...common(request, name, boundNodes), self: null };
-  const never = neverHolds(question, requirement);
-  if (never === null) return [];
-  const relaxes = requirement.allBut !== undefined && neverHolds({ ...question, relaxed: true }, requirement) === null;
-  return [refusal(name, requirement, `the plan needs ${requirement.says}: ${never}`, relaxes ? name : null)];
+  const question = { ...buildRequirementInput(request, name, boundNodes), self: null };
+  const whyImpossible = neverHolds(question, requirement);
+  if (whyImpossible === null) return [];
+  const overrideHelps =
+    requirement.allBut !== undefined && neverHolds({ ...question, relaxed: true }, requirement) === null;
+  return [
+    refusal(name, requirement, `the plan needs ${requirement.says}: ${whyImpossible}`, overrideHelps ? name : null),
+  ];
 }
 
+/** Refuses the plan if the guard `name` does not hold for the command on the node `self`. The refusal is permanent if it never can. */
 function guardRefusal(
   request: PlanRequest,
   snapshot: ClusterSnapshot,
@@ -141,11 +153,11 @@ function guardRefusal(
   const requirement = request.definition.requirements[name];
   if (!requirement) return [];
   const question = {
-    ...common(request, name, boundNodes),
+    ...buildRequirementInput(request, name, boundNodes),
     self,
     down: [...listDrainedNodes(request), ...listGoingTogether(requirement, phase)].filter((node) => node !== self),
   };
-  const never = neverHolds(question, requirement);
+  const whyImpossible = neverHolds(question, requirement);
   const refuse = (why: string, isUnknown = false): Refusal[] => {
     const message = `${self} needs ${requirement.says}${isUnknown ? ", which Muster cannot confirm" : ""}: ${why}`;
     const override = requirement.overridable ? `${name}:${self}` : null;
@@ -155,12 +167,14 @@ function guardRefusal(
       ...(risk && { risk }),
       ...(isUnknown && { isUnknown }),
     };
-    return [never === null ? refused : { ...refused, passesWhen: declaredMore(request), isPermanent: true }];
+    return [
+      whyImpossible === null ? refused : { ...refused, passesWhen: adviseOnMissingNodes(request), isPermanent: true },
+    ];
   };
   // The failed node may be what spoils the cluster's health. The run checks that before each command.
   const isDeferred = isRepair && requirement.overridable && requirement.self !== "down";
-  // The cluster file alone decides this, without probes.
-  if (request.probing === "none" || isDeferred) return never === null ? [] : refuse(never);
+  // If nothing was probed or the check is deferred, only what the cluster file alone rules out is refused.
+  if (request.probing === "none" || isDeferred) return whyImpossible === null ? [] : refuse(whyImpossible);
   const evaluate = (node: string, condition: string): ConditionOnNode =>
     isBack(node) ? assume(requirement.enough === "none" ? "no" : "yes") : createEvaluator(snapshot)(node, condition);
   const verdict = evaluateRequirement({ ...question, evaluate }, requirement);
@@ -191,7 +205,7 @@ function describeRisk({ definition }: PlanRequest, name: string, { part }: Plann
 }
 
 /** Returns the `passesWhen` of a requirement for which waiting does not help, because the missing nodes are undeclared or left out. */
-function declaredMore({ cluster, definition, options }: PlanRequest): string {
+function adviseOnMissingNodes({ cluster, definition, options }: PlanRequest): string {
   const { restart } = definition.procedures;
   const suggestion =
     options.job === PATCH_JOB ? `add --outage ${cluster.name}` : `use ${formatVerb("restart", cluster.name)}`;
@@ -199,7 +213,11 @@ function declaredMore({ cluster, definition, options }: PlanRequest): string {
   return `the cluster has enough such nodes, and the plan leaves none of them out${whole}`;
 }
 
-const common = ({ cluster, definition, options }: PlanRequest, name: string, boundNodes: BoundNodes) => ({
+const buildRequirementInput = (
+  { cluster, definition, options }: PlanRequest,
+  name: string,
+  boundNodes: BoundNodes,
+) => ({
   cluster,
   definition,
   boundNodes,

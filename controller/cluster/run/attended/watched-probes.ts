@@ -16,6 +16,10 @@ import { listDownConditions, listExpectedStates } from "./out-of-turn.ts";
  */
 const PRECONDITION_AGE_MS = 3_000;
 
+/**
+ * Requests the probes that show whether a node stops out of turn, what has become of the `pending` commands, and whether their
+ * preconditions still hold. A pending command is one that Muster has shown for a person to run.
+ */
 export function listWatchedProbes(run: Run, input: DecisionInput, pending: readonly ShownCommand[]): Effect[] {
   const { definition } = input;
   const watch = (node: string, conditions: readonly (string | null | undefined)[]): Effect[] =>
@@ -29,28 +33,32 @@ export function listWatchedProbes(run: Run, input: DecisionInput, pending: reado
   ];
 }
 
+/** Requests again each probe that the pending commands depend on, once its observation is old. Intrusive probes are not repeated. */
 function listPreconditionProbes(run: Run, input: DecisionInput, pending: readonly ShownCommand[]): Effect[] {
   const { definition, speed } = input;
   const phase = run.phases[pending[0]?.command.phase ?? -1];
   if (!phase) return [];
   const nodes = pending.map(({ command }) => command.node);
   // With a watermark that no observation has, each precondition requests all that it reads.
-  const blind = { ...run, watermark: Number.MAX_SAFE_INTEGER };
-  const at = { ...input, timers: freshTimers };
+  const runWithoutObservations = { ...run, watermark: Number.MAX_SAFE_INTEGER };
+  const inputWithFreshTimers = { ...input, timers: freshTimers };
+  // An action with `each` runs one command for each value of a list, and that list is read from probes too.
   const each = definition.actions[phase.plan.action]?.each;
-  const ofValues = nodes.flatMap((node) => {
+  const forValueList = nodes.flatMap((node) => {
     const declared = findNode(run.cluster, node);
     return each && declared ? [{ node, probes: probesReadBy(definition, declared, [each.of]) }] : [];
   });
   const read = currentObservations(run, input);
-  const wanted = listPreconditionRequests(blind, at, phase, nodes).filter((effect) => effect.do === "probe");
-  return [...wanted, ...ofValues].flatMap(({ node, probes }): Effect[] => {
-    const old = probes.filter((probe) => {
+  const forPreconditions = listPreconditionRequests(runWithoutObservations, inputWithFreshTimers, phase, nodes).filter(
+    (effect) => effect.do === "probe",
+  );
+  return [...forPreconditions, ...forValueList].flatMap(({ node, probes }): Effect[] => {
+    const outdated = probes.filter((probe) => {
       const reading = read(node, probe);
       return (
         reading.seen && (reading.ageMs ?? 0) > PRECONDITION_AGE_MS * speed && !isIntrusive(definition.probes[probe])
       );
     });
-    return old.length > 0 ? [{ do: "probe", node, probes: old, watermark: run.watermark }] : [];
+    return outdated.length > 0 ? [{ do: "probe", node, probes: outdated, watermark: run.watermark }] : [];
   });
 }

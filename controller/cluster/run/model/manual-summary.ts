@@ -1,4 +1,4 @@
-/** Words what the verdict of a manual run adds: which steps Muster's probes confirmed, and where Muster took a person's word. Pure. */
+/** Writes the extra lines in the verdict of a manual run: which steps the probes confirmed, and which only a person did. Pure. */
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { spokenState } from "../../plan/node-states.ts";
 import { issuesCommands } from "../../plan/phase-kinds.ts";
@@ -8,19 +8,21 @@ import { shortList } from "./truncate-evidence.ts";
 export function summarizeManual(run: Run, definition: Definition): string[] {
   if (!run.options?.manual) return [];
   const { confirmed = [], disagreements = [] } = run.manual ?? {};
-  const opened = run.phases.flatMap(({ plan, steps }) => {
-    const hasGate = plan.kind !== "roll-call" && (plan.until !== null || !issuesCommands(plan));
-    const seen = [...steps].filter(([, { is }]) => hasGate && (is === "seen" || is === "already"));
+  const probedSteps = run.phases.flatMap(({ plan, steps }) => {
+    // Probes confirm nothing in the roll call, or in a phase whose commands have no goal to wait for.
+    const isProbed = plan.kind !== "roll-call" && (plan.until !== null || !issuesCommands(plan));
+    const seen = [...steps].filter(([, { is }]) => isProbed && (is === "seen" || is === "already"));
     return seen.map(([node]) => ({ node, name: plan.name }));
   });
-  const gates = [...Map.groupBy(opened, ({ name }) => name)].map(([name, steps]) => {
+  const probedPhases = [...Map.groupBy(probedSteps, ({ name }) => name)].map(([name, steps]) => {
     const nodes = shortList([...new Set(steps.map(({ node }) => node))]);
+    // The name of a phase may already include its nodes.
     return name.includes(`, ${nodes}`) ? name : `${name} (${nodes})`;
   });
-  const words = [...new Set(confirmed.map(({ action, node, who }) => `${action} on ${node} by ${who}`))];
+  const confirmedByPeople = [...new Set(confirmed.map(({ action, node, who }) => `${action} on ${node} by ${who}`))];
   return [
-    `Muster sent no command. Steps that its probes confirmed: ${gates.join("; ") || "none"}`,
-    ...(words.length > 0 ? [`Confirmed but not seen: ${shortList(words, "; ")}`] : []),
+    `Muster sent no command. Steps that its probes confirmed: ${probedPhases.join("; ") || "none"}`,
+    ...(confirmedByPeople.length > 0 ? [`Confirmed but not seen: ${shortList(confirmedByPeople, "; ")}`] : []),
     ...disagreements.map(
       (one) => `Disagreement in "${run.phases[one.phase]?.plan.name}": ${describeDisagreement(definition, one)}`,
     ),

@@ -1,7 +1,9 @@
 /**
- * Checks the binding again before each command of a stop's phase that selects by it. The leader may have moved to a
- * node of this phase, and must not stop before its replicas. The binding read when the phase began is enough for its
- * first command, as long as it is recent and no result or takeover came in between.
+ * Keeps a stop from taking down the leader before its replicas, if the lead moves during the run. A binding is a role that one node has at
+ * a time, such as the leader. A listing is a node's report of the cluster's members and their roles.
+ *
+ * If a phase of a stop selects its nodes by a binding, the binding is checked again before each command. What was read when the phase began
+ * is enough for its first command, as long as it is recent and no result or takeover came in between.
  */
 
 import type { Definition } from "../../../../shared/definition/schema.ts";
@@ -34,7 +36,7 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
   if (binding === null || !declared || !expected) return null;
   // Before the first stop of the phase, a listing without a bound node says nothing new: after a stop that failed
   // halfway there may be none.
-  const isFirst = [...phase.steps.values()].every((step) => step.is === "ahead");
+  const isBeforeFirstStop = [...phase.steps.values()].every((step) => step.is === "ahead");
   const readObservation = currentObservations(run, input);
   const seen = resolveBinding(run.cluster, input.definition, binding, readObservation);
   if (seen.is === "seen" && differs(expected, seen)) {
@@ -45,16 +47,17 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
   const reporters = candidates(run.cluster, declared).filter(
     ({ name }) => !run.plan.without.includes(name) && run.achieved.get(name)?.part !== "stop",
   );
-  const waiting = reporters.filter(({ name }) => {
+  const staleReporters = reporters.filter(({ name }) => {
     const reading = readObservation(name, declared.probe);
     return !reading.seen && reading.why === "stale";
   });
-  const stands =
-    isFirst || seen.is === "seen" || seen.is === "unknown" || isLedFromOutside(run.plan.verb, run.options, seen);
-  if (waiting.length === 0 && stands) return null;
+  // Either the listings confirm the expected node, or no listing could be read.
+  const isUncontradicted = seen.is === "seen" || seen.is === "unknown";
+  const mayProceed = isBeforeFirstStop || isUncontradicted || isLedFromOutside(run.plan.verb, run.options, seen);
+  if (staleReporters.length === 0 && mayProceed) return null;
   const timers = keepWaiting(input, "roles");
   if (countWaitedMs(input, "roles") > scaledDeadline(ROLES_WITHIN_MS, input.speed)) {
-    if (stands) return null;
+    if (mayProceed) return null;
     return pause(
       { ...input, timers },
       readPauseRule(`${binding}-${seen.is}`),
@@ -62,7 +65,7 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
       null,
     );
   }
-  const probed = waiting.length > 0 ? waiting : reporters;
+  const probed = staleReporters.length > 0 ? staleReporters : reporters;
   return {
     sentence: `Checking again who is ${binding}, before the next command of ${phase.plan.name}: waiting for ${shortList(probed.map((n) => n.name))}.`,
     timers,

@@ -148,7 +148,7 @@ export class UpsExecutor implements UpsApi {
     this.#changedAt = realTime.now();
     while (this.#monitor && !signal.aborted) {
       try {
-        await this.#turn();
+        await this.#carryOutDecisions();
         this.#failure = "";
       } catch (error) {
         this.#failure = describeError(error);
@@ -158,26 +158,25 @@ export class UpsExecutor implements UpsApi {
     }
   }
 
-  async #turn(): Promise<void> {
+  /** Carries out decisions until none is left. After probing nodes or checking hosts, it decides again before it writes an event. */
+  async #carryOutDecisions(): Promise<void> {
     const { planner, realTime } = this.#dependencies;
-    let isProbed = false;
+    let hasProbed = false;
     let blockers: readonly PowerBlocker[] | null = null;
     for (let action = this.#decide(); action; action = this.#decide()) {
       const event = action.do === "append" ? action.event : null;
-      if (event && event.type !== "ups-power-changed" && !isProbed) {
+      if (event && event.type !== "ups-power-changed" && !hasProbed) {
         // The event records which nodes run, so they are probed first.
         const probing = Promise.allSettled(this.#listNames().map((name) => planner.observeNodes(name)));
         await Promise.race([probing, realTime.sleep(PROBE_WITHIN_MS)]);
-        isProbed = true;
+        hasProbed = true;
       } else if (event?.type !== "ups-stop-ended") await this.#carryOut(action);
       else if (blockers === null) blockers = await this.#checkHosts(event.stopped ?? []);
       else if (blockers.length === 0) await this.#write(event);
-      else
-        await this.#write({
-          ...event,
-          powerObstacles: blockers,
-          verdict: `${event.verdict}. ${warnOfBlockers(blockers)}`,
-        });
+      else {
+        const verdict = `${event.verdict}. ${warnOfBlockers(blockers)}`;
+        await this.#write({ ...event, powerObstacles: blockers, verdict });
+      }
     }
   }
 
@@ -191,10 +190,9 @@ export class UpsExecutor implements UpsApi {
     const isOn = (host: string): boolean => {
       const presence = agentPresence(observations, host, clock.now());
       const switched = jobRegistry.traceHost(host)?.switched;
-      return (
-        presence.is === "present" &&
-        !(switched?.action === "power-off" && switched.boot === presence.lastSeen.heartbeat.boot)
-      );
+      if (presence.is !== "present") return false;
+      const isShuttingDown = switched?.action === "power-off" && switched.boot === presence.lastSeen.heartbeat.boot;
+      return !isShuttingDown;
     };
     return checkHostPower(this.#dependencies, {
       hosts: [...hosts].filter(isOn),
@@ -210,8 +208,8 @@ export class UpsExecutor implements UpsApi {
   #decide(): UpsAction | null {
     const { leadership, store, signal } = this.#dependencies;
     const { outage, power } = store.state.ups;
-    const isQuiet = !outage && [power, this.#monitor?.view.reading].every((one) => !one || one.source === "mains");
-    const site = !isQuiet && !signal.aborted && leadership.mayIssue() ? this.#readSite() : null;
+    const isAllOnMains = !outage && [power, this.#monitor?.view.reading].every((one) => !one || one.source === "mains");
+    const site = !isAllOnMains && !signal.aborted && leadership.mayIssue() ? this.#readSite() : null;
     return site && decideUps(site);
   }
 
@@ -238,19 +236,20 @@ export class UpsExecutor implements UpsApi {
     });
   }
 
-  /** Lists hosts to leave on: upsd's, which must switch the UPS, and (unless power goes anyway) any that the start would leave off. */
+  /** Lists the hosts to leave on: that of upsd, which must switch the UPS, and any that the start would not power on again. */
   #listKeptOn(names: readonly string[]): string[] {
     const { clusters, store, power, ups } = this.#dependencies;
-    const { outage, power: seen } = store.state.ups;
+    const { outage, power: lastPower } = store.state.ups;
     const upsd = parseUpsServer(ups?.config.server ?? "").host.toLowerCase();
     const nodes = names.flatMap((name) => {
       const { without = [] } = outage?.clusters.find(({ cluster }) => cluster === name) ?? {};
       return clusters.get(name).cluster.nodes.map((node) => ({ ...node, staysDown: without.includes(node.name) }));
     });
-    return [...Map.groupBy(nodes, ({ host }) => host)].flatMap(([host, there]) => {
-      const staysOff = !power.devices.programOf(host) || there.every(({ staysDown }) => staysDown);
+    return [...Map.groupBy(nodes, ({ host }) => host)].flatMap(([host, hostNodes]) => {
+      const staysOff = !power.devices.programOf(host) || hostNodes.every(({ staysDown }) => staysDown);
       const runsUpsd = `${upsd}.`.startsWith(`${host.toLowerCase()}.`) || host.toLowerCase().startsWith(`${upsd}.`);
-      return runsUpsd || (staysOff && seen?.source !== "forced") ? host : [];
+      // In a forced shutdown the power goes anyway, so only the host of upsd is left on.
+      return runsUpsd || (staysOff && lastPower?.source !== "forced") ? host : [];
     });
   }
 
@@ -284,13 +283,11 @@ export class UpsExecutor implements UpsApi {
     const known = names.flatMap((name) => clusters.known.get(name) ?? []);
     const { fullMs, shortestMs, unmeasured } = estimateStop(known, listRuns, ups.config.powerOff);
     return {
-      ...{
-        config: ups.config,
-        power: this.#monitor.view,
-        state: store.state.ups,
-        stopMs: fullMs ?? shortestMs,
-        unmeasured,
-      },
+      config: ups.config,
+      power: this.#monitor.view,
+      state: store.state.ups,
+      stopMs: fullMs ?? shortestMs,
+      unmeasured,
       clusters: names.map((name) => this.#viewCluster(name, listRuns(name))),
       jobs: jobs.all(),
       unchangedMs: realTime.now() - this.#changedAt,
@@ -307,20 +304,17 @@ export class UpsExecutor implements UpsApi {
     const occupant = this.#dependencies.jobs.findOccupant(name);
     // The open stop of a paused restart or patch does not make "stopped" the desired state of the cluster.
     const hasOpenRun = runs[0]?.parentJob?.id === occupant?.job.id && runs[0]?.status.is !== "ended";
-    const work = [
-      occupant &&
-        (occupant.job.status.is === "running" || hasOpenRun) &&
-        !occupant.rests && { ...occupant.job, byUps: isByUps(occupant.job) },
-      runs[0],
-    ].filter((one) => !!one);
+    const isJobActive = occupant && (occupant.job.status.is === "running" || hasOpenRun) && !occupant.rests;
+    const work = [isJobActive && { ...occupant.job, byUps: isByUps(occupant.job) }, runs[0]].filter((one) => !!one);
     const { requirements = {}, options = {} } = this.#dependencies.clusters.known.get(name)?.definition ?? {};
+    // These rules cannot be overridden for a node, but an override of the whole rule allows some nodes to be missing.
     const allowances = Object.entries(requirements).flatMap(([rule, { allBut, overridable }]) =>
       allBut && !overridable ? rule : [],
     );
-    const open = work.find((one) => !one.byUps && one.status.is !== "ended");
+    const openWork = work.find((one) => !one.byUps && one.status.is !== "ended");
+    const openPatch = openWork && "steps" in openWork && openWork.verb === "patch" ? openWork : null;
     // A patch that has stopped its whole cluster may start it again at any moment, so it counts as a restart.
-    const isOutage = open && "steps" in open && open.verb === "patch" && hasStartAhead(open, name);
-    const intent = isOutage ? "restart" : (open?.verb ?? null);
+    const intent = openPatch && hasStartAhead(openPatch, name) ? "restart" : (openWork?.verb ?? null);
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
     const listNeeds = () => this.#listNeeds(name);

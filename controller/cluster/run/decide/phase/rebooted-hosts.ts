@@ -27,19 +27,25 @@ export function pauseIfRebooted(
   { plan, steps }: RunPhase,
   decided: Decision,
 ): Decision {
-  const advances = decided.effects.some((effect) => effect.do === "append");
+  const appendsEvent = decided.effects.some((effect) => effect.do === "append");
   const startsAnother = plan.part === "start" && decided.effects.some(isFirstAttempt);
-  if ((advances && !startsAnother) || plan.until === null || isReboot(input.definition, plan.action)) return decided;
+  // A decision that records an event goes ahead unchecked, unless it starts another node.
+  if (appendsEvent && !startsAnother) return decided;
+  // A phase without a goal has nothing to lose, and a phase that reboots hosts expects the reboot.
+  if (plan.until === null || isReboot(input.definition, plan.action)) return decided;
   const probeRequests: Effect[] = [];
   for (const [node, step] of steps) {
-    if (step.is !== (issuesCommands(plan) ? "ended" : "ahead") || !hasRebooted(run, input, node)) continue;
+    // A step waits for its goal once its command has ended, or from the beginning if the phase has no commands.
+    const awaitsGoal = step.is === (issuesCommands(plan) ? "ended" : "ahead");
+    if (!awaitsGoal || !hasRebooted(run, input, node)) continue;
     const goal = evaluateNode(run, input, node, plan.until);
     if (goal.verdict.holds === "yes") continue;
-    const stopped = goalOf(input.definition, "stop");
-    const down = stopped === null ? null : evaluateNode(run, input, node, stopped);
+    const stopGoal = goalOf(input.definition, "stop");
+    const down = stopGoal === null ? null : evaluateNode(run, input, node, stopGoal);
     probeRequests.push(goal.probeRequest, ...(down ? [down.probeRequest] : []));
     const isDown = down?.verdict.holds === "yes" && isAnswered(run, input, goal);
-    if (!isDown && !(goal.verdict.holds === "no" && isUndone(run, input, node, plan))) continue;
+    const needsPause = isDown || (goal.verdict.holds === "no" && isUndone(run, input, node, plan));
+    if (!needsPause) continue;
     const { what, state } = spokenState(input.definition, node, plan.until);
     const host = findNode(run.cluster, node)?.host;
     const reason = `the host ${host} has rebooted, and ${what} is not ${state}: ${truncateEvidence(goal.verdict.evidence)}`;
@@ -70,6 +76,7 @@ function awaitBoot(run: Run, input: DecisionInput, steps: RunPhase["steps"]): De
 export const hasRebooted = (run: Run, input: DecisionInput, node: string): boolean =>
   readBoot(run, input, node) === "new";
 
+/** Compares the boot of a node's host with the one that the run recorded. Another boot is "settling" for `BOOT_SETTLES_MS`, then "new". */
 function readBoot(run: Run, { observations, now, speed }: DecisionInput, node: string): "same" | "settling" | "new" {
   const before = run.boots?.get(node);
   const present = findObservedBoot(observations, run.cluster.name, node);
@@ -83,7 +90,10 @@ function isAnswered(run: Run, input: DecisionInput, { verdict, probeRequest }: N
   return probeRequest.probes.every((probe) => hasEnded(currentObservations(run, input)(probeRequest.node, probe)));
 }
 
-/** Whether nothing is left of the step's command, or of the stop that a check follows. */
+/**
+ * Whether the reboot has undone the work on a node that is not at its goal. In a phase with commands, it has if the node is not moving
+ * towards the goal. In a phase that only checks, it has if the run had already stopped the node and seen it at that goal.
+ */
 function isUndone(run: Run, input: DecisionInput, node: string, plan: PlannedPhase): boolean {
   if (issuesCommands(plan)) return underway(run, input, node, plan) === "no";
   const achieved = run.achieved.get(node);
