@@ -45,7 +45,7 @@ export async function describeKnown(office: Orchestrator): Promise<object> {
   const runs = [];
   for (const id of ["db.1", "db.2", "db.3"]) {
     const { plan, status, who, reason } = (await office.run(id)).run;
-    runs.push({ id, plan: encodePlan(plan), status, who, reason });
+    runs.push({ id, plan: encodePlan(plan), life: status, who, reason });
   }
   const { debts } = office.readClusterRecord("db");
   const autostart = office.autostart.describe("db");

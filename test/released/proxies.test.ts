@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { brotliDecompressSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { decodeEvent } from "../../controller/cluster/codec/stored-events.ts";
 import { decodeBody } from "../../controller/journal/journal-entry.ts";
 import { JOURNAL_STREAM, SNAPSHOT_STREAM } from "../../controller/journal/streams.ts";
 import { isKnown } from "../../controller/store/known-events.ts";
@@ -33,7 +34,7 @@ test("every event is understood, and the snapshot leads to the same state as all
   const { stage } = openRecording();
   const events = stage.nats
     .all(JOURNAL_STREAM, "muster.journal.>")
-    .map(({ bytes }) => decodeBody(Buffer.from(bytes).toString()).event);
+    .map(({ bytes }) => decodeEvent(decodeBody(Buffer.from(bytes).toString()).event));
   expect(events.filter((event) => !isKnown(event))).toEqual([]);
   const ofBoots = ["nodes-seen", "nodes-forgotten", "autostart-tried"];
   const ofProxies = ["proxy-command-issued", "proxy-command-ended", "proxies-drained", "proxies-routed"];
