@@ -52,7 +52,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
     const live = planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, realTime) : planning));
     if (live?.refused.length === 0) return live;
     if (live) refusals.set(name, live.refused);
-    const silent = unattended ? [] : listSilentNodes(jobRegistry.readSituation(), name, Boolean(planning));
+    const silent = unattended ? [] : listSilentNodes(jobRegistry.readSituation(), name, true);
     const awaited = silent.filter((node) => !own.without.includes(node));
     if (awaited.length > 0) silences.push(warnOfSilence(name, awaited, scope.clusters.length === 1));
     if (!unattended)
@@ -106,17 +106,17 @@ function describeDelay(open: Run | null | undefined, reason: string): string {
 }
 
 /**
- * Lists the nodes whose agents are silent, or none if all of them are. An agent that was never heard counts only if `wasAsked`, because a
- * new leader may not hear an agent before it has probed it.
+ * Lists the nodes whose agents are silent, or none if all of them are. An agent that was never heard counts only with `includeUnheard`:
+ * a new leader may not hear an agent before it has probed it, which may warrant a warning, but not that its node is left out.
  */
 export function listSilentNodes(
   { clusters, findPresence, observeNode }: Situation,
   cluster: string,
-  wasAsked: boolean,
+  includeUnheard: boolean,
 ): string[] {
   const nodes = clusters.get(cluster)?.cluster.nodes ?? [];
   const isUnheard = (host: string): boolean =>
-    findPresence(host) === "silent" || (wasAsked && findPresence(host) === "never-seen");
+    findPresence(host) === "silent" || (includeUnheard && findPresence(host) === "never-seen");
   // After a boot, an agent may answer calls before its first heartbeat has arrived.
   const silent = nodes.filter(({ name, host }) => isUnheard(host) && observeNode(cluster, name) !== "running");
   return silent.length < nodes.length ? silent.map(({ name }) => name) : [];
