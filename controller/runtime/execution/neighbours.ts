@@ -76,7 +76,7 @@ export class Neighbours {
     if (!mayWaitForNeighbours(run.verb, run.options)) return [];
     const { observations, clock, realTime } = this.#sources;
     const job = this.#findJob(run.jobId);
-    const kept = listKeptBaselines(job);
+    const kept = new Set(listBaselines(job).map(({ cluster }) => cluster));
     const names = this.#listNames(run.cluster, job, run.options.overrides).filter((name) => !kept.has(name));
     if (names.length === 0) return [];
     const read = ({ cluster, definition }: Neighbour) =>
@@ -113,7 +113,7 @@ export class Neighbours {
     const { observations, clock, speed, clusters } = this.#sources;
     const job = this.#findJob(run.parentJob?.id);
     const baselines = new Map(
-      [...listBaselines(job), ...(run.plan.neighbourBaselines ?? [])].map((one) => [one.cluster, one]),
+      [...listBaselines(job, run.startedAtMs), ...(run.plan.neighbourBaselines ?? [])].map((one) => [one.cluster, one]),
     );
     if (baselines.size === 0) return { losses: [], probeRequests: [], isComplete: true };
     const needs = needsAmong(clusters.known);
@@ -206,19 +206,17 @@ const listHosts = (neighbours: readonly Neighbour[]): string[] => [
   ...new Set(neighbours.flatMap(({ cluster }) => cluster.nodes.map(({ host }) => host))),
 ];
 
-/** Lists the baselines of all runs of a job, the oldest first. */
-const listBaselines = (job: Job | undefined): NeighbourBaseline[] =>
-  (job ? listRuns(job) : [])
-    .flatMap(({ neighbourBaselines = [] }) => neighbourBaselines)
-    .sort((a, b) => a.token - b.token);
-
 /**
- * Lists the clusters whose baseline is still valid. Once a person has answered a neighbour's loss, the job goes on from the state that it
- * finds next.
+ * Lists the baselines of a job's runs that were still valid at `atMs`, the oldest first. Once a person has answered a neighbour's loss, the
+ * job goes on from the state that it finds next. That gives no new baseline if the neighbour is wholly down.
  */
-function listKeptBaselines(job: Job | undefined): Set<string> {
-  const newest = new Map(listBaselines(job).map(({ cluster, token }) => [cluster, token]));
-  for (const { answeredClusters = [], watermark } of job ? listRuns(job) : [])
-    for (const name of answeredClusters) if ((newest.get(name) ?? 0) < watermark) newest.delete(name);
-  return new Set(newest.keys());
+function listBaselines(job: Job | undefined, atMs = Number.POSITIVE_INFINITY): NeighbourBaseline[] {
+  const runs = job ? listRuns(job) : [];
+  const answers = runs.filter(({ answeredClusters, lastAtMs }) => answeredClusters?.length && lastAtMs <= atMs);
+  const isAnswered = ({ cluster, token }: NeighbourBaseline): boolean =>
+    answers.some(({ answeredClusters, watermark }) => token < watermark && answeredClusters?.includes(cluster));
+  return runs
+    .flatMap(({ neighbourBaselines = [] }) => neighbourBaselines)
+    .filter((baseline) => !isAnswered(baseline))
+    .sort((a, b) => a.token - b.token);
 }

@@ -176,3 +176,16 @@ test("a stop with a deadline and a start go on", async () => {
   await exits(0, "stop keys --within 10m --yes");
   expect(listDown("keys")).toHaveLength(3);
 });
+
+test("a job goes on after such an abort also if the neighbour is wholly down", async () => {
+  const { exits, onCommand, world, office, pass } = await open([KEYS, { ...DB, hosts: FAR }]);
+  onCommand("patch", "keys", () => {
+    if (world.patched.length === 0) for (const host of FAR) world.stopByHand(`db-${host}`);
+  });
+  await exits(5, "patch keys --yes");
+  await exits(0, `abort ${office().runs("keys")[0]?.id}`);
+  await pass(5_000);
+  await exits(0, "resume order.1");
+  await exits(0, "watch order.1");
+  expect(world.patched).toHaveLength(3);
+});
