@@ -51,6 +51,8 @@ export const LIMITS = {
   digestedBytes: 16 * MIB,
   /** The memory map of one process: a million mappings. */
   mappingsBytes: 128 * MIB,
+  /** For an agent to find its servers' packages. dpkg reads the file list of every package, which may not be cached. */
+  serverPackagesMs: 25_000,
   /** A server's own file of settings or variables. A vendor's sample with all its comments has some tens of KiB. */
   serverSettings: { bytes: 512 * KIB, tokens: 50_000 },
   /** Entries of a folder with files of settings. */

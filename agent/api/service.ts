@@ -20,6 +20,7 @@ import type { Fence as WireFence } from "../../shared/wire/generated/muster/agen
 import type { HostFactsResponse } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
 import type { Look as WireLook } from "../../shared/wire/generated/muster/agent/v1/Look.ts";
 import type { RunningServers } from "../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
+import type { ServerPackages } from "../../shared/wire/generated/muster/agent/v1/ServerPackages.ts";
 import type { Command, Outcome } from "../commands/command-outcome.ts";
 import type { Commands } from "../commands/commands.ts";
 import type { Fence, FenceToken } from "../commands/fence.ts";
@@ -42,6 +43,7 @@ export interface AgentServiceDependencies {
   readonly hostFacts: () => Promise<HostFactsResponse>;
   readonly controlUnits?: () => string[];
   readonly findServers?: () => Promise<RunningServers>;
+  readonly findServerPackages?: () => Promise<ServerPackages>;
   /** Left out on a host whose nodes run without systemd. */
   readonly findDependents?: ((nodes: readonly NodeRef[]) => Promise<DependentNodes>) | undefined;
   readonly tryLaunch?: TryLaunch | undefined;
@@ -89,6 +91,7 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
         hostCommands: HOST_ACTIONS.map((action) => describeHostCommand(commands.patching, action)),
         controlUnits: dependencies.controlUnits?.() ?? [],
         servers: (request.withServers && (await dependencies.findServers?.())) || null,
+        serverPackages: (request.withPackages && (await dependencies.findServerPackages?.())) || null,
         dependents: request.withDependents
           ? ((await dependencies.findDependents?.(dependencies.listNodes?.() ?? [])) ?? { found: [], error: "" })
           : null,

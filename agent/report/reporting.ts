@@ -21,6 +21,7 @@ import { ANNOUNCE_SPREAD_MS, agentSubject, PRESENCE_REQUEST } from "../../shared
 import { type AgentBeat, agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
 import type { HostFactsResponse } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
 import type { RunningServers } from "../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
+import type { ServerPackages } from "../../shared/wire/generated/muster/agent/v1/ServerPackages.ts";
 import type { ProbeService } from "../api/api-types.ts";
 import { listNodeUnits } from "../commands/resolve-command.ts";
 import { systemAccounts } from "../host/accounts.ts";
@@ -93,6 +94,7 @@ export interface Reporting {
   hostFacts(): Promise<HostFactsResponse>;
   /** Never rejects. */
   findServers(): Promise<RunningServers>;
+  findServerPackages(): Promise<ServerPackages>;
   /** Call this right before a command of the node. */
   markLogs(node: NodeRef, command: string): Promise<void>;
   /** Announces this agent soon. */
@@ -218,6 +220,8 @@ export function createReporting(options: ReportingOptions): Reporting {
     degraded,
     announce,
     findServers: () => findRunningServers(probes, config.power.ignoreServers),
+    findServerPackages: async () =>
+      (await import("../packages/server-packages.ts")).findServerPackages(nodes.all(), probes, over),
     markLogs: (node, command) => markLogs(node, command, probes, over),
     hostFacts: async () => {
       const units = config.rehearsal ? [] : listProductUnits(nodes.all(), definitions.definitions, probes);

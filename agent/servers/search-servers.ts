@@ -230,7 +230,7 @@ function readSettings(
 }
 
 /** systemd refuses a name that can be no unit. */
-const UNIT_NAME = /^[\w:.\\-]+(@[\w:.\\@-]+)?$/;
+export const UNIT_NAME = /^[\w:.\\-]+(@[\w:.\\@-]+)?$/;
 
 const toSystemUnit = ({ unit, command }: NextStart): SystemUnit => ({
   names: [...new Set([unit.Id, ...unit.Names])].map(withoutSuffix),
@@ -246,5 +246,5 @@ const toSystemUnit = ({ unit, command }: NextStart): SystemUnit => ({
 });
 
 /** The words of a shell's script count as words of the command. */
-const splitScripts = (words: readonly string[]): string[] =>
+export const splitScripts = (words: readonly string[]): string[] =>
   words.flatMap((word, i) => (/^-[a-z]*c$/.test(words[i - 1] ?? "") ? word.split(/\s+/) : word));

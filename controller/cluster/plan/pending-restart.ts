@@ -90,8 +90,11 @@ export function findPendingRestart(
 export function readRelease(snapshot: ClusterSnapshot, node: ClusterNode): Release | null {
   const { version, series, upgradedBy } = findPendingRestart(snapshot, node, "up");
   if (version === "") return null;
-  return { version, series: upgradedBy ? version : (series ?? /\d+\.\d+/.exec(version)?.[0] ?? version) };
+  return { version, series: upgradedBy ? version : (series ?? readUsualSeries(version) ?? version) };
 }
+
+/** The release series where a definition does not say otherwise: the first two numbers of the version. */
+export const readUsualSeries = (version: string): string | undefined => /\d+\.\d+/.exec(version)?.[0];
 
 /** Finds the first result of the probe on any node, and strips that node's options from it. */
 function findListing(snapshot: ClusterSnapshot, probe: string): { probe: string; reading: Reading }[] {

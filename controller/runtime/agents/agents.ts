@@ -6,6 +6,7 @@ import { type ClientReadableStream, connectivityState, type ServiceError } from 
 import { MusterError } from "../../../shared/errors.ts";
 import { channel, fromServiceError } from "../../../shared/grpc/channel.ts";
 import type { Certificates } from "../../../shared/identity/certificates.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import { AgentClient } from "../../../shared/wire/agent-client.ts";
 import type { Command as WireCommand } from "../../../shared/wire/generated/muster/agent/v1/Command.ts";
 import type { CommandUpdate } from "../../../shared/wire/generated/muster/agent/v1/CommandUpdate.ts";
@@ -18,7 +19,7 @@ import { CallPace, Turns } from "./turns.ts";
 
 export type { CommandUpdate, HostFacts, WireCommand };
 
-/** Every call except `watch` returns at once, so a slower answer counts as none. */
+/** Every call except `watch` and a search for packages returns at once, so a slower answer counts as none. */
 export const CALL_WITHIN_MS = 5_000;
 /**
  * If a command ends within this time, the answer to `execute` includes its end. That saves further calls, which would add some milliseconds
@@ -71,7 +72,13 @@ export interface Agents {
   describe(
     host: string,
     routine?: boolean,
-    asked?: { readonly tasks: string[]; readonly cluster: string; readonly withDependents?: boolean },
+    asked?: {
+      readonly tasks: string[];
+      readonly cluster: string;
+      readonly withDependents?: boolean;
+      /** Also asks for `serverPackages`, which stays null if the agent is too old. */
+      readonly withPackages?: boolean;
+    },
   ): Promise<Description>;
   /** Asks which servers and commands run on a host. `servers` is null if the agent is too old to search. */
   findServers(host: string): Promise<Pick<Description, "servers" | "open">>;
@@ -129,7 +136,10 @@ export function connectAgents({
     describe: (host, routine, asked) =>
       call<Description>(
         host,
-        (c, deadline, done) => c.describe({ ...asked, fence: fence() }, { deadline }, done),
+        (c, usual, done) => {
+          const deadline = usual.getTime() + (asked?.withPackages ? LIMITS.serverPackagesMs : 0);
+          c.describe({ ...asked, fence: fence() }, { deadline }, done);
+        },
         routine,
       ),
     findServers: async (host) => {

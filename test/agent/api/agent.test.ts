@@ -240,6 +240,13 @@ describe("the fence", () => {
   });
 });
 
+test("looks for its servers' packages only on request", async () => {
+  const ask = (withPackages: boolean) =>
+    promised((done) => caller.client.describe({ fence: FENCE, withPackages }, { deadline: soon() }, done));
+  expect(await ask(false)).toMatchObject({ serverPackages: null });
+  expect(await ask(true)).toMatchObject({ serverPackages: { found: [], error: "" } });
+});
+
 test("says who it is, and which commands are open", async () => {
   await caller.execute("c.1/0/n1/slow/1");
   const described = await promised((done) => caller.client.describe({ fence: FENCE }, { deadline: soon() }, done));

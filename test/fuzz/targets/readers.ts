@@ -1,6 +1,7 @@
 /** All parsers of programs' output, and of HTTP answers. */
 
 import { readFileSync } from "node:fs";
+import { parseDpkgSearch } from "../../../agent/packages/file-owners.ts";
 import { convertToJson, encodeCommand, readReply } from "../../../agent/probes/kinds/op-msg.ts";
 import { parseError, parseReading, parseVariable } from "../../../controller/jobs/power/ups/nut-protocol.ts";
 import { findComplaint } from "../../../controller/runtime/agents/power-devices.ts";
@@ -103,6 +104,10 @@ export const readers: Targets = {
     for (const text of hostileTexts(["#TS:1\r\n*2\r\n$3\r\nDEL\r\n$1\r\na\r\n"], length, seed, TEXTS))
       for (const isWholeFile of [true, false]) chooseMarks(parseLogTail(Buffer.from(text), isWholeFile).writes);
   },
+  "dpkg-search": (seed, length) =>
+    hostileTexts(["a:amd64, b: /usr/bin/a\ndiversion by c from: /usr/bin/a\n"], length, seed, TEXTS).map(
+      parseDpkgSearch,
+    ),
   "rabbitmq-conf": (seed, length) => {
     const samples = ["listeners.tcp.a = ::1:5 # b\n", '[{rabbit,[{tcp_listeners,[{"a",1},{{1,2,3,4},5}]}]}].'];
     for (const text of hostileTexts(samples, length, seed, TEXTS))
