@@ -1,6 +1,6 @@
 /** Lists the files that are a node's server, whether it runs or not, from what its definition says of its programs. Changes nothing. */
 
-import { lstat, readdir, readlink } from "node:fs/promises";
+import { lstat, readdir, readlink, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, normalize, resolve } from "node:path";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
@@ -44,6 +44,7 @@ const REPLACED_SUFFIX = /(\.dpkg-(new|tmp)|;[0-9a-f]{8})$/;
 /** For one node. AtScale has the most, one or two for each of its services. */
 const MAX_PROGRAMS = 128;
 const MAX_LINKS = 8;
+const EXECUTABLE = 0o111;
 
 /** Leaves out the processes of containers, whose paths are not this host's. */
 export async function listProcesses(dependencies: ProbeDependencies, signal: AbortSignal): Promise<ProcessEntry[]> {
@@ -74,7 +75,7 @@ export async function listServerFiles(
       errors.push(`its units cannot be read: ${describeError(error)}`);
       return [];
     });
-    const running = listRunningPrograms(node, definition, programs, processes, dependencies);
+    const running = await listRunningPrograms(node, definition, programs, processes, dependencies);
     const stated = (await Promise.all(programs.paths.map(listInstalled))).flat();
     let found = [...new Set([...ofUnits, ...running, ...stated])].filter(isProgram);
     // A unit may hide its program in a script, and the server has not been seen running.
@@ -120,11 +121,16 @@ function describePrograms(node: NodeRef, definition: Definition, dependencies: P
 }
 
 /** The first word of a command that is a program of the server. It may follow an interpreter, or be part of a class path. */
-function findProgram(words: readonly string[], { names, folders }: Programs): string[] {
+async function findProgram(words: readonly string[], { names, folders }: Programs): Promise<string[]> {
   const paths = words.flatMap((word) => word.split(":")).filter(isProgram);
-  const isOwn = (path: string): boolean =>
-    names.includes(basename(path)) || folders.some((folder) => path.startsWith(`${folder}/`));
-  return paths.map(normalize).filter(isOwn).slice(0, 1);
+  for (const path of paths.map(normalize)) {
+    const isInFolder = folders.some((folder) => path.startsWith(`${folder}/`));
+    if (!isInFolder && !names.includes(basename(path))) continue;
+    // A data folder or a file of variables may have the server's name. A program that is gone may still be in a package.
+    const found = await stat(path).catch(() => null);
+    if (!found || (found.isFile() && (isInFolder || found.mode & EXECUTABLE))) return [path];
+  }
+  return [];
 }
 
 /** What the node's next start would run. */
@@ -142,27 +148,27 @@ async function listUnitPrograms(
   const units = [...new Set(all)].filter((unit) => UNIT_NAME.test(unit));
   const starts = units.length > 0 ? await readNextStarts(units, dependencies, signal) : [];
   const isUnnamed = programs.names.length + programs.folders.length === 0;
-  return starts.flatMap(({ command }) =>
-    isUnnamed ? command.slice(0, 1) : findProgram(splitScripts(command), programs),
-  );
+  if (isUnnamed) return starts.flatMap(({ command }) => command.slice(0, 1));
+  return (await Promise.all(starts.map(({ command }) => findProgram(splitScripts(command), programs)))).flat();
 }
 
 /** Where the agent searches for servers, it knows which process is this node's, and remembers its program after a stop. */
-function listRunningPrograms(
+async function listRunningPrograms(
   node: NodeRef,
   definition: Definition,
   programs: Programs,
   processes: readonly ProcessEntry[],
   { servers }: ProbeDependencies,
-): string[] {
+): Promise<string[]> {
   const site = definition.servers && servers?.describeSite(node, definition);
   const wanted = site ? { ...programs, names: [] } : programs;
   const dropSuffix = (file: string): string => file.replace(REPLACED_SUFFIX, "");
+  const ofProcesses = processes
+    .filter((one) => isNamed(one, wanted.names) || matchProcess(one, wanted.folders) === "under")
+    .map(({ exe, argv }) => findProgram([typeof exe === "string" ? dropSuffix(exe) : "", ...argv], wanted));
   return [
     ...(site?.servers ?? []).map(({ program }) => dropSuffix(program)),
-    ...processes
-      .filter((one) => isNamed(one, wanted.names) || matchProcess(one, wanted.folders) === "under")
-      .flatMap(({ exe, argv }) => findProgram([typeof exe === "string" ? dropSuffix(exe) : "", ...argv], wanted)),
+    ...(await Promise.all(ofProcesses)).flat(),
   ];
 }
 

@@ -33,9 +33,10 @@ interface Layout {
 const LAYOUTS: Readonly<Record<string, Layout>> = {
   "etcd behind a shell": {
     product: "etcd", roles: ["member"],
+    unowned: ["/var/lib/etcd/member"],
     servers: { etcd: ["/usr/bin/etcd"] },
     others: { bash: ["/usr/bin/bash"], "other-etcd": ["/opt/other/etcd"] },
-    units: { etcd: ["~/usr/bin/bash", "-c", "GOMAXPROCS=$(nproc) ~/usr/bin/etcd --name=a"], other: ["~/opt/other/etcd"] },
+    units: { etcd: ["~/usr/bin/bash", "-c", "cd ~/var/lib/etcd && GOMAXPROCS=$(nproc) ~/usr/bin/etcd"], other: ["~/opt/other/etcd"] },
     processes: [["etcd", "~/usr/bin/etcd", "etcd"], ["other", "~/opt/other/etcd", "etcd"]],
   },
   "Galera, packaged before /usr was merged": {
