@@ -87,7 +87,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
       "postgresql-14": ["/usr/lib/postgresql/14/bin/postgres"],
     },
     units: { patroni: ["~/usr/bin/patroni", "~/etc/patroni/config.yml"] },
-    processes: [["patroni", "~/usr/libexec/platform-python3.6", "python3 ~/usr/bin/patroni"]],
+    processes: [["patroni", "~/usr/libexec/platform-python3.6", "~/usr/bin/patroni ~/etc/patroni/config.yml"]],
   },
   "Ocient and LAT, not Java": {
     product: "ocient", roles: ["loader"],
