@@ -18,7 +18,7 @@ interface Asked {
 
 /** Whatever else a definition calls a procedure may take something down. */
 export const isDisruptive = (verb: Verb | "power-on" | HostAction): boolean =>
-  !isVerbAmong(verb, ["start", "return", "power-on"]);
+  !isVerbAmong(verb, ["start", "return", "power-on", "download"]);
 
 /** Why only a job can do it; null if a run can. */
 export function findJobNeed({

@@ -22,6 +22,8 @@ export const LIMITS = {
 
   /** What a probe's command prints, each of stdout and stderr. The longest listing seen has 100 KiB. */
   outputBytes: MIB,
+  /** The changes of packages that are recorded for one command on a host. */
+  packagesPerHost: 5_000,
   /** The output given to `muster parse`, which may be many times as long as an agent would read. */
   parsedBytes: 32 * MIB,
   /** A member list that is printed as YAML. Agents parse it, with little memory. */

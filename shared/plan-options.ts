@@ -113,7 +113,7 @@ export const PLAN_OPTIONS = {
     kind: "count",
     says: "patch, and the tasks of a restart or of its resume: hosts at once; 0: the default.",
     flag: "--parallel <n>",
-    help: "so many hosts at once: in an outage or for the tasks of a restart (default: 1), or unrelated ones in a patch (10)",
+    help: "so many hosts at once: in an outage (default: one, then the rest), for the tasks of a restart (1), or unrelated ones in a patch (10)",
     isExclusive: true,
     most: LIMITS.hostsPerJob,
   },

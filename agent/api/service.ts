@@ -24,7 +24,7 @@ import type { ServerPackages } from "../../shared/wire/generated/muster/agent/v1
 import type { Command, Outcome } from "../commands/command-outcome.ts";
 import type { Commands } from "../commands/commands.ts";
 import type { Fence, FenceToken } from "../commands/fence.ts";
-import { describeHostCommand } from "../commands/host-commands.ts";
+import { decodeHostCommand, describeHostCommand } from "../commands/host-commands.ts";
 import { ONLY_OBSERVES } from "../commands/node-guard.ts";
 import { inspectTask, listOfferedTasks } from "../commands/tasks.ts";
 import type { UnitHolds } from "../commands/unit-holds.ts";
@@ -104,7 +104,7 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       const given = parameters(request.parametersJson);
       const commandRequest =
         isHostAction(action) && !request.node?.cluster
-          ? { id, action, boot: typeof given.boot === "string" ? given.boot : "" }
+          ? decodeHostCommand(id, action, given)
           : { id, action, node: decodeNode(request.node), parameters: given };
       const command = await commands.execute(token, commandRequest);
       const endsWithinMs = Math.min(request.endsWithinMs, LIMITS.answerWaitsMs);

@@ -24,12 +24,12 @@ import {
 import { Output, type OutputFile } from "./execution/output.ts";
 import type { Runner } from "./execution/runner.ts";
 import type { Fence, FenceToken } from "./fence.ts";
-import { type HostCommandRequest, resolveHostCommand } from "./host-commands.ts";
+import { type HostCommandRequest, refuseUnreadDownload, resolveHostCommand } from "./host-commands.ts";
 import type { ClosedRuns } from "./ledger/closed-runs.ts";
 import type { Disk } from "./ledger/disk.ts";
 import { type Ledger, listExpiredRecords, summarizeLedger } from "./ledger/ledger.ts";
 import type { Ending, Intent } from "./ledger/record.ts";
-import { KeyedLock, type NodeGuard, WHOLE_HOST } from "./node-guard.ts";
+import { findTarget, KeyedLock, type NodeGuard } from "./node-guard.ts";
 import { PauseMonitor, tookTooLong } from "./pause-monitor.ts";
 import { type CommandRequest, type HostRules, isOfStop, resolveCommand } from "./resolve-command.ts";
 import type { UnitHolds } from "./unit-holds.ts";
@@ -117,7 +117,7 @@ export class Commands {
       if (this.#dependencies.closed.has(runOf(request.id))) return describeForgotten(request.id);
       this.#pauseMonitor.assertAwake();
       const { guard } = this.#dependencies;
-      const node = "node" in request ? request.node : WHOLE_HOST;
+      const node = findTarget(request);
       guard?.assertUnblocked(node, () => "node" in request && isOfStop(request, this.#dependencies.rules));
       guard?.beginCommand(node, request.id);
       try {
@@ -256,7 +256,7 @@ export class Commands {
     const intent: Intent = {
       kind: "intent",
       id: request.id,
-      ...("node" in request ? { cluster: request.node.cluster, node: request.node.node } : WHOLE_HOST),
+      ...findTarget(request),
       action: request.action,
       argv: [...resolved.argv],
       runner: runner.name,
@@ -276,8 +276,9 @@ export class Commands {
     const open = this.#track(intent);
     const output = await this.#makeOutput(open.output);
     log.info({ cmd: intent.id, argv: intent.argv, runner: runner.name }, "starting command");
-    const late = tookTooLong(clock.now() - askedMs);
-    const started = late ?? (await runner.start({ intent, argv: spec.argv, user: spec.user, output }));
+    const obstacle =
+      tookTooLong(clock.now() - askedMs) ?? ("node" in request ? null : refuseUnreadDownload(request, output));
+    const started = obstacle ?? (await runner.start({ intent, argv: spec.argv, user: spec.user, output }));
     switch (started.started) {
       case "no":
         this.#untrack(intent);

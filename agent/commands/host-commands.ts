@@ -2,11 +2,20 @@
  * Resolves the commands that patch, reboot and power off this host, and loads its tasks. They come from agent.yaml alone, and have no defaults.
  * An agent in a rehearsal must never run the configured ones.
  */
+
 import { existsSync, lstatSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { z } from "zod";
 import type { AgentConfig } from "../../shared/config/agent.ts";
-import { HOST_ACTIONS, type HostAction, PATCHING_KEYS, SIMULATED_COMMANDS } from "../../shared/config/patching.ts";
+import {
+  HOST_ACTIONS,
+  type HostAction,
+  PACKAGE_NAME,
+  PATCHING_KEYS,
+  SIMULATED_COMMANDS,
+} from "../../shared/config/patching.ts";
 import { MusterError } from "../../shared/errors.ts";
+import { LIMITS } from "../../shared/limits.ts";
 import { formatTaskAction } from "../../shared/tasks.ts";
 import type { HostCommand } from "../../shared/wire/generated/muster/agent/v1/HostCommand.ts";
 import { OR_PIN_USER, whyUnsafeForRoot } from "../host/unsafe-for-root.ts";
@@ -25,6 +34,38 @@ export interface HostCommandRequest {
   readonly action: HostAction;
   /** The boot in which the controller saw the host's nodes stopped. */
   readonly boot: string;
+  /** The id of the download whose packages the command uses. */
+  readonly download?: string | undefined;
+  /** For a download: the packages that stay as they are. */
+  readonly without?: readonly string[] | undefined;
+}
+
+const BUNDLED_SCRIPTS: readonly string[] = ["/usr/lib/muster/patch-apt", "/usr/lib/muster/patch-dnf"];
+
+const parametersSchema = z.object({
+  boot: z.string().default(""),
+  download: z
+    .string()
+    .max(200)
+    .regex(/^[\w./-]+$/)
+    .optional(),
+  without: z
+    .string()
+    .transform((names) => names.split(" "))
+    .pipe(z.array(z.string().regex(PACKAGE_NAME)).max(LIMITS.names))
+    .optional(),
+});
+
+/** Throws MusterError("bad-parameter"). */
+export function decodeHostCommand(id: string, action: HostAction, parameters: unknown): HostCommandRequest {
+  const parsed = parametersSchema.safeParse(parameters);
+  if (!parsed.success) throw new MusterError("bad-parameter", z.prettifyError(parsed.error));
+  return { id, action, ...parsed.data };
+}
+
+/** Returns the download that belongs to a bundled script's upgrade. A site's copy of the script may be older, and lack it. */
+function deriveDownload([program = "", verb, ...options]: readonly string[] = []): string[] | undefined {
+  return BUNDLED_SCRIPTS.includes(program) && verb === "upgrade" ? [program, "download", ...options] : undefined;
 }
 
 /** `file`: from which the configuration was just read. */
@@ -65,6 +106,7 @@ export function loadPatching(
   const unsafeFile = file === null ? "the configuration is not from a file" : whyUnsafeForRoot(resolve(file));
   return {
     ...patching,
+    download: patching.download ?? deriveDownload(patching.patch),
     ...power,
     tasks,
     whyUnsafe: (argv) => {
@@ -84,7 +126,8 @@ export function describeHostCommand(patching: Patching | undefined, action: Host
   if (!argv) return { action, argv: [], withinMs: 0, problem: `agent.yaml does not set ${path}` };
   const unsafe = patching.whyUnsafe?.(argv);
   const { patchWithin, rebootWithin, powerOffWithin = rebootWithin } = patching;
-  const withinMs = action === "patch" ? patchWithin : action === "power-off" ? powerOffWithin : rebootWithin;
+  const withinMs =
+    action === "patch" || action === "download" ? patchWithin : action === "power-off" ? powerOffWithin : rebootWithin;
   return { action, argv: [...argv], withinMs, problem: unsafe ? `${path}: ${unsafe}` : "" };
 }
 
@@ -97,7 +140,14 @@ export function resolveHostCommand(request: HostCommandRequest, patching: Patchi
   if (problem !== "" || program === undefined) throw new MusterError("cannot-patch", problem);
   if (request.boot !== boot) throw new MusterError("too-late", "the host has rebooted since its nodes were checked");
   const ends = action === "reboot" || action === "power-off" ? "reboot" : "exit";
-  return { argv: [program, ...rest], user: null, login: false, ends } as const;
+  const { download, without = [] } = request;
+  const env: Record<string, string> | undefined =
+    action === "download"
+      ? { MUSTER_DOWNLOAD: id, MUSTER_EXCLUDE: without.join(" ") }
+      : download === undefined
+        ? undefined
+        : { MUSTER_DOWNLOAD: download };
+  return { argv: [program, ...rest], user: null, login: false, ends, ...(env && { env }) } as const;
 }
 
 const CONTROL_UNITS = ["muster-controller.service", "muster-nats.service", "nats-server.service", "nats.service"];
@@ -105,4 +155,17 @@ const CONTROL_UNITS = ["muster-controller.service", "muster-nats.service", "nats
 /** The running units without which no run continues. */
 export function listControlUnits(): string[] {
   return CONTROL_UNITS.filter((unit) => lstatSync(`/run/systemd/units/invocation:${unit}`, { throwIfNoEntry: false }));
+}
+
+/** Refuses a download whose output cannot be kept, because nobody would learn which packages it has fetched. */
+export function refuseUnreadDownload(
+  { action }: HostCommandRequest,
+  outputFile: string | null,
+): { started: "no"; code: "cannot-patch"; reason: string } | null {
+  if (action !== "download" || outputFile !== null) return null;
+  return {
+    started: "no",
+    code: "cannot-patch",
+    reason: "the disk of the agent's state folder is full or cannot be written",
+  };
 }

@@ -12,6 +12,14 @@ export interface NodeName {
 /** Stands for the node in a patch or a reboot. Nothing but a stop starts while one of those runs. */
 export const WHOLE_HOST: NodeName = { cluster: "", node: "" };
 
+/** Stands for the node in a download, which keeps no other command from starting. */
+const BESIDE_NODES: NodeName = { cluster: "", node: "download" };
+
+export function findTarget(request: { readonly action: string; readonly node?: NodeName }): NodeName {
+  if (request.node) return { cluster: request.node.cluster, node: request.node.node };
+  return request.action === "download" ? BESIDE_NODES : WHOLE_HOST;
+}
+
 interface Activity {
   readonly commands: Set<string>;
   /** Why no command may start, by the id of the probe's job. */

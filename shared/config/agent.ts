@@ -71,6 +71,8 @@ export const agentConfigSchema = z.strictObject({
   /** What `muster patch` runs on this host. A command that is left out never runs. */
   patching: z
     .strictObject({
+      /** Fetches the updates while the nodes run. If `patch` is a bundled script, the default is that script's `download`. */
+      download: hostCommandSchema,
       /** Exits with 0 if `patch` would install something, and with 1 if not. */
       hasUpdates: hostCommandSchema,
       patch: hostCommandSchema,

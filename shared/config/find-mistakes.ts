@@ -22,7 +22,7 @@ export interface Mistake extends Verdict {
   readonly path: Path;
 }
 
-const COMMAND = /^(?:patching\.(?:hasUpdates|patch|rebootNeeded|reboot)|power\.powerOff)$/;
+const COMMAND = /^(?:patching\.(?:download|hasUpdates|patch|rebootNeeded|reboot)|power\.powerOff)$/;
 const PROGRAM = /^power\.devices\..*(?<!\.options|\.secretFiles)\.agent$/;
 const FILE =
   /^power\.devices\..*\.secretFiles\.[\w-]+$|^(?:nats\.|http\.|ups\.)?tls\.(?:ca|cert|key)$|^(?:notifications|alertmanager|ups)\..*File$/;

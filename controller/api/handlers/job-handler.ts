@@ -191,13 +191,14 @@ function jobPlanView(
   };
 }
 
-function askOf({ what, who, reason, cluster }: AskJob): OperatorJobRequest {
+function askOf({ what, who, reason, cluster, accept }: AskJob): OperatorJobRequest {
+  if (accept.length > 0 && what !== "resume") throw new MusterError("bad-input", "accept is only for a resume");
   switch (what) {
     case "pause":
     case "abort":
       return { do: what, who, reason };
     case "resume":
-      return { do: "resume", who, ...(reason && { reason }) };
+      return { do: "resume", who, ...(reason && { reason }), ...(accept.length > 0 && { accept }) };
     case "retry":
       requireFields({ cluster });
       return { do: what, who, cluster };

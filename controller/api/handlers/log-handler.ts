@@ -30,6 +30,18 @@ import { type StreamFrame, streamView } from "../stream-view.ts";
 /** Keeps a page well below the message size limit, even if every command failed and printed a lot. */
 const ENTRIES_LISTED = 500;
 
+/** A page ends once it has this many packages. */
+const PACKAGES_LISTED = 20_000;
+
+function cutPage(entries: readonly LogEntry[]): readonly LogEntry[] {
+  let count = 0;
+  const last = entries.findIndex(({ packages = [] }) => {
+    count += packages.length;
+    return count >= PACKAGES_LISTED;
+  });
+  return last < 0 ? entries : entries.slice(0, last + 1);
+}
+
 export function logCalls(context: ApiContext): Pick<Answers, "GetLog" | "WatchLog" | "GetTimeline" | "ExportJournal"> {
   const { orchestrator } = context;
   return {
@@ -39,7 +51,7 @@ export function logCalls(context: ApiContext): Pick<Answers, "GetLog" | "WatchLo
       const { entries, ...about } = isJobId(run)
         ? await ofJob(orchestrator, run)
         : await ofRun(orchestrator, run, after);
-      return { ...about, total: entries.length, entries: entries.slice(skip, skip + max).map(logEntryView) };
+      return { ...about, total: entries.length, entries: cutPage(entries.slice(skip, skip + max)).map(logEntryView) };
     },
     WatchLog: ({ run, after }, signal) => followLog(context, run, after, signal),
     GetTimeline: (request) => readTimeline(context, request),

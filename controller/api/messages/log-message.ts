@@ -10,7 +10,14 @@ import type { LogEntry, LoggedCommand } from "../../cluster/run/log/log-entry.ts
 import type { Run } from "../../cluster/run/model/run.ts";
 import { wireAge } from "./age.ts";
 
-export function logEntryView({ command, held = [], accepted = [], says, ...entry }: LogEntry): EntryMessage {
+export function logEntryView({
+  command,
+  held = [],
+  accepted = [],
+  packages = [],
+  says,
+  ...entry
+}: LogEntry): EntryMessage {
   return {
     ...entry,
     reason: sanitize(entry.reason ?? ""),
@@ -18,6 +25,7 @@ export function logEntryView({ command, held = [], accepted = [], says, ...entry
     says: sanitize(says),
     accepted: accepted.map(sanitize),
     held: held.map(({ id, says: told }) => ({ id, says: sanitize(told) })),
+    packages: packages.map(({ name, from, to }) => ({ name, oldVersion: from ?? "", newVersion: to ?? "" })),
     ...(command ? { command: commandView(command) } : {}),
   };
 }

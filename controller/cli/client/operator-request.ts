@@ -105,15 +105,21 @@ export async function askRunOrJob(
   who: string,
 ): Promise<RunOrJob> {
   if (!isJobId(name)) return shownRun(await askRun(fleet, name, request, who));
+  const accept = request.what === "resume" ? [...request.accept] : [];
   // An ended job takes overrides for its new plan, which the caller then asks for.
-  if (request.what === "resume" && request.accept.length > 0)
+  if (accept.length > 0 && !(await offersOverride(fleet, name)))
     throw new MusterError(
       "wrong-run-state",
-      `no run of ${name} is paused, so --override ${request.accept[0]} cannot be applied; for the job's choices, see: muster why ${name}`,
+      `no run of ${name} is paused, so --override ${accept[0]} cannot be applied; for the job's choices, see: muster why ${name}`,
     );
   const reason = ("reason" in request && request.reason) || "";
   const cluster = "node" in request ? request.node : "";
-  return shownJob(await fleet.call("AskOrder", { order: name, what: request.what, who, reason, cluster }));
+  return shownJob(await fleet.call("AskOrder", { order: name, what: request.what, who, reason, cluster, accept }));
+}
+
+async function offersOverride(fleet: FleetSession, job: string): Promise<boolean> {
+  const { pause } = await fleet.call("GetOrder", { order: job });
+  return pause?.choices.some(({ accept }) => accept.length > 0) ?? false;
 }
 
 function askRun(

@@ -43,7 +43,8 @@ const RUN_PAUSES: Readonly<Record<keyof typeof PAUSE_REASONS, string>> = {
   unseen: "The state of a node cannot be checked.",
   unsettled: "An agent does not tell what has become of an open command.",
   "two-leaders": "Two nodes take writes apart from each other. The pause says which to stop, and what to save.",
-  "version-changed": "A node has come back in another version than the run allows.",
+  "version-changed":
+    "A node has come back in another version than the run allows, or a patch would install such a version.",
 };
 
 const JOB_PAUSES: Readonly<Record<string, string>> = {

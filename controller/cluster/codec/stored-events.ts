@@ -57,11 +57,17 @@ const EVENT_FIELDS: Readonly<Record<string, StoredFields>> = {
 };
 
 /** Stored types that are read as `order-created`. Their separate names keep a controller without that feature from leading. */
-const EARLIER_JOB_TYPES = /^(host|asking|task|window|deadline|power)-order-created$/;
+const JOB_TYPES = /^(host|asking|task|window|deadline|power|download)-order-created$/;
 /** Events that a journal may contain before a run, only to keep a controller without that feature from leading. They record nothing. */
 const ANNOUNCEMENTS = /^(attended-run|rollout|tasks|changes)-announced$/;
 
-export const encodeEvent = (event: object): object => encodeFields(event, EVENT_FIELDS[String((event as Fields).type)]);
+export function encodeEvent(event: object): object {
+  const { type, steps } = event as { readonly type: string; readonly steps?: readonly Fields[] };
+  const stored = encodeFields(event, EVENT_FIELDS[type]);
+  // A controller of 0.6 would take a download for a run, and could not finish the job.
+  const hasDownload = type === "order-created" && steps?.some(({ verb }) => verb === "download");
+  return hasDownload ? { ...stored, type: "download-order-created" } : stored;
+}
 
 /** Converts a stored event to the form that the code uses. An event of an unknown type is returned as it is. */
 export function decodeEvent(stored: unknown): unknown {
@@ -69,7 +75,7 @@ export function decodeEvent(stored: unknown): unknown {
   if (typeof type !== "string") return stored;
   const event = stored as Fields;
   if (ANNOUNCEMENTS.test(type)) return { ...event, ignorable: true };
-  if (EARLIER_JOB_TYPES.test(type)) return decodeEvent({ ...event, type: "order-created" });
+  if (JOB_TYPES.test(type)) return decodeEvent({ ...event, type: "order-created" });
   return decodeFields(event, EVENT_FIELDS[type]);
 }
 

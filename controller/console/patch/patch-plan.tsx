@@ -42,7 +42,7 @@ export function PatchPlan({ steps }: { readonly steps: readonly Step[] }) {
   return (
     <section aria-label="Hosts by stage">
       <h2>{rows.length === 1 ? "1 host" : `${rows.length} hosts, in this order`}</h2>
-      {steps.some(({ asks }) => asks) && <p class="dim">A host whose check finds nothing to do is left alone.</p>}
+      {hasCheck(steps) && <p class="dim">A host whose check finds nothing to do is left alone.</p>}
       {rows.length > FIRST_ROWS && (
         <SearchField label="Find hosts by name or cluster" value={search} change={setSearch} />
       )}
@@ -66,6 +66,8 @@ export function PatchPlan({ steps }: { readonly steps: readonly Step[] }) {
   );
 }
 
+const hasCheck = (steps: readonly Step[]): boolean => steps.some((step) => findStage(step) === "check");
+
 /** Empty if it waits for nothing. */
 function describeTurn({ host, steps: own }: PatchRow<Step>, steps: readonly Step[]): string {
   const before = (own.find((step) => !step.asks && step.host === host)?.after ?? [])
@@ -80,10 +82,12 @@ function describeStage({ steps }: PatchRow<Step>, stage: Stage): string {
   const has = (verb: string) => own.some((step) => step.verb === verb);
   if (own.length === 0) return "";
   switch (stage) {
+    case "download":
+      return "before any stop";
     case "check":
       return has("reboot-needed") ? "updates, reboot" : "updates";
     case "patch":
-      return steps.some(({ asks }) => asks) ? "if needed" : "always";
+      return hasCheck(steps) ? "if needed" : "always";
     case "reboot":
       return has("reboot-needed") ? "if needed" : "always";
     default:

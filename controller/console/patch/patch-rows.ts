@@ -1,7 +1,7 @@
 /** The steps of a patch as a grid: a row for each host, a column for each stage. It reads verbs and states, never sentences. */
 import { isStepFinished } from "../../../shared/job-progress.ts";
 
-export type Stage = "check" | "down" | "patch" | "reboot" | "up";
+export type Stage = "download" | "check" | "down" | "patch" | "reboot" | "up";
 
 export interface PatchStep {
   readonly verb: string;
@@ -17,6 +17,7 @@ export interface PatchRow<Step> {
 }
 
 const STAGES: Readonly<Record<string, Stage>> = {
+  download: "download",
   stop: "down",
   drain: "down",
   patch: "patch",
@@ -26,7 +27,8 @@ const STAGES: Readonly<Record<string, Stage>> = {
   start: "up",
 };
 
-export const findStage = ({ verb, asks }: PatchStep): Stage | undefined => (asks ? "check" : STAGES[verb]);
+export const findStage = ({ verb, asks }: PatchStep): Stage | undefined =>
+  asks && verb !== "download" ? "check" : STAGES[verb];
 
 /** The hosts of an outage stand between its stops and its starts, which have no host. */
 export function groupByHost<Step extends PatchStep>(steps: readonly Step[]): PatchRow<Step>[] {
@@ -59,6 +61,7 @@ export function listStages(steps: readonly PatchStep[]): { stage: Stage; heading
       .flatMap(([verb, word]) => (steps.some((step) => step.verb === verb) ? word : []))
       .join(" / ");
   const headings: readonly [Stage, string][] = [
+    ["download", "Download"],
     ["check", "Check"],
     ["down", join({ drain: "Drain", stop: "Stop" })],
     ["patch", "Patch"],

@@ -56,7 +56,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
                 name="parallel"
                 type="number"
                 min={1}
-                placeholder={verb === "patch" ? "10; in an outage 1" : "1 for a task"}
+                placeholder={verb === "patch" ? "10; in an outage one, then all" : "1 for a task"}
                 defaultValue={String(options.parallel || "")}
               />
             </label>

@@ -99,7 +99,10 @@ function describeEvent(
       };
     case "order-resumed": {
       const { who, reason = "", anew } = event;
-      return { type: "resumed", who, reason, says: `resumed the job${because(reason)}${describeRepeats(anew)}` };
+      const { accept, withoutPackages } = event;
+      const chosen = `${accept ? `, overriding ${accept.join(", ")}` : ""}${withoutPackages ? `, without the packages ${withoutPackages.join(", ")}` : ""}`;
+      const says = `resumed the job${chosen}${because(reason)}${describeRepeats(anew)}`;
+      return { type: "resumed", who, reason, says, ...(accept && { accepted: accept }) };
     }
     case "order-skipped": {
       const { who, reason } = event;
@@ -123,6 +126,7 @@ function describeEvent(
       return {
         type: "seen",
         says: `${step(event.step)}: ${event.verdict}${event.how === "failed" && event.tail.length > 0 ? file : ""}`,
+        ...(event.packages && { packages: event.packages }),
       };
     }
     case "order-ended":

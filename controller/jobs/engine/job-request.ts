@@ -9,7 +9,7 @@ import { type PolicyKind, selectPolicy } from "./policy.ts";
 export type OperatorJobRequest =
   /** `rule` is set if Muster itself pauses the job. */
   | { readonly do: "pause"; readonly who: string; readonly reason: string; readonly rule?: JobPauseRule }
-  | { readonly do: "resume"; readonly who: string; readonly reason?: string }
+  | { readonly do: "resume"; readonly who: string; readonly reason?: string; readonly accept?: readonly string[] }
   | { readonly do: "retry"; readonly who: string; readonly cluster: string }
   | { readonly do: "skip" | "hard-off"; readonly who: string; readonly cluster: string; readonly reason: string }
   | { readonly do: "abort"; readonly who: string; readonly reason: string };
@@ -30,12 +30,8 @@ export function validateJobRequest(
       const reason = `${who} asked for the pause${request.reason === "" ? "" : `: ${request.reason}`}`;
       return { type: "order-paused", rule: "asked", reason, step: null, who, said: request.reason };
     }
-    case "resume": {
-      const anew = listInState(job, "broken").flatMap(({ work }) => work?.id ?? []);
-      return status.is === "running"
-        ? null
-        : { type: "order-resumed", who, anew, ...(request.reason && { reason: request.reason }) };
-    }
+    case "resume":
+      return resume(kinds, job, request);
     case "retry": {
       const failed =
         status.is === "paused" ? [...listInState(job, "broken"), ...pickSteps(job, [status.step ?? -1])] : [];
@@ -69,4 +65,24 @@ export function validateJobRequest(
       return endJob(job, "aborted", `Aborted by ${who}${reason}${selectPolicy(kinds, job).describeAbort(job)}`);
     }
   }
+}
+
+function resume(
+  kinds: readonly PolicyKind[],
+  job: Job,
+  request: Extract<OperatorJobRequest, { do: "resume" }>,
+): JobEventBody | null {
+  const { id, status } = job;
+
+  const { who, accept = [] } = request;
+  const answer = selectPolicy(kinds, job).answerPause?.(job, accept);
+  if (!answer && accept.length > 0)
+    throw new MusterError(
+      "wrong-run-state",
+      `${id} has no pause that --override ${accept.join(",")} answers; for its choices, see: muster why ${id}`,
+    );
+  const anew = [...listInState(job, "broken").flatMap(({ work }) => work?.id ?? []), ...(answer?.anew ?? [])];
+  return status.is === "running"
+    ? null
+    : { type: "order-resumed", who, ...answer, anew, ...(request.reason && { reason: request.reason }) };
 }

@@ -60,6 +60,8 @@ export interface Situation extends OpenWork {
 
 export type Decide = (job: Job, situation: Situation) => readonly JobEffect[];
 
+export type PauseAnswer = Pick<Extract<JobEventBody, { type: "order-resumed" }>, "anew" | "accept" | "withoutPackages">;
+
 export interface Policy {
   /** The decisions that are made at each turn of the executor, before steps begin. */
   readonly decisions: readonly Decide[];
@@ -76,6 +78,8 @@ export interface Policy {
   readonly answerGap: (job: Job, reason: string) => JobEventBody[];
   /** Returns the steps that are skipped when a person names a cluster or host. Throws wrong-run-state, not-found. */
   readonly skip: (job: Job, name: string) => { readonly step: number; readonly also?: readonly number[] };
+  /** Returns what a resume decides at the present pause. Null if the pause offers no such choice, or `accept` is not among them. */
+  readonly answerPause?: (job: Job, accept: readonly string[]) => PauseAnswer | null;
   readonly describeProgress: (job: Job) => string[];
   /** Returns the text that follows "Aborted by NAME" in the verdict. */
   readonly describeAbort: (job: Job) => string;

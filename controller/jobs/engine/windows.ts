@@ -157,7 +157,8 @@ function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): Wait
  */
 function evaluateBatch(job: JobDraft, batch: Batch, situation: Situation): WindowVerdict {
   const { wallMs, past, openJobs } = situation;
-  const clusters = findClusters(batch, situation).filter(({ windows }) => windows);
+  const needsWindow = pickSteps(job, batch.steps).some(({ verb }) => isDisruptive(verb));
+  const clusters = needsWindow ? findClusters(batch, situation).filter(({ windows }) => windows) : [];
   if (!job.options.inWindow || clusters.length === 0) return evaluateWindow(clusters, 0, wallMs);
   const measured = estimateBatch(job, batch, past, openJobs);
   const planned = job.steps[batch.steps[0] ?? 0]?.usualMs;

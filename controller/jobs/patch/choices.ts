@@ -1,9 +1,14 @@
 /** What a person can do about a paused patch. Pure. */
-import type { Choice } from "../../cluster/run/base/choice.ts";
+
+import { VERSION_RULE } from "../../cluster/plan/unfinished/job-fit.ts";
+import { askFor, type Choice } from "../../cluster/run/base/choice.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import type { Job, JobPause, JobStep } from "../../store/jobs/job.ts";
 import { hasOpenCommand, listHostChoices } from "../hosts/choices.ts";
+import { isPausedForRelease, listNewReleases } from "./downloads.ts";
 
 export function listPatchChoices(job: Job, pause: JobPause): Choice[] {
+  if (isPausedForRelease(job)) return listReleaseChoices(job);
   const step = job.steps[pause.step ?? -1];
   if (step?.verb === "patch" && step.state === "broken")
     return listHostChoices(job, step, {
@@ -14,6 +19,31 @@ export function listPatchChoices(job: Job, pause: JobPause): Choice[] {
       },
     });
   return listHostChoices(job, step, step && maySkip(step) ? { skip: { follows: describeSkip(step) } } : {});
+}
+
+function listReleaseChoices(job: Job): Choice[] {
+  const { id: target } = job;
+  const releases = listNewReleases(job);
+  const names = listed([...new Set(releases.map(({ name }) => name))]);
+  // A site's own download may ignore what it is told to leave out.
+  const wasTried = releases.some(({ name, step }) => step.work?.withoutPackages?.includes(name));
+  const without: Choice = {
+    does: `continue without ${names}`,
+    ...askFor({ do: "resume", target }),
+    follows: "the other updates are installed, except those that need these packages",
+  };
+  const abort: Choice = {
+    does: wasTried ? `end the job, because its download does not leave out ${names}` : "end the job here",
+    ...askFor({ do: "abort", target }),
+    follows: "no further package is installed",
+  };
+  const install: Choice = {
+    does: `install ${names} too`,
+    ...askFor({ do: "resume", target, overrides: [VERSION_RULE] }),
+    follows:
+      "this upgrades the database, and Muster cannot undo that. Follow the vendor's upgrade notes, and have a backup",
+  };
+  return wasTried ? [abort, install] : [without, install, abort];
 }
 
 /** Whether the step's host can be skipped. A host whose command still runs can be left drained only if it forms a batch by itself. */

@@ -4,14 +4,13 @@
  */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
-import { isQuestion } from "../../../shared/config/patching.ts";
-import type { PlannedNode } from "../../cluster/plan/plan-types.ts";
-import { outcomeOf } from "../../cluster/run/log/command-entry.ts";
-import { awaitOutcome, awaitReboot } from "../../runtime/agents/await-reboot.ts";
-import { type CommandDelivery, sendCommand } from "../../runtime/agents/command-delivery.ts";
+import { isPreparation } from "../../../shared/config/patching.ts";
+import type { DescribeResponse } from "../../../shared/wire/generated/muster/agent/v1/DescribeResponse.ts";
+import type { PlannedNode, Refusal } from "../../cluster/plan/plan-types.ts";
+import { VERSION_RULE } from "../../cluster/plan/unfinished/job-fit.ts";
 import { refuseUnreadClusters } from "../../runtime/planning/reboot-check.ts";
-import { type CommandStep, type HostCommand, type Job, nameAttempt } from "../../store/jobs/job.ts";
-import type { JobEventBody } from "../../store/jobs/job-events.ts";
+import { type CommandStep, type Job, nameAttempt } from "../../store/jobs/job.ts";
+import type { IssuedCommand } from "../../store/jobs/job-events.ts";
 import { listLeftOut } from "../../store/jobs/job-tasks.ts";
 import { type Attempt, refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
@@ -19,6 +18,7 @@ import { refuseUncheckedHost } from "../engine/removed-nodes.ts";
 import { placeBootHolds } from "../hosts/boot-holds.ts";
 import { checkBootOrder, refuseFreshBoot, STILL_STARTING } from "../hosts/boot-order.ts";
 import { refuseOwnMajority } from "../hosts/plan-hosts.ts";
+import { findDownload } from "./downloads.ts";
 import { inspectHost } from "./inspect-host.ts";
 import { selectPatchRunOptions } from "./patch-scope.ts";
 import { repeatStops } from "./policy.ts";
@@ -36,7 +36,7 @@ export async function attemptCommand(context: JobContext, job: Job, step: Comman
   const { verb: action, host, index } = step;
   await awaitStagger(context, job, step);
   // The boot id is read before the probes, so the agent refuses the command if its host has rebooted since.
-  const { agent, refused } = await inspectHost(context.agents, host, [action]);
+  const { agent, refused } = await inspectHost(context.agents, host, [action], action === "download");
   refused.push(...refuseUnreadClusters(context.clusters, job.options.overrides));
   if (action === "reboot") refused.push(...refuseOwnMajority(context, [host], job.options));
   const command = agent?.hostCommands.find((one) => one.action === action);
@@ -53,12 +53,14 @@ export async function attemptCommand(context: JobContext, job: Job, step: Comman
               ),
             ],
     };
-  const ofRemoved = isQuestion(action) ? [] : refuseUncheckedHost(context, job, step);
+  const ofPackages = action === "download" ? refuseUnknownServers(job, host, agent) : [];
+  if (ofPackages.length > 0) return { refused: ofPackages };
+  const ofRemoved = isPreparation(action) ? [] : refuseUncheckedHost(context, job, step);
   if (ofRemoved.length > 0) return { refused: ofRemoved };
   // The holds are placed before the probes, so that no unit can start after them.
   const ofHolds = await placeBootHolds(context, job, step);
   const probedMs = context.clock.now();
-  const running = isQuestion(action) ? [] : await findRunningNodes(context, job, step);
+  const running = isPreparation(action) ? [] : await findRunningNodes(context, job, step);
   if (running.length === 0 && context.clock.now() - probedMs > PROBE_AGAIN_AFTER_MS)
     running.push(...(await findStartedNodes(context, host)));
   if (running.length > 0 && running.every(({ isInOrder }) => isInOrder)) {
@@ -76,15 +78,52 @@ export async function attemptCommand(context: JobContext, job: Job, step: Comman
       ? { refused: [], event }
       : { refused: [refuse("not-stopped", message, "it is seen stopped, and nothing starts it again")] };
   }
-  const ofFreshBoot = isQuestion(action) ? [] : refuseFreshBoot(context, host, probedMs);
+  const ofFreshBoot = isPreparation(action) ? [] : refuseFreshBoot(context, host, probedMs);
   const ofBoot = [...ofHolds, ...ofFreshBoot, ...(action === "reboot" ? await checkBootOrder(context, job, step) : [])];
   if (ofBoot.length > 0) return { refused: ofBoot };
   const { id, attempt } = nameAttempt(job, step, action);
   const { argv, withinMs } = command;
   return {
     refused: [],
-    event: { type: "host-command-issued", step: index, id, host, action, attempt, boot: agent.boot, argv, withinMs },
+    event: {
+      type: "host-command-issued",
+      step: index,
+      id,
+      host,
+      action,
+      attempt,
+      boot: agent.boot,
+      argv,
+      withinMs,
+      ...linkDownload(context, job, step, agent),
+    },
   };
+}
+
+/** Refuses a download if it could not be told afterwards whether its packages include a server. */
+function refuseUnknownServers({ options }: Job, host: string, { serverPackages }: DescribeResponse): Refusal[] {
+  if (!serverPackages?.error || options.overrides.includes(VERSION_RULE)) return [];
+  const message = `the packages of the servers on ${host} are unknown: ${serverPackages.error}`;
+  return [refuse("cannot-patch", message, `that is repaired, or a new patch has --override ${VERSION_RULE}`)];
+}
+
+/** Returns what a download must leave out and watch for, or else the download whose packages the command uses. */
+function linkDownload(
+  { clusters }: JobContext,
+  job: Job,
+  { verb, host }: CommandStep,
+  agent: DescribeResponse,
+): Pick<IssuedCommand, "servers" | "withoutPackages" | "download"> {
+  if (verb !== "download") {
+    const download = verb === "patch" || verb === "has-updates" ? findDownload(job, host)?.work?.id : undefined;
+    return download ? { download } : {};
+  }
+  const found = (agent.serverPackages?.found ?? []).filter(({ cluster }) => clusters.known.has(cluster));
+  const servers = new Map(
+    found.map(({ name, cluster, node }) => [`${cluster}/${node}/${name}`, { name, cluster, node }]),
+  );
+  const { withoutPackages } = job;
+  return { servers: [...servers.values()], ...(withoutPackages && { withoutPackages }) };
 }
 
 async function awaitStagger({ clock, signal }: JobContext, { steps }: Job, step: CommandStep): Promise<void> {
@@ -167,33 +206,4 @@ function hasStartedInOrder(job: Job, step: CommandStep, nodes: readonly PlannedN
     const last = lastOf.get(host) ?? others;
     return last !== undefined && last < step.index === (isNow !== "stopped");
   });
-}
-
-/**
- * Sends a command, and returns the event that ends it, or null if the signal aborts. Only a new boot id proves a reboot. If `maySend` is
- * false, the command is only resolved, so that it never starts on old observations.
- */
-export async function followHostCommand(
-  delivery: CommandDelivery,
-  { id, step, action, boot }: HostCommand,
-  maySend: () => boolean,
-): Promise<JobEventBody | null> {
-  const first = await sendCommand(delivery, { node: {}, action, parameters: { boot } }, maySend);
-  const outcome = await awaitOutcome(delivery, boot, first);
-  if (!outcome) return null;
-  const { ended, tail } = outcome;
-  const end = (how: "done" | "failed", verdict: string) =>
-    ({ type: "host-command-ended", step, id, ended, tail, how, verdict }) as const;
-  const exit = ended.outcome === "exited" ? ended.code : null;
-  if (action === "reboot") {
-    if (await awaitReboot(delivery, boot, outcome)) return end("done", "rebooted: the host has a new boot id");
-    if (delivery.signal.aborted) return null;
-  }
-  if (action === "reboot-needed" && (exit === 0 || exit === 1))
-    return end("done", `${exit === 0 ? "a" : "no"} reboot is needed`);
-  if (action === "has-updates" && (exit === 0 || exit === 1))
-    return end("done", exit === 0 ? "it has updates" : "it has no updates");
-  if (exit === 0) return end("done", "patched");
-  const lastLine = tail.findLast((line) => line.trim() !== "")?.slice(0, 200);
-  return end("failed", `${outcomeOf(outcome)}${lastLine ? `: ${lastLine}` : ""}`);
 }

@@ -1,15 +1,12 @@
 /** Says how the hosts of an outage take their turns, and whether a reboot may start a node. Pure. */
 
-import { describeSaving } from "../../cluster/plan/describe-saving.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { resolveRollout } from "../../cluster/plan/rollout/rollout.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
-import { listBatches, readSteps } from "../../store/jobs/job.ts";
 import { isPlannedCommand, type PlannedCommand, type PlannedStep, type StepVerb } from "../../store/jobs/job-events.ts";
-import { type PastJobs, readStepHistory } from "../../store/jobs/past-jobs.ts";
 import { describeBlockers } from "../hosts/boot-holds.ts";
 import { REBOOT_ORDER } from "../hosts/boot-order.ts";
-import { isHeld, type PatchedCluster, type PatchLayout, sequencePatch } from "./sequence-patch.ts";
+import { isHeld, type PatchedCluster, type PatchLayout } from "./sequence-patch.ts";
 
 interface OutageLines {
   readonly warnings: readonly string[];
@@ -21,22 +18,14 @@ export function describeOutages(
   layout: PatchLayout,
   steps: readonly PlannedStep[],
   options: PlanOptions,
-  past: PastJobs,
 ): Map<string, OutageLines> {
   const outages = layout.clusters.filter(({ mode }) => mode === "outage");
-  const widest = options.parallel || outages.length === 0 ? [] : sequencePatch({ ...layout, parallel: Infinity });
-  const read = readSteps(steps);
-  const findUsualMs = readStepHistory(past, listBatches(read));
+
   return new Map(
     outages.map((outage) => {
       const own = listCommands(outage, steps);
-      const patch = read.find(({ verb, batch }) => verb === "patch" && batch === own[0]?.batch);
-      const saving = describeSaving(
-        "patch",
-        groupByWave(listCommands(outage, widest), "patch"),
-        patch ? findUsualMs(patch) : null,
-      );
-      const notes = [...saving, ...describeReboots(outage, own, options)];
+
+      const notes = describeReboots(outage, own, options);
       return [outage.cluster.name, { warnings: warnOfOutage(outage, own, options), notes }];
     }),
   );
@@ -52,7 +41,7 @@ function warnOfOutage(
   steps: readonly PlannedCommand[],
   options: PlanOptions,
 ): string[] {
-  const atOnce = Math.min(options.parallel ?? 1, countWidest(groupByWave(steps, "patch")));
+  const atOnce = Math.min(options.parallel ?? Infinity, countWidest(groupByWave(steps, "patch")));
   const pace = atOnce > 1 ? `up to ${atOnce} at once` : "one after the other";
   const outage = `OUTAGE: this patch ${isHalfBooted ? "continues that of" : "will stop"} ${cluster.name}. It will serve nothing until all its hosts are patched, ${pace}.`;
   const untried = "in an outage, every host is patched before any start is tried.";
@@ -75,10 +64,10 @@ export function describeHolds(one: PatchedCluster): string[] {
 function describeReboots(
   outage: PatchedCluster,
   steps: readonly PlannedCommand[],
-  { parallel = 1 }: PlanOptions,
+  { parallel }: PlanOptions,
 ): string[] {
   const waves = groupByWave(steps, "reboot");
-  if (parallel < 2 || waves.flat().length < 2 || isHeld(outage)) return [];
+  if (parallel === 1 || waves.flat().length < 2 || isHeld(outage)) return [];
   if (outage.isUnordered)
     return [
       `The hosts reboot in no order (${REBOOT_ORDER}). If a node starts at boot, an older copy may take the lead.`,

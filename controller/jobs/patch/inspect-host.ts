@@ -6,16 +6,20 @@ import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import type { Agents } from "../../runtime/agents/agents.ts";
 import { refuse } from "../engine/begin-step.ts";
 
+/** The commands that a host need not have. */
+const OPTIONAL: readonly string[] = ["download", "has-updates"];
+
 /** Asks a host's agent whether it may run these actions. */
 export async function inspectHost(
   agents: Agents,
   host: string,
   actions: readonly HostAction[],
+  withPackages = false,
 ): Promise<{ readonly host: string; readonly agent: DescribeResponse | null; readonly refused: Refusal[] }> {
   const refuseHost = (rule: string, why: string, passesWhen: string) => [refuse(rule, `${host}: ${why}`, passesWhen)];
   let agent: DescribeResponse;
   try {
-    agent = await agents.describe(host);
+    agent = await agents.describe(host, false, withPackages ? { tasks: [], cluster: "", withPackages } : undefined);
   } catch (error) {
     return { host, agent: null, refused: refuseHost("agent-silent", describeError(error), "its agent answers") };
   }
@@ -27,8 +31,8 @@ export async function inspectHost(
     };
   const unusable = agent.hostCommands
     .filter(({ action, problem }) => problem !== "" && actions.some((one) => one === action))
-    .filter(({ action, argv }) => action !== "has-updates" || argv.length > 0);
-  const otherwise = unusable.some(({ action }) => action === "patch" || action === "has-updates")
+    .filter(({ action, argv }) => !OPTIONAL.includes(action) || argv.length > 0);
+  const otherwise = unusable.some(({ action }) => action === "patch" || OPTIONAL.includes(action))
     ? ""
     : ", or with --reboot never";
   const passesWhen = `that is corrected and its agent is restarted (muster docs patching)${otherwise}`;

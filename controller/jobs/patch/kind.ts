@@ -4,7 +4,8 @@ import { resolveHosts } from "../hosts/host-scope.ts";
 import { explainUnplannedNode } from "../hosts/unplanned-nodes.ts";
 import { continuePatch, previewPatchRun } from "./advice.ts";
 import { listPatchChoices } from "./choices.ts";
-import { attemptCommand, followHostCommand } from "./command-step.ts";
+import { attemptCommand } from "./command-step.ts";
+import { followHostCommand } from "./follow-command.ts";
 import { checkPatchBatch, reviewPatchRefusals } from "./patch-runs.ts";
 import { selectPatchRunOptions } from "./patch-scope.ts";
 import { planPatch } from "./plan-patch.ts";
@@ -26,7 +27,8 @@ export const PATCH: JobKind = {
       if (step.kind !== "command") throw new TypeError(`${job.id} is a patch, and switches no power`);
       return attemptCommand(context, job, step);
     },
-    follow: (_, delivery, command, maySend) => followHostCommand(delivery, command, maySend),
+    follow: ({ clusters }, delivery, command, maySend) =>
+      followHostCommand((name) => clusters.known.get(name)?.definition, delivery, command, maySend),
   },
   listChoices: listPatchChoices,
   previewRun: previewPatchRun,

@@ -56,13 +56,13 @@ export async function planPatch(context: JobContext, scope: JobScope): Promise<P
 
 async function draftPatch(context: JobContext, scope: JobScope): Promise<HostsDraft> {
   const { clusters, agents, name } = context;
-  const { reboot = "if-needed", parallel, undo } = scope.options;
+  const { reboot = "if-needed", parallel, noCanary, undo } = scope.options;
   const previews = await Promise.all(scope.clusters.map((one) => previewCluster(context, clusters.get(one), scope)));
   const undone = previews.flatMap(({ cluster, plan }) => (plan.tasks?.length ? listHostsOf(cluster, plan.phases) : []));
   const hosts = (scope.options.hosts ?? []).filter((host) => !undo || undone.includes(host));
   const { groups, refused: ungrouped } = findGroups(previews);
   const inspected = await Promise.all(
-    hosts.map((host) => inspectHost(agents, host, [...QUESTIONS_FOR[reboot], ...ACTIONS_FOR[reboot]])),
+    hosts.map((host) => inspectHost(agents, host, ["download", ...QUESTIONS_FOR[reboot], ...ACTIONS_FOR[reboot]])),
   );
   const control = inspected.flatMap(({ host, agent }) => (host === name || agent?.controlUnits.length ? [host] : []));
   const needs = needsAmong(clusters.known);
@@ -83,9 +83,11 @@ async function draftPatch(context: JobContext, scope: JobScope): Promise<HostsDr
     needs,
     reboot,
     controlHosts: new Set(control),
+    downloadHosts: new Set(hosts.filter((host) => findArgv(host, "download")?.length)),
     askedHosts,
     groups,
     parallel,
+    noCanary,
     isUndo: Boolean(undo),
     finished,
     begunHosts: begun,
@@ -94,10 +96,20 @@ async function draftPatch(context: JobContext, scope: JobScope): Promise<HostsDr
     const argv = findArgv(step.host ?? "", step.verb);
     return argv ? { ...step, argv } : step;
   });
-  const outages = describeOutages(layout, steps, scope.options, context.jobRegistry.readSituation().past);
+  const outages = describeOutages(layout, steps, scope.options);
+  const unprepared = new Set(
+    steps.flatMap(({ verb, host = "" }) =>
+      verb === "patch" && findArgv(host, verb)?.length && !layout.downloadHosts.has(host) ? host : [],
+    ),
+  );
   const plans = previews.map((one) => ({
     ...one.plan,
-    notes: [...describeHolds(one), ...(outages.get(one.cluster.name)?.notes ?? []), ...one.plan.notes],
+    notes: [
+      ...describeUnprepared(one.hosts.filter((host) => unprepared.has(host))),
+      ...describeHolds(one),
+      ...(outages.get(one.cluster.name)?.notes ?? []),
+      ...one.plan.notes,
+    ],
     phases:
       one.mode === "roll"
         ? moveSoaks(clusters.get(one.cluster.name), one.plan, sortPhases(one.plan, steps))
@@ -180,6 +192,13 @@ function findGroups(previews: readonly (PatchedCluster & { readonly plan: Plan }
     }
   return { groups, refused };
 }
+
+const describeUnprepared = (hosts: readonly string[]): string[] =>
+  hosts.length > 0
+    ? [
+        `Muster cannot tell whether this upgrades the database on ${listed(hosts)}: agent.yaml has no patching.download.`,
+      ]
+    : [];
 
 const WARNINGS = {
   stopped: (name: string) => `${name} is stopped, and this patch does not start it.`,

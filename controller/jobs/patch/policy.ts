@@ -13,17 +13,27 @@ import { WINDOW_POLICY } from "../engine/windows.ts";
 import { BOOT_POLICY } from "../hosts/boot-order.ts";
 import { MAX_REPEATS, repeatUndoneDrains } from "../hosts/undone-drains.ts";
 import { pauseForUnplannedNode } from "../hosts/unplanned-nodes.ts";
+import { answerReleasePause, endAfterFailedDownload, pauseForNewRelease, repeatLostDownloads } from "./downloads.ts";
 
 /** Bounds how many hosts a bad patch reaches before its first failure pauses the job. */
 const HOSTS_AT_ONCE = 10;
 export const PATCH_POLICY: Policy = {
   ...BASE_POLICY,
   ...BOOT_POLICY,
-  decisions: [skipLeftOutHosts, repeatDrainsOfOpenHosts, ...(WINDOW_POLICY.decisions ?? []), pauseForUnplannedNode],
+  decisions: [
+    endAfterFailedDownload,
+    repeatLostDownloads,
+    pauseForNewRelease,
+    skipLeftOutHosts,
+    repeatDrainsOfOpenHosts,
+    ...(WINDOW_POLICY.decisions ?? []),
+    pauseForUnplannedNode,
+  ],
   admit: (job, due, isBeginning) => admitBatches(job, admitCommands(job, due, isBeginning), isBeginning),
   findWaitReason: (job, step, situation) =>
     findRepeatedStop(job, step) ?? WINDOW_POLICY.findWaitReason?.(job, step, situation) ?? null,
   skip: skipHost,
+  answerPause: answerReleasePause,
   describeProgress: (job) => [summarizePatch(job)],
   describeAbort: (job) => `; ${summarizePatch(job)}${describeHolds(job)}${describeOpen(job)}`,
   conclude: (job) => [listInState(job, "broken").length > 0 ? "failed" : "done", summarizePatch(job)],
@@ -106,6 +116,7 @@ function summarizePatch(job: Job): string {
   const upgraded = new Set(
     listRuns(job).flatMap(({ cluster, rollout }) => (rollout?.acceptedSeries.length ? cluster : [])),
   );
+  if (job.withoutPackages) lists.push(`not installed: ${listed([...new Set(job.withoutPackages)])}`);
   if (upgraded.size > 0) lists.push(`now in another release: ${listed([...upgraded])}`);
   const done = options.undo
     ? `undo of ${options.undo}; packages stay as they are`

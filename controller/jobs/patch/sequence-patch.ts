@@ -48,12 +48,16 @@ export interface PatchLayout {
   readonly reboot: RebootPolicy;
   /** The hosts that run a controller or NATS. */
   readonly controlHosts: ReadonlySet<string>;
+  /** The hosts that can download their updates ahead. */
+  readonly downloadHosts?: ReadonlySet<string>;
   /** The hosts that are first asked whether they have updates. */
   readonly askedHosts?: ReadonlySet<string>;
   /** The groups of hosts that are drained and returned together, by name. */
   readonly groups?: ReadonlyMap<string, readonly string[]>;
   /** At most so many hosts of a group or an outage run their commands at once. */
   readonly parallel?: number | undefined;
+  /** Whether a person has said that no host need go first. */
+  readonly noCanary?: boolean | undefined;
   /** Whether the job undoes tasks. The hosts are then only drained and returned. */
   readonly isUndo?: boolean;
   /** The hosts that this patch had begun before it was resumed. They may be down, so they go first. */
@@ -61,6 +65,9 @@ export interface PatchLayout {
   /** By host: the commands that this patch had finished before it was resumed. */
   readonly finished?: ReadonlyMap<string, ReadonlySet<string>>;
 }
+
+/** Bounds the load on a site's mirror and network. */
+const DOWNLOADS_AT_ONCE = 10;
 
 export const ACTIONS_FOR: Readonly<Record<RebootPolicy, readonly PlannedCommand["verb"][]>> = {
   always: ["patch", "reboot"],
@@ -82,10 +89,16 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
   const needed = new Map(layout.clusters.map(({ cluster: { name } }) => [name, allNeedsOf(layout.needs, name)]));
   const areRelated = (a: string, b: string) => a === b || needed.get(a)?.has(b) || needed.get(b)?.has(a);
   const onHost = groupByHost(layout);
-  for (const { batch, hosts, stopped } of listBatches(layout, onHost, areRelated)) {
+  const batches = listBatches(layout, onHost, areRelated);
+  const downloads = addDownloads(
+    steps,
+    layout,
+    batches.flatMap(({ hosts }) => hosts),
+  );
+  for (const { batch, hosts, stopped } of batches) {
     const clusters = [...new Set(hosts.flatMap((host) => onHost.get(host) ?? []))].map(({ cluster }) => cluster.name);
     const before = [...lastOf].flatMap(([name, last]) => (clusters.some((one) => areRelated(one, name)) ? [last] : []));
-    const after = [...new Set(before)];
+    const after = before.length > 0 ? [...new Set(before)] : downloads;
     const asked = new Map(hosts.map((host) => [host, addQuestions(steps, layout, host, after)]));
     const dependOn = (some: readonly string[]) =>
       some.every((host) => asked.get(host)?.length) && { neededIf: some.flatMap((host) => asked.get(host) ?? []) };
@@ -127,9 +140,12 @@ function arrangeGroup({ controlHosts }: PatchLayout, steps: readonly ChainedStep
   return [[drain], ...waves, [returns]];
 }
 
-/** Arranges hosts one after the other, except in an outage with `parallel`. `chains` has the steps of each host. */
+/**
+ * Arranges the hosts of a batch. In an outage, one goes first by default, and the others follow together. `chains` has the steps of each
+ * host.
+ */
 function arrangeHosts(
-  { clusters, controlHosts, parallel = 1 }: PatchLayout,
+  { clusters, controlHosts, parallel, noCanary }: PatchLayout,
   stopped: readonly string[],
   chains: ReadonlyMap<string, readonly ChainedStep[]>,
 ): Wave[] {
@@ -140,10 +156,10 @@ function arrangeHosts(
     tiers: ordered.map(({ hosts, tiers }) => (hosts.includes(host) ? tiers?.get(host) : ANY_TIME)),
     isAlone: controlHosts.has(host) || chain.some(({ verb }) => verb === "drain"),
   }));
-  if (stopped.length === 0 || parallel < 2) return [[hosts.flatMap(addBootGates)]];
+  if (stopped.length === 0 || parallel === 1) return [[hosts.flatMap(addBootGates)]];
   return arrangeOutage(
     hosts.filter(({ chain }) => chain.length > 0),
-    own.some(({ hasCanary }) => hasCanary),
+    (parallel === undefined && !noCanary) || own.some(({ hasCanary }) => hasCanary),
   );
 }
 
@@ -156,6 +172,17 @@ export const isHeld = ({ unheld }: PatchedCluster): boolean => unheld?.size === 
  */
 const isHeldOn = (one: PatchedCluster, host: string): boolean =>
   one.mode === "roll" ? one.unheld?.has(host) === false : isHeld(one);
+
+/** Appends the downloads, which come before all other steps, and returns the indexes of those that end them. */
+function addDownloads(steps: PlannedStep[], layout: PatchLayout, hosts: readonly string[]): number[] {
+  const { downloadHosts, finished, isUndo } = layout;
+  const own = isUndo ? [] : hosts.filter((host) => downloadHosts?.has(host) && !finished?.get(host)?.has("patch"));
+  const about = { ...NO_CLUSTER, verb: "download", batch: "downloads", asks: true } as const;
+  const first = steps.length;
+  for (const [i, host] of own.entries())
+    steps.push({ ...about, host, after: i < DOWNLOADS_AT_ONCE ? [] : [first + i - DOWNLOADS_AT_ONCE] });
+  return own.map((_, i) => first + i).slice(-DOWNLOADS_AT_ONCE);
+}
 
 /**
  * Appends the steps that ask a host whether it needs any work, and returns their indexes. They run in the host's turn, which may be days

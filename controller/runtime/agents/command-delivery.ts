@@ -4,6 +4,7 @@
  */
 import { type Clock, trySleep } from "../../../shared/clock.ts";
 import { isErrorCode, type MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { withoutSecrets } from "../../../shared/parsers/without-secrets.ts";
 import { trace } from "../../../shared/trace.ts";
@@ -19,6 +20,10 @@ const TAIL_BYTES = 16 * 1024;
 export interface Outcome {
   readonly ended: Ended;
   readonly tail: readonly string[];
+  /** The end of the output as it was printed. Only set if the delivery has `keepsOutput`, and never stored. */
+  readonly output?: string;
+  /** With `keepsOutput`: the agent could not be asked for all that it had kept of the output. */
+  readonly isOutputCut?: boolean;
   /**
    * The id of the boot in which the agent recorded the command. It may be an earlier boot if the journal has lost the command and issued it
    * again.
@@ -35,6 +40,7 @@ export interface CommandDelivery {
   readonly clock: Clock;
   /** Called with the reason when the agent cannot be reached, and with null when it can again. */
   readonly onUnavailable: (reason: string | null) => void;
+  readonly keepsOutput?: boolean;
 }
 
 /**
@@ -108,20 +114,25 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
   let command = first;
   let offset = 0;
   let tail = "";
+  const keptBytes = delivery.keepsOutput ? LIMITS.outputBytes : TAIL_BYTES;
+  const conclude = (ended: Ended): Outcome => ({
+    ...toOutcome(command, ended, tail.slice(-TAIL_BYTES)),
+    ...(delivery.keepsOutput && { output: tail, isOutputCut: offset < command.outputBytes }),
+  });
   while (!delivery.signal.aborted) {
     try {
       // The command is watched even if it has already ended, because the journal needs its output.
       for await (const update of delivery.agents.watch(delivery.host, delivery.id, offset, delivery.signal)) {
         delivery.onUnavailable(null);
         offset = Math.max(offset, update.offset + update.output.length);
-        tail = (tail + update.output.toString("utf8")).slice(-TAIL_BYTES);
+        tail = (tail + update.output.toString("utf8")).slice(-keptBytes);
         if (update.command) command = update.command;
       }
       const ended = endedOf(command);
-      if (ended) return toOutcome(command, ended, tail);
+      if (ended) return conclude(ended);
     } catch (error) {
       const ended = endedOf(command);
-      if (ended) return toOutcome(command, ended, tail);
+      if (ended) return conclude(ended);
       mustStillLead(error as MusterError);
       delivery.onUnavailable((error as MusterError).message);
     }

@@ -1,7 +1,7 @@
 /** The part of the record of changes that belongs to hosts: their patches, and the commands that may still run on them. Pure. */
 
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
-import { isHostAction, isQuestion } from "../../../shared/config/patching.ts";
+import { isPreparation } from "../../../shared/config/patching.ts";
 import { parseTaskAction } from "../../../shared/tasks.ts";
 import { isStanding } from "../../cluster/approvals/approval.ts";
 import { halfOf } from "../../cluster/plan/drain/roll-halves.ts";
@@ -55,7 +55,7 @@ function finishJob(changes: TaskChanges, job: Job): TaskChanges {
 function beginCommand(records: Records, job: Job, issued: IssuedCommand): void {
   const { commands, patches } = records;
   const { id, host, action, boot, argv } = issued;
-  if (isHostAction(action) && isQuestion(action)) return;
+  if (isPreparation(action)) return;
   for (const earlier of commands.values()) if (earlier.host === host && !earlier.target) commands.delete(earlier.id);
   const jobId = job.id;
   if (action === "reboot" || action === "power-off") commands.set(id, { id, job: jobId, host, action, boot });

@@ -12,6 +12,7 @@ import type { GivenApproval } from "../../cluster/approvals/approval.ts";
 import type { PowerBlocker } from "../../cluster/plan/hosts-down/host-power.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { PlannedTask } from "../../cluster/plan/tasks/task-types.ts";
+import type { PackageChange } from "../../cluster/run/log/log-entry.ts";
 import type { PauseRule } from "../../cluster/run/model/pause-reasons.ts";
 import type { Ended } from "../../cluster/run/model/run-events.ts";
 
@@ -86,7 +87,7 @@ interface PlannedOnHost extends PlannedPlace {
 /** A command of a patch, which the host's agent runs. */
 export interface PlannedCommand extends PlannedOnHost {
   readonly verb: Exclude<HostAction, "power-off">;
-  /** Set if the step asks a host a question before anything there is touched. A host's questions form a batch of their own. */
+  /** Set on a download or a question, which come before anything on the host is touched. They are in batches of their own. */
   readonly asks?: boolean;
   /** Within a batch, commands with the same wave number may run side by side on their hosts. */
   readonly wave?: number;
@@ -189,6 +190,10 @@ export type JobEventBody =
       readonly type: "order-resumed";
       readonly who: string;
       readonly anew: readonly string[];
+      /** Rules that the job goes against from now on. */
+      readonly accept?: readonly string[];
+      /** Packages that the job's downloads leave out from now on. */
+      readonly withoutPackages?: readonly string[];
       readonly reason?: string;
       readonly runsBefore?: RunsBefore;
     }
@@ -221,6 +226,10 @@ export type JobEventBody =
       readonly power?: Power;
       /** The command was seen to have had no effect, so the step begins again. */
       readonly again?: true;
+      /** What a download has fetched, or a patch has changed. Missing if the command has named nothing. */
+      readonly packages?: readonly PackageChange[];
+      /** For a download: those of `packages` that would bring a server to another release. */
+      readonly newReleases?: readonly NewRelease[];
     }
   /** A power step ends without a command. */
   | {
@@ -262,7 +271,21 @@ export interface IssuedCommand {
   readonly boot: string;
   readonly argv: readonly string[];
   readonly withinMs: number;
+  /** For a download: the packages of the host's servers, and those that it leaves out. */
+  readonly servers?: readonly ServerPackage[];
+  readonly withoutPackages?: readonly string[];
+  /** For has-updates and patch: the id of the download whose packages they use. */
+  readonly download?: string;
 }
+
+/** The package `name` holds the server of this node. */
+export interface ServerPackage {
+  readonly name: string;
+  readonly cluster: string;
+  readonly node: string;
+}
+
+export type NewRelease = PackageChange & ServerPackage;
 
 /** Names a step for people: "stop bi-prod", "drain pg on db-1", "reboot db-1". */
 export const nameStep = (step?: { readonly verb: string; readonly cluster?: string; readonly host?: string }): string =>

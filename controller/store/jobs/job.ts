@@ -10,6 +10,7 @@ import {
   isPlannedSwitch,
   type JobEvent,
   type JobPauseRule,
+  type NewRelease,
   type PlannedCommand,
   type PlannedPlace,
   type PlannedRun,
@@ -45,6 +46,7 @@ export interface HostCommand extends IssuedCommand {
   readonly startedAtMs: number;
   /** The exit code. Null unless the command has exited. */
   readonly exit: number | null;
+  readonly newReleases?: readonly NewRelease[];
 }
 
 /** A power step that has ended without a command. Its id lets a resume repeat it. */
@@ -130,6 +132,8 @@ export interface Job extends Omit<Created, "type" | "atMs" | "job" | "follows" |
   /** The pause that was last resumed. */
   readonly resumedFrom?: { readonly rule: string; readonly step: number | null };
   readonly runsBeforeResume?: RunsBefore;
+  /** The packages that a person has chosen not to install. */
+  readonly withoutPackages?: readonly string[];
   /** Time limits of commands count from here at the earliest. */
   readonly resumedAtMs: number;
   readonly startedAtMs: number;
@@ -230,7 +234,10 @@ function applyEvent(job: Job, event: Exclude<JobEvent, Created>): Job {
       const adoption = isAdopted && { adoptedBy: [...(job.adoptedBy ?? []), event.who] };
       const from = job.status.is === "paused" && { resumedFrom: { rule: job.status.rule, step: job.status.step } };
       const before = event.runsBefore && { runsBeforeResume: event.runsBefore };
-      return forgetWork({ ...running, ...adoption, ...from, ...before, steps, resumedAtMs: atMs }, event.anew);
+      return forgetWork(
+        { ...applyChoices(running, event), ...adoption, ...from, ...before, steps, resumedAtMs: atMs },
+        event.anew,
+      );
     }
     case "order-skipped":
       return changeSteps(running, [event.step, ...(event.also ?? [])], (step) => ({ ...step, skipped: event.reason }));
@@ -267,12 +274,17 @@ function applyEvent(job: Job, event: Exclude<JobEvent, Created>): Job {
       });
     }
     case "host-command-ended": {
-      const { id, ended, how, verdict, power } = event;
+      const { id, ended, how, verdict, power, newReleases } = event;
       const changed = changeSteps(job, [event.step], (step) => {
         const command = findCommand(step);
         if (step.kind === "run" || command?.id !== id) return step;
         const exit = ended.outcome === "exited" ? ended.code : null;
-        const work: HostCommand = { ...command, exit, status: { is: "ended", how, verdict, atMs } };
+        const work: HostCommand = {
+          ...command,
+          exit,
+          status: { is: "ended", how, verdict, atMs },
+          ...(newReleases && { newReleases }),
+        };
         return { ...(step.kind === "power" && power ? learnPower(step, power, verdict) : step), work };
       });
       // A void command never started and never will, so the step begins again.
@@ -283,6 +295,14 @@ function applyEvent(job: Job, event: Exclude<JobEvent, Created>): Job {
       return { ...job, status: { is: "ended", how, verdict, atMs, ...(powerObstacles && { powerObstacles }) } };
     }
   }
+}
+
+function applyChoices(job: Job, { accept, withoutPackages }: Extract<JobEvent, { type: "order-resumed" }>): Job {
+  return {
+    ...job,
+    ...(accept && { options: { ...job.options, overrides: [...job.options.overrides, ...accept] } }),
+    ...(withoutPackages && { withoutPackages: [...(job.withoutPackages ?? []), ...withoutPackages] }),
+  };
 }
 
 const learnPower = (step: PowerStep, power: Power, detail: string): PowerStep => ({

@@ -53,6 +53,8 @@
 
 # What `muster patch` runs here, as root and without a shell. Root alone must be able to write this file and the programs.
 #patching:
+# Fetches the updates while the nodes run. Default: `download` of a bundled script that `patch` names, or else none.
+#  download: [/usr/local/sbin/fetch-updates]
 # Exits with 0 if there are updates, and with 1 if not. Default: none, so this host is always drained and patched.
 #  hasUpdates: [/usr/lib/muster/patch-apt, has-updates]
 # Installs the updates. Default: none, so this host is never patched.

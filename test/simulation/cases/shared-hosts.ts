@@ -1,6 +1,8 @@
 /** Hosts that carry nodes of several clusters, each on the generic model, and that can be patched and rebooted. */
+
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
+import { SimPackages } from "../hosts/packages.ts";
 import type { HostRecord } from "../judge/power-causes.ts";
 import type { Dice } from "../kernel/dice.ts";
 import { type AnyHosts, buildGenericScene, modelDefinition } from "../products/any-product.ts";
@@ -40,6 +42,7 @@ export class SharedHosts implements ProductWorld, HostRecord {
   readonly hangsAtShutdown = new Set<string>();
   readonly patched: string[] = [];
   readonly needsReboot = new Set<string>();
+  readonly packages = new SimPackages();
   readonly tellsOfUpdates = new Set<string>();
   /** Hosts without updates, and those whose next has-updates fails. */
   readonly current = new Set<string>();

@@ -2,8 +2,10 @@
  * One process lifetime of an agent: the real fence, ledger, commands, observer and service with the dependencies of its simulated host.
  */
 
+import { basename } from "node:path";
 import { agentService } from "../../../agent/api/service.ts";
 import type { BootEntries } from "../../../agent/boot/boot-entries.ts";
+import { slugId } from "../../../agent/commands/command-id.ts";
 import { Commands } from "../../../agent/commands/commands.ts";
 import { findDependentNodes } from "../../../agent/commands/dependent-nodes.ts";
 import type { OutputFile } from "../../../agent/commands/execution/output.ts";
@@ -38,10 +40,14 @@ import type { SimProcess } from "../kernel/process.ts";
 import { PRINTED } from "../products/model.ts";
 import { heldOf, installedOf, type OnDisk } from "../upgrades.ts";
 import { ROOM } from "./blank-disk.ts";
+import { SERVER_PACKAGE } from "./packages.ts";
 
 export interface AgentPorts {
   /** Whether its agent.yaml sets `hasUpdates`. */
   readonly tellsOfUpdates: () => boolean;
+  /** Whether it sets `download`. */
+  readonly downloads: () => boolean;
+  readonly outputs: ReadonlyMap<string, Buffer>;
   readonly listTasks: () => AgentConfig["tasks"];
   readonly listBootEntries: () => BootEntries;
   readonly findServers: () => Promise<RunningServers>;
@@ -91,6 +97,9 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
     get tasks() {
       return ports.listTasks();
     },
+    get download() {
+      return ports.downloads() ? ["/simulated/download"] : undefined;
+    },
     get hasUpdates() {
       return ports.tellsOfUpdates() ? ["/simulated/has-updates"] : undefined;
     },
@@ -118,7 +127,11 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
   const commands = await Commands.open({
     ...{ holds, rules, ledger, fence, closed, disk, clock, log, boot, accounts: users, outputs: "/state/commands" },
     runner: addReloadAfterTasks(systemdRunner({ manager, clock, boot, processesIn: () => [] }), manager),
-    host: { output: () => noOutput, findExecutable: async (name) => name, whyUnsafe: () => null },
+    host: {
+      output: (path) => (ports.downloads() ? openOutput(ports.outputs, path) : noOutput),
+      findExecutable: async (name) => name,
+      whyUnsafe: () => null,
+    },
   });
   const beats = new Heartbeat({ clock, speed: 1, random: ports.random, beat: () => beat() }, 0);
   const observer = new Observer({
@@ -190,6 +203,15 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
     probes: observer,
     hostFacts,
     findServers: ports.findServers,
+    findServerPackages: async () => ({
+      found: [...nodes.values()].map(({ cluster, node }) => ({
+        cluster,
+        node,
+        name: SERVER_PACKAGE,
+        file: "/simulated/server",
+      })),
+      error: "",
+    }),
     findDependents: (known) => findDependentNodes(known, rules, ports.readDependents),
     log,
   });
@@ -242,7 +264,18 @@ const users: Accounts = {
   nameOf: String,
 };
 
-/** Output is dropped: commands print nothing in the simulation. */
+function openOutput(outputs: ReadonlyMap<string, Buffer>, path: string): OutputFile {
+  const read = (): Buffer => outputs.get(slugId(basename(path, ".out"))) ?? Buffer.alloc(0);
+  return {
+    ...noOutput,
+    path,
+    dropped: false,
+    size: () => read().length,
+    read: (offset) => ({ offset, bytes: read().subarray(offset) }),
+  };
+}
+
+/** Output is dropped: only package managers print anything in the simulation. */
 const noOutput: OutputFile = {
   path: "",
   dropped: true,

@@ -64,7 +64,7 @@ export function simDisk(folders = new Map<string, Files>(), durable = new Map<st
       ok();
       durable.set(path, new Map(folders.get(path)));
     },
-    freeBytes: async () => 0,
+    freeBytes: async () => 2 ** 30,
     losePower: (dice) => {
       for (const [path, files] of folders) {
         const kept = durable.get(path);

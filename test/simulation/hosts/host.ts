@@ -105,6 +105,8 @@ export class SimHost {
   #starts = 0;
   /** From a reboot by Muster until the next boot. */
   #isRebooting = false;
+  /** By id: what the commands of a package manager have printed. */
+  readonly #outputs = new Map<string, Buffer>();
 
   constructor(ports: HostPorts) {
     this.#ports = ports;
@@ -117,7 +119,7 @@ export class SimHost {
         const [, , name = "", action = ""] = idOf(unit).split("/");
         const node = this.#findNode(name);
         if (idOf(unit).startsWith("order.") && action === "reboot") this.#isRebooting = true;
-        if (idOf(unit).startsWith("order.") && ports.world.runOnHost) return ports.world.runOnHost(this.name, action);
+        if (idOf(unit).startsWith("order.") && ports.world.runOnHost) return this.#runOnHost(idOf(unit), action, argv);
         if (parseTaskAction(action)) return this.runTask(node, action);
         // As systemd skips the start of a held unit without an error.
         if (/^(start|bootstrap)/.test(action) && this.units.holds.blocks(node)) return Promise.resolve(0);
@@ -301,6 +303,8 @@ export class SimHost {
       readDependents: async () => this.readUnitGraph(),
       listBootEntries: () => this.bootEntries,
       listTasks: () => this.tasks,
+      outputs: this.#outputs,
+      downloads: () => world.packages?.hosts.has(this.name) === true,
       tellsOfUpdates: () => world.tellsOfUpdates?.has(this.name) === true,
       probe: async (node, probe, { digest }) => {
         const beganMs = clock.nowMs;
@@ -361,6 +365,22 @@ export class SimHost {
       if (nats.led)
         nats.observations.set(`${observation.cluster}/${observation.node}/${observation.probe}`, observation);
       for (const hearer of nats.hearers) network.send(nats.host, hearer.host, () => hearer.observed(observation));
+    });
+  }
+
+  #runOnHost(id: string, action: string, argv: readonly string[]): Promise<number> {
+    const { world, clock } = this.#ports;
+    const runPlain = (): Promise<number> => world.runOnHost?.(this.name, action) ?? Promise.resolve(0);
+    if (!world.packages?.hosts.has(this.name)) return runPlain();
+    const { boots } = this;
+    return world.packages.run({
+      host: this.name,
+      action,
+      argv,
+      runPlain,
+      print: (text) => this.#outputs.set(id, Buffer.from(text)),
+      sleep: (ms) => clock.sleep(ms),
+      isAlive: () => this.powered && this.boots === boots,
     });
   }
 

@@ -11,6 +11,7 @@ import { expandWords } from "../../../shared/definition/template.ts";
 import { type ErrorsValue, pickErrors } from "../../../shared/parsers/error-lines.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import type { RunningServer } from "../../../shared/wire/generated/muster/agent/v1/RunningServer.ts";
+import type { SimPackages } from "../hosts/packages.ts";
 import type { Witness } from "../judge/witness.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { Dice } from "../kernel/dice.ts";
@@ -78,6 +79,7 @@ export interface ProductWorld {
   run(node: string, action: string, argv: readonly string[]): Promise<number>;
   /** The hosts that have a command `has-updates`. */
   readonly tellsOfUpdates?: ReadonlySet<string>;
+  readonly packages?: SimPackages;
   /** What a search of that host's processes finds. Left out: nothing. */
   findServers?(host: string): RunningServer[];
   /** Runs has-updates, patch, reboot-needed or reboot. */

@@ -5,6 +5,7 @@ import { goalOf } from "../../../controller/cluster/plan/node-states.ts";
 import type { RunEvent } from "../../../controller/cluster/run/model/run-events.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { parseTaskAction } from "../../../shared/tasks.ts";
+import { SimPackages } from "../hosts/packages.ts";
 import { findSubject } from "../judge/relied.ts";
 import { AnyHosts } from "../products/any-product.ts";
 import type { Boot, Harm, ProductWorld } from "../products/model.ts";
@@ -44,6 +45,7 @@ export class SiteWorld implements ProductWorld {
   /** The hosts that have a command `has-updates`, and those that have no updates. */
   readonly tellsOfUpdates = new Set<string>();
   readonly current = new Set<string>();
+  readonly packages = new SimPackages();
   readonly hangsAtShutdown = new Set<string>();
   /** No fault that ends a node is offered. */
   sparesNodes = false;

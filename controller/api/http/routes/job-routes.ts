@@ -61,6 +61,7 @@ export const JOB_ROUTES: readonly Route[] = [
         .describe(
           "For retry and skip: the cluster of the step; of a patch or a power step, and for hard-off, the host.",
         ),
+      accept: z.array(name).default([]).describe("For resume: the rule of the job's pause, to go against it."),
     }),
   }),
 ];

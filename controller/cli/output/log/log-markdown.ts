@@ -25,6 +25,7 @@ export function renderLogMarkdown(message: Log): string {
     "",
     ...events(decisions),
     "",
+    ...listPackages(rows),
     "### Everything in order",
     "",
     ...events(rows),
@@ -50,6 +51,21 @@ function summary({ run, cluster, title, who, reason, ticket, startedMs, endedMs,
     ["Pauses", String(pauses)],
     ["Changes of controller", takeovers === 0 ? "" : String(takeovers)],
   ] as const;
+}
+
+/** Lists the packages of each download and patch. */
+function listPackages(rows: readonly LogRow[]): string[] {
+  const own = rows.filter(({ packages }) => packages.length > 0);
+  const tables = own.flatMap(({ says, packages }) => [
+    text(says),
+    "",
+    ...table(
+      ["Package", "Old version", "New version"],
+      packages.map(({ name, oldVersion, newVersion }) => [name, oldVersion || "(new)", newVersion || "(removed)"]),
+    ),
+    "",
+  ]);
+  return own.length > 0 ? ["### Packages", "", ...tables] : [];
 }
 
 const events = (rows: readonly LogRow[]) =>

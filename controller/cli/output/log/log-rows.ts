@@ -19,6 +19,7 @@ export interface LogRow {
   readonly says: string;
   /** The last lines of a failed patch or reboot. */
   readonly output: readonly string[];
+  readonly packages: Entry["packages"];
   /** A person decided it or must decide: what readers look for first. */
   readonly decision: boolean;
 }
@@ -45,10 +46,13 @@ export function logRows(entries: readonly Entry[]): LogRow[] {
     if (alike) rows.pop();
     const [run = "", , , action = ""] = entry.command?.id.split("/") ?? [];
     const output = isJobId(run) || parseTaskAction(action) ? (entry.command?.output ?? []) : [];
-    rows.push({ output, atMs: entry.atMs, who, says, type, decision: DECISIONS.has(type) });
+    rows.push({ output, packages: entry.packages, atMs: entry.atMs, who, says, type, decision: DECISIONS.has(type) });
   }
   return rows;
 }
+
+export const describeVersions = ({ oldVersion, newVersion }: Entry["packages"][number]): string =>
+  `${oldVersion || "(new)"} -> ${newVersion || "(removed)"}`;
 
 const whoOf = ({ who, node, phase }: Entry) => who || node || phase || "Muster";
 

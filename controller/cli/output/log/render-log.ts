@@ -6,7 +6,7 @@ import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
 import { dateAndTime } from "../text/times.ts";
 import { quotedReason, titleLines } from "../text/wrap.ts";
-import { type Log, logRows } from "./log-rows.ts";
+import { describeVersions, type Log, logRows } from "./log-rows.ts";
 
 export function renderLog(message: Log, style: TextStyle): string {
   const log = sanitizeMessage(message);
@@ -21,7 +21,7 @@ export function renderLog(message: Log, style: TextStyle): string {
     endedMs > 0 ? `${state} after ${took(endedMs - startedMs)}` : state,
   ];
   let day = "";
-  const rows = logRows(log.entries).flatMap(({ atMs, who: by, says, decision, output }): Row[] => {
+  const rows = logRows(log.entries).flatMap(({ atMs, who: by, says, decision, output, packages }): Row[] => {
     const [date = "", time = ""] = dateAndTime(atMs).split(" ");
     const newDay = date === day ? [] : [{ cells: [], line: date, tone: "dim" as const }];
     day = date;
@@ -29,6 +29,7 @@ export function renderLog(message: Log, style: TextStyle): string {
       ...newDay,
       { cells: [time, by, says], tone: decision ? "bold" : "plain" },
       ...output.map((line) => ({ cells: ["", "", `| ${line}`] })),
+      ...packages.map((one) => ({ cells: ["", "", `  ${one.name} ${describeVersions(one)}`] })),
     ];
   });
   return [...titleLines(parts, style), ...columns(["TIME", "WHO OR WHERE", "WHAT HAPPENED"], rows, style)].join("\n");

@@ -3,9 +3,14 @@ import type { Order } from "../../../../shared/wire/generated/muster/controller/
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 
-/** The stop and the start of a whole cluster each stand alone. */
-function groupByHost<T extends { readonly host: string }>(steps: readonly T[]): T[][] {
-  return [...Map.groupBy(steps, ({ host }, i) => host || i).values()];
+/** The stop and the start of a whole cluster each stand alone. A host has the place of its turn, and not that of its download. */
+function groupByHost(steps: readonly OrderStep[]): OrderStep[][] {
+  const { downloads = [], others = [] } = Object.groupBy(steps, ({ verb }) =>
+    verb === "download" ? "downloads" : "others",
+  );
+  const groups = Map.groupBy(others, ({ host }, i) => host || i);
+  for (const step of downloads) groups.get(step.host)?.unshift(step);
+  return [...groups.values()];
 }
 
 /** The same, but the hosts that are drained together share an entry. */
@@ -28,6 +33,9 @@ export const listReachedSteps = ({ steps }: Order): OrderStep[] =>
       (state !== "waiting" && state !== "untouched") || after.every((i) => steps[i] && isOver(steps[i])),
   );
 
+const findDownloaded = (steps: readonly OrderStep[]): string =>
+  steps.find(({ verb, state }) => verb === "download" && state === "done")?.sentence ?? "";
+
 /** For each host its current step, or its result. With more than `max`, only hosts that are being worked on. */
 export function condensePatch(job: Order, max: number): OrderStep[] {
   const reached = new Set(listReachedSteps(job));
@@ -39,7 +47,7 @@ export function condensePatch(job: Order, max: number): OrderStep[] {
     const current = steps.find((step) => !isOver(step));
     if (current && !reached.has(current) && patch.state === "done")
       return [{ ...current, sentence: "Patched; waiting for its turn." }];
-    if (current) return [reached.has(current) ? current : { ...patch, sentence: "" }];
+    if (current) return [reached.has(current) ? current : { ...patch, sentence: findDownloaded(steps) }];
     const elapsedMs = steps.reduce((sum, step) => sum + Math.max(0, step.elapsedMs), 0);
     const skipped = steps.find(({ state }) => state === "skipped");
     if (skipped) return [{ ...skipped, elapsedMs }];

@@ -18,14 +18,21 @@ import { describeBegin, groupByTurn } from "./patch-steps.ts";
 
 export function renderPatchPlan(message: OrderPlan, footer: readonly string[], style: TextStyle): string {
   const { steps, plans } = sanitizeMessage(message);
-  const groups = groupByTurn(steps.filter(({ asks }) => !asks));
+  const downloads = steps.filter(({ verb }) => verb === "download");
+  const turns = groupByTurn(steps.filter(({ asks }) => !asks));
+  const groups = downloads.length > 0 ? [downloads, ...turns] : turns;
   const rowOf = new Map(groups.flatMap((group, row) => group.map((step) => [step, row + 1] as const)));
-  const asked = new Set(steps.flatMap(({ asks, host }) => (asks ? host : [])));
+  const asked = new Set(steps.flatMap(({ asks, verb, host }) => (asks && verb !== "download" ? host : [])));
   const rows = groups.map((group, row) => {
+    if (group === downloads)
+      return {
+        cells: ["1", shortList(downloads.map(({ host }) => host)), "at once", "download the updates; no node stops"],
+      };
     const [{ host = "", after = [] } = {}] = group;
     const does = group.flatMap(({ verb, cluster }) => (verb === "reboot-needed" ? [] : `${verb} ${cluster}`.trim()));
     const earlier = [...new Set(after.flatMap((i) => (steps[i] && rowOf.get(steps[i])) ?? []))];
-    const begins = earlier.length === 0 ? describeBegin(message) : `after ${earlier.join(" and ")}`;
+    const followsDownloads = downloads.length > 0 && earlier.every((one) => one === 1) && message.waitsForWindow;
+    const begins = earlier.length === 0 || followsDownloads ? describeBegin(message) : `after ${earlier.join(" and ")}`;
     return {
       cells: [
         String(row + 1),

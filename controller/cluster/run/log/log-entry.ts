@@ -58,6 +58,8 @@ export interface LogEntry {
   /** What a person accepted or chose. */
   readonly accepted?: readonly string[];
   readonly command?: LoggedCommand;
+  /** What a download has fetched, or a patch has changed. */
+  readonly packages?: readonly PackageChange[];
   /** What blocked a node, such as queries. */
   readonly held?: readonly BlockingWork[];
   /**
@@ -65,6 +67,13 @@ export interface LogEntry {
    */
   readonly n?: number;
   readonly last?: number;
+}
+
+/** A version is null if the package is new, or is removed. */
+export interface PackageChange {
+  readonly name: string;
+  readonly from: string | null;
+  readonly to: string | null;
 }
 
 export interface LoggedCommand {

@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { HOST_ACTIONS, SIMULATED_COMMANDS } from "../../../../shared/config/patching.ts";
+import { HOST_ACTIONS, isPreparation, SIMULATED_COMMANDS } from "../../../../shared/config/patching.ts";
 import { BOOT_ID_FILE } from "../../../../shared/proc-stat.ts";
 import { quoteForShell } from "../../../../shared/text.ts";
 import { writeBootId } from "../files.ts";
@@ -82,7 +82,7 @@ export function answerHostCommand(
   const isFirst = !earlier.some((one) => one.node === request.node && one.command === command);
   const fails = command.startsWith("task.") ? has("task-fails") : command === "patch" && has("patch-fails") && isFirst;
   // Models count their own calls upwards.
-  const call = { ...request, command, n: -1 - earlier.length, changes: command !== "reboot-needed" };
+  const call = { ...request, command, n: -1 - earlier.length, changes: !isPreparation(command) };
   return [
     { type: "began", atMs, call },
     ...(goesOff ? running : []).map(

@@ -10,6 +10,7 @@ import { judgeHostCommands } from "../judges/hosts.ts";
 import { judgeMajorities } from "../judges/majority.ts";
 import { judgePatches } from "../judges/patches.ts";
 import type { StormSite } from "../storm-site.ts";
+import { drawDownloads } from "./downloads.ts";
 import { drawSome } from "./jobs.ts";
 
 export const patches: Feature = {
@@ -46,6 +47,7 @@ export const patches: Feature = {
       if (setupDice.chance(0.8)) world.tellsOfUpdates.add(host);
       if (setupDice.chance(0.4)) world.current.add(host);
     }
+    const downloads = drawDownloads(site, setupDice);
     const listHosts = (cluster: string): string[] => [...new Set(site.world.listNodesOf(cluster).map(world.findHost))];
     const canRoll = canDrain(site.main.definition);
     const drawPatch = (dice: Dice, cluster: string): string => {
@@ -72,6 +74,7 @@ export const patches: Feature = {
         },
       },
       disturbances: {
+        ...downloads.disturbances,
         "the next patch fails"() {
           site.say("the next patch fails");
           failsNext = true;
@@ -83,6 +86,7 @@ export const patches: Feature = {
       },
       workByHand: followLostReboots(site),
       calm() {
+        downloads.calm();
         [failsNext, startsNext] = [false, false];
       },
     };

@@ -1,0 +1,93 @@
+/**
+ * Decides what follows from a patch's downloads: a failure ends the job, a new release of a server pauses it, and a download that is gone
+ * is repeated. Pure.
+ */
+
+import { DOWNLOAD_GONE_EXIT } from "../../../shared/config/patching.ts";
+import { VERSION_RULE } from "../../cluster/plan/unfinished/job-fit.ts";
+import { listed } from "../../cluster/run/model/truncate-evidence.ts";
+import { type CommandStep, findCommand, type Job, type JobStep } from "../../store/jobs/job.ts";
+import type { NewRelease } from "../../store/jobs/job-events.ts";
+import { endJob, isResolved, listInState } from "../../store/jobs/steps.ts";
+import { append, type JobEffect, type PauseAnswer } from "../engine/policy.ts";
+import { MAX_REPEATS } from "../hosts/undone-drains.ts";
+
+const MAX_NAMED = 5;
+
+const isDownload = (step: JobStep): step is CommandStep => step.kind === "command" && step.verb === "download";
+
+export const findDownload = ({ steps }: Job, host: string): CommandStep | undefined =>
+  steps.find((step): step is CommandStep => isDownload(step) && step.host === host);
+
+const isUntouched = ({ steps }: Job): boolean => steps.every(({ asks, work }) => asks || work === null);
+
+/** Ends a job whose download has failed before any of its work. Nothing is left that a pause would have to keep. */
+export function endAfterFailedDownload(job: Job): JobEffect[] {
+  const failed = job.status.is === "running" ? listInState(job, "broken").find(isDownload) : undefined;
+  if (failed?.work?.status.is !== "ended" || !isUntouched(job)) return [];
+  const verdict = `No node was stopped and no host was patched, because the download on ${failed.host} failed: ${failed.work.status.verdict}`;
+  return [append(endJob(job, "failed", verdict))];
+}
+
+/** Repeats a host's download if a later command there has found its packages gone. That command has changed nothing. */
+export function repeatLostDownloads(job: Job): JobEffect[] {
+  if (job.status.is !== "running") return [];
+  return listInState(job, "broken").flatMap((step) => {
+    const command = findCommand(step);
+    if (!command?.download || command.exit !== DOWNLOAD_GONE_EXIT || step.repeats >= MAX_REPEATS) return [];
+    const anew = [command.download, command.id];
+    return append({ type: "order-repeated", step: step.index, anew, reason: "the downloaded packages are gone" });
+  });
+}
+
+interface ReleaseOnHost extends NewRelease {
+  readonly step: CommandStep;
+}
+
+/** Lists the new releases that the job would install, and that nobody has accepted. */
+export function listNewReleases({ steps, options: { overrides } }: Job): ReleaseOnHost[] {
+  if (overrides.includes(VERSION_RULE)) return [];
+  const found = steps
+    .filter(isDownload)
+    .flatMap((step) => (step.state === "done" && step.work?.newReleases?.map((one) => ({ ...one, step }))) || [])
+    .filter(({ node }) => !overrides.includes(`${VERSION_RULE}:${node}`));
+  if (found.length === 0) return [];
+  const unpatched = new Set(steps.flatMap((step) => (step.verb === "patch" && !isResolved(step) ? step.host : [])));
+  return found.filter(({ step }) => unpatched.has(step.host));
+}
+
+/** Pauses the job once all downloads have ended, so that one answer covers every host. */
+export function pauseForNewRelease(job: Job): JobEffect[] {
+  if (job.status.is !== "running" || !job.steps.filter(isDownload).every(isResolved)) return [];
+  const releases = listNewReleases(job);
+  const [first] = releases;
+  if (!first) return [];
+  const alike = Map.groupBy(
+    releases,
+    ({ name, cluster, from, to }) =>
+      `${name}, the server of ${cluster}, would ${to === null ? "be removed" : `go from ${from ?? "nothing"} to ${to}`}`,
+  );
+  const changes = [...alike].map(
+    ([text, own]) => `${text} on ${listed([...new Set(own.map(({ step }) => step.host))])}`,
+  );
+  const shown =
+    changes.length > MAX_NAMED ? [...changes.slice(0, MAX_NAMED), `and ${changes.length - MAX_NAMED} more`] : changes;
+  const reason = `the updates include another release of a database: ${shown.join("; ")}${isUntouched(job) ? ". No node was stopped" : ""}`;
+  if (job.onPause === "abort") return [append(endJob(job, "aborted", `Aborted instead of pausing: ${reason}`))];
+  return [append({ type: "order-paused", rule: VERSION_RULE, reason, step: first.step.index })];
+}
+
+export const isPausedForRelease = ({ status, steps }: Job): boolean =>
+  status.is === "paused" && status.rule === VERSION_RULE && steps[status.step ?? -1]?.verb === "download";
+
+/** Answers the pause for a new release. Without an override, those hosts download again and leave the server's packages out. */
+export function answerReleasePause(job: Job, accept: readonly string[]): PauseAnswer | null {
+  if (!isPausedForRelease(job)) return null;
+  if (accept.length > 0) return accept.every((rule) => rule === VERSION_RULE) ? { anew: [], accept } : null;
+  const releases = listNewReleases(job);
+  if (releases.length === 0) return { anew: [] };
+  return {
+    anew: [...new Set(releases.flatMap(({ step }) => step.work?.id ?? []))],
+    withoutPackages: [...new Set(releases.map(({ name }) => name))],
+  };
+}
