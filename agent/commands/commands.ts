@@ -24,7 +24,7 @@ import {
 import { Output, type OutputFile } from "./execution/output.ts";
 import type { Runner } from "./execution/runner.ts";
 import type { Fence, FenceToken } from "./fence.ts";
-import { type HostCommandRequest, refuseUnreadDownload, resolveHostCommand } from "./host-commands.ts";
+import { type HostCommandRequest, isDownload, refuseUnreadDownload, resolveHostCommand } from "./host-commands.ts";
 import type { ClosedRuns } from "./ledger/closed-runs.ts";
 import type { Disk } from "./ledger/disk.ts";
 import { type Ledger, listExpiredRecords, summarizeLedger } from "./ledger/ledger.ts";
@@ -185,7 +185,8 @@ export class Commands {
     const output = this.#open.get(id)?.output ?? this.#output(id);
     const watched = {
       output,
-      secretFiles: listSecretFiles(this.#dependencies.rules),
+      // A download gets no secret, and a password such as "postgres" would hide the names of its packages.
+      secretFiles: isDownload(id) ? [] : listSecretFiles(this.#dependencies.rules),
       changes: () => this.#open.get(id)?.changes ?? null,
       status: () => this.#known(id),
     };

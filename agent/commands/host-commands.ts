@@ -63,6 +63,8 @@ export function decodeHostCommand(id: string, action: HostAction, parameters: un
   return { id, action, ...parsed.data };
 }
 
+export const isDownload = (id: string): boolean => /^order\.\d+\/\d+\/host\/download\//.test(id);
+
 /** Returns the download that belongs to a bundled script's upgrade. A site's copy of the script may be older, and lack it. */
 function deriveDownload([program = "", verb, ...options]: readonly string[] = []): string[] | undefined {
   return BUNDLED_SCRIPTS.includes(program) && verb === "upgrade" ? [program, "download", ...options] : undefined;

@@ -10,7 +10,7 @@ import { type CommandDelivery, type Outcome, sendCommand } from "../../runtime/a
 import type { HostCommand } from "../../store/jobs/job.ts";
 import type { JobEventBody } from "../../store/jobs/job-events.ts";
 import { isPackageLine, namePackages, parsePackages } from "./package-list.ts";
-import { changesRelease } from "./package-release.ts";
+import { changesRelease, isServerPackage } from "./package-release.ts";
 
 /** A download that a reboot has interrupted begins again, up to this many attempts in all. */
 const MAX_DOWNLOADS = 3;
@@ -99,7 +99,9 @@ function evaluateDownload(
   const newReleases = servers.flatMap((server) => {
     const definition = findDefinition(server.cluster);
     return packages
-      .filter((change) => change.name === server.name && (!definition || changesRelease(definition, change)))
+      .filter(
+        (change) => isServerPackage(change.name, server.name) && (!definition || changesRelease(definition, change)),
+      )
       .map((change) => ({ ...server, ...change }));
   });
   return {

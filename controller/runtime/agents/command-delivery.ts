@@ -22,7 +22,7 @@ export interface Outcome {
   readonly tail: readonly string[];
   /** The end of the output as it was printed. Only set if the delivery has `keepsOutput`, and never stored. */
   readonly output?: string;
-  /** With `keepsOutput`: the agent could not be asked for all that it had kept of the output. */
+  /** With `keepsOutput`: `output` lacks a part of what the command has printed. */
   readonly isOutputCut?: boolean;
   /**
    * The id of the boot in which the agent recorded the command. It may be an earlier boot if the journal has lost the command and issued it
@@ -113,17 +113,22 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
   if (known && first.outputBytes === 0) return toOutcome(first, known, "");
   let command = first;
   let offset = 0;
+  let receivedBytes = 0;
   let tail = "";
   const keptBytes = delivery.keepsOutput ? LIMITS.outputBytes : TAIL_BYTES;
   const conclude = (ended: Ended): Outcome => ({
     ...toOutcome(command, ended, tail.slice(-TAIL_BYTES)),
-    ...(delivery.keepsOutput && { output: tail, isOutputCut: offset < command.outputBytes }),
+    ...(delivery.keepsOutput && {
+      output: tail,
+      isOutputCut: receivedBytes < command.outputBytes || receivedBytes > keptBytes,
+    }),
   });
   while (!delivery.signal.aborted) {
     try {
       // The command is watched even if it has already ended, because the journal needs its output.
       for await (const update of delivery.agents.watch(delivery.host, delivery.id, offset, delivery.signal)) {
         delivery.onUnavailable(null);
+        receivedBytes += update.output.length;
         offset = Math.max(offset, update.offset + update.output.length);
         tail = (tail + update.output.toString("utf8")).slice(-keptBytes);
         if (update.command) command = update.command;

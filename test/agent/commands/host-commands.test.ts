@@ -1,9 +1,10 @@
 /** Where a host's commands may come from. Nothing here runs one. */
+
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { describeHostCommand, loadPatching } from "../../../agent/commands/host-commands.ts";
+import { decodeHostCommand, describeHostCommand, loadPatching } from "../../../agent/commands/host-commands.ts";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
 
 /** Stands for a configuration that only root can write. */
@@ -50,4 +51,19 @@ test("an agent that only observes offers no reboot", () => {
     argv: [],
     problem: expect.stringContaining("observeOnly"),
   });
+});
+
+test.each([
+  [
+    ["/usr/lib/muster/patch-dnf", "upgrade", "--security"],
+    ["/usr/lib/muster/patch-dnf", "download", "--security"],
+  ],
+  [["/usr/local/sbin/patch-apt", "upgrade"], []],
+])("the download that follows from %s", (patch, download) => {
+  const config = agentConfigSchema.parse({ patching: { patch } });
+  expect(describeHostCommand(loadPatching(config, null), "download").argv).toEqual(download);
+});
+
+test.each([{ without: "curl;id" }, { without: "--all" }, { download: "a b" }])("a host command refuses %j", (given) => {
+  expect(() => decodeHostCommand("order.1/1/host/download/1", "download", given)).toThrow(/pattern/);
 });

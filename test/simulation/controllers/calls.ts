@@ -150,7 +150,7 @@ async function* follow(
       if (one instanceof Error) throw fromServiceError(one, "agent-away");
       if (one) {
         await process.reached();
-        yield { ...one, output: Buffer.alloc(0), command: one.command ? whole(one.command) : null };
+        yield { ...one, command: one.command ? whole(one.command) : null };
       } else
         await new Promise<void>((resolve) => {
           wake = resolve;

@@ -81,7 +81,8 @@ test("a download that leaves nothing out pauses again, and the abort comes first
   Object.assign(packages, { updates: [NEW_SERIES], obeysExclusions: false });
   await exits(5, "patch keys --yes");
   await exits(0, "resume order.1");
-  expect(await exits(5, "watch order.1")).toMatch(/1 end the job, because its download does not/);
+  const pause = await exits(5, "watch order.1");
+  expect([pause.includes("1 end the job"), pause.includes("continue without")]).toEqual([true, false]);
   expect(listStops("keys")).toEqual([]);
 });
 
@@ -111,6 +112,13 @@ test("a job that waits for its window downloads ahead of it", async () => {
   await exits(130, "patch keys --in-window --yes --detach");
   await pass(120_000);
   expect([packages.completed.size, listStops("keys")]).toEqual([3, []]);
+});
+
+test("a new series pauses a job ahead of its window, and the job can go on without it", async () => {
+  const { exits, packages } = await open(HOSTS, { windows: { zone: "UTC", open: ["Tue 22:00 for 4h"] } });
+  packages.updates = [CURL, NEW_SERIES];
+  await exits(130, "patch keys --in-window --yes --detach");
+  expect(await exits(5, "watch order.1")).toContain("1 continue without db-server");
 });
 
 test("a download keeps no node from starting or stopping, also after an abort", async () => {
