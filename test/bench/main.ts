@@ -23,6 +23,7 @@ const { values } = parseArgs({
 const HELP = `npm run bench              what a step costs, beside what its parts cost alone on this machine
 npm run bench -- --peers   the same restart by an ssh loop, pdsh, Ansible and Muster
 npm run bench -- outage    restart and roll of real databases under writes, by Muster, a script and Ansible
+npm run bench -- patch-night   how long nodes are down for real updates, with Muster and with Ansible
 npm run bench -- gates     from a condition becoming true to the next command
 npm run bench -- table     all figures of docs/internals/performance.md, written into it
 npm run bench -- PART      some of them: console, decisions, events, limits, memory, ok-to-stop, paths, scale, status, takeover

@@ -40,6 +40,7 @@ const runsTests = ["test", "guarantees", "long", "coverage"].includes(target);
 const benches = {
   "--peers": "test/bench/peers/main.ts",
   outage: "test/bench/outage/main.ts",
+  "patch-night": "test/bench/patch-night/main.ts",
   table: "test/bench/table/main.ts",
   console: "test/bench/console.ts",
   decisions: "test/bench/decisions.ts",
@@ -92,11 +93,11 @@ async function main() {
 async function fetchTools() {
   const testsUse = scanTests();
   const nats = needsNats() || testsUse(/MUSTER_NATS_SERVER|"rehearse"/) ? await ensureNatsServer(root) : null;
-  const outage = entries.bench === benches.outage;
-  if (outage) await ensureSshAndAnsible(root);
+  const benchesLab = [benches.outage, benches["patch-night"]].includes(entries.bench);
+  if (benchesLab) await ensureSshAndAnsible(root);
   const testsEtcd = process.argv.includes("all") || (process.argv.includes("test") && process.argv.includes("etcd"));
   if (target === "lab" && testsEtcd) await ensurePuppet(root);
-  if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
+  if (target === "package" || target === "lab" || benchesLab) await ensurePackagingTools(root);
   const [etcd, promtool, alertmanager, browser] = await Promise.all([
     testsUse(/MUSTER_ETCD/) && ifAny(ensureEtcd),
     testsUse(/MUSTER_PROMTOOL/) && ifAny(ensurePromtool),

@@ -11,16 +11,12 @@ const UNPACKED = join(REPOSITORY, ".tools/ssh-and-ansible/tree");
 const ANSIBLE = ["env", `ANSIBLE_CONFIG=${HERE}/ansible.cfg`];
 const LONG = { deadlineMs: 180_000 };
 
-export const formatPlaybook = (product: string): string[] => [
-  ...ANSIBLE,
-  "ansible-playbook",
-  `${HERE}/${product}/playbook.yaml`,
-];
+export const formatPlaybook = (file: string): string[] => [...ANSIBLE, "ansible-playbook", file];
 
 export const CONTENDERS: Readonly<Record<string, (database: Database, verb: string) => string[]>> = {
   muster: ({ cluster }, verb) => ["muster", verb, cluster, "--yes"],
   script: ({ product, unit, nodes }, verb) => ["bash", `${HERE}/script.sh`, product, unit, verb, ...nodes],
-  playbook: ({ product }, verb) => [...formatPlaybook(product), "--tags", verb],
+  playbook: ({ product }, verb) => [...formatPlaybook(`${HERE}/${product}/playbook.yaml`), "--tags", verb],
 };
 
 const SSH_CONFIG = `IdentityFile /root/bench-key

@@ -1,19 +1,17 @@
 /**
  * npm run bench -- outage: Muster, a script and a playbook take turns to restart and roll the lab's databases under constant writes.
- * AtScale has a patch night instead. With --blackout, Muster alone brings them back after a loss of all power.
+ * With --blackout, Muster alone brings them back after a loss of all power.
  * Exits with 1 if a write was lost, or if a contender did not finish on a healthy cluster. Asserts nothing about times.
  */
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { Argument, Command, InvalidArgumentError, Option } from "commander";
+import { Argument, Command, Option } from "commander";
 import type { Site } from "../../lab/autostart/site.ts";
 import { listSites } from "../../lab/autostart/sites.ts";
-import { type LabCluster, listClusters } from "../../lab/clusters.ts";
-import { bootNew } from "../../lab/commands.ts";
 import { etcd } from "../../lab/etcd/database.ts";
 import { galera } from "../../lab/galera/database.ts";
 import { galeraBehindHaproxy } from "../../lab/galera-proxy/database.ts";
-import { hostsAt, REPOSITORY } from "../../lab/hosts.ts";
+import { REPOSITORY } from "../../lab/hosts.ts";
 import { labPossible } from "../../lab/lab.ts";
 import { mongodb } from "../../lab/mongodb/database.ts";
 import { mysql } from "../../lab/mysql/database.ts";
@@ -21,15 +19,15 @@ import { patroni } from "../../lab/patroni/database.ts";
 import { patroniBehindProxies } from "../../lab/patroni-proxy/database.ts";
 import { rabbitmq } from "../../lab/rabbitmq/database.ts";
 import { redis } from "../../lab/redis/database.ts";
-import { recall } from "../../lab/running.ts";
 import { type DatabaseOf, getLabName } from "../../lab/three-nodes/database.ts";
-import { DEFAULT_VARIANT, formatFlags } from "../../lab/variant.ts";
+import { DEFAULT_VARIANT } from "../../lab/variant.ts";
 import { type Bench, runBench } from "../run-bench.ts";
 import { formatRest, measureRest, RESTING_LABS, type RestSample } from "./at-rest.ts";
 import { takeBlackoutSample } from "./blackout.ts";
 import { CONTENDERS, installContenders } from "./contenders.ts";
+import { getLab, openLab } from "./open-lab.ts";
 import { formatOwnTimes, measureOwnTime, type OwnTime } from "./own-time.ts";
-import { formatPatchNights, measurePatchNight, type PatchNight, preparePatchNights } from "./patch-night.ts";
+import { parseCount } from "./parse-count.ts";
 import { dirtyBuffers, enlargeBuffers } from "./patroni/dirty-buffers.ts";
 import { formatSamples, type Sample } from "./samples.ts";
 import { takeSample } from "./take-sample.ts";
@@ -78,7 +76,6 @@ const command = new Command("npm run bench -- outage")
   )
   .option("--proxy", "the client writes through HAProxy, and PgBouncer for Patroni")
   .option("--dirty <gb>", "Patroni's leader has so many GB of dirty buffers before each sample", parseCount, 0)
-  .option("--reboot-seconds <n>", "how long each host of AtScale's patch night takes to boot", parseCount, 60)
   .option("--rounds <n>", "with all members up", parseCount, 5)
   .option("--down-rounds <n>", "with one member down (default: as --rounds; none with --proxy or --dirty)", parseCount)
   .option("--report <files...>", "measure nothing; print the table of saved samples")
@@ -91,7 +88,6 @@ const options = command.opts<{
   rest?: boolean;
   proxy?: boolean;
   dirty: number;
-  rebootSeconds: number;
   rounds: number;
   downRounds?: number;
   report?: string[];
@@ -116,7 +112,6 @@ else
       else if (options.rest) await measureAtRest(name, file, bench);
       else if (options.blackout && site) await measureBlackouts(name, site, file, bench);
       else if (product) await measureProduct(product, file, bench);
-      else await measurePatchNights(file, bench);
     }
     printReport([file]);
   });
@@ -125,7 +120,7 @@ function listMeasurable(): string[] {
   if (options.ownTime) return SIMULATED;
   if (options.dirty > 0) return ["patroni"];
   if (options.rest || options.blackout) return Object.keys(options.rest ? RESTING_LABS : SITES);
-  return options.proxy ? Object.keys(PROXIED) : [...Object.keys(PRODUCTS), "atscale"];
+  return Object.keys(options.proxy ? PROXIED : PRODUCTS);
 }
 
 async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say, signal }: Bench): Promise<void> {
@@ -152,20 +147,6 @@ async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say,
       }
     }
   }
-}
-
-async function measurePatchNights(file: string, { say, signal }: Bench): Promise<void> {
-  await using hosts = await openLab("atscale");
-  await using _slowBoots = await preparePatchNights(hosts, options.rebootSeconds);
-  for (let round = 1; round <= options.rounds; round += 1)
-    for (const contender of options.by.filter((name) => name !== "script")) {
-      const night = await measurePatchNight(hosts, contender);
-      signal.throwIfAborted();
-      appendFileSync(file, `${JSON.stringify(night)}\n`);
-      say(
-        `round ${round}, patch by ${contender}: an outage of ${Math.round(night.outageMs)} ms in ${night.totalMs} ms`,
-      );
-    }
 }
 
 async function measureBlackouts(product: string, site: Site, file: string, { say, signal }: Bench): Promise<void> {
@@ -196,39 +177,12 @@ async function measureAtRest(product: string, file: string, { signal }: Bench): 
   }
 }
 
-function getLab(name: string): LabCluster {
-  const cluster = listClusters(DEFAULT_VARIANT)[name];
-  if (!cluster) throw new TypeError(`the lab has no cluster ${name}`);
-  return cluster;
-}
-
-async function openLab(name: string) {
-  const cluster = getLab(name);
-  const running = recall();
-  if (running?.cluster !== name || formatFlags(running.variant) !== formatFlags(DEFAULT_VARIANT))
-    return await bootNew(cluster, REPOSITORY, DEFAULT_VARIANT);
-  const hosts = hostsAt(running.place);
-  await cluster.installMuster(hosts, REPOSITORY, DEFAULT_VARIANT);
-  return { ...hosts, [Symbol.asyncDispose]: async () => {} };
-}
-
 function printReport(files: readonly string[]): void {
   const lines = files.flatMap((file) => readFileSync(file, "utf8").split("\n").filter(Boolean));
-  const all = lines.map((line): Sample | OwnTime | RestSample | PatchNight => JSON.parse(line));
+  const all = lines.map((line): Sample | OwnTime | RestSample => JSON.parse(line));
   const [samples, own] = [all.filter((one) => "verb" in one), all.filter((one) => "steps" in one)];
   const rest = all.filter((one) => "resting" in one);
-  const nights = all.filter((one) => "patchedBy" in one);
-  const tables = [
-    formatSamples(samples),
-    nights.length > 0 && formatPatchNights(nights),
-    own.length > 0 && formatOwnTimes(own),
-    rest.length > 0 && formatRest(rest),
-  ];
+  const tables = [formatSamples(samples), own.length > 0 && formatOwnTimes(own), rest.length > 0 && formatRest(rest)];
   console.log(tables.filter(Boolean).join("\n\n"));
   if (samples.some(({ lost, down, outcome }) => lost > 0 || (!down && outcome !== "done"))) process.exitCode = 1;
-}
-
-function parseCount(text: string): number {
-  if (!/^\d{1,3}$/.test(text)) throw new InvalidArgumentError("Give a number from 0 to 999.");
-  return Number(text);
 }

@@ -1,10 +1,4 @@
-- name: Find the leader
-  hosts: at-eng*
-  tasks:
-    - ansible.builtin.uri: { url: "http://{{ inventory_hostname }}:10521/primary", use_proxy: false }
-      register: primary
-      failed_when: false
-    - ansible.builtin.group_by: { key: "{{ 'leader' if primary.status == 200 else 'replicas' }}" }
+- ansible.builtin.import_playbook: find-leader.yaml
 
 - name: Stop one node at a time
   hosts: at-qe*:replicas:leader:at-coord
@@ -18,24 +12,30 @@
       retries: 600
       delay: 1
 
-- name: Patch and reboot all hosts at once
+- name: Patch and reboot one host at a time
   hosts: all
+  serial: 1
   tasks:
-    - ansible.builtin.command: /root/patch
-    - ansible.builtin.reboot: { reboot_command: systemctl reboot }
+    - ansible.builtin.import_tasks: ../patch-in-place.yaml
 
 - name: Start the coordinator, the leader and its replica
   hosts: at-coord:leader:replicas
   serial: 1
   tasks: &start
     - ansible.builtin.command: su - atscale -c /opt/atscale/bin/atscale_start
-    - name: Every service has been running for a minute
+    - name: Every service has been running for the vendor's minute
       ansible.builtin.command: /opt/atscale/bin/atscale_service_control status
       register: status
-      until: status.rc == 0 and 'STARTING' not in status.stdout and 'uptime 0:00:' not in status.stdout
+      until: >-
+        status.rc == 0 and 'STARTING' not in status.stdout and
+        status.stdout | regex_findall('uptime 0:00:([0-9]+)') | map('int') | select('lt', uptime_seconds | int) | list == []
       retries: 600
       delay: 1
     - ansible.builtin.uri: { url: "http://127.0.0.1:10502/ping" }
+      register: answer
+      until: answer.status == 200
+      retries: 600
+      delay: 1
       when: inventory_hostname != 'at-coord'
 
 - name: Start the query engines
