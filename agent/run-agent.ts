@@ -246,6 +246,8 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const listServers = config.nats.servers ? undefined : () => listServersToTry(config.state);
   const bus = await connect(natsOf(config), { log, signal, name: `agent ${config.host}`, certificates, listServers });
   connected = bus;
+  const ofInventory = { config, patching, ledger, closed, onChange: () => reporting?.announce() };
+  const inventory = isReal && manager ? (await import("./packages/inventory.ts")).openInventory(ofInventory) : null;
   reporting = createReporting({
     bus,
     log,
@@ -271,6 +273,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     runs: () => commands.listRuns(),
     holds,
     taskDigests: listTaskDigests(patching),
+    inventory,
   });
   log.info({ address: served.address, runner: runner.name, room: ledger.room }, "ready");
   reporting.announce();
@@ -284,7 +287,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   void releaseMemory(signal, () => systemClock.now() - askedMs < BUSY_MS);
   void keepStatus(reporting, notifier, signal);
 
-  await served.closed;
+  await Promise.all([served.closed, inventory?.run(signal)]);
   await reporting.stop();
   await commands.stop();
   await bus.close();

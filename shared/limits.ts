@@ -24,6 +24,8 @@ export const LIMITS = {
   outputBytes: MIB,
   /** The changes of packages that are recorded for one command on a host. */
   packagesPerHost: 5_000,
+  /** What apt, dnf or rpm print for the inventory. An upgrade of 3,000 packages has under 1 MiB. */
+  packageListBytes: 16 * MIB,
   /** The output given to `muster parse`, which may be many times as long as an agent would read. */
   parsedBytes: 32 * MIB,
   /** A member list that is printed as YAML. Agents parse it, with little memory. */

@@ -24,8 +24,12 @@ type Together = readonly (readonly [name: string, ...modules: string[]])[];
 
 /** What programs read at run time, at the same place as in a clone. */
 const DATA = ["proto", "shared/products/*/*.{yaml,json.gz,sh,sql,erl,awk,py}"];
-/** The agent, and a program that it starts when somebody asks for facts about its host. */
-const AGENT: Programs = { "agent/main": "agent/main.ts", "agent/report/host-facts": "agent/report/host-facts.ts" };
+/** The agent, and the programs that it starts to read facts about its host and the inventory. */
+const AGENT: Programs = {
+  "agent/main": "agent/main.ts",
+  "agent/report/host-facts": "agent/report/host-facts.ts",
+  "agent/packages/inventory-program": "agent/packages/inventory-program.ts",
+};
 const CONTROLLER_DATA = ["controller/cli/offline/*.sh", "docs", "node_modules/@grpc/reflection/build/proto/grpc"];
 
 /**

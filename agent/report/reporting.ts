@@ -22,6 +22,7 @@ import { type AgentBeat, agentHeartbeatCodec } from "../../shared/wire/codecs.ts
 import type { HostFactsResponse } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
 import type { RunningServers } from "../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
 import type { ServerPackages } from "../../shared/wire/generated/muster/agent/v1/ServerPackages.ts";
+import type { InventoryInput } from "../../shared/wire/generated/muster/state/v1/Inventory.ts";
 import type { ProbeService } from "../api/api-types.ts";
 import { listNodeUnits } from "../commands/resolve-command.ts";
 import { systemAccounts } from "../host/accounts.ts";
@@ -76,6 +77,7 @@ export interface ReportingOptions {
   readonly runs?: () => AgentBeat["runs"];
   readonly holds?: { list(): string[]; listBroken(): string[] } | null | undefined;
   readonly taskDigests?: Record<string, string>;
+  readonly inventory?: { describe(): InventoryInput } | null;
   /** Null or left out on a host without systemd. */
   readonly watchUnits?: NodeWatchDependencies["watchUnits"];
   readonly hasCommand?: NodeWatchDependencies["hasCommand"];
@@ -195,6 +197,7 @@ export function createReporting(options: ReportingOptions): Reporting {
       degraded: degraded(),
       observeOnly: config.observeOnly,
       hostAddress: findHostAddress(),
+      inventory: options.inventory?.describe() ?? null,
     });
     try {
       bus.publish(agentSubject(config.host), heartbeat);

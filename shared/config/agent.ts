@@ -83,6 +83,15 @@ export const agentConfigSchema = z.strictObject({
       rebootWithin: deadlineSchema.prefault("15m"),
     })
     .prefault({}),
+  /** The reading of pending updates, kernels and the need to reboot, for `muster hosts`. */
+  inventory: z
+    .strictObject({
+      enabled: z.boolean().default(true),
+      every: durationSchema
+        .refine((ms) => ms >= 600_000 && ms <= WEEK_MS, "write a duration from 10m to 168h")
+        .prefault("6h"),
+    })
+    .prefault({}),
   /** What `--before`, `--while-down`, `--after` and `--by-task` may name. */
   tasks: z.record(z.string().regex(TASK_NAME, TASK_NAME_FIX), taskSchema).default({}),
   /** What `muster stop --power-off` runs on this host. Without it, Muster never powers this host off. */

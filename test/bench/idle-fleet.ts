@@ -55,6 +55,7 @@ export function reportOf(
       hostAddress: "",
       holds: [],
       brokenHolds: [],
+      inventory: null,
       tasks: null,
       digests: { atscale: atscale.digest },
     },

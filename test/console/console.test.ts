@@ -203,6 +203,32 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     expect((await readFacts("db-1")).slice(1, 3)).toEqual(["? unknown", "? unknown"]);
   });
 
+  test("shows the hosts' inventories, and says how many hosts a filter cannot tell", async () => {
+    const site = new PatchSite(3);
+    const inventory = {
+      ...{ updates: { all: 12, security: 3, held: 0 }, updatesReason: "", reboot: "NEEDED", rebootReason: "" },
+      ...{ runningKernel: "6.1.0-27-amd64", newestKernel: "6.1.0-28-amd64", ageMs: 3 * 3_600_000 },
+      lastInstallMs: Date.now() - 5 * 86_400_000,
+    } as const;
+    const failed = { ...inventory, updates: null, updatesReason: "apt-get: E: Failed to fetch" };
+    fleetOf({}, { agents: ["db-1"], beat: { inventory } }, site.observations);
+    fleetOf({}, { agents: ["db-2"], beat: { inventory: failed } }, site.observations);
+    await open(site, "/hosts");
+    await rowOf("db-1").getByText("Debian").waitFor();
+    expect((await readCells(rowOf("db-1"))).slice(3, 7)).toEqual([
+      "Debian GNU/Linux 12 6.1.0-27-amd64, newest 6.1.0-28-amd64",
+      expect.any(String),
+      "▲ pending 12 3 for security · read 3 h ago · last install 5 d ago",
+      "▲ needed read 3 h ago",
+    ]);
+    await see("apt-get: E: Failed to fetch");
+    await inspect();
+    await page.screenshot({ path: "/tmp/w/inv.png" });
+    await page.getByLabel("Has updates").selectOption("yes");
+    await see("their answer is unknown: 2 of 3 hosts");
+    expect(await table("hosts").locator("tbody th").allInnerTexts()).toEqual([expect.stringContaining("db-1")]);
+  });
+
   test("keeps 300 hosts to a screenful, in which any of them can be found", { tags: ["long"] }, async () => {
     const site = new PatchSite(300);
     const all = site.known.map(({ cluster }) => `cluster=${cluster.name}`).join("&");

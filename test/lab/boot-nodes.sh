@@ -32,7 +32,7 @@ MASKED="systemd-sysctl.service systemd-modules-load.service systemd-udevd.servic
   apt-daily-upgrade.timer e2scrub_all.timer fstrim.timer dpkg-db-backup.timer dev-hugepages.mount dev-mqueue.mount
   sys-kernel-debug.mount sys-kernel-tracing.mount sys-kernel-config.mount sys-fs-fuse-connections.mount
   proc-sys-fs-binfmt_misc.automount systemd-udev-load-credentials.service systemd-pstore.service systemd-random-seed.service
-  systemd-hibernate-clear.service systemd-repart.service modprobe@.service getty-static.service"
+  systemd-hibernate-clear.service systemd-repart.service modprobe@.service getty-static.service muster-inventory.service"
 # Whatever units a release brings, none can set the machine's clock, load modules or make device files.
 DROPPED=-sys_time,-wake_alarm,-sys_module,-sys_rawio,-mknod
 NODE_PATH_ENV=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin

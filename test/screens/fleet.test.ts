@@ -118,6 +118,7 @@ function hear({ observations }: FakeOffice, host: string, now: number, { product
     hostAddress: "",
     holds: [],
     brokenHolds: [],
+    inventory: null,
     tasks: null,
     runs: [],
     ...life,

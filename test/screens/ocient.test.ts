@@ -115,6 +115,7 @@ function hear({ observations }: FakeOffice, host: string, boot: string, now: num
     hostAddress: "",
     holds: [],
     brokenHolds: [],
+    inventory: null,
     tasks: null,
     runs: [],
     ...life,

@@ -14,6 +14,7 @@ import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { type Answers, type ApiContext, leading, natsUnavailable, requireFields, selectClusters } from "../context.ts";
 import { pageByName } from "../cursors.ts";
 import { clusterInfo } from "../messages/cluster-message.ts";
+import { filterByInventory } from "../messages/host-inventory.ts";
 import { addPendingWork, hostsView, joiningAdvice, unreachableAdvice } from "../messages/hosts-message.ts";
 import { windowsView } from "../messages/windows-message.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
@@ -64,11 +65,13 @@ export function inventoryCalls({
       const all = hostsView(orchestrator).filter(
         ({ host = "" }) => request.cluster + request.selector === "" || selected.has(host),
       );
-      const { page, nextCursor } = pageByName(all, ({ host = "" }) => host, request);
+      const { matching, unknownHosts } = filterByInventory(all, request);
+      const { page, nextCursor } = pageByName(matching, ({ host = "" }) => host, request);
       const hosts = request.facts ? await leading(orchestrator, () => withFacts(orchestrator, page)) : page;
       return {
         hosts: addPendingWork(hosts, orchestrator.jobs.all(), clock.wall()),
         nextCursor,
+        unknownHosts,
         advice: hostsAdvice(orchestrator),
         collecting: orchestrator.collecting(),
       };

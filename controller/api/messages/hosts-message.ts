@@ -8,6 +8,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { bringsBack } from "../../../shared/verbs.ts";
 import type { DrainedHostInput } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
+import type { HostInventory } from "../../../shared/wire/generated/muster/controller/v1/HostInventory.ts";
 import { type AgentPresence, agentPresence } from "../../cluster/observations/agent-presence.ts";
 import { ignoredEpoch } from "../../cluster/observations/highest-epoch.ts";
 import { ROLL_CALL_PROBE } from "../../cluster/observations/node-evaluation.ts";
@@ -15,11 +16,11 @@ import type { ObservationStore } from "../../cluster/observations/observation-st
 import { returnCommand } from "../../cluster/plan/drain/drained-nodes.ts";
 import type { DrainedHost } from "../../cluster/plan/plan-types.ts";
 import { isDone } from "../../health/advice/fleet-state.ts";
-import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { Job } from "../../store/jobs/job.ts";
 import { findPendingWork, type Pending } from "../../store/jobs/pending-work.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { wireAge } from "./age.ts";
+import { describeUnknownInventory, inventoryView } from "./host-inventory.ts";
 
 export function hostsView(
   orchestrator: Pick<
@@ -32,16 +33,32 @@ export function hostsView(
   const hosts = [...new Set([...declared, ...orchestrator.observations.agents.keys()])].sort();
   const controller = { name: orchestrator.name, epoch: orchestrator.epoch() };
   const drained = orchestrator.drainedHosts();
+  const placed = clusters.flatMap(({ cluster }) =>
+    cluster.nodes.map(({ host, name }) => ({ host, name: `${cluster.name}/${name}` })),
+  );
+  const nodes = Map.groupBy(placed, ({ host }) => host);
+  const runners = listRunners(orchestrator.observations);
   return hosts.map((host) => {
     const drain = drained.get(host);
     const view = {
-      ...hostView(orchestrator.observations, clusters, host, orchestrator.now()),
+      ...hostView(orchestrator.observations, host, orchestrator.now(), runners.get(host) ?? ""),
+      nodes: nodes.get(host)?.map(({ name }) => name) ?? [],
+      inventory: readInventory(orchestrator, host),
       ...(drain && { drained: drainedHostView(drain, orchestrator.jobs) }),
     };
     if (orchestrator.isRemoved(host)) return { ...view, state: "REMOVED", degraded: "" };
     const ignored = ignoredEpoch(orchestrator.observations, host, controller);
     return ignored === null ? view : { ...view, degraded: ignored };
   });
+}
+
+export function readInventory(
+  orchestrator: Pick<OrchestratorApi, "observations" | "now" | "isRemoved">,
+  host: string,
+): HostInventory {
+  if (orchestrator.isRemoved(host)) return describeUnknownInventory("it was removed from the fleet");
+  const now = orchestrator.now();
+  return inventoryView(agentPresence(orchestrator.observations, host, now), now);
 }
 
 export function addPendingWork(hosts: readonly HostInfoInput[], jobs: readonly Job[], wallMs: number): HostInfoInput[] {
@@ -53,29 +70,21 @@ export function addPendingWork(hosts: readonly HostInfoInput[], jobs: readonly J
   });
 }
 
-function hostView(
-  observations: ObservationStore,
-  clusters: readonly KnownCluster[],
-  host: string,
-  now: number,
-): HostInfoInput {
+function hostView(observations: ObservationStore, host: string, now: number, runner: string): HostInfoInput {
   const presence = agentPresence(observations, host, now);
-  const nodes = clusters.flatMap(({ cluster }) =>
-    cluster.nodes.filter((node) => node.host === host).map((node) => `${cluster.name}/${node.name}`),
-  );
+
   if (presence.is === "never-seen") {
-    return { host, state: "NEVER_SEEN", version: "", nodes, ageMs: -1, address: "", runner: "", degraded: "" };
+    return { host, state: "NEVER_SEEN", version: "", ageMs: -1, address: "", runner: "", degraded: "" };
   }
   const { heartbeat, retained } = presence.lastSeen;
   return {
     host,
     state: stateOf(presence.is),
     version: heartbeat.version,
-    nodes,
     ageMs: wireAge(retained ? null : presence.ageMs, observations.speed),
     address: heartbeat.address,
     ...(heartbeat.observeOnly && { observeOnly: true }),
-    runner: runnerOf(observations, host),
+    runner,
     degraded: retained ? "not heard since this controller started" : heartbeat.degraded,
   };
 }
@@ -91,15 +100,16 @@ function stateOf(is: Exclude<AgentPresence["is"], "never-seen">): NonNullable<Ho
   }
 }
 
-/** How the agent runs commands, from its last roll call. Empty before the first. */
-function runnerOf(observations: ObservationStore, host: string): string {
-  for (const { observation } of observations.observations.values()) {
-    if (observation.host !== host || observation.probe !== ROLL_CALL_PROBE || observation.yields.result !== "seen")
-      continue;
-    const { value } = observation.yields;
-    if (typeof value === "object" && value !== null && "runner" in value) return String(value.runner);
+/** Returns by host how its agent runs commands, from its last roll call. A host is missing before the first. */
+function listRunners({ observations }: ObservationStore): ReadonlyMap<string, string> {
+  const runners = new Map<string, string>();
+  for (const { observation } of observations.values()) {
+    const { host, probe, yields } = observation;
+    if (probe !== ROLL_CALL_PROBE || yields.result !== "seen" || runners.has(host)) continue;
+    const { value } = yields;
+    if (typeof value === "object" && value !== null && "runner" in value) runners.set(host, String(value.runner));
   }
-  return "";
+  return runners;
 }
 
 export function drainedHostView(drain: DrainedHost, jobs: Pick<OrchestratorApi["jobs"], "find">): DrainedHostInput {

@@ -112,6 +112,41 @@ export const METRICS = {
     labels: ["host", "state"],
     help: "Since when a host counts as drained, as seconds since 1970: draining, drained, returning or incomplete.",
   },
+  muster_inventory_hosts: {
+    type: "gauge",
+    labels: ["question", "answer"],
+    help: "Hosts by their answer to has-updates and to needs-reboot: yes, no or unknown.",
+  },
+  muster_inventory_updates: {
+    type: "gauge",
+    labels: ["host"],
+    help: "Packages that an upgrade would replace. Absent if unknown.",
+  },
+  muster_inventory_security_updates: {
+    type: "gauge",
+    labels: ["host"],
+    help: "Pending updates that are for security. Absent if unknown.",
+  },
+  muster_inventory_needs_reboot: {
+    type: "gauge",
+    labels: ["host"],
+    help: "1 if the host needs a reboot, 0 if it does not. Absent if unknown.",
+  },
+  muster_inventory_kernel_info: {
+    type: "gauge",
+    labels: ["host", "running", "newest"],
+    help: "Always 1, with the kernel that runs and the newest one that is installed, which is empty if unknown.",
+  },
+  muster_inventory_last_install_timestamp_seconds: {
+    type: "gauge",
+    labels: ["host"],
+    help: "When a package was last installed or upgraded, as seconds since 1970. Absent if unknown.",
+  },
+  muster_inventory_age_seconds: {
+    type: "gauge",
+    labels: ["host"],
+    help: "Age of the oldest answer in the host's inventory. Absent if none is known.",
+  },
   muster_debts: {
     type: "gauge",
     labels: ["cluster"],

@@ -12,10 +12,12 @@ import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { BUCKETS_SECONDS } from "../../journal/append-times.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { RunResult } from "../../store/run-results.ts";
+import { readInventory } from "../messages/hosts-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { type AllSamples, exposition, type Histogram, type Sample } from "./exposition.ts";
 import { healthSamples } from "./health-samples.ts";
+import { inventorySamples } from "./inventory-samples.ts";
 
 const STATES: Readonly<Record<PlannedNode["isNow"], true>> = {
   up: true,
@@ -52,6 +54,13 @@ export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUnti
         Object.entries(labels).map(([label, value]) => ({ labels: { cluster: name, label, value }, value: 1 })),
       ),
     ...runSamples(orchestrator),
+    ...inventorySamples(
+      new Map(
+        [...hosts]
+          .filter((host) => !orchestrator.isRemoved(host))
+          .map((host) => [host, readInventory(orchestrator, host)]),
+      ),
+    ),
     ...upsSamples(orchestrator.ups.describe()),
     muster_host_drained_since_timestamp_seconds: [...orchestrator.drainedHosts().values()].map(
       ({ host, state, atMs }) => ({ labels: { host, state }, value: atMs / 1000 }),

@@ -1,9 +1,8 @@
-/** Lists of runs, clusters, hosts and products. */
-import { age, inOneUnit, took } from "../../../shared/duration-text.ts";
+/** Lists of runs, clusters, drained hosts and products. */
+import { took } from "../../../shared/duration-text.ts";
 import { omitState } from "../../../shared/text.ts";
 import type { ClusterInfo } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
 import type { DrainedHost } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
-import type { HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import type { ProductInfo } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
 import type { RunInfo } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
 import { nameResult } from "../../../shared/wire/shown-states.ts";
@@ -48,34 +47,6 @@ export function renderClusters(message: readonly ClusterInfo[], style: TextStyle
   ].join("\n");
 }
 
-/** `collecting`: more agents may still answer the presence request. */
-export function renderHosts(message: readonly HostInfo[], style: TextStyle, collecting = false): string {
-  const more = `Collecting: ${message.length} so far. The controller is still asking its agents; try again in a few seconds.`;
-  if (message.length === 0 && collecting) return more;
-  if (message.length === 0)
-    return "No hosts yet: no cluster declares one, and none has joined. Let one join: muster host add HOST";
-  const rows = sanitizeMessage(message).map(
-    ({ host, state, version, nodes, ageMs, address, runner, degraded, observeOnly }) => ({
-      cells: [
-        host,
-        HOST_STATES[state] ?? state,
-        age(ageMs),
-        version || "-",
-        address || "-",
-        observeOnly ? "observes only" : runner || "-",
-        nodes.join(", ") || "-",
-      ],
-      tone: state === "PRESENT" ? (degraded === "" ? ("plain" as const) : ("warn" as const)) : ("bad" as const),
-    }),
-  );
-  const table = renderList(["HOST", "AGENT", "HEARD", "VERSION", "ADDRESS", "RUNNER", "NODES"], rows, style);
-  const warnings = sanitizeMessage(message)
-    .flatMap(({ host, degraded }) => (degraded === "" ? [] : wrap(`! ${host}: ${degraded}`, style.width)))
-    .map((line) => paint(style, "warn", line));
-  const drained = drainedLines(sanitizeMessage(message.flatMap((host) => host.drained ?? [])), style);
-  return [...table, ...warnings, ...drained, ...(collecting ? ["", ...wrap(more, style.width)] : [])].join("\n");
-}
-
 /** `alarmed`: the clusters whose alarms name the next step. A return may have to wait for that. */
 export function drainedLines(
   hosts: readonly DrainedHost[],
@@ -115,48 +86,7 @@ export function renderProducts(message: readonly ProductInfo[], style: TextStyle
 
 const HOSTS_SHOWN = 6;
 
-function listedHosts(hosts: readonly string[]): string {
+export function listedHosts(hosts: readonly string[]): string {
   const more = hosts.length - HOSTS_SHOWN;
   return hosts.length === 0 ? "-" : `${hosts.slice(0, HOSTS_SHOWN).join(" ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
-
-const HOST_STATES: Readonly<Record<string, string>> = {
-  PRESENT: "present",
-  SILENT: "SILENT",
-  REMOVED: "REMOVED",
-  NEVER_SEEN: "NEVER SEEN",
-  STATE_UNSPECIFIED: "awaited",
-} satisfies Record<HostInfo["state"], string>;
-
-// `muster hosts -o wide`: what each host is and how it is doing.
-
-/** With less free space than this a database soon stops writing. */
-const LOW_DISK = 0.1;
-const GIB = 1024 ** 3;
-
-export function renderHostFacts(message: readonly HostInfo[], style: TextStyle): string {
-  const rows = sanitizeMessage(message).map(({ host, state, facts }) => {
-    if (!facts) {
-      const why = state === "PRESENT" ? "its agent did not answer" : "its agent is not reporting";
-      return { cells: [host, "?", "?", "?", "?", why], tone: "bad" as const };
-    }
-    const { system, cores, memoryBytes, memoryFreeBytes, load, uptimeSeconds, disks } = facts;
-    const low = disks.some(({ freeBytes, sizeBytes }) => freeBytes < LOW_DISK * sizeBytes);
-    return {
-      cells: [
-        host,
-        system,
-        `${load.toFixed(1)} of ${cores}`,
-        ofBytes(memoryFreeBytes, memoryBytes),
-        inOneUnit(uptimeSeconds * 1000),
-        disks.map(({ folder, freeBytes, sizeBytes }) => `${ofBytes(freeBytes, sizeBytes)} ${folder}`).join(", ") || "-",
-      ],
-      tone: low ? ("warn" as const) : ("plain" as const),
-    };
-  });
-  return columns(["HOST", "SYSTEM", "LOAD", "FREE MEMORY", "UP FOR", "FREE DISK"], rows, style).join("\n");
-}
-
-/** "12 of 64 GB": whole ones, since nobody decides by less. */
-const ofBytes = (part: number, whole: number) => `${gib(part)} of ${gib(whole)} GB`;
-const gib = (bytes: number) => (bytes < 10 * GIB ? (bytes / GIB).toFixed(1) : Math.round(bytes / GIB));

@@ -47,23 +47,16 @@ export function HostTable({ rows, isReading, chosen, toggle }: HostTableProps) {
     { heading: "Nodes", cell: listNodes },
     {
       heading: "System",
-      cell: ({ facts }) => (facts ? <TwoLines first={facts.system || unread} second={facts.kernel} /> : unread),
+      cell: (row) => <TwoLines first={row.facts?.system || unread} second={describeKernel(row)} />,
     },
     { heading: "Last boot", cell: ({ facts }) => (facts ? describeBoot(facts) : unread) },
-    { heading: "Updates", cell: ({ updates }) => <PendingAnswer pending={updates} yes="pending" no="none" /> },
-    { heading: "Reboot", cell: (row) => <PendingAnswer pending={findReboot(row)} yes="needed" no="not needed" /> },
+    { heading: "Updates", cell: describeUpdates },
+    { heading: "Reboot", cell: describeReboot },
     { heading: "Node restart", cell: describeRestarts },
     { heading: "Actions", class: "buttons", cell: listActions },
   ];
   return (
-    <Table
-      of="hosts"
-      class="hosts"
-      columns={columns}
-      rows={rows}
-      keyOf={({ host }) => host}
-      detail={({ degraded }) => degraded}
-    />
+    <Table of="hosts" class="hosts" columns={columns} rows={rows} keyOf={({ host }) => host} detail={explainRow} />
   );
 }
 
@@ -118,6 +111,60 @@ function listNodes({ host, nodes, placed }: HostRow) {
 const describeBoot = ({ uptimeSeconds }: HostFacts) => (
   <TwoLines first={`${age(uptimeSeconds * 1000)} ago`} second={dateAndTime(Date.now() - uptimeSeconds * 1000)} />
 );
+
+function describeKernel({ inventory, facts }: HostRow): string {
+  const [running, newest] = [inventory?.runningKernel || facts?.kernel || "", inventory?.newestKernel];
+  return newest && newest !== running ? `${running}, newest ${newest}` : running;
+}
+
+/** An agent without an inventory, such as one of Muster 0.6, has only what it last answered in a patch. */
+const hasInventory = ({ inventory }: HostRow): boolean => Boolean(inventory?.runningKernel);
+
+function describeUpdates(row: HostRow) {
+  const { inventory } = row;
+  if (!inventory || !hasInventory(row)) return <PendingAnswer pending={row.updates} yes="pending" no="none" />;
+  const { hasUpdates, updates, securityUpdates, heldUpdates, lastInstallMs, ageMs } = inventory;
+  const details = [
+    updates > 0 && `${securityUpdates < 0 ? "unknown how many" : securityUpdates} for security`,
+    heldUpdates > 0 && `${heldUpdates} held`,
+    updates >= 0 && `read ${age(ageMs)} ago`,
+    lastInstallMs > 0 && `last install ${age(Math.max(0, Date.now() - lastInstallMs))} ago`,
+  ];
+  const first =
+    hasUpdates === "no" ? (
+      "none"
+    ) : (
+      <>
+        <State is={hasUpdates === "yes" ? "pending" : "unknown"} /> {updates > 0 && updates}
+      </>
+    );
+  return <TwoLines first={first} second={details.filter(Boolean).join(" · ")} />;
+}
+
+function describeReboot(row: HostRow) {
+  const { inventory } = row;
+  if (!inventory || !hasInventory(row)) return <PendingAnswer pending={findReboot(row)} yes="needed" no="not needed" />;
+  if (inventory.needsReboot === "unknown") return <State is="unknown" />;
+  const first =
+    inventory.needsReboot === "yes" ? (
+      <span title={inventory.rebootReason}>
+        <State is="needed" />
+      </span>
+    ) : (
+      "not needed"
+    );
+  return <TwoLines first={first} second={`read ${age(inventory.ageMs)} ago`} />;
+}
+
+function explainRow(row: HostRow): string {
+  const inventory = hasInventory(row) ? row.inventory : null;
+  const reasons = [
+    row.degraded,
+    inventory?.hasUpdates === "unknown" && inventory.updatesReason,
+    inventory?.needsReboot === "unknown" && inventory.rebootReason,
+  ];
+  return [...new Set(reasons.filter(Boolean))].join("; ");
+}
 
 /** A reboot that somebody else has made since outdates a yes. */
 const findReboot = ({ reboot, facts }: HostRow): Pending | null =>

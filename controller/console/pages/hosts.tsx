@@ -31,6 +31,12 @@ const FILTERS: readonly Filter[] = [
   { key: "needsRestart", label: "Needs a restart", flag: "--needs-restart", choices: ["yes", "no", "unknown"] },
 ];
 
+const ANSWERS = ["yes", "no", "unknown"];
+const INVENTORY_FILTERS: readonly Filter[] = [
+  { key: "hasUpdates", label: "Has updates", flag: "--has-updates", choices: ANSWERS },
+  { key: "needsReboot", label: "Needs a reboot", flag: "--needs-reboot", choices: ANSWERS },
+];
+
 export function HostsPage() {
   const status = useStatus();
   const [search, setSearch] = useState("");
@@ -39,6 +45,10 @@ export function HostsPage() {
     setChosen(chosen.includes(host) ? chosen.filter((one) => one !== host) : [...chosen, host]);
   const { value, problem } = useRead<Hosts>("/v1/hosts", AGAIN_MS);
   const facts = useRead<Hosts>(FACTS_PATH, FACTS_AGAIN_MS);
+  const ofInventory = encodeFilters(INVENTORY_FILTERS);
+  const answering = useRead<Hosts>(`/v1/hosts?${ofInventory || "limit=1"}`, AGAIN_MS);
+  const answered = new Set(answering.value?.hosts.map(({ host }) => host));
+  const unknownHosts = answering.value?.unknownHosts ?? 0;
   const query = encodeFilters(FILTERS);
   const matching = useRead<NodeList>(`/v1/nodes?${query ? `limit=5000&${query}` : "limit=1"}`, AGAIN_MS);
   const matched = new Set(matching.value?.nodes.map(({ host }) => host));
@@ -49,6 +59,7 @@ export function HostsPage() {
   const found = rows.filter(
     ({ host, nodes, facts: own }) =>
       (query === "" || matched.has(host)) &&
+      (ofInventory === "" || answered.has(host)) &&
       [host, ...nodes, own?.system, own?.kernel].join(" ").toLowerCase().includes(search.toLowerCase()),
   );
   const present = rows.filter(({ state }) => state === "PRESENT").length;
@@ -66,7 +77,13 @@ export function HostsPage() {
         <p class="note warn">Systems, kernels and boots are unknown. {sentence(facts.problem.detail)}</p>
       )}
       <SearchField label="Find hosts by name, cluster, system or kernel" value={search} change={setSearch} />
-      <Filters filters={FILTERS} />
+      <Filters filters={[...FILTERS, ...INVENTORY_FILTERS]} />
+      {answering.problem && <ProblemNote problem={answering.problem} />}
+      {unknownHosts > 0 && (
+        <p class="note warn">
+          Left out because their answer is unknown: {unknownHosts} of {rows.length} hosts.
+        </p>
+      )}
       {matching.problem && <ProblemNote problem={matching.problem} />}
       <p class="cut">Select hosts to check whether they can go down together, or to patch them in turn.</p>
       <HostTable
@@ -75,8 +92,10 @@ export function HostsPage() {
         chosen={chosen}
         toggle={toggle}
       />
-      {found.length === 0 && search + query !== "" && <p>No host matches.</p>}
-      <p class="cut dim">Updates and Reboot are what each host last answered in a patch.</p>
+      {found.length === 0 && search + query + ofInventory !== "" && <p>No host matches.</p>}
+      <p class="cut dim">
+        Agents read Updates and Reboot every few hours. An age with a link is that of the host's answer in a patch.
+      </p>
       {chosen.length > 0 && <OkToStop key={String(chosen)} hosts={chosen} />}
       <DrainedHosts drained={rows.flatMap(({ drained }) => drained ?? [])} />
       <p class="cut">
@@ -102,10 +121,13 @@ function joinHosts(hosts: readonly HostInfo[], status: Status | null, read: Host
   });
 }
 
-function rank({ state, drained, degraded, updates, reboot, placed }: HostRow): number {
+function rank({ state, drained, degraded, updates, reboot, inventory, placed }: HostRow): number {
   if (state !== "PRESENT") return 0;
   if (drained || degraded) return 1;
-  return [updates?.answer, reboot?.answer, ...placed.map(({ node }) => node.needsRestart)].includes("yes") ? 2 : 3;
+  const answers = inventory?.runningKernel
+    ? [inventory.hasUpdates, inventory.needsReboot]
+    : [updates?.answer, reboot?.answer];
+  return [...answers, ...placed.map(({ node }) => node.needsRestart)].includes("yes") ? 2 : 3;
 }
 
 const worstFirst = (one: HostRow, other: HostRow) => rank(one) - rank(other) || byName.compare(one.host, other.host);

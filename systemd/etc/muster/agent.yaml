@@ -68,6 +68,13 @@
 # The same for a reboot, until the agent answers again.
 #  rebootWithin: 15m
 
+# What `muster hosts` shows of updates, kernels and the need to reboot. Reading it changes nothing on this host: docs/queries.md.
+#inventory:
+# With false the agent never starts a package manager by itself, and all of that is unknown.
+#  enabled: true
+# How often it asks this host's repositories; 10m to 168h.
+#  every: 6h
+
 # Your own commands for --before, --while-down, --after and --by-task, under the same conditions: docs/tasks.md. For example:
 # new-settings: { run: [/opt/site/apply-settings], undo: [/opt/site/old-settings], user: root, within: 10m }
 #tasks: {}

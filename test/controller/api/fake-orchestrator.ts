@@ -112,6 +112,7 @@ export function fleetOf(
         hostAddress: "",
         holds: [],
         brokenHolds: [],
+        inventory: null,
         tasks: null,
         runs: [],
         ...life,

@@ -14,7 +14,7 @@ test("with an observing host a plan is shown, only a manual run starts, and its 
   expect(screen).toContain("atscale_stop");
   expect(screen).toMatch(/only observes e2.*muster stop db --manual\./s);
   await desk.exits(3, "stop db --yes --override observe-only");
-  expect(await desk.exits(0, "hosts")).toMatch(/RUNNER +NODES$[\s\S]*^e2 .* observes only +\S*e2$/m);
+  expect(await desk.exits(0, "hosts")).toMatch(/^e2 +present \(observes only\) .* \S*e2$/m);
   await desk.begin("stop db --manual");
   expect(desk.commands()).toEqual([]);
 

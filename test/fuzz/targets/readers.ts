@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { parseDpkgSearch } from "../../../agent/packages/file-owners.ts";
+import { countAptUpdates, findNewestKernel, listDnfUpdates } from "../../../agent/packages/inventory-parsers.ts";
 import { convertToJson, encodeCommand, readReply } from "../../../agent/probes/kinds/op-msg.ts";
 import { parseError, parseReading, parseVariable } from "../../../controller/jobs/power/ups/nut-protocol.ts";
 import { findComplaint } from "../../../controller/runtime/agents/power-devices.ts";
@@ -80,6 +81,16 @@ export const readers: Targets = {
     }
   },
   ...proxyReaders,
+  inventory: (seed, length) => {
+    const samples = [
+      "1 upgraded, 0 newly installed, 0 to remove and 0 not upgraded.\nInst a [1] (2 b [all])\n 500 http://a b\n",
+      "a.noarch 2-1 b\n",
+    ];
+    for (const text of [...hostileTexts(samples, length, seed, TEXTS), ...froze(length)]) {
+      tryOr(() => countAptUpdates(text, `${samples[0]}${text}`), null);
+      findNewestKernel([...listDnfUpdates(text), `6.${text}`, `6.${text}`]);
+    }
+  },
   upsd: (seed, length) =>
     hostileTexts(['VAR a b "FSD OB \\"LB\\""', "ERR DATA-STALE", "1200.50"], length, seed, TEXTS).map((line) => [
       parseError(line),

@@ -178,6 +178,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       pulseMs: 0,
       observeOnly: false,
       hostAddress: "",
+      inventory: null,
       runs: commands.listRuns(),
       holds: holds.list(),
       brokenHolds: holds.listBroken(),

@@ -10,6 +10,11 @@ const listShape = {
   limit: number(LIMITS.commandIds).default(0).describe("At most so many, by name; 0: all."),
 };
 
+const inventoryAnswer = z
+  .enum(["", "yes", "no", "unknown"])
+  .default("")
+  .describe("Only hosts with this answer. `unknownHosts` counts those that are left out because theirs is unknown.");
+
 export const READ_ROUTES: readonly Route[] = [
   callRoute("GET", "/v1/status", {
     says: "How the clusters stand, and what needs a person. Names a cluster: its nodes are checked first.",
@@ -40,10 +45,12 @@ export const READ_ROUTES: readonly Route[] = [
     query: ofCluster,
   }),
   callRoute("GET", "/v1/hosts", {
-    says: "The hosts, and whether their agents answer.",
+    says: "The hosts: whether their agents answer, their updates, and whether they need a reboot.",
     rpc: "ListHosts",
     query: ofCluster.extend({
       ...listShape,
+      hasUpdates: inventoryAnswer,
+      needsReboot: inventoryAnswer,
       facts: z
         .stringbool()
         .default(false)

@@ -18,6 +18,7 @@ describe("hosts", () => {
     expect(seen["bi-01"]).toEqual({
       ...{ host: "bi-01", state: "PRESENT", version: VERSION, nodes: ["bi-prod/bi-01"], ageMs: 900 },
       ...{ address: "bi-01:7420", runner: "detached", degraded: "" },
+      inventory: expect.objectContaining({ hasUpdates: "unknown", needsReboot: "unknown" }),
     });
     expect(seen["spare-1"]).toMatchObject({ state: "PRESENT", nodes: [], runner: "" });
     expect(seen["bi-02"]).toMatchObject({ state: "NEVER_SEEN", nodes: ["bi-prod/bi-02"], ageMs: -1, version: "" });

@@ -62,8 +62,8 @@ describe("muster hosts -o wide", () => {
     expect(fleet.asked).toMatchObject([["ListHosts", { facts: true }]]);
     for (const text of ["Debian GNU/Linux 12", "3.3 of 16", "5.5 of 64 GB", "12 days", "40 of 200 GB /opt/atscale"])
       expect(ran.stdout).toContain(text);
-    expect(ran.stdout).toMatch(/HOST +AGENT.*\nbi-01 +present/);
+    expect(ran.stdout.match(/^bi-01\b/gm)).toHaveLength(1);
     expect(ran.stdout).toMatch(/bi-02.*its agent did not answer/);
-    expect(ran.stdout).toMatch(/bi-03.*its agent is not reporting/);
+    expect(ran.stdout).toMatch(/bi-03\s+(agent: )?SILENT/);
   });
 });

@@ -1,7 +1,8 @@
 import stringWidth from "string-width";
 import { describe, expect, it } from "vitest";
 import { renderPlan } from "../../../../../controller/cli/output/plan/render-plan.ts";
-import { renderHosts, renderRuns } from "../../../../../controller/cli/output/render-lists.ts";
+import { renderHosts } from "../../../../../controller/cli/output/render-hosts.ts";
+import { renderRuns } from "../../../../../controller/cli/output/render-lists.ts";
 import { renderStatus } from "../../../../../controller/cli/output/render-status.ts";
 import { renderExplain } from "../../../../../controller/cli/output/run/render-explain.ts";
 import { renderRunLine } from "../../../../../controller/cli/output/run/run-line.ts";
@@ -298,6 +299,7 @@ describe("text from hosts", () => {
             host: evil,
             observeOnly: false,
             hiddenNodes: 0,
+            inventory: null,
             facts: null,
             drained: null,
             updates: null,
