@@ -206,7 +206,8 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
   test("shows the hosts' inventories, and says how many hosts a filter cannot tell", async () => {
     const site = new PatchSite(3);
     const inventory = {
-      ...{ updates: { all: 12, security: 3, held: 0 }, updatesReason: "", reboot: "NEEDED", rebootReason: "" },
+      reboot: "NEEDED",
+      ...{ updates: { all: 12, security: 3, held: 0 }, updatesReason: "", rebootReason: "" },
       ...{ runningKernel: "6.1.0-27-amd64", newestKernel: "6.1.0-28-amd64", ageMs: 3 * 3_600_000 },
       lastInstallMs: Date.now() - 5 * 86_400_000,
     } as const;
@@ -223,7 +224,6 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     ]);
     await see("apt-get: E: Failed to fetch");
     await inspect();
-    await page.screenshot({ path: "/tmp/w/inv.png" });
     await page.getByLabel("Has updates").selectOption("yes");
     await see("their answer is unknown: 2 of 3 hosts");
     expect(await table("hosts").locator("tbody th").allInnerTexts()).toEqual([expect.stringContaining("db-1")]);

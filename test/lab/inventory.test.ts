@@ -96,7 +96,11 @@ describeOnRealHosts("the inventory of real hosts", () => {
     };
     await Promise.all([APT, DNF].map(prepare));
   }, 25 * 60_000);
-  afterAll(() => lab?.down());
+  afterAll(async () => {
+    for (const host of lab?.nodes ?? [])
+      console.log((await lab.exec(host, ["journalctl", "--unit=muster-inventory", "--no-pager"])).stdout);
+    await lab?.down();
+  });
 
   test.concurrent(
     "agrees with apt before and after a patch, and is unknown without its repository",

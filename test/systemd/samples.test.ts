@@ -37,8 +37,9 @@ test.each(SAMPLES)("$file shows each default as it is", ({ file, schema }) => {
   const defaults = schema.parse({}) as Json;
   for (const key of Object.keys(defaults).filter((name) => !DEFAULTS_OF_THE_MACHINE.includes(name))) {
     // Its durations are written with a unit, and read as milliseconds.
-    const value =
-      key === "patching" || key === "power" ? (schema.parse({ [key]: shown[key] }) as Json)[key] : shown[key];
+    const value = ["patching", "power", "inventory"].includes(key)
+      ? (schema.parse({ [key]: shown[key] }) as Json)[key]
+      : shown[key];
     expect({ [key]: value }).toMatchObject({ [key]: defaults[key] });
   }
 });

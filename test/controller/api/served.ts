@@ -1,11 +1,13 @@
 /**
  * Serves the controller's API for each test on its own port, with an in-memory orchestrator, and provides a client for it.
  */
+
 import { type ClientReadableStream, credentials, type ServiceError } from "@grpc/grpc-js";
 import { type Logger, pino } from "pino";
 import { afterEach, beforeEach } from "vitest";
 import { type Api, openApi } from "../../../controller/api/api-server.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
+import type { ListHostsResponse } from "../../../shared/wire/generated/muster/controller/v1/ListHostsResponse.ts";
 import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { upWorld } from "../../support/atscale-sight.ts";
@@ -51,7 +53,7 @@ type Unary = {
 };
 interface FakeMethods {
   ListClusters: { clusters: { name: string; nodes: number; hosts: number; version: number }[] };
-  ListHosts: { hosts: { host: string; state: string }[] };
+  ListHosts: ListHostsResponse;
   ListProducts: { products: { name: string; verbs: string[]; roles: string[] }[] };
   Apply: { cluster: { version: number } | null; changed: boolean };
   GetStatus: Status;
