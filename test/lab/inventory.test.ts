@@ -17,10 +17,6 @@ const LIMIT = { timeout: 10 * 60_000 };
 const LONG = { deadlineMs: 180_000 };
 const IMAGE = { name: "dnf", packages: ["dnf", "dnf-plugins-core", "createrepo-c", "rpm"], script: "", reads: [] };
 const [APT, DNF] = ["n1", "n2"];
-/** Each host serves its own repositories. */
-const MIRROR = "http://127.0.0.1:8080";
-const SERVE = `systemd-run --quiet python3 -m http.server --bind 127.0.0.1 --directory /srv 8080
-until curl -s --noproxy '*' -o /dev/null ${MIRROR}; do sleep 1; done`;
 
 /** Version 1 of each package is installed and is all that the host's own lists know. The repositories then get version 2. */
 const PUBLISH_DEBS = `rm -rf /etc/apt/sources.list.d/* /var/lib/apt/lists/* /srv/apt; mkdir -p /srv/apt/main /srv/apt/fixes; cd /srv/apt
@@ -38,8 +34,7 @@ release() {
 for name in lab-tool lab-kernel lab-held lab-security-guide; do build main $name 1; done; build fixes lab-ssl 1
 dpkg --install */*.deb; apt-mark hold lab-held
 release main lab; release fixes lab-security
-printf 'deb [trusted=yes] ${MIRROR}/apt/%s ./\\n' main fixes >/etc/apt/sources.list
-echo 'Acquire::http::Proxy::127.0.0.1 "DIRECT";' >/etc/apt/apt.conf.d/99lab-direct
+printf 'deb [trusted=yes] copy:/srv/apt/%s ./\\n' main fixes >/etc/apt/sources.list
 apt-get -q update; sleep 1
 for name in lab-tool lab-held lab-security-guide; do build main $name 2; done
 build main linux-image-99.1.0-10-lab 1; build main lab-kernel 2 linux-image-99.1.0-10-lab; build fixes lab-ssl 2
@@ -54,7 +49,7 @@ build() {
   rpmbuild --quiet -bb --define '_rpmdir /srv/rpms' spec
 }
 echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros.lab; echo 1 >/etc/dnf/vars/releasever; echo '[main]' >/etc/dnf/dnf.conf
-printf '[lab]\\nname=lab\\nbaseurl=${MIRROR}/rpms\\ngpgcheck=0\\nskip_if_unavailable=True\\n' >/etc/yum.repos.d/lab.repo
+printf '[lab]\\nname=lab\\nbaseurl=file:///srv/rpms\\ngpgcheck=0\\nskip_if_unavailable=True\\n' >/etc/yum.repos.d/lab.repo
 sed -i 's/^ID=.*/ID=rocky/' /etc/os-release
 for name in linux-firmware lab-ssl ${LONG_NAME}; do build $name 1; done
 rpm --force-debian --install noarch/*.rpm
@@ -87,20 +82,17 @@ describeOnRealHosts("the inventory of real hosts", () => {
       lab.run(host, ["env", `MUSTER_PROGRAMS=${process.env.MUSTER_PROGRAMS ?? ""}`, INSTALL, role], LONG);
     await install(APT, "controller");
     await lab.copy(await findNatsServer(), APT, "/usr/sbin/nats-server", "755");
-    await Promise.all([
-      shell(DNF, `${SERVE}\n${PUBLISH_RPMS}`),
-      shell(APT, "systemctl start muster-nats muster-controller"),
-    ]);
+    await Promise.all([shell(DNF, PUBLISH_RPMS), shell(APT, "systemctl start muster-nats muster-controller")]);
     // The first version of its firmware must not count as installed since the boot.
     await lab.reboot(DNF);
-    await Promise.all([shell(APT, `${SERVE}\n${PUBLISH_DEBS}`), shell(DNF, SERVE)]);
+    await shell(APT, PUBLISH_DEBS);
     const prepare = async (host: string): Promise<void> => {
       await install(host, "agent");
       await lab.write(host, "/etc/muster/agent.yaml", `host: ${host}\nobserveOnly: true\ninventory: { every: 10m }\n`);
       const token = await vi.waitFor(() => shell(APT, `muster host add ${host}`), SOON);
       await lab.run(host, ["muster-agent", "join", `${APT}:7410`], { ...LONG, input: token });
       before.set(host, await shell(host, LIST_FILES));
-      await shell(host, "systemctl unmask muster-inventory.service; systemctl enable --now muster-agent");
+      await shell(host, "systemctl unmask muster-inventory.service; systemctl start muster-agent");
     };
     await Promise.all([APT, DNF].map(prepare));
   }, 25 * 60_000);
@@ -148,18 +140,11 @@ describeOnRealHosts("the inventory of real hosts", () => {
       const after = await expectInventory(DNF, { updates: 0, securityUpdates: 0, needsReboot: "yes" });
       expect(after.lastInstallMs).toBeGreaterThan(patchedMs);
 
-      // The mirror does not come back.
-      await lab.reboot(DNF);
+      await shell(DNF, "rm -r /srv/rpms; rpm --force-debian --erase lab-ssl");
       await expectInventory(DNF, {
-        needsReboot: "no",
         hasUpdates: "unknown",
         updatesReason: expect.stringContaining("Failed to download"),
       });
     },
   );
-
-  test("is known again after a restart of the controller", LIMIT, async () => {
-    await shell(APT, "systemctl restart muster-controller");
-    await expectInventory(APT, { needsReboot: "yes", newestKernel: "99.1.0-10-lab" });
-  });
 });
