@@ -56,7 +56,7 @@ const takeSnapshot = ({ cluster, definition, clusterRecord }: Neighbour, read: O
   baseline: clusterRecord.baseline,
 });
 
-function readServing(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[]): Serving {
+export function readServing(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[]): Serving {
   const { cluster, definition, readObservation } = snapshot;
   const bindings = Object.fromEntries(
     Object.keys(definition.bindings).map((name) => [name, resolveBinding(cluster, definition, name, readObservation)]),

@@ -39,14 +39,17 @@ export function listStatedRisks(
     nodes.some((node) => isSelected(node, before, boundNodes));
   return Object.entries(definition.risks ?? {})
     .filter(([, risk]) => applies(risk))
-    .map(([name, { says, codes, confirm }]) => ({
+    .map(([name, risk]) => ({
       name,
-      says: says.replaceAll("{node}", member.name),
-      codes: [name, ...codes],
-      losesData: confirm || [name, ...codes].includes(FAILOVER),
-      needsConfirmation: confirm,
+      says: risk.says.replaceAll("{node}", member.name),
+      codes: [name, ...risk.codes],
+      losesData: losesData(name, risk),
+      needsConfirmation: risk.confirm,
     }));
 }
+
+export const losesData = (name: string, { codes, confirm }: RiskDefinition): boolean =>
+  confirm || [name, ...codes].includes(FAILOVER);
 
 /**
  * Returns the stated risks of moving `node` without `member`, except for risks that also apply the other way round. Such a risk is about an

@@ -150,6 +150,7 @@ export interface RelatedClusters {
 const TAKES_DOWN: readonly Verb[] = ["stop", "restart"];
 const BRINGS_UP: readonly Verb[] = ["start", "restart"];
 
+export const checksDependents = (verb: Verb): boolean => TAKES_DOWN.includes(verb);
 export const checksNeeds = (verb: Verb): boolean => TAKES_DOWN.includes(verb) || BRINGS_UP.includes(verb);
 
 /** Adds the refusals caused by related clusters, and applies overrides. */

@@ -1,4 +1,4 @@
-/** Plans a cluster from live observations: asks every agent to run all probes, and uses only the results. */
+/** Plans a cluster from live observations: asks every agent to run its probes, and uses only the results. */
 
 import { systemClock } from "../../../shared/clock.ts";
 import { type Cluster, isLarge } from "../../../shared/cluster/cluster.ts";
@@ -36,6 +36,7 @@ import { listTrials } from "../../cluster/plan/unfinished/unfinished.ts";
 import { listWayBackVerbs } from "../../cluster/plan/way-back/evaluate-way-back.ts";
 import { FOR_START, type ProbeMode, USUAL } from "../agents/probe-scheduler.ts";
 import type { JobThread } from "../thread/job-thread.ts";
+import { canDoWithout, type Deferral, deferProbes, explainDeferred, findNeedlessProbes } from "./deferred-probes.ts";
 import { observeProxies } from "./observe-proxies.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
 
@@ -135,32 +136,33 @@ async function probeAndPlan(
   const makePlan = (request: PlanRequest): Plan | Promise<Plan> =>
     thread && isLarge(cluster) ? thread.plan(request) : plan(request);
   let mode = USUAL;
-  const probe = (watermark?: number) =>
-    probeForPlan(
-      dependencies,
-      cluster,
-      definition,
-      clusterRecord,
-      { ...options, verb, without: unprobed },
-      mode,
-      watermark,
-    );
+  const known = { cluster, definition, baseline: clusterRecord.baseline };
+  let deferral = await deferProbes(dependencies, { cluster, definition, verb, clusterRecord, options });
+  const probe = async (watermark?: number): Promise<ObservationReader> => {
+    const request = { ...options, verb, without: unprobed };
+    const round = { mode, watermark, isDeferred: deferral?.isDeferred };
+    const read = await probeForPlan(dependencies, cluster, definition, clusterRecord, request, round);
+    return deferral ? explainDeferred(read, deferral) : read;
+  };
   const wallMs = dependencies.wall?.();
   const about = { cluster, definition, verb, clusterRecord, options, ...(wallMs === undefined ? {} : { wallMs }) };
-  const observing = cluster.proxies && observeProxies(dependencies, cluster, verb, options);
+  const observing = cluster.proxies ? observeProxies(dependencies, cluster, verb, options) : [];
+  const givesUp = (): boolean =>
+    signal.aborted || (mode === FOR_START && realTime.now() - beganRealMs >= INTRUSIVE_WITHIN_MS);
   // Only the first round may reuse earlier observations.
-  for (let watermark = dependencies.shownWatermark; ; watermark = undefined) {
+  for (let reused = dependencies.shownWatermark; ; ) {
+    const watermark: number = reused ?? dependencies.nextToken();
+    reused = undefined;
     const readObservation = await probe(watermark);
-    const proxies = observing ? await observing : [];
-    const reported = readReported(dependencies, { cluster, definition, baseline: clusterRecord.baseline }, unprobed);
+    const proxies = await observing;
+    const reported = readReported(dependencies, known, unprobed);
     const planFrom = (read: ObservationReader) =>
       makePlan({ ...about, proxies, reported, readObservation: read, probing: "live" });
-    const snapshot = { cluster, definition, readObservation, baseline: clusterRecord.baseline };
+    const snapshot = { ...known, readObservation };
     const awaited = listAwaitedProbes(snapshot, verb, unprobed);
     if (awaited.length > 0) {
-      const givesUp = signal.aborted || (mode === FOR_START && realTime.now() - beganRealMs >= INTRUSIVE_WITHIN_MS);
       // The other refusals are dropped, because they would give advice about copies that have not been read yet.
-      if (givesUp) return { ...(await planFrom(readObservation)), refused: awaited.map(refusePending) };
+      if (givesUp()) return { ...(await planFrom(readObservation)), refused: awaited.map(refusePending) };
       // Agents begin intrusive probes only when they are asked in this mode.
       if (mode !== FOR_START) {
         mode = FOR_START;
@@ -169,6 +171,11 @@ async function probeAndPlan(
     } else if (signal.aborted || now() - began >= findTimeToAgreeMs(snapshot, verb, options)) {
       const probedMs = now();
       const first = await planFrom(readObservation);
+      if (!canDoWithout(deferral, snapshot, first)) {
+        // The next round keeps these answers, and adds the deferred ones.
+        [deferral, reused] = [null, watermark];
+        continue;
+      }
       if (!measures(first) || signal.aborted) return first;
       // A refusal rests on a measured value. A second measurement shows whether that value is falling.
       await realTime.sleep(TREND_MS, signal).catch(() => undefined);
@@ -206,15 +213,22 @@ export async function liveNodes(
   hosts?: readonly string[],
   /** A node counts as up if this condition holds. */
   upWhen: string | null = null,
+  /** The plan that follows. The probes that it does not need are left out. */
+  planned?: Pick<PlanRequest, "verb" | "options">,
 ): Promise<LiveNode[]> {
+  const isDeferred = planned && findNeedlessProbes({ ...planned, definition, clusterRecord });
   const { nodes = [], others = [] } = Object.groupBy(cluster.nodes, ({ host }) =>
     !hosts || hosts.includes(host) ? "nodes" : "others",
   );
   const without = others.map(({ name }) => name);
-  const readObservation = await probeForPlan(dependencies, cluster, definition, clusterRecord, {
-    without,
-    verb: readVerb(""),
-  });
+  const readObservation = await probeForPlan(
+    dependencies,
+    cluster,
+    definition,
+    clusterRecord,
+    { without, verb: readVerb("") },
+    { isDeferred },
+  );
   const snapshot = { cluster, definition, readObservation, baseline: clusterRecord.baseline };
   const states: LiveNode[] = [];
   await visitInSlices(dependencies.realTime ?? systemClock, nodes, (node) => {
@@ -241,6 +255,12 @@ function findTimeToAgreeMs(snapshot: ClusterSnapshot, verb: Verb, options: PlanO
   return Math.max(0, ...disagreed.map(([, { disagreesFor }]) => disagreesFor));
 }
 
+interface PlanRound {
+  readonly mode?: ProbeMode;
+  readonly watermark?: number | undefined;
+  readonly isDeferred?: Deferral["isDeferred"] | undefined;
+}
+
 /**
  * Runs the roll call and the probes that a plan of this verb needs, on all nodes that are not left out. It does not
  * wait for the member listings of a stopped node, because a listing hangs when its store is down.
@@ -251,8 +271,7 @@ export async function probeForPlan(
   definition: Definition,
   clusterRecord: ClusterRecord,
   { without, verb, ...options }: Pick<PlanOptions, "without"> & Partial<PlanOptions> & { readonly verb: Verb },
-  mode: ProbeMode = USUAL,
-  watermark?: number,
+  { mode = USUAL, watermark, isDeferred }: PlanRound = {},
 ): Promise<ObservationReader> {
   const { baseline } = clusterRecord;
   const trials = listTrials({ cluster, clusterRecord });
@@ -283,7 +302,9 @@ export async function probeForPlan(
         ...(checksNextBoot ? listNeedsProbes(definition, node) : []),
       ];
       return [
-        ...probesOf(definition, node).filter((probe) => isWanted(probe) || ofChecks.includes(probe)),
+        ...probesOf(definition, node).filter(
+          (probe) => (isWanted(probe) && !isDeferred?.(node.name, probe)) || ofChecks.includes(probe),
+        ),
         ROLL_CALL_PROBE,
       ];
     },

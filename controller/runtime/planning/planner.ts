@@ -24,7 +24,7 @@ import { foldUnknowns } from "../../cluster/plan/checks/fold-unknowns.ts";
 import { warnOfUnusedOverrides } from "../../cluster/plan/checks/overrides.ts";
 import { plan as createPlan } from "../../cluster/plan/create-plan.ts";
 import { isDeadlineStep, isHostStep, isRestartStep } from "../../cluster/plan/origin.ts";
-import type { ClusterRecord, Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
+import type { ClusterRecord, Plan, PlanOptions, PlanRequest, Refusal } from "../../cluster/plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
 import { narrowToUndo } from "../../cluster/plan/tasks/requested-tasks.ts";
 import { waiveOutdated } from "../../cluster/plan/unfinished/outdated-tasks.ts";
@@ -137,7 +137,9 @@ export class Planner {
     };
     // Only a job can wait for a window, but a plan may show what it would wait for, so `inWindow` is not refused here.
     mustFitRun(verb, { ...options, inWindow: false });
-    await awaitRest(clock, runs.all(name)[0], options, () => this.observeNodes(name));
+    await awaitRest(clock, runs.all(name)[0], options, () =>
+      this.observeNodes(name, undefined, undefined, { verb, options }),
+    );
     clusters.review(name);
     const known = clusters.get(name);
     const forRun = { ...known, cluster: withRunOptions(known.cluster, known.definition, options.set) };
@@ -216,7 +218,12 @@ export class Planner {
     });
 
   /** The state of each node, from new observations. */
-  async observeNodes(name: string, hosts?: readonly string[], upWhen?: string): Promise<LiveNode[]> {
+  async observeNodes(
+    name: string,
+    hosts?: readonly string[],
+    upWhen?: string,
+    planned?: Pick<PlanRequest, "verb" | "options">,
+  ): Promise<LiveNode[]> {
     const { clusters, clock, readClusterRecord } = this.#dependencies;
     const { cluster, definition } = clusters.get(name);
     return await liveNodes(
@@ -226,6 +233,7 @@ export class Planner {
       readClusterRecord(name),
       hosts,
       upWhen,
+      planned,
     );
   }
 

@@ -1,6 +1,7 @@
 import type { Verb } from "../../../shared/verbs.ts";
 import type { ClusterRecord, Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
 import {
+  checksDependents,
   checksNeeds,
   dependentsOf,
   type Needs,
@@ -46,7 +47,7 @@ export async function planWithDependencyCheck(
   const { name } = cluster;
   const [plan, related] = await Promise.all([
     livePlan(dependencies, cluster, definition, verb, dependencies.readClusterRecord(name), options),
-    checksNeeds(verb) ? relatedClusters(dependencies, needs, name, handled) : { dependents: [], needs: [] },
+    checksNeeds(verb) ? relatedClusters(dependencies, needs, name, { verb, handled }) : { dependents: [], needs: [] },
   ]);
   const followsNeeds = verb === "return" && cluster.needs.some((needed) => handled.has(needed));
   return withNeedsRefusals(
@@ -80,7 +81,7 @@ async function relatedClusters(
   dependencies: DependencyCheckDependencies,
   needs: Needs,
   name: string,
-  handled: ReadonlySet<string>,
+  { verb, handled }: Pick<PlanParameters, "verb" | "handled">,
 ): Promise<RelatedClusters> {
   const findRelated = async (names: readonly string[]) => {
     const others = names.filter((other) => other !== name && !handled.has(other));
@@ -92,7 +93,7 @@ async function relatedClusters(
     ];
   };
   const [readers, needed] = await Promise.all([
-    findRelated(dependentsOf(needs, name)),
+    findRelated(checksDependents(verb) ? dependentsOf(needs, name) : []),
     findRelated(needs.get(name) ?? []),
   ]);
   return { dependents: readers, needs: needed };
