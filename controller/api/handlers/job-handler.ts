@@ -10,6 +10,7 @@ import type { OrderPlanInput } from "../../../shared/wire/generated/muster/contr
 import type { OrderRequest } from "../../../shared/wire/generated/muster/controller/v1/OrderRequest.ts";
 import type { StartOrderRequest as StartJob } from "../../../shared/wire/generated/muster/controller/v1/StartOrderRequest.ts";
 import type { StartOrderResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
+import { sendPatches } from "../../../shared/wire/patched-streams.ts";
 import { needsApproval } from "../../cluster/approvals/second-person.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import type { OperatorJobRequest } from "../../jobs/engine/job-request.ts";
@@ -54,11 +55,13 @@ export function jobCalls(
       return { runs };
     },
     GetOrder: async ({ order: jobId }) => view(context, await orchestrator.jobs.read(jobId)),
-    WatchOrder: ({ order: id }, signal) =>
-      streamView(context, signal, async () => {
+    WatchOrder: ({ order: id, patches }, signal) => {
+      const views = streamView(context, signal, async () => {
         const job = await orchestrator.jobs.read(id);
         return { view: view(context, job), last: job.status.is === "ended" };
-      }),
+      });
+      return patches ? sendPatches("WatchOrder", views) : views;
+    },
     AskOrder: (request) =>
       leading(orchestrator, async () => {
         const { order: jobId, who } = request;

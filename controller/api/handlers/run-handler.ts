@@ -6,6 +6,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { yieldIfLarge } from "../../../shared/slices.ts";
 import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import { sendPatches } from "../../../shared/wire/patched-streams.ts";
 import { freshTimers } from "../../cluster/run/base/timers.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import type { OperatorRequest } from "../../cluster/run/operator-request.ts";
@@ -67,7 +68,10 @@ export function runCalls(
       const record = await orchestrator.run(run);
       return runNodeView(record.run, view(context, record), entries, node);
     },
-    WatchRun: ({ run, steps }, signal) => watch(context, run, stepsShown(steps), signal),
+    WatchRun: ({ run, steps, patches }, signal) => {
+      const views = watch(context, run, stepsShown(steps), signal);
+      return patches ? sendPatches("WatchRun", views) : views;
+    },
     Pause: ({ run, who, reason }) => ask(context, run, { do: "pause", who, reason }),
     Resume: ({ run, who, accept, reason }) =>
       ask(context, run, { do: "resume", who, accept, ...(reason && { reason }) }),

@@ -2,6 +2,7 @@
  * A session with the controller. If a standby answers, the call is repeated once at its leader. All other failures are
  * errors of the catalogue; `controller-away` names the address.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   type ClientReadableStream,
@@ -19,6 +20,7 @@ import { LIMITS } from "../../../shared/limits.ts";
 import { OLDEST_SUPPORTED } from "../../../shared/version.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import type { RequestOf, ResponseOf, StreamMethod, UnaryMethod } from "../../../shared/wire/fleet-methods.ts";
+import { hasPatches, receivePatches } from "../../../shared/wire/patched-streams.ts";
 import type { AddressBook } from "../login-files.ts";
 
 export interface FleetSession {
@@ -139,7 +141,10 @@ export function openSession(
     watch: async function* (method, request, signal) {
       for (const followed of [false, true]) {
         try {
-          yield* streaming(await findClient(), method, request, signal);
+          const client = await findClient();
+          yield* hasPatches(method)
+            ? receivePatches(streaming(client, method, Object.assign({ patches: true }, request), signal))
+            : streaming(client, method, request, signal);
           return;
         } catch (error) {
           if (signal.aborted) return;

@@ -5,6 +5,7 @@
 
 import { computed, effect, signal } from "@preact/signals";
 import { escapeValue } from "../../../shared/text.ts";
+import { applyPatch, type JsonPatch } from "../../../shared/wire/json-patch.ts";
 import { ApiError, type Problem, request } from "./api.ts";
 import { nowMs } from "./clock.ts";
 
@@ -73,15 +74,21 @@ async function keepOpen(path: string, signal: AbortSignal): Promise<void> {
 /** True if the stream has said all that it will ever say. */
 async function listen(path: string, signal: AbortSignal): Promise<boolean> {
   const headers = { accept: "text/event-stream", ...(lastId === "" ? {} : { "last-event-id": lastId }) };
-  const { body } = await request(path, { headers, signal });
+  const { body } = await request(`${path}${path.includes("?") ? "&" : "?"}patches=true`, { headers, signal });
   if (!body) return false;
+  /** The last data of each kind of event. Every connection begins with whole states. */
+  const states = new Map<string, object>();
   for await (const { event, id, data } of readEvents(body)) {
     if (signal.aborted) return true;
     if (id !== "") lastId = id;
     heardMs.value = performance.now();
     nowMs.value = heardMs.value;
     streamProblem.value = null;
-    source?.hear(event, JSON.parse(data, escapeValue));
+    const kind = event.replace(/-patch$/, "");
+    const value = JSON.parse(data, escapeValue) as object;
+    const whole = kind === event ? value : applyPatch(states.get(kind) ?? {}, value as JsonPatch);
+    states.set(kind, whole);
+    source?.hear(kind, whole);
     if (event === "end") return true;
   }
   return false;

@@ -1,6 +1,7 @@
 /** What goes on, as it happens: the status of the clusters, a run, and a job. */
 import { z } from "zod";
 import { LIMITS } from "../../../../shared/limits.ts";
+import { createPatch } from "../../../../shared/wire/json-patch.ts";
 import { isJobId } from "../../../store/jobs/job-events.ts";
 import { readHeader } from "../read-input.ts";
 import { number, ofCluster } from "../routes/inputs.ts";
@@ -9,10 +10,14 @@ import type { EventStream } from "./event-stream.ts";
 
 const LAST_ID = "Last-Event-ID";
 const after = number(LIMITS.commandIds * 10).default(0);
+const patches = z
+  .stringbool()
+  .default(false)
+  .describe("Sends each state once, and then JSON Patches (RFC 6902) of it, in events such as `run-patch`.");
 
 const RESUMABLE = {
   method: "GET",
-  query: z.strictObject({ after: after.describe("Resumes after this id, as the header does.") }),
+  query: z.strictObject({ after: after.describe("Resumes after this id, as the header does."), patches }),
   body: null,
   headers: { [LAST_ID]: "The last id that the reader has. Browsers send it when they connect again." },
   status: 200,
@@ -24,13 +29,13 @@ export const STREAM_ROUTES: readonly Route[] = [
     path: "/v1/events",
     says: "The status, at once, after changes, and each second.",
     rpc: "WatchStatus",
-    query: ofCluster,
+    query: ofCluster.extend({ patches }),
     body: null,
     status: 200,
     answer: {
       is: "stream",
       events: { status: "Status" },
-      stream: ({ cluster }, context, to) => sendStatus(String(cluster), context, to),
+      stream: (query, context, to) => sendStatus(String(query.cluster), context, openStates("status", query, to)),
     },
   },
   {
@@ -56,23 +61,43 @@ export const STREAM_ROUTES: readonly Route[] = [
     answer: {
       is: "stream",
       events: { entry: "LogEntry", order: "Order", end: "Order" },
-      stream: ({ order, after }, context, to) => follow("order", String(order), { after }, context, to),
+      stream: ({ order, ...query }, context, to) => follow("order", String(order), query, context, to),
     },
   },
 ];
 
-async function sendStatus(cluster: string, { calls, caller, signal }: RequestContext, to: EventStream): Promise<void> {
+interface StreamQuery {
+  readonly after?: unknown;
+  readonly status?: unknown;
+  readonly patches?: unknown;
+}
+
+type SendState = (state: object) => Promise<void>;
+
+/** Returns the function that sends each state of one thing: whole, or as a patch of the one before if the reader has asked for that. */
+function openStates(event: string, query: StreamQuery, to: EventStream): SendState {
+  let before: object | undefined;
+  return (state) => {
+    const sent = to.send(
+      before ? { event: `${event}-patch`, data: createPatch(before, state) } : { event, data: state },
+    );
+    if (query.patches) before = state;
+    return sent;
+  };
+}
+
+async function sendStatus(cluster: string, { calls, caller, signal }: RequestContext, send: SendState): Promise<void> {
   for await (const data of calls.watch("WatchStatus", { cluster }, caller, signal)) {
     // Whoever was removed meanwhile hears no more.
     calls.admit("WatchStatus", { cluster }, caller);
-    if (!signal.aborted) await to.send({ event: "status", data });
+    if (!signal.aborted) await send(data);
   }
 }
 
 async function follow(
   event: "run" | "order",
   name: string,
-  query: { readonly after?: unknown; readonly status?: unknown },
+  query: StreamQuery,
   context: RequestContext,
   to: EventStream,
 ): Promise<void> {
@@ -86,11 +111,12 @@ async function follow(
   const found = await calls.call(get, buildRequest(name), caller);
   const id = found.id || name;
   let last: unknown = null;
+  const sendState = openStates(event, query, to);
   const state = async () => {
     for await (const data of calls.watch(watch, buildRequest(id), caller, signal)) {
       calls.admit(watch, buildRequest(id), caller);
       last = data;
-      await to.send({ event, data });
+      await sendState(data);
     }
   };
   const log = async () => {
@@ -101,7 +127,8 @@ async function follow(
     }
   };
   // A run can be followed even if its cluster has no status, because its definition is invalid.
-  if (query.status && "cluster" in found) sendStatus(found.cluster, { ...context, signal }, to).catch(() => {});
+  if (query.status && "cluster" in found)
+    sendStatus(found.cluster, { ...context, signal }, openStates("status", query, to)).catch(() => {});
   try {
     await Promise.all([state(), log()]);
     over.abort();

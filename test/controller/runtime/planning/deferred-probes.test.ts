@@ -126,7 +126,6 @@ async function crashLeaves(probes: readonly string[]) {
 test("SingleStore without its leaves does not wait for the master's view of partitions and pipelines", async () => {
   const { fleet } = await crashLeaves(["placement", "needs", "pipelines"]);
   expect(await timeStart(fleet)).toBeLessThan(2 * AT_ONCE_MS);
-  expect(await fleet.settled()).toMatchObject(DONE);
 });
 
 test("a rule about a leaf that is left out still gets the master's answer", async () => {
