@@ -16,6 +16,7 @@ import { LIMITS } from "../../shared/limits.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
 import { visitInSlices, yieldIfLarge } from "../../shared/slices.ts";
 import { agentPresence } from "../cluster/observations/agent-presence.ts";
+import { forgetMovedNodes } from "../cluster/observations/observation-store.ts";
 import type { HoldsChoice } from "../cluster/plan/unfinished/holds.ts";
 import { listRemovedNodes } from "../cluster/plan/unfinished/renamed-nodes.ts";
 import { type Needs, needsProblems } from "../cluster/related/needs.ts";
@@ -138,6 +139,7 @@ export async function storeClusterFile(
   });
   const stored = store.state.files.get(name);
   if (stored) clusters.add(name, stored);
+  forgetMovedNodes(dependencies.observations, (cluster, node) => clusters.hostOf(cluster, node));
   return { name, changed: true };
 }
 

@@ -100,14 +100,33 @@ export function recordObservation(observations: ObservationStore, received: Rece
   return true;
 }
 
+/** Whether the observation comes from another host than the node's `declared` one, which is null for an undeclared node. */
+export const isOfOtherHost = ({ host }: Observation, declared: string | null): boolean =>
+  declared !== null && declared !== host;
+
+/** Drops what hosts have reported about nodes that their cluster file now declares on other hosts. */
+export function forgetMovedNodes(
+  store: ObservationStore,
+  hostOf: (cluster: string, node: string) => string | null,
+): void {
+  for (const [key, received] of store.observations) {
+    const { observation } = received;
+    if (isOfOtherHost(observation, hostOf(observation.cluster, observation.node))) forget(store, key, received);
+  }
+}
+
+function forget(store: ObservationStore, key: string, received: ReceivedObservation): void {
+  store.observations.delete(key);
+  store.bytes -= received.size ?? 0;
+  count(store, received, -1);
+}
+
 /** Drops the entries that were added first, until the store is within its limits. Real nodes are back with their next observation. */
 function forgetExcess(store: ObservationStore): void {
   const { observations, agents } = store;
   for (const [key, oldest] of observations) {
     if (observations.size <= LIMITS.observations && store.bytes <= LIMITS.observedBytes) break;
-    observations.delete(key);
-    store.bytes -= oldest.size ?? 0;
-    count(store, oldest, -1);
+    forget(store, key, oldest);
   }
   for (const host of agents.keys()) {
     if (agents.size <= LIMITS.agents) break;

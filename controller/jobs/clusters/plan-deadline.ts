@@ -41,7 +41,6 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
     estimateStop(verb === "stop" ? known : [], (name) => runs.all(name), options.powerOff, { ...about, stopped });
   const blocked = new Map(unread.map((name) => [name, "its file or definition cannot be read; see muster status"]));
   const refusals = new Map<string, Plan["refused"]>();
-  const silences: string[] = [];
   const assumed = estimate([]).clusters;
 
   const planned = await planSteps(context, { ...scope, clusters: names }, async (name, _verb, given, handled) => {
@@ -52,9 +51,6 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
     const live = planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, realTime) : planning));
     if (live?.refused.length === 0) return live;
     if (live) refusals.set(name, live.refused);
-    const silent = unattended ? [] : listSilentNodes(jobRegistry.readSituation(), name, true);
-    const awaited = silent.filter((node) => !own.without.includes(node));
-    if (awaited.length > 0) silences.push(warnOfSilence(name, awaited, scope.clusters.length === 1));
     if (!unattended)
       blocked.set(name, live ? describeRefusals(live.refused) : (busy?.message ?? "its probes have not answered yet"));
     const { cluster, definition } = clusters.get(name);
@@ -80,6 +76,7 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
     [...blocked].map(([cluster, reason]) => ({ cluster, reason: describeDelay(runs.openOf(cluster), reason) })),
     (name, rule) => overridesOf({ overridden: plans.get(name)?.overridden ?? [] }).some((one) => one.rule === rule),
   );
+  const silences = [...blocked.keys()].flatMap((name) => warnOfSilence(jobRegistry.readSituation(), scope, name));
   const isRefused = refusals.size === names.length;
   return {
     ...planned,
@@ -93,10 +90,17 @@ export async function planWithin(context: JobContext, scope: JobScope, planSteps
   };
 }
 
-/** Warns that a cluster waits for silent agents, and advises `--without`, which only a request for one cluster accepts. */
-function warnOfSilence(cluster: string, nodes: readonly string[], isAlone: boolean): string {
-  const how = isAlone ? "add" : `take ${cluster} by itself, and add`;
-  return `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, ${how} --without ${nodes.join(",")}.`;
+/**
+ * Warns of the silent agents of a cluster that cannot begin now, whatever the reason for that is. It advises `--without`, which only a
+ * request for one cluster accepts.
+ */
+function warnOfSilence(situation: Situation, { clusters, options }: JobScope, cluster: string): string[] {
+  const nodes = listSilentNodes(situation, cluster, true).filter((node) => !options.without.includes(node));
+  if (nodes.length === 0) return [];
+  const how = clusters.length === 1 ? "add" : `take ${cluster} by itself, and add`;
+  return [
+    `Nothing happens to ${cluster} while the agent of ${listNames(nodes)} is silent. To go on without it, ${how} --without ${nodes.join(",")}.`,
+  ];
 }
 
 function describeDelay(open: Run | null | undefined, reason: string): string {

@@ -19,6 +19,7 @@ import {
 import { trace } from "../../../shared/trace.ts";
 import { agentHeartbeatCodec } from "../../../shared/wire/codecs.ts";
 import {
+  isOfOtherHost,
   type ObservationStore,
   recordHeartbeat,
   recordObservation,
@@ -67,7 +68,7 @@ export async function subscribe(
     if (subject !== stateSubject(host, cluster, node, probe))
       throw new TypeError("an observation that is not its sender's");
     const declared = handlers.hostOf(cluster, node);
-    if (declared !== null && declared !== host)
+    if (isOfOtherHost(observation, declared))
       throw new TypeError(`${host} reports ${node} of ${cluster}, which is on ${declared}`);
     if (!retained)
       trace({ at: "observed", cluster: observation.cluster, node: observation.node, token: observation.token });

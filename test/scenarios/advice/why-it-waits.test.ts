@@ -67,3 +67,12 @@ test("a paused start lists no command as in progress once its node is ready", as
   expect(out).toContain("PAUSED");
   expect(out).not.toContain("Still in progress");
 });
+
+test("what a host has reported of a node does not count once the file declares that node on another host", async () => {
+  const site = await openSite();
+  await site.apply(site.stage.scene.text.replace(/^ {2}c: \{/m, '$&"host": "misspelt", '));
+  expect((await site.muster("status db")).out).toContain(" 2/3 ");
+  expect((await site.muster("plan stop db --within 10m")).out).toContain(
+    "Nothing happens to db while the agent of c is silent.",
+  );
+});

@@ -6,6 +6,7 @@ import type { FleetIdentity } from "../../../controller/access/fleet-identity.ts
 import { highestEpoch } from "../../../controller/cluster/observations/highest-epoch.ts";
 import {
   emptyObservations,
+  isOfOtherHost,
   type ObservationStore,
   recordHeartbeat,
   recordObservation,
@@ -307,6 +308,7 @@ export class SimController {
     const onAgent = assignNodesOnRestart(orchestrator);
     const take = (observation: Observation, retained: boolean) => {
       if (!process.alive || !this.receives(observation, retained)) return;
+      if (isOfOtherHost(observation, orchestrator.hostOf(observation.cluster, observation.node))) return;
       if (!retained) witness.heard(life, observation);
       const taken = seenBy(observation, retained);
       if (recordObservation(observations, { ...taken, receivedAt: clock.now() }))
