@@ -3,6 +3,7 @@ import { mayFail, needsConfirmation, offerConfirmation } from "../../controller/
 import { listShown } from "../../controller/cluster/run/model/evolve-manual.ts";
 import { GO_AHEAD, getActingNode, type Run, type ShownCommand } from "../../controller/cluster/run/model/run.ts";
 import { splitTypedLine } from "../support/typed-commands.ts";
+import { restoreName } from "./judge/renamed-nodes.ts";
 import type { Dice } from "./kernel/dice.ts";
 import type { Stage } from "./stage.ts";
 
@@ -24,7 +25,11 @@ export function attend(stage: Stage, dice: Dice): () => void {
     typed.set(command.id, Number.POSITIVE_INFINITY);
     stage.say(`TYPED on ${host}: ${line}`);
     stage.witness.typed(command.id);
-    const exit = await world.run(getActingNode(command.id), command.action, splitTypedLine(line));
+    const exit = await world.run(
+      restoreName(getActingNode(command.id)),
+      command.action,
+      splitTypedLine(restoreName(line)),
+    );
     if (!needsConfirmation(run, command)) typed.set(command.id, clock.nowMs + PATIENCE_MS);
     else if (exit === 0 || mayFail(run, stage.model.definition, command)) typed.set(command.id, clock.nowMs);
     else await clock.sleep(PATIENCE_MS).then(() => typed.delete(command.id));
