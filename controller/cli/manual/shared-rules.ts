@@ -34,7 +34,7 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "manual-reboot": "A `--manual` run cannot follow a reboot.",
   "mounted-at-boot": "A volume that the server needs would not be mounted after a reboot.",
   "muster-majority": "Two of the three hosts of Muster's own controllers would be down.",
-  "needed-by": "Another cluster `needs` this one, and still runs.",
+  "needed-by": "Another cluster `needs` this one, and still runs or has a member that its file lacks.",
   "needs-down": "This cluster `needs` another one, which is not up or cannot spare these hosts.",
   "newer-change": "The nodes of a resume or an undo have been changed again by later work.",
   "no-canary": "One node should restart first as a canary, but none can be spared.",

@@ -7,8 +7,11 @@ import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { inspectClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
 import { listManagers } from "../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
 import { MusterError, type Problem } from "../../../shared/errors.ts";
 import type { Verb } from "../../../shared/verbs.ts";
+import { listUndeclared } from "../observations/layout/compare-layout.ts";
+import type { ObservationReader } from "../observations/observation-reader.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import { clusterState } from "../plan/node-states.ts";
 import type { Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
@@ -141,9 +144,25 @@ export function relateCluster(
   return { cluster, state: state === "up" || state === "stopped" || state === "partial" ? state : "unknown", run };
 }
 
+/** A member that its cluster file lacks. No stop of its cluster reaches it, and no probe shows whether it runs. */
+interface UndeclaredMember {
+  readonly cluster: string;
+  readonly member: string;
+}
+
 export interface RelatedClusters {
   readonly dependents: readonly RelatedCluster[];
   readonly needs: readonly RelatedCluster[];
+  /** The undeclared members of all dependents, also of those that the same job stops first. */
+  readonly undeclared?: readonly UndeclaredMember[];
+}
+
+/** Lists the recorded undeclared members of a cluster, without those that its file has declared or retired since. */
+export function listRecordedMembers(known: DefinedCluster, readObservation: ObservationReader): UndeclaredMember[] {
+  const { cluster, definition, clusterRecord } = known;
+  const input = { cluster, definition, readObservation, baseline: clusterRecord.baseline };
+  const members = listUndeclared(input, { differences: [], isListed: false, unchecked: [] }, clusterRecord.undeclared);
+  return members.map(({ name }) => ({ cluster: cluster.name, member: name }));
 }
 
 /** Stopping a cluster interrupts its dependents. So does a restart, while it lasts. */
@@ -176,12 +195,23 @@ export function withNeedsRefusals(
 /**
  * Lists the refusals that related clusters cause. An unknown state counts as running for a dependent, and as not up for a needed cluster.
  */
-export function needsRefusals(verb: Verb, cluster: string, { dependents, needs }: RelatedClusters): Refusal[] {
+export function needsRefusals(
+  verb: Verb,
+  cluster: string,
+  { dependents, needs, undeclared = [] }: RelatedClusters,
+): Refusal[] {
+  const running = dependents.filter((one) => !restsIn(one, "stopped"));
+  const unreached = Map.groupBy(
+    undeclared.filter((member) => !running.some((one) => one.cluster === member.cluster)),
+    (member) => member.cluster,
+  );
+  const ofDependents = [
+    ...running.map((reader) => neededBy(verb, cluster, reader)),
+    ...[...unreached].map(([reader, members]) => neededByMembers(cluster, reader, members)),
+  ];
   const isEnough = (one: RelatedCluster): boolean => restsIn(one, "up") || servesEnough(verb, one);
   return [
-    ...(TAKES_DOWN.includes(verb)
-      ? dependents.filter((n) => !restsIn(n, "stopped")).map((n) => neededBy(verb, cluster, n))
-      : []),
+    ...(TAKES_DOWN.includes(verb) ? ofDependents : []),
     ...(BRINGS_UP.includes(verb) ? needs.filter((n) => !isEnough(n)).map((n) => needsDown(verb, cluster, n)) : []),
   ];
 }
@@ -198,6 +228,16 @@ const neededBy = (verb: Verb, cluster: string, reader: RelatedCluster): Refusal 
   passesWhen: `${reader.cluster} is stopped first (${formatVerb("stop", reader.cluster)}), or both are named: ${formatVerb(verb, [reader.cluster, cluster])}`,
   override: `needed-by:${reader.cluster}`,
 });
+
+function neededByMembers(cluster: string, reader: string, members: readonly UndeclaredMember[]): Refusal {
+  const names = listNames(members.map(({ member }) => member));
+  return {
+    rule: "needed-by",
+    message: `${reader} reads from ${cluster}, and may still run on ${names}, which its cluster file lacks`,
+    passesWhen: `that file declares each such member, or lists it under retired, and ${reader} is stopped (${formatVerb("stop", reader)})`,
+    override: `needed-by:${reader}`,
+  };
+}
 
 const needsDown = (verb: Verb, cluster: string, needed: RelatedCluster): Refusal => ({
   rule: "needs-down",

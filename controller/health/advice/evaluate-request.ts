@@ -7,12 +7,19 @@ import type { ObservationReader } from "../../cluster/observations/observation-r
 import { applyOverrides } from "../../cluster/plan/checks/overrides.ts";
 import { plan } from "../../cluster/plan/create-plan.ts";
 import { evaluateState, goalOf, isSeenFalse } from "../../cluster/plan/node-states.ts";
+import { isHurried } from "../../cluster/plan/origin.ts";
 import { issuesCommands } from "../../cluster/plan/phase-kinds.ts";
 import type { Plan, PlanOptions, Refusal } from "../../cluster/plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../cluster/plan/run-options.ts";
 import { refuseCanary } from "../../cluster/plan/tasks/add-tasks.ts";
 import { narrowToUndo } from "../../cluster/plan/tasks/requested-tasks.ts";
-import { dependentsOf, needsOf, needsRefusals, relateCluster } from "../../cluster/related/needs.ts";
+import {
+  dependentsOf,
+  listRecordedMembers,
+  needsOf,
+  needsRefusals,
+  relateCluster,
+} from "../../cluster/related/needs.ts";
 import { applyWindowRule, WINDOW_RULE } from "../../cluster/windows/window-rule.ts";
 import { findCommand, isPower, type Job, type RunStep } from "../../store/jobs/job.ts";
 import { addTaskJob } from "../../store/jobs/job-tasks.ts";
@@ -44,7 +51,7 @@ export function evaluateRequest(
         : [];
     const preview = kind?.previewRun?.(fleet, now, scope) ?? { verb: scope.verb, options: omitPower(scope.options) };
     const { verb, options, handled = scope.clusters, refusedFirst = [], refusedLater = [] } = preview;
-    const ofNeeds = applyOverrides(evaluateNeeds(fleet, name, verb, handled), options.overrides);
+    const ofNeeds = applyOverrides(evaluateNeeds(fleet, name, { verb, options }, handled), options.overrides);
     const ofRun = evaluateRun(now, verb, options, wallMs, request.isAdvice);
     return [...refusedFirst, ...ofRun, ...refusedLater, ...ofNeeds.refused].map((one) => ({ ...one, cluster: name }));
   });
@@ -100,7 +107,10 @@ export function evaluateStep(fleet: FleetState, job: Job, step: RunStep, wallMs:
     now.cluster,
   );
   const options = { ...own, overrides: [...own.overrides, ...(step.overrides ?? [])] };
-  const ofNeeds = applyOverrides(evaluateNeeds(fleet, step.cluster, step.verb, []), options.overrides);
+  const ofNeeds = applyOverrides(
+    evaluateNeeds(fleet, step.cluster, { verb: step.verb, options }, []),
+    options.overrides,
+  );
   return [...evaluateRun(now, step.verb, options, wallMs), ...ofNeeds.refused].filter(
     ({ rule }) => rule !== WINDOW_RULE,
   );
@@ -183,7 +193,12 @@ function forgetOldResults({ readObservation, nodes }: ClusterNow): ObservationRe
   };
 }
 
-function evaluateNeeds(fleet: FleetState, name: string, verb: Verb, handled: readonly string[]): Refusal[] {
+function evaluateNeeds(
+  fleet: FleetState,
+  name: string,
+  { verb, options }: { readonly verb: Verb; readonly options: PlanOptions },
+  handled: readonly string[],
+): Refusal[] {
   const needs = needsOf(fleet.clusters.map(({ cluster }) => cluster));
   const relate = (names: readonly string[]) =>
     names
@@ -192,5 +207,8 @@ function evaluateNeeds(fleet: FleetState, name: string, verb: Verb, handled: rea
   return needsRefusals(verb, name, {
     dependents: relate(dependentsOf(needs, name)),
     needs: relate(needs.get(name) ?? []),
+    undeclared: (isHurried(options) ? [] : dependentsOf(needs, name))
+      .flatMap((reader) => fleet.readCluster(reader) ?? [])
+      .flatMap((now) => listRecordedMembers(now, now.readObservation)),
   });
 }

@@ -1,9 +1,12 @@
 import type { Verb } from "../../../shared/verbs.ts";
+import { latestObservations } from "../../cluster/observations/observation-store.ts";
+import { isHurried } from "../../cluster/plan/origin.ts";
 import type { ClusterRecord, Plan, PlanOptions } from "../../cluster/plan/plan-types.ts";
 import {
   checksDependents,
   checksNeeds,
   dependentsOf,
+  listRecordedMembers,
   type Needs,
   needsOf,
   type RelatedCluster,
@@ -52,7 +55,8 @@ export async function planWithDependencyCheck(
   const followsNeeds = verb === "return" && cluster.needs.some((needed) => handled.has(needed));
   return withNeedsRefusals(
     followsNeeds ? deferHealth(plan, definition) : plan,
-    related,
+    // A stop with a deadline does not wait for a member that it cannot reach.
+    { ...related, undeclared: isHurried(options) ? [] : listUndeclaredReaders(dependencies, needs, name) },
     unknownNeeds(needs, [name]),
     options.overrides,
   );
@@ -76,6 +80,21 @@ function deferHealth(plan: Plan, { requirements }: KnownCluster["definition"]): 
 
 export const needsAmong = (known: ReadonlyMap<string, KnownCluster>): Needs =>
   needsOf([...known.values()].map(({ cluster }) => cluster));
+
+function listUndeclaredReaders(
+  { known, observations, now, readClusterRecord }: DependencyCheckDependencies,
+  needs: Needs,
+  name: string,
+): ReturnType<typeof listRecordedMembers> {
+  return dependentsOf(needs, name)
+    .flatMap((reader) => known.get(reader) ?? [])
+    .flatMap(({ cluster, definition }) =>
+      listRecordedMembers(
+        { cluster, definition, clusterRecord: readClusterRecord(cluster.name) },
+        latestObservations(observations, cluster.name, now(), definition),
+      ),
+    );
+}
 
 async function relatedClusters(
   dependencies: DependencyCheckDependencies,

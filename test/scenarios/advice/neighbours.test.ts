@@ -325,3 +325,17 @@ test("no outage of a cluster that reads from it is advised for a failed tool, wh
   expect(site.tasks.begun).toHaveLength(2);
   expect(site.ran.filter((command) => command.startsWith("stop db-"))).toHaveLength(3);
 });
+
+test("a needed cluster is not stopped under a member that its reader's file lacks, except by an override or a deadline", async () => {
+  const site = await openSiteWith(singlestore, Object.values(singlestore.measured.hosts).slice(0, 3));
+  const whole = `${singlestore.measured.text}needs: [keys]\n`;
+  await site.apply(whole);
+  await site.carryOut("stop wh");
+  await site.apply(whole.replace(/^ +l2: .*\n/m, ""));
+  for (const line of ["stop keys", "stop wh keys", "restart keys"])
+    expect(await site.exits(3, `plan ${line}`)).toMatch(/needed-by +wh reads from keys, and may still run on /);
+  await site.exits(0, "plan stop keys --override needed-by:wh");
+  expect(await site.exits(0, "plan stop wh keys --within 10m")).not.toContain("needed-by");
+  await site.apply(whole);
+  await site.exits(0, "plan stop keys");
+});
