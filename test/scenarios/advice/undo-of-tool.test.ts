@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
-import { openSite } from "../unfinished/site.ts";
+import { hang, openSite } from "../unfinished/site.ts";
 
 const tasks = { change: {}, upgrade: { once: true } };
 
@@ -40,5 +40,17 @@ test("its plan says that nothing is undone if the node that ran the tool is left
   await site.cutPower(["a"], 60_000);
   expect((await site.muster("plan restart db --undo db.1 --without a")).out).toContain(
     "The task upgrade is not undone on nodes that are left out, and stays on a.",
+  );
+});
+
+test("a tool that is interrupted during a person's pause is named beside the choice to close its job", async () => {
+  const site = await openSite({ tasks });
+  site.tasks.perform = hang;
+  await site.begin("restart db --by-task upgrade");
+  await site.until(() => site.tasks.begun.length === 1);
+  await site.exits(0, "pause db");
+  await site.cutPower();
+  expect((await site.muster("why db")).out.replaceAll(/\s+/g, " ")).toMatch(
+    /1 finish the change by .*\(the task upgrade was not seen to succeed on a\./,
   );
 });
