@@ -1,7 +1,7 @@
 /** A drain of a cluster that has lost power detaches nothing, also if it follows unfinished work on the same host. */
 
 import { expect, test } from "vitest";
-import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
+import { type HistorySite, openHistorySite, PRODUCTS } from "../../simulation/histories/history-site.ts";
 
 const UNFINISHED = {
   "a return that had attached it": async (site: HistorySite) => {
@@ -26,4 +26,16 @@ test.each(Object.entries(UNFINISHED))("autostart starts no master without a leaf
   await site.pass(300_000);
   expect(site.listRunning()).not.toContain("m1");
   expect(await site.exits(1, "status --check")).toContain("in a start without l1");
+});
+
+test("a detached leaf that was started by hand on its drained host can be drained again", async () => {
+  const id = "B".repeat(40);
+  const nodes = { ...PRODUCTS.singlestore.nodes, l1: { roles: ["leaf"], id } };
+  const site = await openHistorySite({ product: "singlestore", nodes });
+  await site.carryOut("host drain l1");
+  void site.stage.world.run("l1", "start-node", ["memsqlctl", "start-node", "--memsql-id", id, "--yes"]);
+  await site.pass(40_000);
+  expect(site.listRunning()).toContain("l1");
+  await site.carryOut("host drain l1");
+  expect([site.listRunning().includes("l1"), site.stage.world.harms]).toEqual([false, []]);
 });

@@ -3,6 +3,7 @@ import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { isCheckAction } from "../../../../shared/definition/procedures.ts";
 import { phaseSchema } from "../../../../shared/definition/schema/phase-schema.ts";
 import type { Definition, PhaseDefinition, RollDefinition } from "../../../../shared/definition/schema.ts";
+import { findRelease } from "../../interlock/order.ts";
 import {
   type ClusterSnapshot,
   evaluateState,
@@ -19,6 +20,7 @@ import { isStartAction } from "../phases/turns.ts";
 import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
+import { arrangeCluster } from "../walk/members.ts";
 import { startsLeaderFirst, staysStopped } from "./drained-nodes.ts";
 import { checksWholeCluster, stopsNode } from "./roll-halves.ts";
 
@@ -92,11 +94,14 @@ function selectDrainSteps(
   if (stops.length === 0 || isNow === "stopped") return stops;
   if (isNow === "up" || !findHostDrain({ cluster, clusterRecord }, node.host)?.clusters[cluster.name]?.down)
     return phases;
-  return phases.filter((phase) => stops.includes(phase) || showsUndone(snapshot, phase, node));
+  const release = findRelease(arrangeCluster(snapshot), node);
+  return phases.filter((phase) => {
+    if (stops.includes(phase) || isCheckAction(phase.do)) return stops.includes(phase);
+    const goal = evaluateState(snapshot, node, goalOf(definition, phase));
+    // A release that still holds needs no command, but it is the interlock's proof that the node may stop.
+    return isSeenFalse(goal) || (phase.do === release && goal.verdict.holds === "yes");
+  });
 }
-
-const showsUndone = (snapshot: ClusterSnapshot, phase: PhaseDefinition, node: ClusterNode): boolean =>
-  !isCheckAction(phase.do) && isSeenFalse(evaluateState(snapshot, node, goalOf(snapshot.definition, phase)));
 
 function selectReturnSteps(
   snapshot: ClusterSnapshot,
