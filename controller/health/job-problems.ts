@@ -16,7 +16,7 @@ import {
   listHostDrains,
   listUnfinished,
 } from "../cluster/plan/unfinished/unfinished.ts";
-import { adviseOnSilentHost, listHostsBlockingAbort } from "../cluster/run/base/silent-commands.ts";
+import { adviseOnSilentHost, listSilentBlockers } from "../cluster/run/base/silent-commands.ts";
 import type { RunSummary } from "../cluster/run/earlier/summarize-run.ts";
 import { isLeftToAutostart, QUIET_FOR_MS } from "./autostart-status.ts";
 import { type ClusterView, listSome } from "./cluster-view.ts";
@@ -53,10 +53,9 @@ function findPausedRun({ open, autostart, ongoingWork, cluster, wallMs }: Cluste
  * Reports an abort that waits for a command on a silent host. Such a run does not pause, and keeps every other job and autostart from its
  * cluster.
  */
-function listStalledAborts({ open, hosts }: ClusterView): Problem[] {
+function listStalledAborts({ open, observations, now }: ClusterView): Problem[] {
   if (!open) return [];
-  return listHostsBlockingAbort(open.run).flatMap((host): Problem[] => {
-    if (hosts.get(host)?.is !== "silent") return [];
+  return listSilentBlockers(open.run, observations, now).flatMap((host): Problem[] => {
     const text = `the abort of ${open.run.id} waits for a command on ${host}, whose agent is silent, and no other job can begin`;
     const message = `${text}. ${adviseOnSilentHost(host)}`;
     return [{ code: "host-busy", subjects: [host], message, command: "muster hosts" }];

@@ -43,7 +43,7 @@ function findRecordedRivals(view: ClusterView): Problem[] {
       subjects,
       message: `${describeUnfinished(one)}, so Muster does not start ${names}${ofFile}`,
       cost: `A start of ${names} can give two leaders again, or discard writes that no other node has.`,
-      ...adviseOnRivalry(view.cluster.name, one),
+      ...adviseOnRivalry(view, one),
     },
   ];
 }

@@ -9,6 +9,7 @@ import { describeUnfinished } from "../../cluster/plan/unfinished/describe-unfin
 import { adviseOnRivalry } from "../../cluster/plan/unfinished/evaluate-rivalry.ts";
 import { findRivalry } from "../../cluster/plan/unfinished/unfinished.ts";
 import { OUT_OF_ORDER } from "../../cluster/plan/walk/evaluate-order.ts";
+import { evaluateStartWithout } from "../../cluster/plan/walk/start-without.ts";
 import { adviseOnSilentHost } from "../../cluster/run/base/silent-commands.ts";
 import { listRuns } from "../../store/jobs/job.ts";
 import { explainRefusal } from "./evaluate-offers.ts";
@@ -22,7 +23,7 @@ const AGENT_SILENT = "agent-silent";
 export function offerRebuild(now: ClusterNow): NextStep | undefined {
   const one = findRivalry(now);
   if (!one) return undefined;
-  const { command, remedy } = adviseOnRivalry(now.cluster.name, one);
+  const { command, remedy } = adviseOnRivalry(now, one);
   return { command, says: `${capitalize(describeUnfinished(one))}. ${remedy}`, needs: "repair" };
 }
 
@@ -39,7 +40,8 @@ export function offerRepair(now: ClusterNow, offer: Offer, check: RequestCheck):
   const { name } = now.cluster;
   const rules = check(request).flatMap(({ rule, cluster = name }) => (cluster === name ? rule : []));
   const ofRivals = rules.includes(TWO_LEADERS) ? offerRebuild(now) : undefined;
-  const ofSilent = rules.includes(AGENT_SILENT) ? offerSilentHosts(now) : undefined;
+  const doubt = request === first ? undefined : doubtStartWithout(now, request, check);
+  const ofSilent = rules.includes(AGENT_SILENT) || doubt ? offerSilentHosts(now, doubt) : undefined;
   const ofStart = request.verb === "start" ? (ofSilent ?? explainAiling(now, rules)) : undefined;
   const evidence = rules[0] === AGENT_SILENT ? "muster hosts" : `muster nodes ${request.clusters[0] ?? name}`;
   const cause = ofRivals ?? ofStart ?? explainFutilePowerOn(request, check);
@@ -57,11 +59,22 @@ function explainFutilePowerOn(request: Stage, check: RequestCheck): NextStep | u
   return { command: "muster hosts", says, needs: "repair" };
 }
 
-/** Advises bringing back the silent hosts. Returns undefined unless the start of the other nodes needs one of them. */
-export function offerSilentHosts(now: ClusterNow): NextStep | undefined {
+/**
+ * Says why a start against the order may not finish if it is also refused for its choice of the leader. Without a leader its plan has no
+ * phases, so it cannot show what they would wait for.
+ */
+function doubtStartWithout(now: ClusterNow, request: Stage, check: RequestCheck): string | undefined {
+  const [breach] = request.verb === "start" ? evaluateStartWithout(now, request.options.without) : [];
+  const bindings = Object.keys(now.definition.bindings);
+  const refusal = check(request).find(({ rule }) => bindings.some((name) => rule.startsWith(`${name}-`)));
+  return breach && refusal && `${breach.risk.says}. Besides, ${refusal.message.replace(/\.$/, "")}`;
+}
+
+/** Advises bringing back the silent hosts. Returns undefined unless the start of the other nodes needs one of them, or there is a `doubt`. */
+export function offerSilentHosts(now: ClusterNow, doubt?: string): NextStep | undefined {
   const silent = listSilent(now);
   const nodes = silent.map(({ node }) => node);
-  const need = nodes.length > 0 ? explainNeed(now, nodes) : undefined;
+  const need = nodes.length > 0 ? (explainNeed(now, nodes) ?? doubt) : undefined;
   if (!need) return undefined;
   const hosts = listNames([...new Set(silent.map(({ host }) => host))]);
   return {
@@ -76,7 +89,10 @@ export function offerEndOfAbort(fleet: FleetState, open: Work): NextStep | undef
   for (const { id, cluster } of isJob(open) ? listRuns(open) : [open]) {
     const now = fleet.readCluster(cluster);
     const { awaitedHosts } = now?.runs.find((run) => run.id === id) ?? {};
-    const host = now && awaitedHosts?.find((one) => listSilent(now).some((node) => node.host === one));
+    // The cluster file may have lost the host since the run began.
+    const isShown = (host: string): boolean =>
+      now?.nodes.some((node) => node.host === host && node.isNow !== "unknown") ?? false;
+    const host = now && awaitedHosts?.find((one) => !now.isHeard(one) && !isShown(one));
     if (!host) continue;
     const says = `The abort of ${id} waits for the silent agent on ${host}. ${adviseOnSilentHost(host)}`;
     return { command: "muster hosts", says, needs: "repair" };

@@ -152,7 +152,11 @@ function offerFallback(
   check: RequestCheck,
   asked: readonly string[],
 ): NextStep | undefined {
-  const [refused] = offers.flatMap((offer) => offerRepair(now, offer, check) ?? []);
+  // Only the return of a drained host repeats the check that a node there has failed. Other plans are refused for the drain.
+  const returns = listHostDrains(now)
+    .filter(({ host }) => listUnfinished(now, { kind: "failed-check", host }).length > 0)
+    .map((drain) => offerReturn(drain, [now]));
+  const [refused] = [...returns, ...offers].flatMap((offer) => offerRepair(now, offer, check) ?? []);
   const request = refused?.request ?? offers.flatMap(({ requests }) => requests)[0];
   const ofOther = request && findStepOfBlocker(fleet, request, check, asked);
   return ofOther ?? offerAcceptance(now, request ? check(request) : []) ?? refused ?? offerRebuild(now);

@@ -86,10 +86,13 @@ function noteSwitches(switches: Map<string, PowerSwitch>, job: Job): void {
 }
 
 /** Whether a power step counts as a switch. A host counts as off while the job that switches it on is still waiting for its boot. */
-function hasTakenEffect({ status }: Job, { verb, work, last }: PowerStep): boolean {
+function hasTakenEffect({ status }: Job, step: PowerStep): boolean {
+  const { verb, work, last, state } = step;
   if (verb === "power-on") return work !== null && status.is !== "running";
+  // A host that was only found off, or whose shutdown has failed, may have died.
+  if (work) return isSwitch(step);
   // The host that runs Muster itself is told to shut down after the job has ended.
-  return work !== null || (Boolean(last) && status.is === "ended" && status.how === "done");
+  return Boolean(last) && state !== "skipped" && status.is === "ended" && status.how === "done";
 }
 
 /** What all jobs, open ones too, have last done to a host. */
@@ -101,12 +104,17 @@ export function traceHost(past: PastJobs, openJobs: readonly Job[], host: string
   return trace;
 }
 
-function traceStep(before: HostTrace | undefined, step: JobStep): HostTrace {
+/** Whether the step has issued a command that may have changed its host's power. */
+function isSwitch(step: JobStep): boolean {
   const command = findCommand(step);
   const hasFailed = command?.status.is === "ended" && command.status.how === "failed";
-  const isSwitch = command && step.kind === "power" && command.action !== "await-agent" && !hasFailed;
+  return command !== null && step.kind === "power" && command.action !== "await-agent" && !hasFailed;
+}
+
+function traceStep(before: HostTrace | undefined, step: JobStep): HostTrace {
+  const command = findCommand(step);
   const earlier = before?.switched ?? null;
-  const switched = isSwitch && command.startedAtMs >= (earlier?.startedAtMs ?? 0) ? command : earlier;
+  const switched = command && isSwitch(step) && command.startedAtMs >= (earlier?.startedAtMs ?? 0) ? command : earlier;
   return { switched };
 }
 

@@ -2,8 +2,9 @@
 
 import { expect, test } from "vitest";
 import { completeAdvice, readAdvice } from "../../simulation/advised-person.ts";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
-import { openSite } from "../unfinished/site.ts";
+import { hang, openSite } from "../unfinished/site.ts";
 
 type Site = Awaited<ReturnType<typeof openSite>>;
 
@@ -110,4 +111,41 @@ test("if no start without that host is left, the advice does not lead to the pla
   const screen = await readPause(site, "order.1");
   expect(screen).toMatch(/^Next +muster hosts\n +The agent on q2 has fallen silent/m);
   expect(screen).not.toContain("Then see the plan");
+});
+
+test("a host that a power-off has only found off does not count as switched off", async () => {
+  const site = await openSite({ prepare: (stage) => void new SimPowerDevices(stage, []) });
+  breakHost(site, "c");
+  await site.pass(120_000);
+  await site.carryOut("stop db --within 3m --power-off --without c");
+  const { exit, out } = await site.muster("status --check");
+  expect(out).toContain("1 agent is silent: c");
+  expect(exit).not.toBe(0);
+});
+
+test("an abort that waits for a dead host says so, although the cluster file has lost that host", async () => {
+  const site = await openSite();
+  site.tasks.perform = hang;
+  await site.begin("roll db --nodes c --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  breakHost(site, "c");
+  await site.exits(0, "abort db");
+  await site.apply(site.stage.scene.text.replace(/^ {2}c: .*\n/m, ""));
+  await site.pass(120_000);
+  expect((await site.muster("status")).out).toContain("the abort of db.1 waits for a command on c");
+  expect((await site.muster("plan start db")).out).toContain("The abort of db.1 waits for the silent agent on c");
+  await site.exits(0, "host dead c --reason off").then(site.settle);
+});
+
+test("a dead coordinator is to come back before a person gives up the leader's unreadable copy", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.carryOut("stop db");
+  await site.begin("start db");
+  await site.exits(0, "abort db").then(site.settle);
+  await site.cutPower(undefined, 20_000);
+  site.setFault("e1:volume-empty");
+  breakHost(site, "c1");
+  await site.pass(180_000);
+  const status = (await site.muster("status")).out.replaceAll(/\s+/g, " ");
+  expect(status).toMatch(/First bring back the silent agent on c1\. .*e1 must not start first/);
 });

@@ -108,3 +108,15 @@ test("two leaders pause the run before its verdict, raise an alarm, and refuse a
   await site.pass(40_000);
   await site.exits(0, "status --check");
 });
+
+test("after a repair on a drained host, the advice leads to its return, which repeats the check", async () => {
+  const site = await openRenamingSite(["b"]);
+  await site.carryOut("roll db --while-down change --no-canary");
+  await site.exits(0, "abort db").then(site.settle);
+  await site.carryOut("host drain b");
+  site.rename("b", false);
+  const status = (await site.muster("status db")).out.replaceAll(/\s+/g, " ");
+  expect(status).toMatch(/Then see the plan \(muster [^)]*return b/);
+  await site.carryOut("host return b");
+  expect(site.listRunning()).toEqual(ALL);
+});

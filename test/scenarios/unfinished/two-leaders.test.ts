@@ -257,3 +257,13 @@ test("a run that is older than the record pauses before it starts the rival", as
   }
   expect([(await readPause()).reason, site.listStarted()]).toEqual([`c would be started, but ${C_IS_RIVAL}`, []]);
 });
+
+test("the start of a side whose host was drained since is not refused for that drain", async () => {
+  const site = await openSplitSite();
+  await site.pass(NOTICED_MS);
+  await site.cutPower();
+  await site.carryOut("host drain a");
+  const status = (await site.muster("status db")).out.replaceAll(/\s+/g, " ");
+  const [, start = ""] = /start of yours: a \(muster ([^)]+)\)/.exec(status) ?? [];
+  await site.exits(0, start);
+});

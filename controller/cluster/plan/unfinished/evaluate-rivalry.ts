@@ -10,25 +10,31 @@ import { TWO_LEADERS } from "../checks/two-leaders.ts";
 import type { PlannedBinding, PlanRequest, Refusal } from "../plan-types.ts";
 import { findRequestedTool } from "../tasks/requested-tasks.ts";
 import { describeUnfinished } from "./describe-unfinished.ts";
-import { findRivalry, type RecordedCluster, type Unfinished } from "./unfinished.ts";
+import { findRivalry, listUnfinished, type RecordedCluster, type Unfinished } from "./unfinished.ts";
 
 const formatClosing = (cluster: string): string =>
   formatSteering({ do: "accept-change", target: cluster, job: TWO_LEADERS });
 
 /** What a person does once no two nodes take writes. Muster does not choose between sides that have gone down together. */
 export function adviseOnRivalry(
-  cluster: string,
+  known: RecordedCluster,
   { rivals, kept }: Unfinished<"two-leaders">,
 ): { readonly command: string; readonly remedy: string } {
+  const { name: cluster } = known.cluster;
   const names = listNames(rivals.flat());
   if (kept.length > 0)
     return {
       command: formatClosing(cluster),
       remedy: `Save the writes that only ${names} took, and remove or replace the data there. This command then closes the problem, and allows a start`,
     };
+  // No host can return to a cluster that is down, so the start takes the drained nodes of its side, and leaves out the others.
+  const drained = listUnfinished(known, { kind: "drain" }).flatMap(({ nodes }) => nodes);
   const starts = rivals.map((side) => {
-    const without = rivals.flatMap((other) => (other === side ? [] : other));
-    const overrides = side.map((node) => `${TWO_LEADERS}:${node}`);
+    const without = [...new Set([...rivals.flat(), ...drained])].filter((node) => !side.includes(node));
+    const overrides = side.flatMap((node) => [
+      `${TWO_LEADERS}:${node}`,
+      ...(drained.includes(node) ? [`host-drained:${node}`] : []),
+    ]);
     return `${listNames(side)} (${formatPreview({ verb: "start", clusters: [cluster], options: { without, overrides } })})`;
   });
   return {

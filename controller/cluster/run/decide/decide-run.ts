@@ -6,11 +6,10 @@
  */
 
 import { nameCommandPlace } from "../../../../shared/text.ts";
-import { agentPresence } from "../../observations/agent-presence.ts";
 import { scaledDeadline } from "../base/deadlines.ts";
 import type { Decision, DecisionInput } from "../base/decision.ts";
 import { abortInstead, pause } from "../base/pause-run.ts";
-import { adviseOnSilentHost, listHostsBlockingAbort } from "../base/silent-commands.ts";
+import { adviseOnSilentHost, listSilentBlockers } from "../base/silent-commands.ts";
 import { watching } from "../base/timers.ts";
 import { isCausedBy } from "../model/pause-reasons.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
@@ -87,7 +86,7 @@ function askInOrder(interventions: readonly Intervention[], run: Run, input: Dec
 const rest = (input: DecisionInput, sentence: string): Decision => ({ sentence, timers: input.timers, effects: [] });
 
 function adviseOnAbort(run: Run, { observations, now }: DecisionInput): string {
-  const host = listHostsBlockingAbort(run).find((one) => agentPresence(observations, one, now).is === "silent");
+  const [host] = listSilentBlockers(run, observations, now);
   return host ? ` ${adviseOnSilentHost(host)}.` : "";
 }
 
