@@ -20,9 +20,11 @@ import {
   assume,
   evaluateRequirement,
   isBrokenByStop,
+  isOrdinaryMember,
   isReachedByRun,
   listGoingTogether,
   neverHolds,
+  type RequirementResult,
 } from "./requirement.ts";
 
 /** The most nodes that advice to roll the other nodes may name. A longer list would hide the refusal. */
@@ -45,6 +47,7 @@ export function requirementRefusals(
     const { show } = request.definition.requirements[name] ?? {};
     return Boolean(undo) && (request.verb !== "roll" || phases.findIndex(({ until }) => until === show) < index);
   };
+  const verdicts = new Map<string, RequirementResult>();
   const guardRefusals = phases.flatMap((phase, index) =>
     (phase.requires ?? [])
       .filter((name) => !isLeftToRun(request, phase, name))
@@ -54,6 +57,8 @@ export function requirementRefusals(
           phase,
           boundNodes,
           isRepair,
+          verdicts,
+          nodesBack: [...returnPhases.values()].filter((end) => end < index).length,
           isBack: (node: string) => (returnPhases.get(node) ?? index) < index,
         };
         return phase.nodes.flatMap((node) => guardRefusal(request, snapshot, name, node, step));
@@ -126,6 +131,9 @@ interface GuardedStep {
   readonly isRepair: boolean;
   /** An earlier turn brings this node back, so its present state does not count. The run checks it before the command. */
   readonly isBack: (node: string) => boolean;
+  readonly nodesBack: number;
+  /** The results for ordinary members, by requirement and `nodesBack`. Without them, each turn would walk the whole cluster. */
+  readonly verdicts: Map<string, RequirementResult>;
 }
 
 /** Refuses the plan if a gate can never open, so that this is known before anything is changed. */
@@ -148,15 +156,11 @@ function guardRefusal(
   snapshot: ClusterSnapshot,
   name: string,
   self: string,
-  { phase, boundNodes, isRepair, isBack }: GuardedStep,
+  { phase, boundNodes, isRepair, isBack, nodesBack, verdicts }: GuardedStep,
 ): Refusal[] {
   const requirement = request.definition.requirements[name];
   if (!requirement) return [];
-  const question = {
-    ...buildRequirementInput(request, name, boundNodes),
-    self,
-    down: [...listDrainedNodes(request), ...listGoingTogether(requirement, phase)].filter((node) => node !== self),
-  };
+  const question = { ...buildRequirementInput(request, name, boundNodes), self };
   const whyImpossible = neverHolds(question, requirement);
   const refuse = (why: string, isUnknown = false): Refusal[] => {
     const message = `${self} needs ${requirement.says}${isUnknown ? ", which Muster cannot confirm" : ""}: ${why}`;
@@ -177,7 +181,13 @@ function guardRefusal(
   if (request.probing === "none" || isDeferred) return whyImpossible === null ? [] : refuse(whyImpossible);
   const evaluate = (node: string, condition: string): ConditionOnNode =>
     isBack(node) ? assume(requirement.enough === "none" ? "no" : "yes") : createEvaluator(snapshot)(node, condition);
-  const verdict = evaluateRequirement({ ...question, evaluate }, requirement);
+  const together = listGoingTogether(requirement, phase);
+  const drained = listDrainedNodes(request);
+  const down = [...drained, ...together].filter((node) => node !== self);
+  const isShared = together.length <= 1 && isOrdinaryMember({ ...question, evaluate, down: drained }, requirement);
+  const key = `${name} ${nodesBack}`;
+  const verdict = (isShared && verdicts.get(key)) || evaluateRequirement({ ...question, evaluate, down }, requirement);
+  if (isShared) verdicts.set(key, verdict);
   if (verdict.holds === "yes") return [];
   return refuse(verdict.evidence, verdict.holds === "unknown");
 }

@@ -3,8 +3,9 @@
  * three-valued. An unknown node does not count as meeting the condition, except where no node may meet it: there it
  * counts.
  */
-import type { Cluster, ClusterNode } from "../../../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, findNode } from "../../../../shared/cluster/cluster.ts";
 import type { Definition, PhaseDefinition, RequirementDefinition } from "../../../../shared/definition/schema.ts";
+import { isSelected } from "../../../../shared/definition/selectors.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
 import type { PlannedPhase } from "../plan-types.ts";
@@ -52,12 +53,7 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
   });
   const of = (what: Shows) => shown.filter((one) => one.shows === what).map((one) => one.node);
   const tally: Tally = { yes: of("yes"), no: of("no"), unknown: of("unknown") };
-  const { holds, needed, counted } = decided(
-    requirement,
-    tally,
-    shown.map(({ node }) => node),
-    question,
-  );
+  const { holds, needed, counted } = decided(requirement, tally, findMembers(question, requirement), question);
   const opposing = shown.filter(
     (one) => one.shows === (requirement.enough === "none" ? "yes" : "no") && one.says !== "",
   );
@@ -104,12 +100,11 @@ export function neverHolds(
 ): string | null {
   const { enough } = requirement;
   if (enough === "told" || enough === "none") return null;
-  const members = membersOf(question, requirement).map(({ name }) => name);
-  const isDown = (name: string) =>
-    question.without.includes(name) || (requirement.self === "down" && name === question.self);
-  const able = members.filter((name) => !isDown(name)).length;
+  const members = findMembers(question, requirement);
+  const own = requirement.self === "down" && question.self !== null ? [question.self] : [];
+  const able = members.size - countAmong(members, [...question.without, ...own]);
   const needed = countNeeded(requirement, members, question);
-  return able >= needed ? null : `only ${able} of ${members.length} would be left, ${needed} needed`;
+  return able >= needed ? null : `only ${able} of ${members.size} would be left, ${needed} needed`;
 }
 
 interface Tally {
@@ -118,14 +113,51 @@ interface Tally {
   readonly unknown: readonly string[];
 }
 
+/** The names of the nodes that a requirement counts. */
+type Members = Pick<ReadonlySet<string>, "size" | "has">;
+
+const countAmong = (members: Members, names: readonly string[]): number =>
+  new Set(names.filter((name) => members.has(name))).size;
+
+/** Does not walk the cluster, because a plan asks this for each turn. */
+function findMembers(question: Omit<RequirementInput, "evaluate">, requirement: RequirementDefinition): Members {
+  const { self, waived = [] } = question;
+  const nodes = listCandidates(question, requirement);
+  const candidates = { size: nodes.length, has: (name: string) => findNode({ nodes }, name) !== undefined };
+  const own = requirement.self === "out" && self !== null ? [self] : [];
+  const omitted = new Set([...own, ...(requirement.enough === "all" ? waived : [])].filter(candidates.has));
+  return { size: candidates.size - omitted.size, has: (name) => candidates.has(name) && !omitted.has(name) };
+}
+
+function listCandidates(
+  { cluster, self, boundNodes }: Omit<RequirementInput, "evaluate">,
+  requirement: RequirementDefinition,
+): readonly ClusterNode[] {
+  if (requirement.self !== "only" || self === null) return select(cluster, requirement.of, boundNodes);
+  const node = findNode(cluster, self);
+  return node && isSelected(node, requirement.of, boundNodes) ? [node] : [];
+}
+
 export function membersOf(
-  { cluster, self, boundNodes, waived = [] }: Omit<RequirementInput, "evaluate">,
+  question: Omit<RequirementInput, "evaluate">,
   requirement: RequirementDefinition,
 ): ClusterNode[] {
-  return select(cluster, requirement.of, boundNodes)
-    .filter((node) => requirement.self !== "only" || self === null || node.name === self)
-    .filter((node) => requirement.self !== "out" || node.name !== self)
-    .filter((node) => requirement.enough !== "all" || !waived.includes(node.name));
+  return listCandidates(question, requirement)
+    .filter((node) => requirement.self !== "out" || node.name !== question.self)
+    .filter((node) => requirement.enough !== "all" || !question.waived?.includes(node.name));
+}
+
+/**
+ * Whether the node to be acted on is one of the members that are seen as the requirement wants them. `holds` and `evidence` are the same
+ * for each such node, since neither names it.
+ */
+export function isOrdinaryMember(question: RequirementInput, requirement: RequirementDefinition): boolean {
+  const node = findNode(question.cluster, question.self ?? "");
+  if (!node || requirement.self === "only" || !isSelected(node, requirement.of, question.boundNodes)) return false;
+  if ([question.without, question.waived, question.down].some((names) => names?.includes(node.name))) return false;
+  return (
+    question.evaluate(node.name, requirement.show).verdict.holds === (requirement.enough === "none" ? "no" : "yes")
+  );
 }
 
 function shows(
@@ -147,7 +179,7 @@ function shows(
 function decided(
   requirement: RequirementDefinition,
   { yes, no, unknown }: Tally,
-  members: readonly string[],
+  members: Members,
   question: RequirementInput,
 ): { readonly holds: Shows; readonly needed: number | null; readonly counted: string } {
   switch (requirement.enough) {
@@ -159,24 +191,24 @@ function decided(
       const needed = countNeeded(requirement, members, question);
       const holds = yes.length >= needed ? "yes" : yes.length + unknown.length < needed ? "no" : "unknown";
       const count = holds === "no" && unknown.length > 0 ? `at most ${yes.length + unknown.length}` : yes.length;
-      return { holds, needed, counted: `${count} of ${members.length} qualify, ${needed} needed` };
+      return { holds, needed, counted: `${count} of ${members.size} qualify, ${needed} needed` };
     }
   }
 }
 
 export function countNeeded(
   { enough, allBut, lessBy }: RequirementDefinition,
-  members: readonly string[],
+  members: Members,
   { cluster, relaxed, without, waived = [] }: Omit<RequirementInput, "evaluate">,
 ): number {
   if (typeof enough === "number") return enough;
-  if (enough === "majority") return Math.floor(members.length / 2) + 1;
+  if (enough === "majority") return Math.floor(members.size / 2) + 1;
   // Skipped nodes are not waited for. Nodes that the plan leaves out still count, unless the planned ones are enough.
-  const gone = members.filter((name) => waived.includes(name) || (enough === "planned" && without.includes(name)));
+  const gone = countAmong(members, enough === "planned" ? [...waived, ...without] : waived);
   const width = (option: string | undefined) => (option === undefined ? 0 : Number(cluster.options[option] ?? 0));
-  const leftOutMembers = relaxed === "for-left-out" ? members.filter((name) => without.includes(name)) : members;
-  const missing = width(lessBy) + (relaxed ? Math.min(width(allBut), leftOutMembers.length) : 0);
-  return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
+  const leftOutMembers = relaxed === "for-left-out" ? countAmong(members, without) : members.size;
+  const missing = width(lessBy) + (relaxed ? Math.min(width(allBut), leftOutMembers) : 0);
+  return Math.max(enough === "planned" ? 1 : 0, members.size - gone - missing);
 }
 
 /** Whether a stop of the whole cluster breaks this requirement sooner or later, just by stopping nodes. The run then asks a person. */

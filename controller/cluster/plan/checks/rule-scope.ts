@@ -104,11 +104,9 @@ function valuesOf(request: PlanRequest, snapshot: ClusterSnapshot, node: Cluster
     probe,
     reading: request.readObservation(node.name, probe),
   }));
-  const about = { without: request.options.without, down: snapshot.down ?? listDrained(request) };
+  const about = { without: request.options.without, down: snapshot.down ?? listDrainedNodes(request) };
   return nodeScope({ ...snapshot, node, baseline: snapshot.baseline[node.name] ?? {}, about }, readings, withRow);
 }
-
-const listDrained = memoizeLast((request: PlanRequest) => listDrainedNodes(request));
 
 const rowElsewhere = (request: PlanRequest, node: ClusterNode): Row | null =>
   rowsListed(request).get(node.name) ?? null;

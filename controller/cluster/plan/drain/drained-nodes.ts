@@ -2,6 +2,7 @@
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
+import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import { isVerbAmong } from "../../../../shared/verbs.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
 import { isDeadlineStep } from "../origin.ts";
@@ -39,8 +40,8 @@ export const listTakenBack = (request: PlanRequest): string[] =>
     findHostDrain(request, host) && !findDrain(request, host) ? name : [],
   );
 
-/** The nodes that count as down whatever is observed. Stops, starts and returns go by observations alone. */
-export function listDrainedNodes(request: PlanRequest): string[] {
+/** The nodes that count as down whatever is observed. Stops, starts and returns go by observations alone. Every turn asks for them. */
+export const listDrainedNodes = memoizeLast((request: PlanRequest): readonly string[] => {
   const { cluster, verb, options } = request;
   if (isVerbAmong(verb, ["stop", "start", "restart", "return"])) return [];
   const own = verb === "drain" ? (options.nodes ?? []) : [];
@@ -48,7 +49,7 @@ export function listDrainedNodes(request: PlanRequest): string[] {
     const drain = findDrain(request, host);
     return drain && !own.includes(name) && !hasPatchReturned(request, drain) ? name : [];
   });
-}
+});
 
 /** The drained nodes that a stop or restart leaves out. Its run pauses if one of them is seen up. */
 export function listDrainedLeftOut(request: PlanRequest): string[] {

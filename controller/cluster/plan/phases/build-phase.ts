@@ -6,6 +6,7 @@ import type { PhaseDefinition } from "../../../../shared/definition/schema.ts";
 import { type ClusterSnapshot, evaluateState, readNow } from "../node-states.ts";
 import type { Part, PlannedPhase, WrittenPhase } from "../plan-types.ts";
 import { ROLL_CALL_ACTION, rollCallCondition } from "../roll-call.ts";
+import { listNamedNodes } from "./select.ts";
 import { readWrittenKind } from "./written-kind.ts";
 
 export function buildPhase(
@@ -80,8 +81,8 @@ function wasOn(
 ): Pick<PlannedPhase, "wasOn"> {
   const owes = snapshot.definition.actions[phase.do]?.owes;
   if (!owes) return {};
-  const on = snapshot.cluster.nodes.filter(
-    (node) => names.includes(node.name) && evaluateState(snapshot, node, until).verdict.holds === "no",
+  const on = listNamedNodes(snapshot.cluster, names).filter(
+    (node) => evaluateState(snapshot, node, until).verdict.holds === "no",
   );
   const value = (name: string) =>
     owes.was === undefined ? "" : String(readNow(snapshot, name, owes.was) ?? "not known");

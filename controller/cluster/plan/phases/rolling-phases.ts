@@ -3,6 +3,7 @@
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { isCheckAction } from "../../../../shared/definition/procedures.ts";
 import type { FirstPhaseDefinition, PhaseDefinition, RollDefinition } from "../../../../shared/definition/schema.ts";
+import { isSelected } from "../../../../shared/definition/selectors.ts";
 import { type Debt, isDebtOf } from "../debt.ts";
 import { listDrainedNodes, listTakenBack } from "../drain/drained-nodes.ts";
 import { checksWholeCluster, isRollHalf } from "../drain/roll-halves.ts";
@@ -11,8 +12,7 @@ import { findPendingRestart } from "../pending-restart.ts";
 import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { listNodesOnTrial } from "../rollout/trials.ts";
 import { goalOf, showsGoal } from "./build-phase.ts";
-import type { TurnNodes } from "./group-turns.ts";
-import { buildGroupPhases, findGroup, groupIntoTurns } from "./group-turns.ts";
+import { buildGroupPhases, findGroup, groupIntoTurns, type TurnNodes } from "./group-turns.ts";
 import { phasesOn, phasesWithHooks } from "./hooks.ts";
 import { type BoundNodes, select } from "./select.ts";
 import { dropPreparations, sortTurns } from "./turns.ts";
@@ -95,7 +95,7 @@ export function selectFirstSteps(snapshot: ClusterSnapshot, request: PlanRequest
   const present = cluster.nodes.filter(({ name }) => !options.without.includes(name));
   const answers = (probing === "none" ? [] : first).map((phase) => {
     const nodes = select(cluster, phase.on, boundNodes)
-      .filter((node) => present.includes(node) && nodeStateNow(snapshot, node).isNow !== "stopped")
+      .filter((node) => !options.without.includes(node.name) && nodeStateNow(snapshot, node).isNow !== "stopped")
       .map((node) => ({ name: node.name, ...evaluateState(snapshot, node, phase.where).verdict }));
     const showing = nodes.filter(({ holds }) => holds === "yes").map(({ name }) => name);
     return { phase, nodes: showing, unseen: nodes.find(({ holds }) => holds === "unknown") };
@@ -140,7 +140,7 @@ export function buildNodePhases(
   const planned: PlannedPhase[] = [];
   const owed: Pick<Debt, "what">[] = request.clusterRecord.debts.filter((debt) => debt.node === node.name);
   for (const phase of phases) {
-    if (!select(snapshot.cluster, phase.on, boundNodes).some((one) => one.name === node.name)) continue;
+    if (!isSelected(node, phase.on, boundNodes)) continue;
     if (phase.owing !== undefined && !owed.some((debt) => isDebtOf(debt, phase.owing))) continue;
     const isCheck = isCheckAction(phase.do);
     // Only the first step of a node starts from its current state.

@@ -79,13 +79,7 @@ function listCounted(input: RunbookInput, names: readonly string[], acted: reado
     const countsSelf = isOwn || requirement.self === "counted";
     const able = declared.filter((node) => !without.includes(node.name) && (countsSelf || node.name !== self));
     const needed =
-      enough === "told"
-        ? 1
-        : countNeeded(
-            requirement,
-            declared.map((node) => node.name),
-            question,
-          );
+      enough === "told" ? 1 : countNeeded(requirement, new Set(declared.map((node) => node.name)), question);
     const members = enough === "told" || typeof enough === "number" ? able.slice(0, needed + ALTERNATIVES) : able;
     const listed = members.map((node) => node.name).join(", ");
     const some = enough === "told" ? `, on one of ${listed} that answers` : `, on at least ${needed} of ${listed}`;

@@ -3,7 +3,7 @@
  * Pure.
  */
 
-import type { Cluster } from "../../../../shared/cluster/cluster.ts";
+import { type Cluster, findNode } from "../../../../shared/cluster/cluster.ts";
 import { listManagers } from "../../../../shared/definition/coordinator.ts";
 import type { Definition, RequirementDefinition } from "../../../../shared/definition/schema.ts";
 import { listNames } from "../../../../shared/document/nearest.ts";
@@ -83,6 +83,7 @@ function findMissingMajority({ cluster, order, down }: Scene, phase: PlannedPhas
       .filter(({ enough, show }) => enough === "majority" && show === actions[launch.do]?.goal),
   );
   for (const { of, says } of majorities) {
+    if (2 * down.size < select(cluster, of, {}).length) continue;
     const members = select(cluster, of, {}).map(({ name }) => name);
     const missing = members.filter((name) => down.has(name));
     if (members.includes(node) && 2 * missing.length >= members.length)
@@ -97,6 +98,7 @@ function findMissingMajority({ cluster, order, down }: Scene, phase: PlannedPhas
  */
 function findMissingCluster(scene: Scene, phase: PlannedPhase, node: string): DeadEnd | undefined {
   const { cluster, order, down, isSettled } = scene;
+  if (down.size < cluster.nodes.length - 1) return undefined;
   const others = cluster.nodes.flatMap(({ name }) => (name === node ? [] : name));
   if (others.length === 0 || !others.every((name) => down.has(name))) return undefined;
   const { start } = order.definition.procedures;
@@ -127,14 +129,16 @@ function listMissingNodes(scene: Scene, requirement: RequirementDefinition, phas
   const down = [...scene.down, ...(requirement.needsRunning ? [] : drained)].filter(
     (name) => !phase.nodes.includes(name),
   );
-  const witnesses = select(cluster, requirement.of, {}).map(({ name }) => name);
+  const witnesses = select(cluster, requirement.of, {});
   // Where nodes report on the whole cluster, one of them must run.
-  if (requirement.enough === "told" && witnesses.every((name) => down.includes(name) || unheard.includes(name)))
-    return witnesses;
+  if (requirement.enough === "told" && witnesses.every(({ name }) => down.includes(name) || unheard.includes(name)))
+    return witnesses.map(({ name }) => name);
   if (down.length === 0) return [];
-  const selectDown = (selector: RequirementDefinition["of"]): string[] =>
-    select(cluster, selector, {}).flatMap(({ name }) => (down.includes(name) ? name : []));
-  const silent = selectDown(requirement.of);
+  const selectDown = (selector: RequirementDefinition["of"]): string[] => {
+    const nodes = select(cluster, selector, {});
+    if (!down.some((name) => findNode({ nodes }, name))) return [];
+    return nodes.flatMap(({ name }) => (down.includes(name) ? name : []));
+  };
   if (requirement.needsRunning) return selectDown(requirement.needsRunning);
   // Only a turn must keep a minimum of nodes running. A stop of the whole cluster goes below that minimum.
   const isOfAllOthers = requirement.self === "out" && requirement.enough === "all" && !requirement.allBut;
@@ -149,7 +153,7 @@ function listMissingNodes(scene: Scene, requirement: RequirementDefinition, phas
     ...(isOfAllOthers && { waived }),
   };
   const isTooFew = (self: string): boolean => neverHolds({ ...question, self }, requirement) !== null;
-  return phase.nodes.some(isTooFew) ? silent : [];
+  return phase.nodes.some(isTooFew) ? selectDown(requirement.of) : [];
 }
 
 /** Whether the phase starts the servers of its nodes, as opposed to only restoring something on them. */
