@@ -134,6 +134,20 @@ test("SingleStore: tasks before the stop, and what follows once the nodes are up
   expect(totalMs - (outages[0]?.ms ?? 0)).toBeGreaterThan(2 * 6 * 30_000 + 5_000);
 });
 
+test("an edited task has no estimate from the old command", async () => {
+  const site = await openSlowSite({});
+  const line = "restart db --while-down change";
+  const readTimes = () =>
+    site.session.call("MakePlan", { cluster: "db", verb: "restart", options: { whileDown: "change" } });
+  await measure(site, line);
+  expect(await readTimes()).toMatchObject({ estimate: { unmeasured: [] }, usual: { runs: 1 } });
+  for (const host of site.stage.hosts.values()) Object.assign(host.tasks.change ?? {}, { run: ["/opt/edited"] });
+  expect(await readTimes()).toMatchObject({ estimate: { unmeasured: ["task change"] }, usual: null });
+  site.tasks.perform = () => site.stage.clock.sleep(200_000);
+  await measure(site, line);
+  await expectPredicted(site, line);
+});
+
 test("a run that has paused teaches nothing", async () => {
   const site = await openSlowSite({});
   site.failTask(1);

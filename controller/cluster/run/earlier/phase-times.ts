@@ -53,7 +53,10 @@ export function nameWorks(plan: PlannedNodes, phases: readonly PlannedPhase[]): 
 /** Builds the part of a key that says what the phase does and on which kind of node. */
 function nameKind(plan: PlannedNodes, phase: PlannedPhase): string {
   const { part, action, until, on, enough = [], turn, nodes } = phase;
-  if (phase.kind === "task" || phase.kind === "roll-call") return action;
+  if (phase.kind === "roll-call") return action;
+  // The time of a task's earlier command says nothing about an edited one.
+  if (phase.kind === "task")
+    return [action, ...new Set(phase.task.commands.map(({ digest }) => digest).sort())].join(" ");
   if (phase.kind === "soak") return `${action} ${phase.soakMs}`;
   const roles = turn === undefined ? "" : nameRoles(plan, nodes);
   return [part, action, until, enough, JSON.stringify(on), roles, isAtGoal(plan, nodes) ? "idle" : ""].join(" ");

@@ -4,6 +4,7 @@
  */
 import type { Plan } from "../../plan/plan-types.ts";
 import { sumSoaks } from "../../plan/rollout/soak-phases.ts";
+import { nameWorks } from "./phase-times.ts";
 import { type RunSummary, shapeOf } from "./summarize-run.ts";
 
 export interface TypicalDuration {
@@ -44,9 +45,16 @@ export function typicalDuration(plan: Plan, earlier: readonly RunSummary[]): Typ
 function comparable(plan: Plan, earlier: readonly RunSummary[]): RunSummary[] {
   if (plan.mode) return [];
   const shape = shapeOf(plan);
+  const tasks = plan.phases.filter(({ kind, nodes }) => kind === "task" && nodes.length > 0);
+  const taskWorks = [...new Set(nameWorks(plan, tasks).map(({ work }) => work))];
+  // The shape has only the names of the tasks, and not their commands.
+  const hasSameTasks = ({ works = [] }: RunSummary): boolean => {
+    const done = new Set(works.map(([work]) => work));
+    return taskWorks.every((work) => done.has(work));
+  };
   return earlier
     .filter((run) => run.status.is === "ended" && run.status.how === "done" && run.pauses === 0)
-    .filter((run) => run.shape === shape)
+    .filter((run) => run.shape === shape && hasSameTasks(run))
     .toSorted((a, b) => b.startedAtMs - a.startedAtMs)
     .slice(0, RUNS_COUNTED);
 }
